@@ -40,7 +40,7 @@ const TABLE: Readonly<Record<string, Row>> = {
   detect: { folders: ['airflow', 'sensitive', 'text'], modules: [] },
   vault: {
     folders: ['sensitive', 'concurrency', 'text'],
-    modules: ['undici', 'node:fs/promises', 'node:path', 'node:timers/promises'],
+    modules: ['undici', 'node:events', 'node:fs/promises', 'node:path', 'node:timers/promises'],
   },
   hub: { folders: ['airflow', 'detect', 'findings', 'sensitive', 'text'], modules: ['yaml', 'zod', 'node:path'] },
   plan: { folders: ['hub', 'airflow', 'sensitive'], modules: [] },

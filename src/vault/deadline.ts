@@ -5,6 +5,7 @@
  * `AbortSignal.any` is not used: on Node 20 a long-lived signal would keep every signal that was made from it in
  * memory. Here the listener is removed at the end of the call.
  */
+import { setMaxListeners } from 'node:events'
 
 /** Longest delay of a Node timer, 2^31 - 1 ms. */
 const LONGEST_TIMER_MS = 2_147_483_647
@@ -24,6 +25,8 @@ export class Deadline {
       const expire = (): void => this.#controller.abort(new DOMException('the time limit of the call', 'TimeoutError'))
       this.#timer = setTimeout(expire, Math.min(timeoutMs, LONGEST_TIMER_MS))
     }
+    // Many calls under way share one signal. From the eleventh on, Node would print a warning about a leak.
+    if (caller !== undefined) setMaxListeners(0, caller)
     if (caller?.aborted === true) this.#onCallerAbort()
     else caller?.addEventListener('abort', this.#onCallerAbort, { once: true })
   }
