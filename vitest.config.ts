@@ -41,6 +41,8 @@ const ALSO_OPENBAO = [
   'sys-parameters',
   'sys-password-policies',
   'sys-quotas',
+  'teams',
+  'teams-moves',
   'templates',
   'tokens',
   'tools',
@@ -76,7 +78,11 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'openbao',
-          include: ['test/openbao/**/*.test.ts', ...ALSO_OPENBAO.map((name) => `test/integration/${name}.test.ts`)],
+          include: [
+            'test/openbao/**/*.test.ts',
+            'test/airflow/team-tasks.test.ts',
+            ...ALSO_OPENBAO.map((name) => `test/integration/${name}.test.ts`),
+          ],
           setupFiles: ['test/openbao/own-server.case.ts'],
           pool: 'forks',
           maxWorkers: AT_ONCE,

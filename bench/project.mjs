@@ -1,6 +1,6 @@
 /**
- * Measures `plenum plan` and `plenum apply` of one project of 50, beside the same commands for the whole hub. Each
- * project has a file of its own.
+ * Measures `plenum plan` and `plenum apply` of one project of 50, beside the same commands for a hub that has only this
+ * project, and for the whole hub. Teams are apart, and each project has a file of its own.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -11,58 +11,73 @@ import { plenumServer } from './servers.mjs'
 const PROJECTS = 50
 const ROUNDS = 5
 
-export async function project({ quick, print, note }) {
-  const objects = quick ? 1000 : 10_000
-  const server = await plenumServer()
-  const hub = mkdtempSync(join(tmpdir(), 'plenum-bench-project-'))
-  const names = Array.from({ length: PROJECTS }, (_, index) => `p${index}`)
-  for (const folder of ['home', 'projects']) mkdirSync(join(hub, folder))
-  const write = (name, value) => {
-    const variables = Array.from(
-      { length: objects / PROJECTS },
-      (_, index) => `  ${name}_v${index}: "${value} ${index}"`,
+function makeHub(server, name, projects, each) {
+  const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-project-'))
+  const names = Array.from({ length: projects }, (_, index) => `p${index}`)
+  for (const below of ['home', 'projects']) mkdirSync(join(folder, below))
+  const write = (project, value) => {
+    const variables = Array.from({ length: each }, (_, index) => `  ${project}_v${index}: "${value} ${index}"`)
+    writeFileSync(
+      join(folder, 'projects', `${project}.yaml`),
+      `owner: ${project}\nvariables:\n${variables.join('\n')}\n`,
     )
-    writeFileSync(join(hub, 'projects', `${name}.yaml`), `owner: ${name}\nvariables:\n${variables.join('\n')}\n`)
   }
   writeFileSync(
-    join(hub, 'plenum.yaml'),
-    `version: 1\nhub: bench\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\nprojects:\n${names.map((name) => `  ${name}: { file: projects/${name}.yaml }`).join('\n')}\n`,
+    join(folder, 'plenum.yaml'),
+    `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${name} }\nteams: apart\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\nprojects:\n${names.map((one) => `  ${one}: { file: projects/${one}.yaml }`).join('\n')}\n`,
   )
   const plenum = (...args) => {
     const began = performance.now()
-    const ran = spawnSync(process.execPath, [join(import.meta.dirname, '../dist/cli/main.js'), ...args, '--hub', hub], {
-      env: { PATH: process.env.PATH, HOME: join(hub, 'home'), VAULT_TOKEN: server.token },
-      encoding: 'utf8',
-      maxBuffer: 1 << 28,
-    })
+    const ran = spawnSync(
+      process.execPath,
+      [join(import.meta.dirname, '../dist/cli/main.js'), ...args, '--hub', folder],
+      {
+        env: { PATH: process.env.PATH, HOME: join(folder, 'home'), VAULT_TOKEN: server.token },
+        encoding: 'utf8',
+        maxBuffer: 1 << 28,
+      },
+    )
     if (ran.status !== 0) throw new Error(`plenum ${args.join(' ')}: exit ${ran.status}: ${ran.stderr}`)
     return (performance.now() - began) / 1000
   }
-  note(`one project of ${PROJECTS}, and the whole hub of ${objects} objects ...`)
-  for (const name of names) write(name, 'first')
+  for (const one of names) write(one, 'first')
   plenum('apply', '--yes')
+  return { folder, write, plenum }
+}
 
-  const times = { plan: { one: [], whole: [] }, apply: { one: [], whole: [] } }
+export async function project({ quick, print, note }) {
+  const objects = quick ? 1000 : 10_000
+  const each = objects / PROJECTS
+  const server = await plenumServer()
+  note(`one project of ${PROJECTS}, and the whole hub of ${objects} objects ...`)
+  const [large, small] = [makeHub(server, 'large', PROJECTS, each), makeHub(server, 'small', 1, each)]
+  const ways = [[large, '--project', 'p0'], [small], [large]].map(([hub, ...args]) => ({
+    hub,
+    args,
+    plan: [],
+    apply: [],
+  }))
   for (let round = 0; round < ROUNDS; round += 1) {
-    times.plan.one.push(plenum('plan', '--project', 'p0'))
-    times.plan.whole.push(plenum('plan'))
-    write('p0', `one ${round}`)
-    times.apply.one.push(plenum('apply', '--yes', '--project', 'p0'))
-    write('p0', `whole ${round}`)
-    times.apply.whole.push(plenum('apply', '--yes'))
+    for (const [index, { hub, args, plan, apply }] of ways.entries()) {
+      plan.push(hub.plenum('plan', ...args))
+      hub.write('p0', `${index} ${round}`)
+      apply.push(hub.plenum('apply', '--yes', ...args))
+    }
   }
   await server.stop()
-  rmSync(hub, { recursive: true, force: true })
+  for (const { folder } of [large, small]) rmSync(folder, { recursive: true, force: true })
 
   print(
-    `\n| ${objects.toLocaleString('en')} objects in ${PROJECTS} projects, s | one project | whole hub | one / whole |\n|---|---|---|---|`,
+    `\n| ${objects.toLocaleString('en')} objects in ${PROJECTS} projects, s | one project | a hub of it alone | whole hub | one / alone | one / whole |\n|---|---|---|---|---|---|`,
   )
-  const row = (name, { one, whole }) => {
-    const [a, b] = [median(one), median(whole)]
-    print(`| ${name} | ${a.toFixed(2)} | ${b.toFixed(2)} | ${(a / b).toFixed(2)} |`)
+  const row = (name, command) => {
+    const [one, alone, whole] = ways.map((way) => median(way[command]))
+    print(
+      `| ${name} | ${[one, alone, whole, one / alone, one / whole].map((figure) => figure.toFixed(2)).join(' | ')} |`,
+    )
   }
-  row('plan without changes', times.plan)
-  row(`apply of ${objects / PROJECTS} changes in that project`, times.apply)
+  row('plan without changes', 'plan')
+  row(`apply of ${each} changes in that project`, 'apply')
 }
 
 const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]

@@ -18,7 +18,7 @@ const SUPPORTED_NODE = '24'
 
 /**
  * Integration tests that do not run on the second Node, because the result cannot differ there:
- * - kills, outages and damage: what survives depends on the order of requests and on LMDB, which is the same native
+ * - kills, outages, moves and damage: what survives depends on the order of requests and on LMDB, which is the same native
  *   library under both;
  * - what the kernel refuses: a full disk, files of other users;
  * - every version of Airflow's tables on every database: this is SQL through drivers in plain JavaScript.
@@ -44,6 +44,7 @@ const NOT_TWICE = [
   'airflow-db-server',
   'airflow-db-sqlite',
   'names-fuzz',
+  'teams-moves',
   'install',
   'security-canaries',
 ]
@@ -130,7 +131,7 @@ async function suite(part, node, project, without = []) {
   )
 }
 
-/** Runs the tests that work with any Vault server against OpenBao, and those of Airflow's logins there. */
+/** Runs the tests that work with any Vault server against OpenBao, and those of Airflow's logins and teams there. */
 async function otherServer() {
   if (!isWanted('openbao')) return
   const problem = installOpenBao()
@@ -139,8 +140,8 @@ async function otherServer() {
     return
   }
   const noAirflow = await makePythonEnvironments()
-  if (noAirflow !== undefined) skip("Airflow's logins at OpenBao", noAirflow)
-  await suite('openbao', process.execPath, 'openbao', noAirflow === undefined ? [] : ['airflow-auth'])
+  if (noAirflow !== undefined) skip('Airflow at OpenBao', noAirflow)
+  await suite('openbao', process.execPath, 'openbao', noAirflow === undefined ? [] : ['airflow-auth', 'team-tasks'])
 }
 
 /**

@@ -51,6 +51,9 @@ export {
   briefVersion,
   FIRST_WITH_JWT,
   logsInWithJwt,
+  takesPathLists,
   type Provider,
   providerOf,
 } from './versions.ts'
+export { type PodTemplate, renderPodTemplate } from './pod-template.ts'
+export { type ProcessKind, type TeamProcess, teamProcess } from './team-process.ts'

@@ -42,13 +42,19 @@ export interface ComposeService {
   readonly host: string | undefined
   /** Whether the container uses the network of its host, because its Vault listens on loopback alone. */
   readonly sharesNetwork: boolean
+  /** Which services these lines are for. Default: all of Airflow. */
+  readonly purpose?: string | undefined
+  /** The arguments of `airflow`. Default: the service keeps its own. */
+  readonly command?: readonly string[] | undefined
 }
 
 /** Returns the lines to add to a service in a compose file. */
-export function renderComposeService({ settings, user, mounts, host, sharesNetwork }: ComposeService): string {
+export function renderComposeService(service: ComposeService): string {
+  const { settings, user, mounts, host, sharesNetwork, purpose, command } = service
   const text = (value: string): string => JSON.stringify(value.replaceAll('$', '$$$$'))
   return lines(
-    '# for every Airflow service, for example under x-airflow-common',
+    `# for ${purpose ?? 'every Airflow service, for example under x-airflow-common'}`,
+    ...(command === undefined ? [] : [`command: [${command.map(text).join(', ')}]`]),
     ...(user === undefined ? [] : [`user: "${user}:0"`]),
     ...(sharesNetwork ? ['network_mode: host'] : []),
     ...(host === undefined ? [] : ['extra_hosts:', `  - ${text(`${host}:host-gateway`)}`]),

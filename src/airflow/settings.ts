@@ -19,7 +19,7 @@
  * keywords, because hvac does not read VAULT_NAMESPACE.
  */
 import type { Json, Sensitive } from '../sensitive/index.ts'
-import { isAtLeast, parseVersion, versionWarnings } from './versions.ts'
+import { isAtLeast, parseVersion, takesPathLists, versionWarnings } from './versions.ts'
 
 /** Where Airflow finds its Vault, and its secrets there. */
 export interface BackendOptions {
@@ -31,8 +31,9 @@ export interface BackendOptions {
   readonly address: string
   /** KV version 2, without slashes around it and without `data/`. */
   readonly mount: string
-  readonly connectionsPath: string
-  readonly variablesPath: string
+  /** One folder, or several in the order in which they are asked. */
+  readonly connectionsPath: string | readonly string[]
+  readonly variablesPath: string | readonly string[]
   /** Where the auth method is mounted below `auth/`. */
   readonly authMount: string
   /** The login without a credential. Default: with AppRole. */
@@ -69,6 +70,8 @@ export interface SettingsOptions extends BackendOptions {
   readonly options?: readonly VaultOption[] | undefined
   /** Absolute path of the JSON file with the whole kwargs, as Airflow's processes see it. */
   readonly kwargsFile: string
+  /** Also sets the backend of tasks on Airflow 3, so that none from a common airflow.cfg counts. Default false. */
+  readonly isWorkerLocal?: boolean | undefined
 }
 
 export interface KwargsOptions extends BackendOptions {
@@ -107,12 +110,17 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
   checkOptions(options)
   const { airflowVersion, providerVersion, address, kwargsFile, platform } = options
   checkFile('kwargsFile', kwargsFile)
+  const backend = [
+    { key: 'backend', value: BACKEND },
+    platform === undefined
+      ? { key: 'backend_kwargs_cmd', value: `cat ${shellQuote(kwargsFile)}` }
+      : { key: 'backend_kwargs', value: inOneLine(platformKwargs(options, platform)) },
+  ]
+  const hasWorkers = options.isWorkerLocal === true && isAtLeast(parseVersion(airflowVersion, 'airflow'), [3, 0, 0])
   return {
     settings: [
-      { section: 'secrets', key: 'backend', value: BACKEND },
-      platform === undefined
-        ? { section: 'secrets', key: 'backend_kwargs_cmd', value: `cat ${shellQuote(kwargsFile)}` }
-        : { section: 'secrets', key: 'backend_kwargs', value: inOneLine(platformKwargs(options, platform)) },
+      ...backend.map((one) => ({ section: 'secrets', ...one })),
+      ...(hasWorkers ? backend.map(({ key, value }) => ({ section: 'workers', key: `secrets_${key}`, value })) : []),
       ...(options.options ?? []).map(({ option, key }): AirflowSetting => {
         const [section = '', name = ''] = option.split('.')
         return { section, key: `${name}_secret`, value: key }
@@ -174,8 +182,8 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
     ...login,
     mount_point: mount,
     kv_engine_version: 2,
-    connections_path: connectionsPath,
-    variables_path: variablesPath,
+    connections_path: oneOrList(connectionsPath),
+    variables_path: oneOrList(variablesPath),
     // `null` when no configuration options are in Vault. Without this key Airflow would look there for each `*_secret`
     // option.
     config_path: configPath,
@@ -191,6 +199,11 @@ function kwargsWith(login: Kwargs, options: BackendOptions): Kwargs {
   }
 }
 
+function oneOrList(paths: string | readonly string[]): Json {
+  const [first = '', ...more] = [paths].flat()
+  return more.length === 0 ? first : paths
+}
+
 /** Quotes text so that a POSIX shell and Python's `shlex` read it as exactly this one word. */
 export function shellQuote(text: string): string {
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`
@@ -201,7 +214,15 @@ function checkOptions(options: BackendOptions): void {
   parseVersion(options.providerVersion, 'provider')
   const { caCert, clientCert } = options
   parseAddress(options.address)
-  for (const name of ['mount', 'connectionsPath', 'variablesPath', 'authMount'] as const) checkPath(name, options[name])
+  for (const name of ['mount', 'connectionsPath', 'variablesPath', 'authMount'] as const) {
+    const paths = [options[name]].flat()
+    for (const path of paths) checkPath(name, path)
+    if (paths.length > 1 && !takesPathLists(options.providerVersion))
+      throw new AirflowSettingsError(
+        name,
+        `provider ${options.providerVersion} takes one folder as ${name}, not a list`,
+      )
+  }
   if (caCert !== undefined) checkFile('caCert', caCert)
   if (clientCert !== undefined) checkFile('clientCert', clientCert)
 }

@@ -49,6 +49,19 @@ export function logsInWithJwt(provider: string): boolean {
   return isAtLeast(parseVersion(provider, 'provider'), parseVersion(FIRST_WITH_JWT, 'provider'))
 }
 
+/**
+ * Whether the provider takes a list of folders as `connections_path` and `variables_path`. With an older one a list
+ * stops every command of Airflow, so a version that cannot be read gets none either.
+ */
+export function takesPathLists(provider: string): boolean {
+  try {
+    return isAtLeast(parseVersion(provider, 'provider'), [4, 8, 0])
+  } catch (error) {
+    if (error instanceof AirflowVersionError) return false
+    throw error
+  }
+}
+
 const OLDEST = { airflow: [2, 0, 0], provider: [2, 0, 0] } as const
 const NAMES = { airflow: 'Airflow', provider: 'apache-airflow-providers-hashicorp' } as const
 const EXAMPLES = { airflow: '3.3 or 3.3.2', provider: '4.8 or 4.8.4' } as const

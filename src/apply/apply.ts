@@ -1,9 +1,10 @@
 /**
  * Carries out a plan: writes to Vault what the plan says, and deletes what it says. This is the only bulk writer.
  *
- * The work is done in stages: mount and auth method, policies, roles, entries, then deletions. Inside a stage a limited
- * number of changes run in parallel. When a change fails, the changes that depend on it are skipped, and all others go
- * on. Each change is either finished or not begun: an interruption waits for those under way.
+ * The work is done in stages: mount and auth method, policies, roles, moves, entries, copies, then deletions.
+ * Inside a stage a limited number of changes run in parallel. When a change fails, the changes that depend on it are
+ * skipped, and all others go on. Each change is either finished or not begun: an interruption
+ * waits for those under way.
  */
 import { type Bound, mapBounded } from '../concurrency/index.ts'
 import type { Hub, HubAccess, ResolvedEntry } from '../hub/index.ts'
@@ -16,6 +17,7 @@ import { type AnswerBook, askForAnswers, type Prompt } from './prompts.ts'
 import { type ApplyReport, type ChangeResult, failed, type Outcome, resultOf } from './report.ts'
 import { inWaves, type Sources, sourcesOf } from './waves.ts'
 import { type EntryWriter, markEntry, writeEntry } from './write-entry.ts'
+import { writePlace } from './write-place.ts'
 import { notDeclared, type SettingsWriter, writeSettings } from './write-settings.ts'
 
 export interface ApplyOptions {
@@ -44,8 +46,7 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
   const resolved = new Map(options.resolved.map((one) => [addressOf(one.entry.kind, one.entry.id), one]))
   const sources = sourcesOf(plan.changes, resolved)
   const results = new Map<Change, ChangeResult>()
-  const drifted = plan.drifted.map(({ address }) => address)
-  const gate = new Gate({ access: options.access, mount: options.hub.vault.mount, sources, drifted, signal })
+  const gate = new Gate({ access: options.access, hub: options.hub, sources, plan, signal })
   const answers = await askForAnswers(plan.changes, resolved, prompt, signal)
   const carryOut = executor(options, resolved, answers)
   for (const stage of stagesOf(plan.changes, sources)) {
@@ -72,9 +73,12 @@ function stagesOf(changes: readonly Change[], sources: Sources): Change[][] {
   const deletions = changes.filter(({ action }) => action === 'delete')
   const of = (all: readonly Change[], kinds: readonly ResourceKind[]): Change[] =>
     all.filter(({ kind }) => kinds.includes(kind))
+  const at = (kind: 'move' | 'copy' | undefined): Change[] => writes.filter(({ place }) => place?.kind === kind)
   return [
     ...FIRST_STAGES.map((kinds) => of(writes, kinds)),
-    ...inWaves(of(writes, ENTRIES), sources),
+    at('move'),
+    ...inWaves(of(at(undefined), ENTRIES), sources),
+    at('copy'),
     ...LAST_STAGES.map((kinds) => of(deletions, kinds)),
   ]
 }
@@ -93,9 +97,20 @@ function executor(
     random,
     marksOf: (one) => entryMarks(hub, one),
   }
-  return async (change) => {
-    if (change.action === 'delete') return deleteObject(change, { client, hub })
-    const { kind } = change
+  /** The version that each moved entry has at its new path. A change of its fields follows that one. */
+  const moved = new Map<Address, number | undefined>()
+  return async (planned) => {
+    if (planned.action === 'delete') return deleteObject(planned, { client, hub })
+    const { kind, address, place, cas } = planned
+    if (place?.kind === 'move' || place?.kind === 'copy') {
+      // While a hub moves, the first copy is the one in its owner's folder. An undeclared entry has no other.
+      const [first = place.path] = resolved.get(address)?.entry.copies ?? []
+      const withHistory = place.kind === 'move' || (hub.teams === 'moving' && place.path === first)
+      const outcome = await writePlace(place, cas, { client, hub, withHistory })
+      if (place.kind === 'move' && outcome.status === 'applied') moved.set(address, outcome.version)
+      return outcome
+    }
+    const change = { ...planned, cas: moved.get(address) ?? cas }
     if (kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role') {
       return writeSettings(kind, change, settings)
     }

@@ -1,5 +1,5 @@
 /**
- * Deletes what the hub no longer declares. Of an entry only the version that the plan saw is deleted, and softly: the
+ * Deletes what the hub no longer declares. Of an original only the version that the plan saw is deleted, and softly: the
  * metadata and the older versions stay, and `undelete` brings the version back. Policies and roles have no versions, so
  * it is checked once more that they are still Plenum's.
  */
@@ -10,9 +10,9 @@ import {
   deletePolicy,
   deleteRole,
   deleteSecretVersion,
-  readMetadata,
   readPolicy,
   readRole,
+  readSecretVersions,
   type VaultClient,
 } from '../vault/index.ts'
 import { placesOf } from './places.ts'
@@ -51,14 +51,15 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
   return { status: 'applied' }
 }
 
-async function deleteEntry({ kind, address, cas }: Change, { client, hub }: Deleter): Promise<Outcome> {
-  const place = placesOf(hub).find((one) => one.kind === kind)
-  const path = `${place?.folder ?? ''}/${idOf(address)}`
+async function deleteEntry({ kind, address, cas, place }: Change, { client, hub }: Deleter): Promise<Outcome> {
+  const path = place?.path ?? `${placesOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
   const { mount } = hub.vault
-  const metadata = await readMetadata(client, mount, path)
+  const metadata = await readSecretVersions(client, mount, path)
   if (metadata === undefined) return { status: 'applied' }
   if (metadata.currentVersion !== cas) return DRIFTED_MEANWHILE
-  await deleteSecretVersion(client, mount, path, cas)
+  // Whoever reads a folder can ask for older versions, which often have the same password.
+  const versions = place?.kind === 'surplus' ? metadata.versions.map(({ version }) => version) : cas
+  await deleteSecretVersion(client, mount, path, versions)
   return { status: 'applied', version: cas }
 }
 

@@ -51,6 +51,7 @@ interface Question {
 }
 
 function questionsOf(change: Change, resolved: ResolvedEntry | undefined): Question[] {
+  if (change.place !== undefined) return []
   if (resolved === undefined || (change.action !== 'create' && change.action !== 'update')) return []
   const added = new Set(change.fields.filter((one) => one.change === 'added').map(({ field }) => field))
   return [...resolved.fields].flatMap(([field, how]): Question[] => {

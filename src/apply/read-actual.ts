@@ -9,8 +9,8 @@
  * entries below the hub's three folders, and those that `vault` references name.
  */
 import { type Bound, mapBounded } from '../concurrency/index.ts'
-import type { Hub, HubAccess } from '../hub/index.ts'
-import { type Actual, type ActualSettings, addressOf, type Desired } from '../plan/index.ts'
+import { folderOfPolicy, type Hub, type HubAccess, teamFolders } from '../hub/index.ts'
+import { type Actual, type ActualSettings, addressOf, type Desired, idOf } from '../plan/index.ts'
 import type { FingerprintKey } from '../sensitive/index.ts'
 import { type AuthMountInfo, type MountInfo, readMount, readMounts, type VaultClient } from '../vault/index.ts'
 import { authAt } from './auth-at.ts'
@@ -60,7 +60,10 @@ export async function readActual(client: VaultClient, options: ReadActualOptions
   const mounts = [...(mayHaveRoles ? [access.authMount] : []), ...foreign.mounts]
   const roles = await mapBounded(mounts, 1, (at) => readRoles(client, at, policies, hidden, options))
   const mayHaveEntries = mount === 'hidden' || (mount?.type === 'kv' && mount.version === '2')
-  const entries = mayHaveEntries ? await readEntries(client, hidden, options) : []
+  // The policy of a team that plenum.yaml no longer has shows that its folders are still to be emptied.
+  const former = policies.flatMap(({ address, managed }) => (managed ? (folderOfPolicy(hub, idOf(address)) ?? []) : []))
+  const teams = [...new Set([...teamFolders(hub), ...former])]
+  const entries = mayHaveEntries ? await readEntries(client, hidden, teams, options) : []
   const methods = [...authSettings(access, auth), ...foreign.found]
   const settings = [...mountSettings(hub, mount), ...methods, ...policies, ...roles.flat()]
   return [...settings, ...entries, ...hidden.found()]

@@ -5,56 +5,59 @@
  * 10,000 entries reads almost nothing.
  *
  * For one project, its own entries are read, and of those that no project declares the metadata, which says whose they
- * are. What other projects declare costs nothing but its line in the list of the folder.
+ * are. What other projects declare costs nothing but its line in the list of the common folder, and not even that where
+ * teams are apart.
  */
 import { mapBounded } from '../concurrency/index.ts'
-import { flattenData, type Hub, isMarkedFor, PROJECT, projectFolder } from '../hub/index.ts'
-import { type Actual, type ActualEntry, addressOf, type Desired, type DesiredEntry } from '../plan/index.ts'
-import { type Fingerprint, fingerprint } from '../sensitive/index.ts'
-import { listAllSecrets, readMetadata, readSecret, type SecretData, type VaultClient } from '../vault/index.ts'
+import { foldersOfProject } from '../hub/index.ts'
+import { type Actual, type Address, addressOf, type Desired, type DesiredEntry } from '../plan/index.ts'
+import { listAllSecrets, type VaultClient } from '../vault/index.ts'
+import { EntryReader, projectIn } from './entry-reader.ts'
 import type { Hidden } from './hidden.ts'
-import { locate, type Place, placesOf } from './places.ts'
+import { locate, placesOf } from './places.ts'
 import type { ReadActualOptions } from './read-actual.ts'
-import { foldFields } from './source.ts'
 import { SourceBook } from './source-book.ts'
 
-export async function readEntries(client: VaultClient, hidden: Hidden, options: ReadActualOptions): Promise<Actual[]> {
+/** `teams` are the names of the team folders, those of former teams too. */
+export async function readEntries(
+  client: VaultClient,
+  hidden: Hidden,
+  teams: readonly string[],
+  options: ReadActualOptions,
+): Promise<Actual[]> {
   const { desired, hub, key, concurrency, onProgress } = options
-  const places = placesOf(hub)
+  const places = placesOf(hub, teams)
   const entries = desired.filter(isEntry)
-  const declared = new Map(entries.map((entry) => [entry.path, entry]))
+  const byPath = new Map(entries.flatMap((entry) => [entry.path, ...(entry.copies ?? [])].map((path) => [path, entry])))
+  const byAddress = new Map<Address | undefined, DesiredEntry>(entries.map((entry) => [entry.address, entry]))
+  const addressAt = (path: string): Address | undefined => {
+    const located = locate(places, path)
+    return located && addressOf(located.kind, located.id)
+  }
   const sources = new SourceBook(entries, places, key)
   const project = projectIn(options)
-  const listed = await listPaths(client, foldersOf(hub, places, project), [...declared.keys()], hidden, options)
-  const ofOthers = new Set(
-    hub.entries.flatMap((one) => (project === undefined || one.project === project ? [] : one.path)),
+  const folders = project === undefined ? placesOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, project)
+  const listed = await listPaths(client, folders, [...byPath.keys()], hidden, options)
+  const outside = [...byPath.keys()].filter((path) => !folders.some((folder) => path.startsWith(`${folder}/`)))
+  const ofOthers = new Set<Address | undefined>(
+    hub.entries.flatMap((one) => (project === undefined || one.project === project ? [] : addressOf(one.kind, one.id))),
   )
-  const reader = new EntryReader(client, places, sources, options)
-  const all = [...new Set([...listed, ...sources.paths])]
-  const isStranger = (path: string): boolean => listed.has(path) && !ofOthers.has(path)
-  const paths = all.filter(
-    (path) => declared.has(path) || sources.has(path) || (options.undeclared !== 'ignored' && isStranger(path)),
-  )
+  const reader = new EntryReader(client, { ...options, places, sources, hasTeams: teams.length > 0 })
+  const reads = [...new Set([...listed, ...outside, ...sources.paths])].flatMap((path) => {
+    const entry = byPath.get(path) ?? byAddress.get(addressAt(path))
+    if (entry !== undefined) return [() => reader.declared(entry, path)]
+    const isStranger = listed.has(path) && !ofOthers.has(addressAt(path))
+    const isWanted = sources.has(path) || (options.undeclared !== 'ignored' && isStranger)
+    return isWanted ? [() => reader.undeclared(path, isStranger)] : []
+  })
   let done = 0
-  const read = await mapBounded(paths, concurrency, async (path) => {
-    const entry = declared.get(path)
-    const found = entry === undefined ? await reader.undeclared(path, isStranger(path)) : await reader.declared(entry)
+  const read = await mapBounded(reads, concurrency, async (one) => {
+    const found = await one()
     done += 1
-    onProgress?.(done, paths.length)
+    onProgress?.(done, reads.length)
     return found
   })
   return [...read.filter((entry) => entry !== undefined), ...sources.found()]
-}
-
-function projectIn({ undeclared }: ReadActualOptions): string | undefined {
-  return typeof undeclared === 'object' ? undeclared.project : undefined
-}
-
-/** The folders to list. Of the projects' secrets it is only the project's own folder, when there is one to look at. */
-function foldersOf({ vault }: Hub, places: readonly Place[], project: string | undefined): string[] {
-  return places.map(({ kind, folder }) =>
-    kind === 'secret' && project !== undefined ? projectFolder(vault, project) : folder,
-  )
 }
 
 async function listPaths(
@@ -76,81 +79,6 @@ async function listPaths(
     for (const path of found) paths.add(path)
   }
   return paths
-}
-
-class EntryReader {
-  readonly #client: VaultClient
-  readonly #places: readonly Place[]
-  readonly #sources: SourceBook
-  readonly #options: ReadActualOptions
-
-  constructor(client: VaultClient, places: readonly Place[], sources: SourceBook, options: ReadActualOptions) {
-    this.#client = client
-    this.#places = places
-    this.#sources = sources
-    this.#options = options
-  }
-
-  async declared(entry: DesiredEntry): Promise<ActualEntry | undefined> {
-    const { hub, exactNumbers = false, signal } = this.#options
-    const { kind, address, path } = entry
-    const read = await readSecret(this.#client, hub.vault.mount, path, {
-      exactNumbers: exactNumbers && kind === 'secret',
-      signal,
-    })
-    if (read.kind === 'absent') return undefined
-    const { version, customMetadata: metadata } = read
-    const common = { kind, address, path, version, metadata, managed: isMarkedFor(metadata, hub.name) }
-    if (read.kind === 'deleted') return { ...common, deleted: true, fields: new Map(), changedAt: read.changedAt }
-    this.#sources.note(path, read.data)
-    return { ...common, deleted: false, fields: this.#fingerprints(entry, read.data), changedAt: read.createdAt }
-  }
-
-  /** `isStranger`: whether nobody declares what is in one of the hub's folders. Else it is only the source of a value. */
-  async undeclared(path: string, isStranger: boolean): Promise<ActualEntry | undefined> {
-    const entry = isStranger ? await this.#stranger(path) : undefined
-    if (this.#sources.has(path)) {
-      const { hub, signal } = this.#options
-      const read = await readSecret(this.#client, hub.vault.mount, path, { signal })
-      if (read.kind === 'found') this.#sources.note(path, read.data)
-    }
-    return entry
-  }
-
-  /**
-   * Reads an entry that the hub does not declare. Its metadata shows whose it is. Only if it is Plenum's, and so may
-   * have to be deleted, is its newest version read, to see whether that is deleted already.
-   */
-  async #stranger(path: string): Promise<ActualEntry | undefined> {
-    const { hub, signal } = this.#options
-    const located = locate(this.#places, path)
-    const read = await readMetadata(this.#client, hub.vault.mount, path, signal)
-    if (located === undefined || read === undefined || read.currentVersion === 0) return undefined
-    const { kind, id } = located
-    const metadata = read.customMetadata
-    const managed = isMarkedFor(metadata, hub.name)
-    const project = projectIn(this.#options)
-    if (project !== undefined && !isOfProject(hub, project, path, metadata)) return undefined
-    const secret = managed ? await readSecret(this.#client, hub.vault.mount, path, { signal }) : undefined
-    if (secret?.kind === 'absent') return undefined
-    const version = secret?.version ?? read.currentVersion
-    const deleted = secret?.kind === 'deleted'
-    const address = addressOf(kind, id)
-    return { kind, address, path, version, deleted, fields: new Map(), metadata, managed, changedAt: read.updatedAt }
-  }
-
-  #fingerprints({ kind, external, fields }: DesiredEntry, data: SecretData): Map<string, Fingerprint> {
-    if (external) return new Map()
-    const taken = [...fields].filter(([, field]) => field.kind === 'same').map(([name]) => name)
-    const found = foldFields(flattenData(kind, data), taken)
-    return new Map([...found].map(([name, value]) => [name, fingerprint(value, this.#options.key)]))
-  }
-}
-
-/** By its place, for a secret of the project's services, else by its mark. */
-function isOfProject({ name, vault }: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
-  if (path.startsWith(`${projectFolder(vault, project)}/`)) return true
-  return isMarkedFor(metadata, name) && metadata[PROJECT] === project
 }
 
 function isEntry(one: Desired): one is DesiredEntry {

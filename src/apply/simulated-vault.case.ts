@@ -176,7 +176,13 @@ function listOf(keys: readonly string[]): Answer {
 }
 
 function metadataOf({ versions, custom }: Secret): Json {
-  return { current_version: versions.length, updated_time: TIME, custom_metadata: custom }
+  const each = versions.map((_, index) => [index + 1, versionOf({ versions: versions.slice(0, index + 1), custom })])
+  return {
+    current_version: versions.length,
+    updated_time: TIME,
+    custom_metadata: custom,
+    versions: Object.fromEntries(each),
+  }
 }
 
 function versionOf(secret: Secret | undefined): Json {

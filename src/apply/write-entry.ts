@@ -5,7 +5,7 @@
  * in between the next plan recognises the entry by its value, and marks it. The other way round, the mark would claim a
  * version that somebody else may write.
  */
-import { flattenData, mergeMarks, type ResolvedEntry } from '../hub/index.ts'
+import { flattenData, isCopy, mergeMarks, type ResolvedEntry } from '../hub/index.ts'
 import type { Change } from '../plan/index.ts'
 import type { Json, Sensitive } from '../sensitive/index.ts'
 import {
@@ -83,9 +83,11 @@ async function readBefore(
   if (cas === 0) return { present: new Map(), metadata: {} }
   const read = await readSecret(client, mount, entry.path)
   if (read.kind === 'absent' || read.version !== cas) return 'drifted'
-  if ((read.kind === 'deleted') !== (action === 'create')) return 'drifted'
+  // A copy whose original is gone becomes the original. It keeps its generated values, and none of its marks.
+  const wasCopy = isCopy(read.customMetadata)
+  if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
   const present = read.kind === 'found' ? flattenData(entry.kind, read.data) : new Map<string, Sensitive<Json>>()
-  return { present, metadata: read.customMetadata }
+  return { present, metadata: wasCopy ? {} : read.customMetadata }
 }
 
 async function writeData(cas: number, path: string, data: SecretData, writer: EntryWriter): Promise<Outcome> {

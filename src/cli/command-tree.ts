@@ -34,6 +34,8 @@ const overwrite = (): Option =>
     '--overwrite',
     'also write what somebody else changed in Vault since Plenum wrote it, or what was there before',
   )
+const atOnce = (): Option =>
+  new Option('--at-once', 'also change the walls between teams in a way that takes secrets from running tasks')
 const project = (): Option =>
   new Option('--project <name>', 'only this project: others may lack values, and nothing of theirs is read or changed')
 
@@ -48,6 +50,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       new Option('--detach', 'run in the background; `plenum down` stops it'),
       yes(),
       overwrite(),
+      atOnce(),
       // `--detach` starts this command again with this option, so that the result goes to the parent process.
       new Option('--report-to-parent').hideHelp(),
     ],
@@ -72,6 +75,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       new Option('--all', 'show every line of a long list'),
       overwrite(),
       project(),
+      atOnce(),
     ],
     examples: [
       'plenum plan',
@@ -86,7 +90,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     summary: 'make Vault what plenum.yaml says',
     description:
       'Shows the plan, asks, and carries it out in parallel, with check-and-set on every write: what somebody else changed meanwhile is reported and not overwritten. Safe to interrupt and to run again.',
-    options: [yes(), overwrite(), new Option('--all', 'show every line of a long list'), project()],
+    options: [yes(), overwrite(), new Option('--all', 'show every line of a long list'), project(), atOnce()],
     examples: ['plenum apply', 'plenum apply --yes', 'plenum apply --project trading', 'plenum apply -e prod'],
     run: async (options, screen) => (await import('./commands/apply.ts')).apply(options, screen),
   },
@@ -115,8 +119,22 @@ export const COMMANDS: readonly CommandSpec[] = [
         summary: 'the [secrets] settings for this Airflow and provider',
         description:
           "Prints the settings that make Airflow read from this hub's Vault. The secret_id stays in a file of mode 0600 that the settings refer to; no secret is printed.",
-        arguments: [new Argument('[format]', 'how').choices(['env', 'cfg', 'json', 'compose']).default('env')],
-        examples: ['plenum airflow config', 'plenum airflow config cfg', 'plenum airflow config compose'],
+        arguments: [new Argument('[format]', 'how').choices(['env', 'cfg', 'json', 'compose', 'pod']).default('env')],
+        options: [
+          new Option('--project <name>', 'with teams apart: the settings of this team'),
+          new Option('--for <process>', 'with teams apart: the process that gets them').choices([
+            'worker',
+            'dag-processor',
+            'triggerer',
+            'api-server',
+          ]),
+        ],
+        examples: [
+          'plenum airflow config',
+          'plenum airflow config cfg',
+          'plenum airflow config compose',
+          'plenum airflow config pod --project trading',
+        ],
         run: async (options, screen, format) =>
           (await import('./commands/airflow-config.ts')).airflowConfig(options, screen, String(format)),
       },

@@ -15,7 +15,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
     ...applyLines(report, paint),
     ...verifyLines(report, paint),
     '',
-    ...airflowLines(report),
+    ...(report.teams === undefined ? airflowLines(report) : teamLines(report.teams)),
   ].join('\n')
 }
 
@@ -61,4 +61,19 @@ function airflowLines({ airflow: { file, lines, example } }: UpReport): string[]
     `${MARGIN}${MARGIN}set -a; . ${file}; set +a`,
     ...(example === undefined ? [] : [`${MARGIN}${MARGIN}airflow connections get ${example}`]),
   ]
+}
+
+function teamLines({ state, settings }: NonNullable<UpReport['teams']>): string[] {
+  const width = Math.max(...settings.map(({ role }) => role.length))
+  const advice =
+    state === 'apart'
+      ? [
+          "A team's workers, DAG processor and triggerer get its settings; the API server and the scheduler get airflow-shared.",
+        ]
+      : [
+          'The walls do not stand while the hub moves. Switch the workers of each team, then DAG processors and triggerers,',
+          'last the API server (airflow-shared), and write  teams: apart . Or give airflow to all, and write  teams: together .',
+        ]
+  const files = settings.map(({ role, file }) => `${MARGIN}${role.padEnd(width)}  ${file}`)
+  return ["Airflow's settings, by role:", ...files, ...advice].map((line) => `${MARGIN}${line}`)
 }

@@ -12,6 +12,16 @@ export const COMMAND = {
     happened: '`plenum.yaml` exists, but Plenum cannot read it',
     mend: 'give yourself the right to read the file; if a folder has that name, rename the folder',
   },
+  'teams-interruption': {
+    happened:
+      'the plan would take secrets from running tasks: it leaves out `teams: moving`, renames a team, removes one that shares objects, or needs new settings on the workers; nothing was changed',
+    mend: 'take the steps of the hint ([teams.md](teams.md)); `--at-once` carries the plan out as it is',
+  },
+  'teams-whole-hub-first': {
+    happened:
+      '`--project`, an import or sync met a Vault whose walls are not yet those of `plenum.yaml`; nothing was changed',
+    mend: 'let whoever runs the hub run `plenum apply` without `--project`',
+  },
   'environment-unknown': {
     happened: '`plenum.yaml` has no environment of that name',
     mend: 'choose another environment with `-e`, or declare this one below `environments`',

@@ -7,7 +7,7 @@ export const HUB = {
   },
   'hub-airflow-auth': {
     happened:
-      '`airflow_auth` has neither `kubernetes` nor `jwt`, or has both; or it would admit everybody, or nobody; or the declared provider cannot log in that way',
+      '`airflow_auth` or an entry of `team_auth` has neither `kubernetes` nor `jwt`, or has both; or it would admit everybody, nobody, or another team; or the declared provider cannot log in that way',
     mend: 'name the service accounts, subjects or claims that are Airflow, as [plenum-yaml.md](plenum-yaml.md#airflow-without-a-stored-credential) shows',
   },
   'hub-auth': {
@@ -122,6 +122,16 @@ export const HUB = {
   'hub-same-path': {
     happened: 'two entries have the same path in Vault, and one would overwrite the other',
     mend: 'rename one of them, or declare it only once',
+  },
+  'hub-share': {
+    happened:
+      '`shared` or `share_with` is malformed or names no project, or a `vault` reference takes a value that is not shared with its project; as a warning: the hub has no key `teams`, so they have no effect',
+    mend: 'write it as [teams.md](teams.md#sharing) shows',
+  },
+  'hub-teams': {
+    happened:
+      '`teams` has an unknown value; or a project or the key of a variable would take the folder of another team, or `shared`',
+    mend: 'write `together`, `moving` or `apart`; rename the project or variable',
   },
   'hub-too-large': {
     happened:

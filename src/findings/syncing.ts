@@ -5,6 +5,14 @@ export const SYNCING = {
       'many rows that sync follows have disappeared at once: the database was probably reset or restored, or is another one; nothing was written',
     mend: 'name the right database; if the rows are really gone, decide with `--keep-gone` or `--delete-gone`, see [sync.md](sync.md#when-much-is-gone-at-once)',
   },
+  'sync-no-team': {
+    happened: 'warning: teams are apart and a row belongs to no declared project, so no task reads it from Vault',
+    mend: 'declare it in a project with `external: true`, and run `plenum apply`',
+  },
+  'sync-copy-changed': {
+    happened: 'sync has not brought a copy of the object up to date, because somebody else has written it',
+    mend: '`plenum plan` shows it; `plenum apply --overwrite` makes it equal to the original',
+  },
   'sync-pass-unknown': {
     happened: '`--undelete` names a sync pass that deleted nothing, or whose deleted objects are all back',
     mend: 'list the passes with `plenum sync --undelete --dry-run`',

@@ -10,13 +10,13 @@
  *   precedence over it. Whoever may write roles by prefix can therefore make their secret-ids. So the rules of CI give
  *   each role by its whole name.
  */
-import { optionPath, ownFolder, projectFolder } from './layout.ts'
+import { OBJECT_KINDS, objectFolder, optionKey, ownFolder, projectFolder } from './layout.ts'
 import type { Hub } from './hub.ts'
 import type { PolicyRule } from './policy-text.ts'
 
 export const AUTH_MOUNT = 'approle'
-const ROLES = `auth/${AUTH_MOUNT}/role`
-const POLICIES = 'sys/policies/acl'
+export const ROLES: string = `auth/${AUTH_MOUNT}/role`
+export const POLICIES = 'sys/policies/acl'
 
 /** The beginning of the names of the hub's policies and roles. A policy and its role have the same name. */
 export function namePrefix(hub: Pick<Hub, 'name'>): string {
@@ -27,22 +27,24 @@ export function namePrefix(hub: Pick<Hub, 'name'>): string {
  * Airflow may read anything in the folders of connections and variables, declared or not: a missing secret is then a
  * 404, and Airflow goes on to the next backend. After a 403 it logs an error, and from provider 4.8.1 on logs in once
  * more for nothing. It may do nothing else there: the backend never lists and never looks at metadata.
+ *
+ * `teams` are the folders that it reads; `undefined` stands for the common one.
  */
-export function airflowRules({ vault, airflow }: Hub): PolicyRule[] {
+export function airflowRules(hub: Hub, teams: readonly (string | undefined)[]): PolicyRule[] {
+  const { vault, airflow } = hub
   return [
-    {
-      path: { below: `${vault.mount}/data/${vault.connections}` },
-      capabilities: ['read'],
-      why: 'connections; a miss is 404, not 403',
-    },
-    {
-      path: { below: `${vault.mount}/data/${vault.variables}` },
-      capabilities: ['read'],
-      why: 'variables; a miss is 404, not 403',
-    },
+    ...teams.flatMap((team) =>
+      OBJECT_KINDS.map(
+        (kind): PolicyRule => ({
+          path: { below: `${vault.mount}/data/${objectFolder(vault, kind, team)}` },
+          capabilities: ['read'],
+          why: `${kind}s; a miss is 404, not 403`,
+        }),
+      ),
+    ),
     ...[...airflow.options].map(
       ([option, secret]): PolicyRule => ({
-        path: { exact: `${vault.mount}/data/${optionPath(vault, secret)}` },
+        path: { exact: `${vault.mount}/data/${vault.projects}/${optionKey(hub, secret)}` },
         capabilities: ['read'],
         why: `Airflow's own option ${option}`,
       }),
@@ -50,8 +52,9 @@ export function airflowRules({ vault, airflow }: Hub): PolicyRule[] {
   ]
 }
 
-export function projectRules({ vault }: Hub, project: string): PolicyRule[] {
-  const folder = projectFolder(vault, project)
+export function projectRules(hub: Hub, project: string): PolicyRule[] {
+  const { vault } = hub
+  const folder = projectFolder(hub, project)
   return [
     { path: { below: `${vault.mount}/data/${folder}` }, capabilities: ['read'], why: "the project's own secrets" },
   ]
@@ -184,26 +187,32 @@ export function platformRoleRules(hub: Hub, mounts: readonly string[], rights: '
  * Rights to see what is there: engines, auth methods, names of policies and roles, and what entries are copied from.
  */
 function stateRules(hub: Hub): PolicyRule[] {
-  const { vault } = hub
-  const sources = hub.entries.flatMap(({ fields }) =>
-    [...fields.values()].flatMap((one) => (one.kind === 'vault' ? [one.path] : [])),
-  )
-  const foreign = [...new Set(sources)]
-    .filter((path) => !foldersOf(hub).some((folder) => path.startsWith(`${folder}/`)))
-    .sort()
   return [
-    { path: { exact: 'sys/mounts' }, capabilities: ['read'], why: 'see which engines are mounted' },
-    { path: { exact: 'sys/auth' }, capabilities: ['read'], why: 'see which auth methods are enabled' },
+    ...MOUNT_RULES,
     { path: { exact: POLICIES }, capabilities: ['list'], why: 'names of policies' },
     { path: { exact: ROLES }, capabilities: ['list'], why: 'names of roles' },
-    ...foreign.map(
-      (path): PolicyRule => ({
-        path: { exact: `${vault.mount}/data/${path}` },
-        capabilities: ['read'],
-        why: 'a value is copied from here',
-      }),
-    ),
+    ...sourceRules(hub, foldersOf(hub)),
   ]
+}
+
+export const MOUNT_RULES: readonly PolicyRule[] = [
+  mayRead('sys/mounts', 'see which engines are mounted'),
+  mayRead('sys/auth', 'see which auth methods are enabled'),
+]
+
+/** Rights to read what entries take values from, as far as it lies outside of `folders`. */
+export function sourceRules({ vault, entries }: Hub, folders: readonly string[]): PolicyRule[] {
+  const sources = entries.flatMap(({ fields }) =>
+    [...fields.values()].flatMap((one) => (one.kind === 'vault' ? [one.path] : [])),
+  )
+  return [...new Set(sources)]
+    .filter((path) => !folders.some((folder) => path.startsWith(`${folder}/`)))
+    .sort()
+    .map((path) => mayRead(`${vault.mount}/data/${path}`, 'a value is copied from here'))
+}
+
+export function mayRead(exact: string, why: string): PolicyRule {
+  return { path: { exact }, capabilities: ['read'], why }
 }
 
 /** The rights on an entry, for each part of the KV API that leads to it. */
@@ -211,7 +220,7 @@ type OnEntries = readonly (Pick<PolicyRule, 'capabilities' | 'parameters' | 'why
   readonly api: 'data' | 'metadata' | 'delete' | 'undelete' | 'destroy'
 })[]
 
-const CI_ON_ENTRIES: OnEntries = [
+export const CI_ON_ENTRIES: OnEntries = [
   {
     api: 'data',
     capabilities: ['create', 'read', 'update'],
@@ -252,7 +261,7 @@ const OPERATOR_ON_ENTRIES: OnEntries = [
   { api: 'destroy', capabilities: ['create', 'update'], why: 'remove versions for good, after a leak' },
 ]
 
-function entryRules(mount: string, folders: readonly string[], rights: OnEntries): PolicyRule[] {
+export function entryRules(mount: string, folders: readonly string[], rights: OnEntries): PolicyRule[] {
   return folders.flatMap((folder) =>
     rights.map(({ api, ...rest }): PolicyRule => ({ path: { below: `${mount}/${api}/${folder}` }, ...rest })),
   )

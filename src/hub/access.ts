@@ -7,33 +7,51 @@
  *   plenum-<hub>-sync                `plenum sync`: connections and variables, and its own key
  *   plenum-<hub>-operator            a person who runs the hub
  *
+ * Where teams are apart, these take the place of Airflow's role. While a hub moves, the first two stand beside it.
+ *
+ *   plenum-<hub>-team-<project>      a team's workers, DAG processor and triggerer: its own and the shared objects
+ *   plenum-<hub>-airflow-shared      the API server and the scheduler: the objects that are shared with all
+ *   plenum-<hub>-ci-<project>        a team's pipeline: plan, apply and verify with `--project`
+ *
  * Each reader has a role, and each role a policy of the same name. They are AppRole roles, except where a reader logs in
- * with the identity that its platform gives it. In Airflow every task reads through Airflow's role:
- * a project's connections are not hidden from the tasks of other projects. What only one project may see belongs into
- * its `secrets`.
+ * with the identity that its platform gives it.
  */
 import type { Json } from '../sensitive/index.ts'
 import {
   AUTH_MOUNT,
   airflowRules,
   ciRules,
+  mayRead,
   namePrefix,
   operatorRules,
   platformRoleRules,
+  POLICIES,
   projectRules,
   syncRules,
 } from './access-policies.ts'
 import type { Hub, PlatformLogin, VaultTarget } from './hub.ts'
+import { SHARED, vaultNameOf } from './layout.ts'
+import { teamCiRules } from './team-ci-policy.ts'
 import { admissionSettings } from './platform-login.ts'
 import { policyText, type PolicyRule } from './policy-text.ts'
 import { roleSettings, SETTING_NAMES, tokenSettings } from './role-settings.ts'
 
 export type RolePurpose =
   | { readonly kind: 'airflow' }
-  | { readonly kind: 'project'; readonly project: string }
+  | { readonly kind: 'shared' }
+  | OfProject<'project'>
+  | OfProject<'team'>
+  | OfProject<'team-ci'>
   | { readonly kind: 'ci' }
   | { readonly kind: 'sync' }
   | { readonly kind: 'operator' }
+
+interface OfProject<Kind> {
+  readonly kind: Kind
+  readonly project: string
+  /** Default: `project`. */
+  readonly vaultName?: string
+}
 
 export interface HubRole {
   readonly name: string
@@ -62,24 +80,36 @@ export function POLICY_MARK(hub: Pick<Hub, 'name'>): string {
 
 /** `target` is the environment's Vault: it decides how Airflow logs in. Default: with AppRole. */
 export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
-  const login = target?.kind === 'remote' ? target.airflowAuth : undefined
-  const purposes: readonly RolePurpose[] = [
-    { kind: 'airflow' },
-    ...hub.projects.map(({ name }): RolePurpose => ({ kind: 'project', project: name })),
-    { kind: 'ci' },
-    { kind: 'sync' },
-    { kind: 'operator' },
-  ]
-  const roles = purposes.map((purpose): HubRole => {
+  const roles = purposesOf(hub).map((purpose): HubRole => {
     const name = roleName(hub, purpose)
     const role = { name, purpose, policies: [name] }
-    if (purpose.kind !== 'airflow' || login === undefined)
-      return { ...role, settings: { ...roleSettings(purpose.kind, [name]) } }
+    const login = loginOf(purpose, target)
+    if (login === undefined) return { ...role, settings: { ...roleSettings(purpose.kind, [name]) } }
     return { ...role, login, settings: { ...admissionSettings(login), ...tokenSettings(purpose.kind, [name]) } }
   })
   const mounts = platformMethods({ roles }).map(({ mount }) => mount)
   const policies = new Map(roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts)] as const))
   return { authMount: AUTH_MOUNT, policies, roles }
+}
+
+function purposesOf({ teams, projects }: Hub): RolePurpose[] {
+  const each = (kind: 'project' | 'team' | 'team-ci'): RolePurpose[] =>
+    projects.map(({ name, vaultName }) => ({ kind, project: name, ...(vaultName === undefined ? {} : { vaultName }) }))
+  return [
+    ...(teams === 'apart' ? [] : [{ kind: 'airflow' } as const]),
+    ...(teams === undefined ? [] : [{ kind: 'shared' } as const, ...each('team')]),
+    ...each('project'),
+    ...(teams === 'apart' ? each('team-ci') : []),
+    { kind: 'ci' },
+    { kind: 'sync' },
+    { kind: 'operator' },
+  ]
+}
+
+function loginOf(purpose: RolePurpose, target: VaultTarget | undefined): PlatformLogin | undefined {
+  if (target?.kind !== 'remote') return undefined
+  if (purpose.kind === 'team') return target.teamAuth?.get(purpose.project)
+  return purpose.kind === 'airflow' || purpose.kind === 'shared' ? target.airflowAuth : undefined
 }
 
 /** The auth methods, besides AppRole, that have roles of this hub. Plenum does not make them. */
@@ -93,51 +123,81 @@ export function roleOf(access: HubAccess, purpose: RolePurpose): HubRole {
   const role = access.roles.find((one) => isSame(one.purpose, purpose))
   if (role !== undefined) return role
   throw new RangeError(
-    `the hub has no role for ${purpose.kind === 'project' ? `project ${purpose.project}` : purpose.kind}`,
+    `the hub has no role for ${'project' in purpose ? `${purpose.kind} ${purpose.project}` : purpose.kind}`,
   )
 }
 
 /** A role's name without what all roles of the hub share: `airflow`, `project-trading`, `ci`, `sync`, `operator`. */
 export function shortRoleName({ purpose }: Pick<HubRole, 'purpose'>): string {
-  return purpose.kind === 'project' ? `project-${purpose.project}` : purpose.kind
+  if (!('project' in purpose)) return purpose.kind === 'shared' ? 'airflow-shared' : purpose.kind
+  return `${purpose.kind === 'team-ci' ? 'ci' : purpose.kind}-${purpose.vaultName ?? purpose.project}`
+}
+
+/** The project that a role serves. Undefined for a role of the whole hub. */
+export function projectOfRole({ purpose }: Pick<HubRole, 'purpose'>): string | undefined {
+  return 'project' in purpose ? purpose.project : undefined
 }
 
 function isSame(a: RolePurpose, b: RolePurpose): boolean {
-  return a.kind === 'project' ? b.kind === 'project' && a.project === b.project : a.kind === b.kind
+  return a.kind === b.kind && projectOfRole({ purpose: a }) === projectOfRole({ purpose: b })
 }
 
 function roleName(hub: Hub, purpose: RolePurpose): string {
   return `${namePrefix(hub)}${shortRoleName({ purpose })}`
 }
 
+/** The team folder that the policy of this name opens. It is known even after plenum.yaml has lost that team. */
+export function folderOfPolicy(hub: Hub, name: string): string | undefined {
+  if (name === roleName(hub, { kind: 'shared' })) return SHARED
+  const prefix = roleName(hub, { kind: 'team', project: '' })
+  return name.startsWith(prefix) ? name.slice(prefix.length) : undefined
+}
+
+/** The policies whose presence shows how far a Vault has moved: the first until teams are apart, the second from `moving` on. */
+export function layoutPolicies(hub: Hub): readonly [common: string, shared: string] {
+  return [roleName(hub, { kind: 'airflow' }), roleName(hub, { kind: 'shared' })]
+}
+
 /** `mounts` are those of the auth methods, besides AppRole, that have roles of this hub. */
 function textOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): string {
-  const mark = POLICY_MARK(hub).replace(/^# /, '')
-  if (purpose.kind === 'project') {
-    const { project } = purpose
-    return policyText([mark, `services of project ${project}: its own secrets`], projectRules(hub, project))
+  const [readers, rules] = contentOf(hub, purpose, mounts)
+  return policyText([POLICY_MARK(hub).replace(/^# /, ''), readers], rules)
+}
+
+function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [readers: string, PolicyRule[]] {
+  switch (purpose.kind) {
+    case 'airflow':
+      return ['Airflow: its connections and variables', airflowRules(hub, [undefined])]
+    case 'shared':
+      return ["Airflow's API server and scheduler: what is shared with all", airflowRules(hub, [SHARED])]
+    case 'team': {
+      const rules = airflowRules(hub, [vaultNameOf(hub, purpose.project), SHARED])
+      return [`tasks of project ${purpose.project}: its own and the shared objects`, rules]
+    }
+    case 'project':
+      return [`services of project ${purpose.project}: its own secrets`, projectRules(hub, purpose.project)]
+    case 'team-ci': {
+      const readers = [roleName(hub, { ...purpose, kind: 'team' }), roleName(hub, { ...purpose, kind: 'project' })]
+      const rules = teamCiRules(hub, purpose.project, { own: roleName(hub, purpose), readers, mounts })
+      return [`the pipeline of project ${purpose.project}`, [...rules, ...layoutRules(hub)]]
+    }
+    case 'ci':
+      return ['a pipeline that runs plenum plan and plenum apply', rulesOfCi(hub, mounts)]
+    case 'sync':
+      return ['plenum sync: what people change in Airflow', [...syncRules(hub), ...layoutRules(hub)]]
+    case 'operator':
+      return ['a person who runs the hub', [...operatorRules(hub), ...platformRoleRules(hub, mounts, 'write')]]
   }
-  const { readers, rules } = POLICIES[purpose.kind]
-  return policyText([mark, readers], rules(hub, mounts))
 }
 
-interface PolicyContent {
-  readonly readers: string
-  readonly rules: (hub: Hub, mounts: readonly string[]) => PolicyRule[]
-}
-
-const POLICIES: Readonly<Record<Exclude<RolePurpose['kind'], 'project'>, PolicyContent>> = {
-  airflow: { readers: 'Airflow: its connections and variables', rules: airflowRules },
-  ci: { readers: 'a pipeline that runs plenum plan and plenum apply', rules: rulesOfCi },
-  sync: { readers: 'plenum sync: what people change in Airflow', rules: syncRules },
-  operator: {
-    readers: 'a person who runs the hub',
-    rules: (hub, mounts) => [...operatorRules(hub), ...platformRoleRules(hub, mounts, 'write')],
-  },
+function layoutRules(hub: Hub): PolicyRule[] {
+  if (hub.teams === undefined) return []
+  return layoutPolicies(hub).map((name) => mayRead(`${POLICIES}/${name}`, 'see whether teams are apart in this Vault'))
 }
 
 function rulesOfCi(hub: Hub, mounts: readonly string[]): PolicyRule[] {
-  const projects = hub.projects.map(({ name }): RolePurpose => ({ kind: 'project', project: name }))
-  const writable = [{ kind: 'airflow' } as const, ...projects].map((purpose) => roleName(hub, purpose))
+  const writable = purposesOf(hub)
+    .filter(({ kind }) => kind !== 'ci' && kind !== 'sync' && kind !== 'operator')
+    .map((purpose) => roleName(hub, purpose))
   return [...ciRules(hub, writable, SETTING_NAMES), ...platformRoleRules(hub, mounts, 'read')]
 }

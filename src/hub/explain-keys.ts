@@ -13,6 +13,8 @@ import { isMapping, valueAt } from './value.ts'
 /** Which kind of mapping stands at this path. */
 function mappingAt(path: DocPath): MappingKind | undefined {
   const [top, , section, key, inner] = path
+  if (top === 'environments' && key === 'team_auth' && path.length > 4)
+    return mappingAt(path.toSpliced(3, 2, 'airflow_auth'))
   switch (path.length) {
     case 0:
       return 'hub'
@@ -72,7 +74,7 @@ function elsewhere(key: string, kind: MappingKind, known: readonly string[]): st
     return `everything that is not a field of a connection belongs below extra; the fields are ${known.join(', ')}`
   if (kind === 'hub' && ['connections', 'variables', 'secrets'].includes(key))
     return `${key} belong below a project: projects: { my-project: { ${key}: … } }`
-  if (kind === 'environment' && key === 'airflow_auth')
+  if (kind === 'environment' && (key === 'airflow_auth' || key === 'team_auth'))
     return 'it belongs beside the address of a Vault: vault: { address: …, airflow_auth: … }; the embedded server has only AppRole, which needs nothing here'
   return `known are ${known.join(', ')}`
 }

@@ -77,6 +77,8 @@ function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   if (path.length === 1 && key === 'version') {
     return { code: 'hub-version', text: 'this version of the file format is not known', hint: 'write  version: 1' }
   }
+  if (path.length === 1 && key === 'teams')
+    return { code: 'hub-teams', text: 'this way to keep teams is not known', hint: 'write together, moving or apart' }
   if (key === 'external')
     return { code: 'hub-external', text: 'external can only be true', hint: 'leave it out otherwise' }
   if (raw === '' || (Array.isArray(raw) && raw.length === 0)) return { code: 'hub-type', text: 'this is empty' }
@@ -92,6 +94,7 @@ const EXPECTED: ReadonlyMap<string, string> = new Map([
   ['object', 'a mapping'],
   ['record', 'a mapping'],
   ['array', 'a list'],
+  ['boolean', 'true or false'],
 ])
 
 function wrongType(expected: string, raw: Json, path: DocPath): Complaint {

@@ -42,17 +42,25 @@ export interface DeclaredEntry {
   readonly project: string
   /** Below the mount, without `data/`: `airflow/connections/project_trading_ibkr`. */
   readonly path: string
+  /** Further paths that Plenum keeps equal to `path`, for readers that cannot reach it. Default: none. */
+  readonly copies?: readonly string[] | undefined
+  /** The other projects whose tasks may read it where teams are apart. Default: none. */
+  readonly sharedWith?: SharedWith
   /** `external`: someone else writes it. It must exist; Plenum never touches it and `fields` is empty. */
   readonly external: boolean
   readonly fields: Fields
   readonly at: Position
 }
 
+export type SharedWith = 'all' | readonly string[]
+
 export interface Project {
   readonly name: string
   readonly owner: string | undefined
   /** The absolute path of the project's own file. Not there when it stands in plenum.yaml. */
   readonly file?: string
+  /** The name of its folders, roles and credentials, which a renamed project keeps. Default: `name`. */
+  readonly vaultName?: string
 }
 
 /** How to reach the Vault of one environment, and how to log in there. */
@@ -76,6 +84,8 @@ export type VaultTarget =
       readonly auth: VaultAuth
       /** How Airflow logs in there. Undefined: with AppRole, and a secret_id that Plenum issues. */
       readonly airflowAuth?: PlatformLogin | undefined
+      /** How the workers of each project log in where teams are apart. Those not named use AppRole. */
+      readonly teamAuth?: ReadonlyMap<string, PlatformLogin> | undefined
     }
 
 export type VaultAuth =
@@ -129,6 +139,8 @@ export interface Hub {
     readonly variables: string
     readonly projects: string
   }
+  /** Whether each team has folders and a role of its own; `layout.ts` has the paths. Default: all share one. */
+  readonly teams?: 'moving' | 'apart' | undefined
   /** Absolute paths. */
   readonly envFiles: readonly string[]
   readonly environments: ReadonlyMap<string, VaultTarget>

@@ -12,10 +12,13 @@
 export { namePrefix } from './access-policies.ts'
 export {
   accessOf,
+  folderOfPolicy,
   type HubAccess,
   type HubRole,
+  layoutPolicies,
   platformMethods,
   POLICY_MARK,
+  projectOfRole,
   roleOf,
   type RolePurpose,
   shortRoleName,
@@ -50,22 +53,43 @@ export type {
 export type { FileContent } from './file-text.ts'
 export { type HubText, LARGEST_HUB, readHubText } from './hub-text.ts'
 export { hubJsonSchema, projectJsonSchema } from './json-schema.ts'
-export { connectionPath, optionPath, ownFolder, projectFolder, projectSecretPath, variablePath } from './layout.ts'
+export {
+  type EntryPaths,
+  foldersOfProject,
+  OBJECT_KINDS,
+  objectFolder,
+  type ObjectKind,
+  objectPath,
+  optionKey,
+  ownFolder,
+  pathsOfObject,
+  projectFolder,
+  projectNamed,
+  SHARED,
+  teamFolders,
+  vaultNameOf,
+} from './layout.ts'
 export { loadHub, type LoadOptions, type ReferenceCheck } from './load.ts'
 export {
+  copyMarks,
   type CustomMetadata,
   HUB,
   isBroughtIn,
+  isCopy,
   isMarked,
   isMarkedFor,
   MANAGED_BY,
   type MarkedSource,
   marksOf,
   mergeMarks,
+  movedMarks,
   OWN_KEYS,
   OWNER,
   PROJECT,
   SOURCE,
+  SYNC_CLAIM,
+  SYNC_HELD,
+  SYNC_VERSION,
   WRITTEN_VERSION,
   writtenVersion,
 } from './marks.ts'
@@ -80,6 +104,9 @@ export {
   resolveText,
 } from './resolve.ts'
 export { accessOfProject, hubOfProject } from './project-part.ts'
+export { centralReader, foldersAsked, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'
+export { BORROWED_FOR } from './team-ci-policy.ts'
 export { placeOfRole, roleIdOf, type RolePlace, rolePlaceOf } from './role-place.ts'
 export { isProjectName, PROJECT_NAME_FORM } from './rules/names.ts'
 export type { WrittenHub } from './written.ts'
+export { KUBERNETES_TOKEN } from './platform-login-schema.ts'

@@ -67,3 +67,34 @@ export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, versi
   const kept = Object.entries(present).filter(([key]) => !OWN_KEYS.includes(key))
   return Object.fromEntries([...kept, ...Object.entries(marks), [WRITTEN_VERSION, String(version)]])
 }
+
+/** On a copy: the path of the original that Plenum keeps it equal to. */
+const COPY_OF = 'plenum-copy-of'
+
+export function isCopy(metadata: CustomMetadata): boolean {
+  return metadata[COPY_OF] !== undefined
+}
+
+/** The whole custom_metadata of a copy. Without a version, the copy is still being made. */
+export function copyMarks(hub: string, original: string, version?: number): CustomMetadata {
+  const written = version === undefined ? {} : { [WRITTEN_VERSION]: String(version) }
+  return { [MANAGED_BY]: PLENUM, [HUB]: hub, [COPY_OF]: original, ...written }
+}
+
+/** The keys in which `plenum sync` names versions; `sync/record.ts` says what they mean. */
+export const SYNC_VERSION = 'sync-version'
+export const SYNC_HELD = 'sync-held'
+export const SYNC_CLAIM: RegExp = /^sync-claim-(?<version>[1-9]\d{0,14})-/
+
+/** The custom_metadata of an entry at its new path, where its versions have numbers that are higher by `shift`. */
+export function movedMarks(metadata: CustomMetadata, shift: number): CustomMetadata {
+  const shifted = (version: string): string => String(Math.max(0, Number(version) + shift))
+  return Object.fromEntries(
+    Object.entries(metadata).flatMap(([key, value]) => {
+      if ([WRITTEN_VERSION, SYNC_VERSION, SYNC_HELD].includes(key)) return [[key, shifted(value)]]
+      if (!SYNC_CLAIM.test(key)) return [[key, value]]
+      const claim = key.replace(/\d+/, shifted)
+      return SYNC_CLAIM.test(claim) ? [[claim, value]] : []
+    }),
+  )
+}

@@ -12,10 +12,11 @@ import { URI_FIELD } from './connection-uri.ts'
 import type { HubDocument } from './document.ts'
 import { joinFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Hub, Project, Reference, VaultAuth, VaultTarget } from './hub.ts'
-import { connectionPath, projectSecretPath, variablePath } from './layout.ts'
+import { type Layout, objectPath, pathsOfObject, projectFolder, vaultNameOf } from './layout.ts'
 import type { Complaint, DocPath } from './messages.ts'
-import { platformLogin } from './platform-login.ts'
+import { platformLogin, teamLogins } from './platform-login.ts'
 import { parsePort } from './port.ts'
+import { readSharedVariable, sharingOf } from './sharing.ts'
 import { findReference, isFileInShort, isMapping, type Mapping, readValue, type ValuePlace } from './value.ts'
 import type {
   WrittenAuth,
@@ -52,45 +53,70 @@ const TEXT_FIELDS = ['description', 'host', 'login', 'password', 'schema'] as co
 
 export function normalise(written: WrittenHub, document: HubDocument, file: string): Draft {
   const folder = dirname(file)
-  const entries = new EntryReader(written.vault, document, folder).read(written)
   const environments = Object.entries(written.environments).map(
     ([name, { vault, listen }]) =>
       [name, vault === 'embedded' ? ({ kind: 'embedded', listen } as const) : remote(vault, folder)] as const,
   )
-  const hub: Hub = {
+  const hub: Omit<Hub, 'entries'> = {
     name: written.hub,
     file,
     folder,
     airflow: { ...written.airflow, options: new Map(Object.entries(written.airflow.options ?? {})) },
     vault: written.vault,
+    ...(written.teams === undefined || written.teams === 'together' ? {} : { teams: written.teams }),
     envFiles: written.env_files.map((path) => resolve(folder, path)),
     environments: new Map(environments),
-    projects: Object.entries(written.projects).map(([name, { owner }]): Project => {
+    projects: Object.entries(written.projects).map(([name, { owner, vault_name: vaultName }]): Project => {
       const own = document.projectFiles.get(name)
-      return own === undefined ? { name, owner } : { name, owner, file: own }
+      return {
+        name,
+        owner,
+        ...(own === undefined ? {} : { file: own }),
+        ...(vaultName === undefined ? {} : { vaultName }),
+      }
     }),
-    entries: entries.map(({ entry }) => entry),
   }
-  return { hub, entries }
+  const read = new EntryReader(hub, document, folder).read(written)
+  const entries = written.teams === undefined ? read : pointingAtOriginals(hub, read)
+  return { hub: { ...hub, entries: entries.map(({ entry }) => entry) }, entries }
+}
+
+/** A `vault` reference may name a declared object by its path in any layout, so that it need not change when the hub moves. */
+function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
+  const originals = new Map(
+    entries.flatMap(({ entry: { kind, id, project, path, copies = [] } }) => {
+      if (kind === 'secret') return []
+      const own = [undefined, vaultNameOf(hub, project)].map((team) => objectPath(hub.vault, kind, id, team))
+      return [...own, ...copies].map((other) => [other, path] as const)
+    }),
+  )
+  const follow = (one: Reference): Reference =>
+    one.kind === 'vault' ? { ...one, path: originals.get(one.path) ?? one.path } : one
+  return entries.map(({ entry, path, fields }) => ({
+    entry: { ...entry, fields: new Map([...entry.fields].map(([name, one]) => [name, follow(one)])) },
+    path,
+    fields: fields.map((field) => ({ ...field, reference: follow(field.reference) })),
+  }))
 }
 
 class EntryReader {
-  readonly #vault: Hub['vault']
+  readonly #hub: Layout
   readonly #document: HubDocument
   readonly #folder: string
   readonly #entries: DraftEntry[] = []
 
-  constructor(vault: Hub['vault'], document: HubDocument, folder: string) {
-    this.#vault = vault
+  constructor(hub: Layout, document: HubDocument, folder: string) {
+    this.#hub = hub
     this.#document = document
     this.#folder = folder
   }
 
-  read({ projects }: WrittenHub): DraftEntry[] {
+  read({ projects, teams }: WrittenHub): DraftEntry[] {
     for (const [project, { connections = {}, variables = {}, secrets = {} }] of Object.entries(projects)) {
       const at = (section: string, id: string): DocPath => ['projects', project, section, id]
       for (const [id, one] of Object.entries(connections)) this.#connection(project, id, one, at('connections', id))
-      for (const [key, one] of Object.entries(variables)) this.#variable(project, key, one, at('variables', key))
+      for (const [key, one] of Object.entries(variables))
+        this.#variable(project, key, one, at('variables', key), teams !== undefined)
       for (const [name, one] of Object.entries(secrets)) this.#secret(project, name, one, at('secrets', name))
     }
     return this.#entries
@@ -107,15 +133,22 @@ class EntryReader {
     const port = typeof written.port === 'string' ? parsePort(written.port) : written.port
     this.#field('port', port, 'port', [...path, 'port'], fields)
     this.#json(['extra'], written.extra ?? {}, [...path, 'extra'], fields)
-    const declared = { kind: 'connection', id, project, path: connectionPath(this.#vault, id) } as const
-    this.#add(declared, written.external === true, fields, path)
+    const declared = { kind: 'connection', id, project, ...sharingOf(written, path, this.#document.findings) } as const
+    this.#add(
+      { ...declared, ...pathsOfObject(this.#hub, 'connection', declared) },
+      written.external === true,
+      fields,
+      path,
+    )
   }
 
-  #variable(project: string, key: string, written: Json, path: DocPath): void {
+  #variable(project: string, key: string, raw: Json, path: DocPath, hasTeams: boolean): void {
+    const { value: written, at, sharing } = readSharedVariable(raw, path, hasTeams, this.#document.findings)
     const external = isMapping(written) && Object.keys(written).length === 1 && written['external'] === true
-    const field = external ? undefined : this.#variableValue(written, path)
+    const field = external ? undefined : this.#variableValue(written, at)
     const fields = field === undefined ? [] : [field]
-    this.#add({ kind: 'variable', id: key, project, path: variablePath(this.#vault, key) }, external, fields, path)
+    const declared = { kind: 'variable', id: key, project, ...sharing } as const
+    this.#add({ ...declared, ...pathsOfObject(this.#hub, 'variable', declared) }, external, fields, path)
   }
 
   #secret(project: string, name: string, written: WrittenSecret, path: DocPath): void {
@@ -130,13 +163,13 @@ class EntryReader {
       kind: 'secret',
       id: `${project}/${name}`,
       project,
-      path: projectSecretPath(this.#vault, project, name),
+      path: `${projectFolder(this.#hub, project)}/${name}`,
     } as const
     this.#add(declared, external, fields, path)
   }
 
   #add(
-    declared: Pick<DeclaredEntry, 'kind' | 'id' | 'project' | 'path'>,
+    declared: Omit<DeclaredEntry, 'external' | 'fields' | 'at'>,
     external: boolean,
     fields: readonly DraftField[],
     path: DocPath,
@@ -264,6 +297,7 @@ function remote(written: WrittenVaultTarget, folder: string): VaultTarget {
     clientKey: inFolder(written.client_key),
     auth: authOf(written.auth, folder),
     airflowAuth: written.airflow_auth && platformLogin(written.airflow_auth),
+    teamAuth: written.team_auth && teamLogins(written.team_auth),
   }
 }
 

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { WrittenPlatformLogin } from './written.ts'
 
 /** Where Kubernetes puts the token of a pod's service account. */
-const KUBERNETES_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
+export const KUBERNETES_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
 
 const nonEmpty = z.string().min(1)
 const names = z.array(nonEmpty).min(1)

@@ -22,6 +22,36 @@ export function platformLogin({ kubernetes, jwt }: WrittenPlatformLogin): Platfo
   return { kind: 'jwt', mount, tokenFile, audience, claims: new Map(bound.map(([name, one]) => [name, listOf(one)])) }
 }
 
+export function teamLogins(written: Readonly<Record<string, WrittenPlatformLogin>>): Map<string, PlatformLogin> {
+  return new Map(
+    Object.entries(written).flatMap(([project, one]) => {
+      const login = platformLogin(one)
+      return login === undefined ? [] : [[project, login]]
+    }),
+  )
+}
+
+/** Whether one identity may be admitted by both. */
+export function admitSame(a: PlatformLogin, b: PlatformLogin): boolean {
+  if (a.mount !== b.mount) return false
+  if (a.kind === 'kubernetes' && b.kind === 'kubernetes')
+    return overlap(a.serviceAccounts, b.serviceAccounts) && overlap(a.namespaces, b.namespaces)
+  if (a.kind !== 'jwt' || b.kind !== 'jwt') return false
+  // The audience keeps nobody out, because a workload chooses the one of its token.
+  return [...a.claims].every(([claim, values]) => overlap(values, b.claims.get(claim) ?? values))
+}
+
+function overlap(some: readonly string[], others: readonly string[]): boolean {
+  return some.some((one) => others.some((other) => covers(one, other) || covers(other, one)))
+}
+
+/** Vault takes a `*` at either end of a name for any text. */
+function covers(pattern: string, name: string): boolean {
+  const text = pattern.replaceAll(/^\*|\*$/g, '')
+  if (pattern.startsWith('*')) return pattern.endsWith('*') ? name.includes(text) : name.endsWith(text)
+  return pattern.endsWith('*') ? name.startsWith(text) : name === text
+}
+
 function listOf(written: WrittenTexts): readonly string[] {
   return typeof written === 'string' ? [written] : written
 }

@@ -11,7 +11,9 @@ export interface PolicyRule {
   readonly path: { readonly exact: string } | { readonly below: string } | { readonly startingWith: string }
   readonly capabilities: readonly PolicyCapability[]
   /** Parameters that a request may have, and the value that each has to have; `any` for every value. Absent: all. */
-  readonly parameters?: Readonly<Record<string, boolean | 'any'>> | undefined
+  readonly parameters?: Readonly<Record<string, boolean | string>> | undefined
+  /** Parameters that a request must have. */
+  readonly required?: readonly string[]
   readonly why: string
 }
 
@@ -19,7 +21,7 @@ export function policyText(header: readonly string[], rules: readonly PolicyRule
   return [header.map((line) => `# ${line}`).join('\n'), ...rules.map(ruleText)].join('\n\n').concat('\n')
 }
 
-function ruleText({ path, capabilities, parameters, why }: PolicyRule): string {
+function ruleText({ path, capabilities, parameters, required, why }: PolicyRule): string {
   const lines = [
     `# ${why}`,
     `path "${patternOf(path)}" {`,
@@ -27,10 +29,11 @@ function ruleText({ path, capabilities, parameters, why }: PolicyRule): string {
   ]
   if (parameters !== undefined) {
     const allowed = Object.entries(parameters).map(
-      ([name, value]) => `    "${name}" = [${value === 'any' ? '' : String(value)}]`,
+      ([name, value]) => `    "${name}" = [${value === 'any' ? '' : JSON.stringify(value)}]`,
     )
     lines.push('  allowed_parameters = {', ...allowed, '  }')
   }
+  if (required !== undefined) lines.push(`  required_parameters = ${JSON.stringify(required)}`)
   return [...lines, '}'].join('\n')
 }
 

@@ -29,6 +29,9 @@ export function withProjectFiles(document: HubDocument, sources: ProjectFileSour
   return reader.found.size === 0 ? document : joined(document, { ...plain, projects: whole }, reader.found)
 }
 
+/** This key stays in plenum.yaml, because it decides which folders of Vault the project gets. */
+const VAULT_NAME = 'vault_name'
+
 /** A project's own file. */
 interface Part {
   readonly file: string
@@ -37,7 +40,8 @@ interface Part {
 }
 
 function joined(document: HubDocument, plain: Json, parts: ReadonlyMap<string, Part>): HubDocument {
-  const partAt = (path: DocPath): Part | undefined => (path[0] === 'projects' ? parts.get(String(path[1])) : undefined)
+  const partAt = (path: DocPath): Part | undefined =>
+    path[0] === 'projects' && path[2] !== VAULT_NAME ? parts.get(String(path[1])) : undefined
   const locate = (spot: Spot) => {
     // The project's name stands in plenum.yaml.
     const isName = spot.path.length === 2 && spot.on === 'key'
@@ -83,7 +87,7 @@ class ProjectFileReader {
     const { file: named } = written
     const path = ['projects', name, 'file']
     for (const key of Object.keys(written))
-      if (key !== 'file') findings.errorAtKey(['projects', name, key], BESIDE_FILE)
+      if (key !== 'file' && key !== VAULT_NAME) findings.errorAtKey(['projects', name, key], BESIDE_FILE)
     const file = typeof named === 'string' && named !== '' ? resolve(dirname(this.#sources.file), named) : undefined
     const other = [...this.found].find(([, part]) => part.file === file)?.[0]
     const complaint = file === undefined ? NO_PATH : other === undefined ? undefined : takenBy(other)
@@ -94,7 +98,9 @@ class ProjectFileReader {
     }
     const document = this.#open(file, name)
     this.found.set(name, { file, document })
-    return document === undefined ? {} : contentOf(document, name)
+    const { [VAULT_NAME]: vaultName } = written
+    const content = document === undefined ? {} : contentOf(document, name)
+    return vaultName === undefined ? content : { ...content, [VAULT_NAME]: vaultName }
   }
 
   #open(file: string, name: string): HubDocument | undefined {
@@ -117,7 +123,7 @@ class ProjectFileReader {
 }
 
 /** Checks what only a file of its own can have wrong, and returns the rest. */
-function contentOf(document: HubDocument, name: string): Json {
+function contentOf(document: HubDocument, name: string): Mapping {
   const { findings } = document
   const above = ['projects', name]
   // Text that is not YAML has its message already. A file without anything but comments is one to be filled in.
@@ -131,7 +137,7 @@ function contentOf(document: HubDocument, name: string): Json {
     findings.error({ path: [...above, name], on: 'key' }, NAMED_AGAIN)
     return {}
   }
-  const strangers = Object.keys(plain).filter((key) => KNOWN_KEYS.hub.includes(key))
+  const strangers = Object.keys(plain).filter((key) => key === VAULT_NAME || KNOWN_KEYS.hub.includes(key))
   const [first] = strangers
   if (first !== undefined) {
     const isWhole = strangers.includes('projects')
@@ -142,7 +148,7 @@ function contentOf(document: HubDocument, name: string): Json {
   return plain
 }
 
-function withoutKeys(plain: Mapping, keys: readonly string[]): Json {
+function withoutKeys(plain: Mapping, keys: readonly string[]): Mapping {
   return Object.fromEntries(Object.entries(plain).filter(([key]) => !keys.includes(key)))
 }
 
@@ -154,7 +160,7 @@ const NO_PATH: Complaint = {
 
 const BESIDE_FILE: Complaint = {
   code: 'hub-project-file',
-  text: 'file has to be the only key here',
+  text: 'only vault_name may stand beside file',
   hint: "move this key with all below it into the project's file",
 }
 

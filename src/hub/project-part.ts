@@ -1,5 +1,5 @@
 /** Narrows a hub to one of its projects, for work that is about that project alone. Pure. */
-import type { HubAccess } from './access.ts'
+import { type HubAccess, projectOfRole } from './access.ts'
 import type { Hub } from './hub.ts'
 
 /** The hub with the entries of this project only. */
@@ -11,9 +11,9 @@ export function hubOfProject(hub: Hub, project: string): Hub {
   }
 }
 
-/** The role of the project's own services, with its policy. */
+/** The project's own roles, with their policies. */
 export function accessOfProject({ authMount, policies, roles }: HubAccess, project: string): HubAccess {
-  const own = roles.filter(({ purpose }) => purpose.kind === 'project' && purpose.project === project)
+  const own = roles.filter((role) => projectOfRole(role) === project)
   const names = new Set(own.flatMap((role) => role.policies))
   return { authMount, policies: new Map([...policies].filter(([name]) => names.has(name))), roles: own }
 }

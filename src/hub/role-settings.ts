@@ -31,7 +31,7 @@ const DAY = 24 * HOUR
 
 type Lifetimes = Pick<RoleSettings, 'secret_id_ttl' | 'token_max_ttl' | 'token_ttl' | 'token_type'>
 
-const LIFETIMES: Readonly<Record<RolePurpose['kind'], Lifetimes>> = {
+const BY_READER = {
   /**
    * Airflow logs in once per process, and on Airflow 3.0 to 3.3.1 once per secret. It never renews a token, and logs in
    * again when one has expired. Batch tokens are not stored, so these many logins leave nothing behind. They cannot be
@@ -61,6 +61,13 @@ const LIFETIMES: Readonly<Record<RolePurpose['kind'], Lifetimes>> = {
    * forgotten on a disk, so it expires.
    */
   operator: { token_type: 'service', token_ttl: HOUR, token_max_ttl: 8 * HOUR, secret_id_ttl: 30 * DAY },
+} as const
+
+const LIFETIMES: Readonly<Record<RolePurpose['kind'], Lifetimes>> = {
+  ...BY_READER,
+  shared: BY_READER.airflow,
+  team: BY_READER.airflow,
+  'team-ci': BY_READER.ci,
 }
 
 export function roleSettings(kind: RolePurpose['kind'], policies: readonly string[]): RoleSettings {

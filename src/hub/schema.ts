@@ -11,6 +11,7 @@ import { FEWEST_CHARACTERS, alphabetOf } from './alphabets.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
 import { PLATFORM_LOGIN, PLATFORM_LOGIN_KEYS } from './platform-login-schema.ts'
 import { parsePort, PORT_RANGE } from './port.ts'
+import { SHARING, TEAMS, VAULT_NAME } from './teams-schema.ts'
 import type { WrittenHub, WrittenVaultTarget } from './written.ts'
 
 /** How long a generated value may be, both ends included. */
@@ -169,6 +170,7 @@ const connection = z
       description:
         'Everything else the connection type knows. Values keep their types. A mapping with one key that is env, file, generate, prompt or vault is a reference, also further down; write { literal: { env: prod } } for an object that has such a key itself. Secrets have to be references; { literal: … } also says that a value is not a secret.',
     }),
+    ...SHARING,
   })
   .meta({
     description: 'An Airflow connection. Its id is the conn_id.',
@@ -177,7 +179,7 @@ const connection = z
 
 const variable = z.union([z.strictObject({ external }), ...anyValue.options]).meta({
   description:
-    'An Airflow variable. A text is stored as it is; numbers, true, false, lists and mappings are stored as JSON text, as `deserialize_json=True` reads them. References as everywhere; { literal: … } for a mapping that looks like one. A secret needs a reference; { literal: … } also says that a value is not a secret.',
+    'An Airflow variable. A text is stored as it is; numbers, true, false, lists and mappings are stored as JSON text, as `deserialize_json=True` reads them. References as everywhere; { literal: … } for a mapping that looks like one. A secret needs a reference; { literal: … } also says that a value is not a secret. With teams apart, { value: …, shared: true } or share_with shares it.',
 })
 
 const secret = z.union([z.strictObject({ external }), z.record(z.string(), z.union(references))]).meta({
@@ -192,6 +194,7 @@ const project = z
       .max(512)
       .optional()
       .meta({ description: 'Whom to ask. Written to the metadata of every entry of the project.' }),
+    vault_name: VAULT_NAME,
     connections: z.record(z.string(), connection).optional().meta({ description: 'Airflow connections by conn_id.' }),
     variables: z.record(z.string(), variable).optional().meta({ description: 'Airflow variables by key.' }),
     secrets: z.record(z.string(), secret).optional().meta({
@@ -248,6 +251,9 @@ const vaultTarget = z
     airflow_auth: PLATFORM_LOGIN.optional().meta({
       description:
         'How Airflow logs in with the identity that its platform gives it: exactly one of kubernetes and jwt. Left out: with AppRole, and a secret_id that `plenum up` issues.',
+    }),
+    team_auth: z.record(z.string(), PLATFORM_LOGIN).optional().meta({
+      description: 'With teams apart: how the workers of each project log in, written as airflow_auth is.',
     }),
   })
   .meta({ description: 'A Vault or OpenBao that is already there.' })
@@ -314,6 +320,7 @@ const hub = z
       })
       .default(VAULT_DEFAULTS)
       .meta({ description: 'Where the entries are in Vault. Paths are written without the mount and without data/.' }),
+    teams: TEAMS,
     env_files: z
       .array(nonEmpty)
       .default([])
@@ -342,6 +349,7 @@ const projectFile = z
         "The project's own file, with what would stand here. A relative path begins at the folder of plenum.yaml.",
       examples: ['projects/trading.yaml'],
     }),
+    vault_name: VAULT_NAME,
   })
   .meta({ description: 'A project with a file of its own.' })
 
@@ -351,7 +359,7 @@ export const EDITED_HUB: z.ZodType = hub
     projects: z.record(z.string(), z.union([project, projectFile])).meta(hub.shape.projects.meta() ?? {}),
   })
   .meta(hub.meta() ?? {})
-export const EDITED_PROJECT: z.ZodType = project.meta({
+export const EDITED_PROJECT: z.ZodType = project.omit({ vault_name: true }).meta({
   title: "A project's own file",
   description:
     'What one team brings to the hub. plenum.yaml names this file:  trading: { file: projects/trading.yaml }',

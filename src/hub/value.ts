@@ -16,7 +16,7 @@ import { ENV_NAME, LENGTH_RANGE, USUAL_LENGTH } from './schema.ts'
 import { nearestWord } from './suggest.ts'
 
 type ReferenceKind = Exclude<Reference['kind'], 'literal'>
-const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
+export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
 
 /**
  * What a value is for, which decides the references that are allowed. `json`: any literal is allowed as well.

@@ -23,7 +23,12 @@ export type WrittenText = string | WrittenReference | { readonly literal: string
 /** References, literals of any shape and `{ literal: … }`: told apart by `readValue`. */
 export type WrittenJson = Json
 
-export interface WrittenConnection {
+export interface WrittenSharing {
+  readonly shared?: boolean | undefined
+  readonly share_with?: readonly string[] | undefined
+}
+
+export interface WrittenConnection extends WrittenSharing {
   readonly external?: true | undefined
   readonly uri?: WrittenCredential | undefined
   readonly conn_type?: string | undefined
@@ -40,6 +45,7 @@ export type WrittenSecret = { readonly external: true } | Readonly<Record<string
 
 export interface WrittenProject {
   readonly owner?: string | undefined
+  readonly vault_name?: string | undefined
   readonly connections?: Readonly<Record<string, WrittenConnection>> | undefined
   readonly variables?: Readonly<Record<string, WrittenJson>> | undefined
   readonly secrets?: Readonly<Record<string, WrittenSecret>> | undefined
@@ -89,6 +95,7 @@ export interface WrittenVaultTarget {
   readonly client_key?: string | undefined
   readonly auth?: WrittenAuth | undefined
   readonly airflow_auth?: WrittenPlatformLogin | undefined
+  readonly team_auth?: Readonly<Record<string, WrittenPlatformLogin>> | undefined
 }
 
 export interface WrittenEnvironment {
@@ -110,6 +117,7 @@ export interface WrittenHub {
     readonly variables: string
     readonly projects: string
   }
+  readonly teams?: 'together' | 'moving' | 'apart' | undefined
   readonly env_files: readonly string[]
   readonly environments: Readonly<Record<string, WrittenEnvironment>>
   readonly projects: Readonly<Record<string, WrittenProject>>

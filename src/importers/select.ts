@@ -60,7 +60,8 @@ class Selector {
     const settled = this.#settle(this.#leaveToServices(candidates.map(unitOf)))
     const whole = this.#settle(gathered(settled)).filter((unit) => this.#fits(unit))
     const kept = this.#makeWay(whole)
-    if (this.#options.openTeams !== true) this.#findings.push(...openedTeams(kept))
+    if (this.#options.openTeams !== true)
+      this.#findings.push(...openedTeams(kept, this.#options.areTeamsApart === true))
     const findings = toldOnce(readings.flatMap((reading) => reading.findings))
     const isOurs = (finding: Finding): boolean => isAbout(finding, this.#options)
     return {
@@ -204,19 +205,20 @@ class Selector {
 
 /**
  * Warns of objects that belong to a team. Airflow hides them from the tasks of other teams, but in Vault every task can
- * read them with Airflow's role.
+ * read them with Airflow's role. Where teams are apart, an object in the project of its team's name stays hidden.
  */
-function openedTeams(units: readonly Unit[]): Finding[] {
+function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
   const teams = new Map<string, Unit[]>()
   for (const unit of units) {
     const team = unit.members.map(({ found }) => found.team).find((one) => one !== undefined)
-    if (team !== undefined) teams.set(team, [...(teams.get(team) ?? []), unit])
+    if (team !== undefined && !(areApart && unit.members[0].targets[0].project === team.toLowerCase()))
+      teams.set(team, [...(teams.get(team) ?? []), unit])
   }
   return [...teams].map(([team, ofTeam]): Finding => {
     const [where = ''] = placesOf(ofTeam)
     const ids = ofTeam.slice(0, MOST_NAMED).map(({ id }) => id)
     const names = [...ids, ...(ofTeam.length > MOST_NAMED ? [`${ofTeam.length - MOST_NAMED} more`] : [])].join(', ')
-    const text = `belongs to team ${team} in Airflow, and in Vault the tasks of every team can read it: ${names}`
+    const text = `belongs to team ${team} in Airflow, and in Vault the tasks of ${areApart ? 'a project of another name' : 'every team'} can read it: ${names}`
     const hint = '--open-teams says that this is meant; --except leaves an object out'
     return { severity: 'warning', code: 'import-team-opened', where, id: undefined, text, hint }
   })

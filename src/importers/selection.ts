@@ -32,6 +32,8 @@ export interface SelectOptions {
   readonly withDefaults: boolean
   /** Accepts that in Vault every task can read what belongs to one team in Airflow. Default: a warning says so. */
   readonly openTeams?: boolean
+  /** Whether only the tasks of an object's project can read it in Vault. */
+  readonly areTeamsApart?: boolean
   readonly rules: ProjectRules
   /** What environment variables become: fields of the secret `<project>/env`, or variables. */
   readonly names: 'secrets' | 'variables' | 'none'

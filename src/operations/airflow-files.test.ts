@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { accessOf } from '../hub/index.ts'
+import { accessOf, roleOf } from '../hub/index.ts'
 import { sensitive } from '../sensitive/index.ts'
 import {
   airflowCredentialFiles,
@@ -21,16 +21,17 @@ writeFileSync(
   'version: 1\nhub: x\nairflow: { version: "3.3", provider: "4.8" }\nenvironments: { dev: { vault: { address: "https://vault" } } }\nprojects: { p: {} }\n',
 )
 const hub = openHub({ hub: folder, environment: 'dev' }, silent)
+const role = roleOf(accessOf(hub.hub), { kind: 'airflow' })
 
 /** Writes Airflow's files for a Vault that is reached like this, and returns the keyword arguments in them. */
 function kwargsFor(reach: Partial<AirflowReach>): Record<string, unknown> {
   const where = { address: 'https://vault', namespace: undefined, caCertFile: undefined, connection: {}, ...reach }
-  writeAirflowFiles(hub, accessOf(hub.hub), where, { roleId: 'r', secretId: sensitive('s') })
-  return JSON.parse(readFileSync(airflowCredentialFiles(hub).kwargs, 'utf8')) as Record<string, unknown>
+  writeAirflowFiles(hub, role, where, { roleId: 'r', secretId: sensitive('s') })
+  return JSON.parse(readFileSync(airflowCredentialFiles(hub, role).kwargs, 'utf8')) as Record<string, unknown>
 }
 
 it('writes the authority to one file, and the client certificate with its key to another', () => {
-  const { certificate, authority } = airflowCredentialFiles(hub)
+  const { certificate, authority } = airflowCredentialFiles(hub, role)
   const connection = { caCert: 'AUTHORITIES', clientCert: 'CERTIFICATE\n', clientKey: 'KEY' }
   expect(kwargsFor({ connection })).toMatchObject({ verify: authority, cert: certificate })
   expect(readFileSync(authority, 'utf8')).toBe('AUTHORITIES')
@@ -62,7 +63,7 @@ it('gives Airflow its `airflow_address`, and warns if it gets the address of a s
   const cluster = { address, connection: { otherAddresses: ['https://v2'] } }
   const nodes = [address, 'https://v2']
   const warnings = (reach: Partial<AirflowReach>): readonly string[] =>
-    airflowSettings(hub, accessOf(hub.hub), {
+    airflowSettings(hub, role, {
       namespace: undefined,
       caCertFile: undefined,
       connection: {},

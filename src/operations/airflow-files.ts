@@ -4,7 +4,7 @@
  * credentials.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
 import {
   type AirflowSettings,
   backendKwargs,
@@ -12,11 +12,20 @@ import {
   indirectOption,
   type KwargsOptions,
   platformKwargsText,
+  type PodTemplate,
   renderSettings,
   type SettingsOptions,
   secretsSettings,
 } from '../airflow/index.ts'
-import { type HubAccess, placeOfRole, roleOf, shortRoleName } from '../hub/index.ts'
+import {
+  centralReader,
+  foldersAsked,
+  type HubRole,
+  KUBERNETES_TOKEN,
+  optionKey,
+  placeOfRole,
+  shortRoleName,
+} from '../hub/index.ts'
 import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
 import { type ContainerReach, HOST_OF_CONTAINERS } from './container-listener.ts'
 import type { CredentialFiles, Credentials } from './credential-files.ts'
@@ -36,14 +45,19 @@ export interface AirflowReach
   readonly nodes?: readonly string[]
 }
 
-const AIRFLOW_ROLE = 'airflow'
-
-export function airflowCredentialFiles(hub: OpenHub): CredentialFiles {
-  return hub.run.credentials(hub.environment, AIRFLOW_ROLE)
+export function airflowCredentialFiles(hub: OpenHub, role: HubRole): CredentialFiles {
+  return hub.run.credentials(hub.environment, shortRoleName(role))
 }
 
-export function airflowSettings(hub: OpenHub, access: HubAccess, reach: AirflowReach): AirflowSettings {
-  const { settings, warnings } = secretsSettings(settingsOptions(hub, access, reach))
+/** The file with a reader's settings. Only the role that reads for all teams has it outside of its own folder. */
+export function settingsFile(hub: OpenHub, role: HubRole): string {
+  return role.purpose.kind === 'airflow'
+    ? hub.run.airflowEnv(hub.environment)
+    : airflowCredentialFiles(hub, role).settings
+}
+
+export function airflowSettings(hub: OpenHub, role: HubRole, reach: AirflowReach): AirflowSettings {
+  const { settings, warnings } = secretsSettings(settingsOptions(hub, role, reach))
   const lost = lostOptionWarnings(Object.keys(process.env), hub.hub.airflow.options)
   return { settings, warnings: [...warnings, ...oneNodeWarnings(reach), ...lost] }
 }
@@ -52,9 +66,9 @@ export function airflowSettings(hub: OpenHub, access: HubAccess, reach: AirflowR
  * The settings for an Airflow that runs in a container, and how to run that container. The folder with the credentials
  * is mounted at the same path as on this machine, so that every path in the settings is right in the container too.
  */
-export function composeService(hub: OpenHub, access: HubAccess, reach: AirflowReach): ComposeService {
-  const files = airflowCredentialFiles(hub)
-  const options = settingsOptions(hub, access, reach)
+export function composeService(hub: OpenHub, role: HubRole, reach: AirflowReach): ComposeService {
+  const files = airflowCredentialFiles(hub, role)
+  const options = settingsOptions(hub, role, reach)
   const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
   // Without a credential the folder is only needed for the certificates that Plenum has put there.
@@ -74,6 +88,29 @@ export function composeService(hub: OpenHub, access: HubAccess, reach: AirflowRe
   }
 }
 
+/** The settings for an Airflow in a pod, and what that pod has to have. */
+export function podTemplate(hub: OpenHub, role: HubRole, reach: AirflowReach): Omit<PodTemplate, 'command'> {
+  const options = settingsOptions(hub, role, reach)
+  const { login } = role
+  const accounts =
+    login?.kind === 'jwt'
+      ? login.claims.get('sub')?.flatMap((subject) => /^system:serviceaccount:[^:]+:(.+)$/.exec(subject)?.[1] ?? [])
+      : login?.serviceAccounts
+  // A JWT whose subject is no service account comes from another issuer than the cluster.
+  const isProjected = login !== undefined && login.tokenFile !== KUBERNETES_TOKEN && (accounts?.length ?? 0) > 0
+  return {
+    role: role.name,
+    settings: secretsSettings(options),
+    files: [login === undefined ? options.kwargsFile : undefined, options.caCert, options.clientCert].filter(
+      (file) => file !== undefined,
+    ),
+    serviceAccount: accounts?.find((name) => !name.includes('*')),
+    token: isProjected
+      ? { folder: dirname(login.tokenFile), name: basename(login.tokenFile), audience: login.audience }
+      : undefined,
+  }
+}
+
 function listensForContainers({ target }: OpenHub): boolean {
   return target.kind === 'embedded' && target.listen !== undefined
 }
@@ -82,26 +119,16 @@ function isLoopback(address: string): boolean {
   return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(address).hostname)
 }
 
-/**
- * Writes what only containers need: the authority's certificate for Airflow and each project's services, and Airflow's
- * keyword arguments with the address for containers.
- */
+/** Writes Airflow's keyword arguments with the address for containers. */
 function writeContainerFiles(
   hub: OpenHub,
-  access: HubAccess,
-  { address, authority }: ContainerReach,
+  role: HubRole,
+  { address }: ContainerReach,
   credentials: Pick<KwargsOptions, 'roleId' | 'secretId'>,
 ): void {
-  for (const role of access.roles) {
-    const { kind } = role.purpose
-    if (kind !== 'airflow' && kind !== 'project') continue
-    const files = hub.run.credentials(hub.environment, shortRoleName(role))
-    makePrivateFolder(files.folder)
-    writePrivateFile(files.authority, authority)
-  }
-  const files = airflowCredentialFiles(hub)
+  const files = airflowCredentialFiles(hub, role)
   const reach = { address, namespace: undefined, caCertFile: files.authority, connection: {} }
-  const kwargs = backendKwargs({ ...settingsOptions(hub, access, reach), ...credentials })
+  const kwargs = backendKwargs({ ...settingsOptions(hub, role, reach), ...credentials })
   writePrivateFile(files.containerKwargs, kwargs.reveal())
 }
 
@@ -121,8 +148,8 @@ export function lostOptionWarnings(names: readonly string[], declared: ReadonlyM
 }
 
 /** The keyword arguments that were written last. Empty if there is no such file. */
-export function writtenKwargs(hub: OpenHub): Sensitive<Readonly<Record<string, Json>>> {
-  const { kwargs } = airflowCredentialFiles(hub)
+export function writtenKwargs(hub: OpenHub, role: HubRole): Sensitive<Readonly<Record<string, Json>>> {
+  const { kwargs } = airflowCredentialFiles(hub, role)
   if (!existsSync(kwargs)) return sensitive({})
   return sensitive(JSON.parse(readFileSync(kwargs, 'utf8')) as Readonly<Record<string, Json>>)
 }
@@ -146,17 +173,17 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
  */
 export function writeAirflowFiles(
   hub: OpenHub,
-  access: HubAccess,
+  role: HubRole,
   reach: AirflowReach,
   credentials: Credentials | undefined,
 ): AirflowSettings {
-  const files = airflowCredentialFiles(hub)
+  const files = airflowCredentialFiles(hub, role)
   makePrivateFolder(files.folder)
   const { caCert, clientCert, clientKey } = reach.connection
   if (caCert !== undefined && reach.caCertFile === undefined) writePrivateFile(files.authority, caCert)
   if (clientCert !== undefined && clientKey !== undefined)
     writePrivateFile(files.certificate, `${clientCert.trimEnd()}\n${clientKey.trimEnd()}\n`)
-  const options = settingsOptions(hub, access, reach)
+  const options = settingsOptions(hub, role, reach)
   if (credentials !== undefined) {
     writePrivateFile(files.kwargs, backendKwargs({ ...options, ...credentials }).reveal())
   } else if (options.platform !== undefined) {
@@ -164,35 +191,37 @@ export function writeAirflowFiles(
     for (const old of [files.roleId, files.secretId]) rmSync(old, { force: true })
   }
   if (reach.containers !== undefined && credentials !== undefined)
-    writeContainerFiles(hub, access, reach.containers, credentials)
+    writeContainerFiles(hub, role, reach.containers, credentials)
   else if (!listensForContainers(hub)) rmSync(files.containerKwargs, { force: true })
-  const settings = airflowSettings(hub, access, reach)
+  const settings = airflowSettings(hub, role, reach)
   prepareRunFolder(hub.run)
-  writePrivateFile(hub.run.airflowEnv(hub.environment), renderSettings(settings, 'env'))
+  const central = role.purpose.kind === centralReader(hub.hub).kind ? [hub.run.airflowEnv(hub.environment)] : []
+  for (const file of new Set([settingsFile(hub, role), ...central]))
+    writePrivateFile(file, renderSettings(settings, 'env'))
   return settings
 }
 
 function settingsOptions(
   hub: OpenHub,
-  access: HubAccess,
+  role: HubRole,
   { address, airflowAddress = address, namespace, caCertFile, connection }: AirflowReach,
 ): SettingsOptions {
   const { airflow, vault } = hub.hub
-  const files = airflowCredentialFiles(hub)
+  const files = airflowCredentialFiles(hub, role)
   // Python reads certificates from a single file. If they came as a folder or as text, `writeAirflowFiles` puts them
   // into one.
   const caCert = caCertFile ?? (connection.caCert === undefined ? undefined : files.authority)
-  const role = roleOf(access, { kind: 'airflow' })
   return {
     airflowVersion: airflow.version,
     providerVersion: airflow.provider,
     address: airflowAddress,
     mount: vault.mount,
-    connectionsPath: vault.connections,
-    variablesPath: vault.variables,
+    connectionsPath: foldersAsked(hub.hub, role.purpose, 'connection'),
+    variablesPath: foldersAsked(hub.hub, role.purpose, 'variable'),
+    isWorkerLocal: role.purpose.kind === 'team',
     authMount: placeOfRole(role).mount,
     kwargsFile: files.kwargs,
-    options: [...airflow.options].map(([option, key]) => ({ option, key })),
+    options: [...airflow.options].map(([option, secret]) => ({ option, key: optionKey(hub.hub, secret) })),
     ...(airflow.options.size === 0 ? {} : { configPath: vault.projects }),
     ...(role.login === undefined
       ? {}

@@ -9,12 +9,14 @@ import { fingerprintKey } from '../sensitive/index.ts'
 import type { VaultClient } from '../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
 import { beginStep, type Observer } from './observer.ts'
+import { requireLayoutApplied, requireNoInterruption, requireSameWalls } from './team-guards.ts'
 
 export interface ComparisonOptions {
   readonly access: HubAccess
   readonly resolved: readonly ResolvedEntry[]
   readonly client: VaultClient
   readonly overwrite: boolean
+  readonly atOnce?: boolean | undefined
   readonly observer: Observer
   readonly signal: AbortSignal
   /**
@@ -31,6 +33,8 @@ export async function compareWithVault(hub: OpenHub, options: ComparisonOptions)
   const desired = desiredState(hub.hub, access, resolved, key)
   const progress = beginStep(observer, 'read Vault')
   try {
+    if (partial || project !== undefined) await requireLayoutApplied(hub.hub, client, signal)
+    if (project !== undefined) await requireSameWalls(hub.hub, access, client, signal)
     const actual = await readActual(client, {
       hub: hub.hub,
       access,
@@ -46,7 +50,11 @@ export async function compareWithVault(hub: OpenHub, options: ComparisonOptions)
       const shadowing = shadowsOf(hubOfProject(hub.hub, project), hub.env, hub.files)
       return makePlan(desired, actual, { overwrite, shadowing, usedByOthers: usedByOthers(hub.hub, project) })
     }
-    if (!partial) return makePlan(desired, actual, { overwrite, shadowing: shadowsOf(hub.hub, hub.env, hub.files) })
+    if (!partial) {
+      const plan = makePlan(desired, actual, { overwrite, shadowing: shadowsOf(hub.hub, hub.env, hub.files) })
+      if (options.atOnce !== true) requireNoInterruption(hub.hub, plan)
+      return plan
+    }
     const wanted = new Set<string>(desired.map(({ address }) => address))
     return makePlan(
       desired,

@@ -12,7 +12,9 @@ export interface CredentialFiles {
   readonly folder: string
   readonly roleId: string
   readonly secretId: string
-  /** Only for Airflow's role: the whole backend_kwargs as JSON. */
+  /** Only for the roles that Airflow has where teams are apart: its settings, as environment variables. */
+  readonly settings: string
+  /** Only for Airflow's roles: the whole backend_kwargs as JSON. */
   readonly kwargs: string
   /** The same for an Airflow in a container. Only there if the embedded server listens for containers. */
   readonly containerKwargs: string
@@ -32,6 +34,7 @@ export function credentialFiles(folder: string): CredentialFiles {
     folder,
     roleId: join(folder, 'role_id'),
     secretId: join(folder, 'secret_id'),
+    settings: join(folder, 'airflow.env'),
     kwargs: join(folder, 'backend_kwargs.json'),
     containerKwargs: join(folder, 'container_kwargs.json'),
     authority: join(folder, 'ca.pem'),

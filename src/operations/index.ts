@@ -5,6 +5,7 @@
  *   openHub                            opens plenum.yaml with one of its environments
  *   planHub, applyHub                  show what would change in Vault; change it
  *   verifyOpenHub                      makes every declared look-up as Airflow makes it
+ *   configureAirflow                   gives the settings for a process of Airflow
  *   placeToBringUp                     finds the Vault that runs, or the port for an embedded server
  *   bringUpHere, bringUpThere          do the work of `plenum up`: on a new embedded server, or on a Vault that runs
  *   importSource                       brings a source into Vault and plenum.yaml, and proves that all of it arrived
@@ -13,6 +14,7 @@
  *   syncOnce, followDatabase           bring changes of Airflow's database to Vault: once, or continuously
  *   undeleteSynced                     restores what sync deleted in Vault
  */
+export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from './airflow-config.ts'
 export { type Application, type Done, type NotDone } from './carry-out.ts'
 export { CommandError, type Problem, ProblemsError } from './failure.ts'
 export type { CleanedUp, CleanUpEvent, CleanUpQuestion } from './importing/clean-up.ts'

@@ -3,8 +3,9 @@
  * verify.
  */
 import { renderSettings } from '../airflow/index.ts'
-import { accessOf, type ResolvedEntry } from '../hub/index.ts'
+import { accessOf, readersOf, shortRoleName, type ResolvedEntry } from '../hub/index.ts'
 import type { VaultClient } from '../vault/index.ts'
+import { settingsFile } from './airflow-files.ts'
 import { type Application, carryOut, NOTHING_DONE } from './carry-out.ts'
 import { compareWithVault } from './compare.ts'
 import { CommandError } from './failure.ts'
@@ -20,6 +21,7 @@ export interface ReadyOptions {
   readonly reach: Reach
   readonly client: VaultClient
   readonly overwrite: boolean
+  readonly atOnce?: boolean | undefined
   readonly observer: Observer
   readonly signal: AbortSignal
   readonly approve: Approve
@@ -27,9 +29,9 @@ export interface ReadyOptions {
 
 /** `undefined` when the plan was not approved. */
 export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
-  const { resolved, reach, client, overwrite, observer, signal, approve } = options
+  const { resolved, reach, client, overwrite, atOnce, observer, signal, approve } = options
   const access = accessOf(hub.hub, hub.target)
-  const plan = await compareWithVault(hub, { access, resolved, client, overwrite, observer, signal })
+  const plan = await compareWithVault(hub, { access, resolved, client, overwrite, atOnce, observer, signal })
   const idle = plan.changes.length === 0
   if (!idle && !(await approve(plan, reach))) return undefined
   const apply = idle ? NOTHING_DONE : await carryOut(hub, plan, { access, resolved, client, observer, signal })
@@ -58,6 +60,10 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
         .split('\n')
         .filter((line) => line !== '' && !line.startsWith('#')),
       example: verify.lookups.find(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')?.id,
+    },
+    teams: hub.hub.teams && {
+      state: hub.hub.teams,
+      settings: readersOf(access).map((role) => ({ role: shortRoleName(role), file: shown(settingsFile(hub, role)) })),
     },
   }
 }

@@ -4,7 +4,7 @@
  * secret-id that somebody issued by hand does not say which environment it is for, and stays.
  */
 import { mapBounded } from '../concurrency/index.ts'
-import { accessOf, roleOf, shortRoleName } from '../hub/index.ts'
+import { accessOf, namePrefix } from '../hub/index.ts'
 import { destroySecretId, listRoles, listSecretIds, lookupSecretId, type VaultClient } from '../vault/index.ts'
 import { readCredentials } from './credential-files.ts'
 import { ISSUED_BY } from './credentials.ts'
@@ -13,9 +13,8 @@ import type { OpenHub } from './open-hub.ts'
 export async function dropOtherCredentials(hub: OpenHub, client: VaultClient): Promise<void> {
   const access = accessOf(hub.hub, hub.target)
   const { authMount: mount } = access
-  const airflow = roleOf(access, { kind: 'airflow' })
   /** The names of all roles of the hub begin with this, also those of projects that are no longer declared. */
-  const prefix = airflow.name.slice(0, -shortRoleName(airflow).length)
+  const prefix = namePrefix(hub.hub)
   for (const role of await listRoles(client, mount)) {
     const held = role.startsWith(prefix)
       ? readCredentials(hub.run.credentials(hub.environment, role.slice(prefix.length)))

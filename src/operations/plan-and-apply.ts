@@ -21,6 +21,8 @@ export interface PlanHubOptions {
    * Also overwrite what somebody else changed in Vault since Plenum wrote it, or what was there before. Default false.
    */
   readonly overwrite?: boolean | undefined
+  /** Also change the walls between teams in a way that takes secrets from running tasks. Default false. */
+  readonly atOnce?: boolean | undefined
   /**
    * Only this project: its references are followed, its entries, policy and role are compared, and nothing of others is
    * changed. Open the hub with `{ project }`, and values that others miss are no error. Default: the whole hub.
@@ -32,14 +34,14 @@ export interface PlanHubOptions {
 
 /** Changes nothing. @throws {HubReferenceError | CommandError | VaultError} */
 export async function planHub(hub: OpenHub, options: PlanHubOptions): Promise<Plan> {
-  const { overwrite = false, project, observer, signal } = options
+  const { overwrite = false, atOnce, project, observer, signal } = options
   const wanted = wantedOf(hub, project)
   return withVault({
     hub,
     observer,
     isLook: true,
     needsFirst: true,
-    work: (_, client) => compareWithVault(hub, { ...wanted, client, overwrite, observer, signal }),
+    work: (_, client) => compareWithVault(hub, { ...wanted, client, overwrite, atOnce, observer, signal }),
   })
 }
 
@@ -69,14 +71,14 @@ export interface Applied {
 
 /** Reports the plan, asks, and carries it out. @throws {HubReferenceError | CommandError | VaultError} */
 export async function applyHub(hub: OpenHub, options: ApplyHubOptions): Promise<Applied> {
-  const { overwrite = false, project, observer, signal, approve } = options
+  const { overwrite = false, atOnce, project, observer, signal, approve } = options
   const wanted = { ...wantedOf(hub, project), observer, signal }
   return withVault({
     hub,
     observer,
     needsFirst: true,
     async work(reach, client) {
-      const plan = await compareWithVault(hub, { ...wanted, client, overwrite })
+      const plan = await compareWithVault(hub, { ...wanted, client, overwrite, atOnce })
       observer.tell({ kind: 'planned', plan })
       if (plan.changes.length === 0) return { plan, application: NOTHING_DONE }
       if (!(await approve(plan, reach))) return { plan, application: undefined }

@@ -29,6 +29,13 @@ export interface UpReport {
     /** A conn_id that Airflow can read, for people to try. */
     readonly example: string | undefined
   }
+  /** Where teams have roles of their own: the file with the settings of each role that Airflow reads with. */
+  readonly teams?:
+    | {
+        readonly state: 'moving' | 'apart'
+        readonly settings: readonly { readonly role: string; readonly file: string }[]
+      }
+    | undefined
 }
 
 export interface LeftAlone {
@@ -49,9 +56,9 @@ export function leftAloneOf(
 ): LeftAlone[] {
   return [
     ...blocked.map(({ address, text, hint }) => ({ address, text, hint })),
-    ...drifted.map(({ address, reason, version }) => ({
+    ...drifted.map(({ address, reason, version, path }) => ({
       address,
-      text: `${DRIFT_WORDS[reason]}${version === 0 ? '' : ` (version ${version})`}`,
+      text: `${path === undefined ? '' : `${path}: `}${DRIFT_WORDS[reason]}${version === 0 ? '' : ` (version ${version})`}`,
       hint: driftHint,
     })),
     ...missing.map((address) => ({

@@ -47,6 +47,7 @@ export async function placeToBringUp(
 
 export interface UpOptions {
   readonly overwrite?: boolean | undefined
+  readonly atOnce?: boolean | undefined
   readonly observer: Observer
   readonly signal: AbortSignal
 }
@@ -55,12 +56,12 @@ export interface UpOptions {
 export async function bringUpThere(
   hub: OpenHub,
   reach: Reach,
-  { overwrite = false, observer, signal, approve }: UpOptions & { readonly approve: Approve },
+  { overwrite = false, atOnce, observer, signal, approve }: UpOptions & { readonly approve: Approve },
 ): Promise<UpReport | undefined> {
   const resolved = resolveEntries(hub)
   const client = openOperator(hub, reach)
   try {
-    return await makeReady(hub, { resolved, reach, client, overwrite, observer, signal, approve })
+    return await makeReady(hub, { resolved, reach, client, overwrite, atOnce, observer, signal, approve })
   } finally {
     await client.close()
   }
@@ -81,7 +82,7 @@ export interface StartedHub {
 export async function bringUpHere(
   hub: OpenHub,
   port: number,
-  { overwrite = false, observer, signal }: UpOptions,
+  { overwrite = false, atOnce, observer, signal }: UpOptions,
 ): Promise<StartedHub> {
   // Done before anything is started, to find references that lead nowhere.
   const resolved: readonly ResolvedEntry[] = resolveEntries(hub)
@@ -92,7 +93,7 @@ export async function bringUpHere(
   try {
     const { reach } = embedded
     const report = await embedded.asRoot((client) =>
-      makeReady(hub, { resolved, reach, client, overwrite, observer, signal, approve: async () => true }),
+      makeReady(hub, { resolved, reach, client, overwrite, atOnce, observer, signal, approve: async () => true }),
     )
     if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
     return { report, reopenAudit: () => embedded.reopenAudit(), close: () => embedded.close() }

@@ -2,7 +2,7 @@
  * Verifies a hub: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may. On
  * request a real Airflow makes the same look-ups.
  */
-import { accessOf, type HubAccess } from '../hub/index.ts'
+import { accessOf, type HubAccess, type HubRole, readersOf, roleOf, centralReader } from '../hub/index.ts'
 import { fingerprintKey, type FingerprintKey } from '../sensitive/index.ts'
 import { noToken } from '../vault/index.ts'
 import {
@@ -13,7 +13,7 @@ import {
   type RealFinding,
   type VerifyReport,
 } from '../verify/index.ts'
-import { airflowSettings, writtenKwargs } from './airflow-files.ts'
+import { airflowSettings, settingsFile, writtenKwargs } from './airflow-files.ts'
 import type { Observer } from './observer.ts'
 import { type OpenHub, requireProject, shown } from './open-hub.ts'
 import { openClient, type Reach } from './reach.ts'
@@ -83,29 +83,43 @@ interface RealOptions {
   readonly signal: AbortSignal
 }
 
-async function compareWithReal(
+/** Starts Python once for each role that has look-ups, because one process of Airflow has one backend. */
+async function compareWithReal(hub: OpenHub, options: RealOptions): Promise<RealReport> {
+  const { access, report } = options
+  const asking = new Set(report.lookups.map(({ role }) => role))
+  const [first = roleOf(access, centralReader(hub.hub)), ...others] = readersOf(access).filter(({ name }) =>
+    asking.has(name),
+  )
+  let all = await compareOneRole(hub, first, options)
+  for (const role of others) {
+    const { findings, causes } = await compareOneRole(hub, role, options)
+    all = { ...all, findings: [...all.findings, ...findings], causes: [...all.causes, ...causes] }
+  }
+  return all
+}
+
+async function compareOneRole(
   hub: OpenHub,
-  { access, reach, python, report, key, signal }: RealOptions,
+  role: HubRole,
+  { reach, python, report, key, signal }: RealOptions,
 ): Promise<RealReport> {
+  const lookups = report.lookups.filter((one) => (one.role ?? role.name) === role.name)
   const { askRealBackend } = await import('./real-backend.ts')
-  const settings = airflowSettings(hub, access, reach)
+  const settings = airflowSettings(hub, role, reach)
   const { airflow, provider, asked, outcomes } = await askRealBackend({
     python,
     settings,
-    kwargs: writtenKwargs(hub),
-    lookups: report.lookups,
+    kwargs: writtenKwargs(hub, role),
+    lookups,
     key,
     signal,
   })
-  const findings = compareReal(report.lookups, outcomes)
+  const findings = compareReal(lookups, outcomes)
   const isSame = findings.every(({ difference }) => difference === undefined)
   return {
     airflow,
     provider,
     findings,
-    causes: [
-      ...(isSame ? [] : causesOf(asked, shown(hub.run.airflowEnv(hub.environment)))),
-      ...lostOptionCauses(asked),
-    ],
+    causes: [...(isSame ? [] : causesOf(asked, shown(settingsFile(hub, role)))), ...lostOptionCauses(asked)],
   }
 }

@@ -14,7 +14,8 @@ import {
   VaultError,
 } from '../vault/index.ts'
 import { Elsewhere, type RoleFacts, type VerifyReport, verifyHub } from '../verify/index.ts'
-import { readCredentials } from './credential-files.ts'
+import { borrowCredentials } from './borrowed-credentials.ts'
+import { type Credentials, readCredentials } from './credential-files.ts'
 import { newCredentialsHint, requireCredentials } from './credentials.ts'
 import { CommandError } from './failure.ts'
 import { type OpenHub, shown } from './open-hub.ts'
@@ -55,6 +56,7 @@ export async function verifyWithCredentials(
   { access, reach, observer, key, project, signal }: VerificationOptions,
 ): Promise<VerifyReport> {
   await requireAnswer(reach, signal)
+  const borrowed = await borrowCredentials(hub, { access, reach, project, signal })
   const progress = beginStep(observer, 'verify')
   try {
     return await verifyHub({
@@ -62,8 +64,10 @@ export async function verifyWithCredentials(
       access,
       project,
       concurrency: reach.connection.pace,
-      clientFor: (role) => elsewhereOf(hub, role, { access, reach }) ?? openAsRole(hub, role, { access, reach }),
-      factsOf: (role) => factsOf(hub, role, { access, reach }, signal),
+      clientFor: (role) =>
+        (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, reach })) ??
+        openAsRole(hub, role, { access, reach }, borrowed.get(role)),
+      factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, reach }, signal)),
       newCredentialsHint: newCredentialsHint(hub, reach.storeId),
       ...(key === undefined ? {} : { key }),
       onProgress: (done, total) => progress.update(done, total),
@@ -146,6 +150,7 @@ export function openAsRole(
   hub: OpenHub,
   role: HubRole,
   { access, reach }: Pick<VerificationOptions, 'access' | 'reach'>,
+  credentials?: Credentials,
 ): VaultClient {
   const { login } = role
   if (login !== undefined) {
@@ -160,7 +165,7 @@ export function openAsRole(
       )
     return openClient(reach, platformToken({ mount, role: role.name, tokenFile, now: Date.now }))
   }
-  const { roleId, secretId } = requireCredentials(hub, role, reach.storeId)
+  const { roleId, secretId } = credentials ?? requireCredentials(hub, role, reach.storeId)
   return openClient(
     reach,
     appRoleToken({ mount: access.authMount, roleId: sensitive(roleId), secretId, now: Date.now }),

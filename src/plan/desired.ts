@@ -58,11 +58,12 @@ function sourceOf(metadata: CustomMetadata | undefined): MarkedSource | undefine
 
 function desiredEntry(hub: Hub, one: ResolvedEntry, key: FingerprintKey): DesiredEntry {
   const { entry, fields } = one
-  const { kind, id, path, external } = entry
+  const { kind, id, path, copies, external } = entry
   return {
     kind,
     address: addressOf(kind, id),
     path,
+    copies,
     external,
     fields: external ? new Map() : desiredFields(kind, fields, key),
     metadata: entryMarks(hub, one),

@@ -20,7 +20,8 @@
  *
  * `version` is the newest version that Vault had; 0 when there was none, and for things without versions. `changes` are
  * in the order of the plan. New members may come; what is here keeps its meaning as long as `formatVersion` is 1. The
- * document holds no value and no fingerprint.
+ * document holds no value and no fingerprint. Where teams have folders, a change may have a `place` (`ChangePlace`), and
+ * a copy that has drifted has its `path`.
  */
 import type { Json } from '../sensitive/index.ts'
 import { idOf } from './address.ts'
@@ -38,9 +39,11 @@ export function planDocument(plan: Plan): Json {
       ...thing(change),
       version: change.cas,
       fields: fieldList(change.fields),
+      ...(change.place === undefined ? {} : { place: change.place }),
     })),
     drifted: plan.drifted.map((drift) => ({
       ...thing(drift),
+      ...(drift.path === undefined ? {} : { path: drift.path }),
       reason: drift.reason,
       version: drift.version,
       changedAt: drift.changedAt === 0 ? null : new Date(drift.changedAt).toISOString(),

@@ -11,6 +11,7 @@
 export { addressOf, idOf } from './address.ts'
 export { desiredState, entryMarks } from './desired.ts'
 export { planDocument } from './document.ts'
+export { interruptionOf } from './interruption.ts'
 export { isEmptyPlan, makePlan } from './make.ts'
 export type {
   Actual,
@@ -21,6 +22,7 @@ export type {
   Address,
   Blocked,
   Change,
+  ChangePlace,
   Desired,
   DesiredEntry,
   DesiredField,

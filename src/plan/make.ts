@@ -26,9 +26,16 @@ import type {
   Shadow,
 } from './plan.ts'
 import { judgeSettings } from './settings.ts'
+import { groupsOf, standInOf, withPlaces } from './team-folders.ts'
 import type { Judged } from './verdict.ts'
 
-export function makePlan(all: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
+export function makePlan(desired: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
+  const groups = groupsOf(desired.filter(isDesiredEntry), actual.filter(isEntry))
+  const originals = [...actual.filter((one) => !isEntry(one)), ...groups.flatMap(standInOf)]
+  return withPlaces(planOriginals(desired, originals, options), groups, options.overwrite)
+}
+
+function planOriginals(all: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
   const hidden = new Set(actual.filter((one) => one.kind === 'hidden').map(({ address }) => address))
   const desired = all.filter(({ address }) => !hidden.has(address))
   const found = actual.filter((one) => isEntry(one) || isSettings(one))

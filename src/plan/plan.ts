@@ -5,6 +5,7 @@
  * Invariant: a plan never holds a value. Fields are compared by fingerprint (`sensitive/fingerprint.ts`), and only the
  * names of fields that differ are shown. What Plenum does not manage is listed and never deleted.
  */
+import type { EntryPaths } from '../hub/index.ts'
 import type { Fingerprint, Json } from '../sensitive/index.ts'
 
 export type SettingsKind = 'mount' | 'auth' | 'policy' | 'role'
@@ -43,6 +44,8 @@ export interface DesiredEntry {
   readonly address: Address
   /** Below the KV mount. */
   readonly path: string
+  /** Further paths that are to have the same data. Default: none. */
+  readonly copies?: readonly string[] | undefined
   readonly external: boolean
   readonly fields: ReadonlyMap<string, DesiredField>
   /** custom_metadata that Plenum sets: managed-by, hub, project, owner, source. Without `plenum-version`. */
@@ -74,6 +77,13 @@ export interface ActualEntry {
   readonly managed: boolean
   /** Unix milliseconds of the newest version. */
   readonly changedAt: number
+  /** A fingerprint of all its data. Only where teams have folders: one address can then be at several paths. */
+  readonly digest?: Fingerprint | undefined
+  /**
+   * Where an undeclared entry belongs, by the project that an import or sync has marked it with. `nowhere`: Airflow
+   * reads it now, and no move takes it along.
+   */
+  readonly belongs?: EntryPaths | 'nowhere' | undefined
 }
 
 /**
@@ -101,12 +111,27 @@ export type Actual = ActualSettings | ActualEntry | ActualSource | ActualHidden
 
 export type FieldChange = { readonly field: string; readonly change: 'added' | 'removed' | 'changed' }
 
+/**
+ * Says at which path a change is made, where teams have folders.
+ *
+ * - `move`: the original comes to `path`, and what stays at `from` is a copy from then on. `version` is the one there.
+ * - `copy`: `path` gets the data of the original at `from`.
+ * - `surplus`: the copy at `path` is deleted.
+ * - `original`: an original that nobody declares is deleted.
+ */
+export type ChangePlace =
+  | { readonly kind: 'move'; readonly path: string; readonly from: string; readonly version: number }
+  | { readonly kind: 'copy'; readonly path: string; readonly from: string }
+  | { readonly kind: 'surplus' | 'original'; readonly path: string }
+
 interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   readonly action: Action
   readonly kind: Kind
   readonly address: Address
   /** The version of an entry that the change follows: 0 for none, and for everything that has no versions. */
   readonly cas: number
+  /** Default: the change is made to the original, at the path that its address stands for. */
+  readonly place?: ChangePlace
   readonly fields: readonly FieldChange[]
 }
 
@@ -126,6 +151,8 @@ export interface Drift {
    * made it for another hub, so two hubs declare one thing.
    */
   readonly reason: 'changed' | 'foreign' | 'other-hub'
+  /** The path of a copy that differs from its original. Default: the original itself has drifted. */
+  readonly path?: string
   /** 0 for a policy and a role, which have no versions. */
   readonly version: number
   /** Unix milliseconds; 0 when Vault does not say. */

@@ -29,7 +29,13 @@ export interface Row {
 const MOST_FIELDS = 6
 
 export function changeRow(change: Change, all: boolean): Row {
-  return { ...named(change.address), hint: '', ...CHANGE_ROWS[change.action](change, all) }
+  const row = { ...named(change.address), hint: '', ...CHANGE_ROWS[change.action](change, all) }
+  const { place } = change
+  if (place === undefined || place.kind === 'original') return row
+  if (place.kind === 'move')
+    return { ...row, sign: '>', text: visible(`moves from ${place.from} to ${place.path}`), note: '' }
+  const text = visible(place.kind === 'copy' ? `copy at ${place.path}` : `no longer needed at ${place.path}`)
+  return { ...row, text, note: place.kind === 'copy' ? '' : row.note }
 }
 
 type ChangeRow = Omit<Row, 'kind' | 'id' | 'hint'>
@@ -54,7 +60,7 @@ export function driftRow(drift: Drift, now: number, all: boolean): Row {
     ...named(drift.address),
     sign: '!',
     tone: 'warn',
-    text: `${DRIFT_TEXT[drift.reason]}${fields}`,
+    text: `${drift.path === undefined ? '' : `${visible(drift.path)}: `}${DRIFT_TEXT[drift.reason]}${fields}`,
     note,
     hint: '',
   }

@@ -36,6 +36,8 @@ export interface SyncSides {
   listVault(signal: AbortSignal): Promise<readonly string[]>
   /** The path below the mount. Undefined for an address that cannot be a path. */
   pathOf(address: string): string | undefined
+  /** Makes the object's copies for teams equal to it, and returns those that somebody else wrote. Default: it has none. */
+  readonly refreshCopies?: ((address: string) => Promise<readonly string[]>) | undefined
   /** Whether plenum.yaml names a source for the value, other than Airflow. */
   isDeclaredElsewhere(address: string): boolean
   /** `--both-ways`: brings a change in Vault back. In a dry run it only says so. */
@@ -250,7 +252,15 @@ export class Passes {
         return await sides.carryBack(subject, version, content)
       }
       if (isDryRun) return foreseen(step)
-      return await carryOut(decision, subject, following)
+      const outcome = await carryOut(decision, subject, following)
+      // This follows every outcome, because a sync that was killed may have written the original alone.
+      const left = subject.isDeclaredElsewhere ? [] : ((await sides.refreshCopies?.(subject.address)) ?? [])
+      if (left.length === 0) return outcome
+      return {
+        kind: 'failed',
+        code: 'sync-copy-changed',
+        text: `somebody else has written ${left.join(', ')}: \`plenum plan\` shows it`,
+      }
     } catch (error) {
       return this.#failed(subject.address, digest, error)
     }

@@ -13,7 +13,7 @@
  * in between. A claim alone proves nothing, because somebody else may have written that version; its value has to match
  * the claim. Claims of one version do not overwrite each other, so two instances at once lose none.
  */
-import type { CustomMetadata } from '../hub/index.ts'
+import { type CustomMetadata, SYNC_CLAIM, SYNC_HELD, SYNC_VERSION } from '../hub/index.ts'
 import { type Fingerprint, type FingerprintKey, fingerprint, type Json, type Sensitive } from '../sensitive/index.ts'
 
 /** The digest of a row's content, or `gone`. */
@@ -35,9 +35,6 @@ export interface Claim {
 export type MetadataChanges = Readonly<Record<string, string | null>>
 
 const DIGEST = 'sync-digest'
-const VERSION = 'sync-version'
-const HELD = 'sync-held'
-const CLAIM = /^sync-claim-(?<version>[1-9]\d{0,14})-/
 /** Enough of a digest to tell claims of one version apart. */
 const CLAIM_DIGITS = 16
 /** How many claims of versions that were never written are kept. */
@@ -53,14 +50,14 @@ export function digestOf(address: string, data: Sensitive<Json>, key: Fingerprin
 
 export function recordOf(metadata: CustomMetadata): SyncRecord {
   const digest = parseDigest(metadata[DIGEST])
-  const version = parseVersion(metadata[VERSION])
+  const version = parseVersion(metadata[SYNC_VERSION])
   const synced = digest !== undefined && version !== undefined ? { digest, version } : undefined
   const claims = Object.entries(metadata).flatMap(([name, value]): Claim[] => {
-    const claimed = CLAIM.exec(name)?.groups?.['version']
+    const claimed = SYNC_CLAIM.exec(name)?.groups?.['version']
     const of = parseDigest(value)
     return claimed === undefined || of === undefined ? [] : [{ version: Number(claimed), digest: of }]
   })
-  return { synced, claims, held: parseVersion(metadata[HELD]) }
+  return { synced, claims, held: parseVersion(metadata[SYNC_HELD]) }
 }
 
 function parseVersion(text: string | undefined): number | undefined {
@@ -79,7 +76,7 @@ function parseDigest(text: string | undefined): Digest | undefined {
  */
 export function claimChanges(present: CustomMetadata, current: number, { version, digest }: Claim): MetadataChanges {
   const claims = Object.keys(present).flatMap((name) => {
-    const claimed = CLAIM.exec(name)?.groups?.['version']
+    const claimed = SYNC_CLAIM.exec(name)?.groups?.['version']
     return claimed === undefined ? [] : [{ name, version: Number(claimed) }]
   })
   const pending = claims.filter((claim) => claim.version > current)
@@ -93,11 +90,11 @@ export function claimChanges(present: CustomMetadata, current: number, { version
 
 /** The metadata changes to make once it is known that `version` holds the row with this digest. */
 export function settledChanges({ version, digest }: Claim): MetadataChanges {
-  return { [DIGEST]: digest, [VERSION]: String(version) }
+  return { [DIGEST]: digest, [SYNC_VERSION]: String(version) }
 }
 
 export function heldChanges(version: number): MetadataChanges {
-  return { [HELD]: String(version) }
+  return { [SYNC_HELD]: String(version) }
 }
 
-export const RELEASED: MetadataChanges = { [HELD]: null }
+export const RELEASED: MetadataChanges = { [SYNC_HELD]: null }

@@ -28,7 +28,7 @@ export async function equip(local: VaultClient, options: EquipOptions): Promise<
   const { secrets = {}, mount, missing = 'placeholder' } = options
   const hub = options.hub === undefined ? emptyHub(mount ?? 'secret') : readHub(options.hub)
   const access = accessOf(hub)
-  const seeds = seedsOf(secrets, hub.vault)
+  const seeds = seedsOf(secrets, hub)
   await seedServer(local, { hub, access, resolved: resolveHub(hub, options), secrets: seeds, missing })
   if (typeof mount === 'string' && mount !== hub.vault.mount)
     await enableSecretsEngine(local, mount, { type: 'kv', options: { version: '2' } })

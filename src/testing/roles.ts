@@ -6,7 +6,15 @@
  * show it.
  */
 import { BACKEND, backendKwargs } from '../airflow/index.ts'
-import { type Hub, type HubAccess, type HubRole, shortRoleName } from '../hub/index.ts'
+import {
+  foldersAsked,
+  type Hub,
+  type HubAccess,
+  type HubRole,
+  isReader,
+  type RolePurpose,
+  shortRoleName,
+} from '../hub/index.ts'
 import { type Sensitive, sensitive } from '../sensitive/index.ts'
 import {
   appRoleToken,
@@ -80,21 +88,21 @@ export class Roles {
     const { purpose } = this.#role(name)
     const { access, address, local } = this.#options
     const credentials = await this.credentials(name)
-    if (purpose.kind === 'airflow') return this.#airflowEnv(credentials)
+    if (isReader(purpose)) return this.#airflowEnv(purpose, credentials)
     const { roleId, secretId } = credentials
     const { token } = await loginAppRole(local, { mount: access.authMount, roleId: sensitive(roleId), secretId })
     return { VAULT_ADDR: address, VAULT_TOKEN: token.reveal() }
   }
 
-  #airflowEnv({ roleId, secretId }: TestCredentials): Record<string, string> {
+  #airflowEnv(reader: RolePurpose, { roleId, secretId }: TestCredentials): Record<string, string> {
     const { hub, access, address, hasConfigs } = this.#options
     const kwargs = backendKwargs({
       airflowVersion: hub.airflow.version,
       providerVersion: hub.airflow.provider,
       address,
       mount: hub.vault.mount,
-      connectionsPath: hub.vault.connections,
-      variablesPath: hub.vault.variables,
+      connectionsPath: foldersAsked(hub, reader, 'connection'),
+      variablesPath: foldersAsked(hub, reader, 'variable'),
       authMount: access.authMount,
       configPath: hasConfigs ? CONFIG_PATH : undefined,
       roleId,

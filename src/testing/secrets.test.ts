@@ -3,9 +3,9 @@ import { sensitive } from '../sensitive/index.ts'
 import { emptyHub } from './hub-source.ts'
 import { seedsOf, type TestSecrets } from './secrets.ts'
 
-const { vault } = emptyHub('secret')
+const hub = emptyHub('secret')
 const seeds = (secrets: TestSecrets) =>
-  Object.fromEntries([...seedsOf(secrets, vault)].map(([path, data]) => [path, data.reveal()]))
+  Object.fromEntries([...seedsOf(secrets, hub)].map(([path, data]) => [path, data.reveal()]))
 
 describe('secrets as a test writes them', () => {
   it('accepts a connection as URI, as JSON and as object', () => {

@@ -13,7 +13,7 @@ import {
   storedConnection,
   storedVariable,
 } from '../airflow/index.ts'
-import { connectionPath, type Hub, variablePath } from '../hub/index.ts'
+import { type Hub, type ObjectKind, objectPath, SHARED } from '../hub/index.ts'
 import { type Json, Sensitive, sensitive } from '../sensitive/index.ts'
 import { TestServerError } from './errors.ts'
 
@@ -41,20 +41,24 @@ export type EntryData = Sensitive<Record<string, Json>>
 export const CONFIG_PATH = 'airflow/config'
 
 /** @throws {TestServerError} 'testing-secrets' @throws {AirflowFormatError} for a connection that cannot be read */
-export function seedsOf(secrets: TestSecrets, vault: Hub['vault']): Map<string, EntryData> {
+export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): Map<string, EntryData> {
   const { connections = {}, variables = {}, configs = {}, kv = {} } = secrets
   const seeds = new Map<string, EntryData>()
+  // Where teams are apart, what no project declares is for all of them.
+  const pathOf = (kind: ObjectKind, id: string): string =>
+    entries.find((one) => one.kind === kind && one.id === id)?.path ??
+    objectPath(vault, kind, id, teams === 'apart' ? SHARED : undefined)
   const add = (path: string, data: EntryData): void => {
     if (seeds.has(path)) throw refused(path, 'it is given twice: under kv, and as a connection, variable or config')
     seeds.set(path, data)
   }
   for (const [id, written] of Object.entries(connections)) {
     accept(id, checkConnectionId(id))
-    add(connectionPath(vault, id), storedConnection(connectionOf(id, written)).map(copied))
+    add(pathOf('connection', id), storedConnection(connectionOf(id, written)).map(copied))
   }
   for (const [key, value] of Object.entries(variables)) {
     accept(key, checkVariableKey(key))
-    add(variablePath(vault, key), storedVariable(textOf(value)).map(copied))
+    add(pathOf('variable', key), storedVariable(textOf(value)).map(copied))
   }
   for (const [key, value] of Object.entries(configs)) {
     accept(key, checkVariableKey(key))

@@ -15,6 +15,7 @@ import {
   flattenData,
   type Hub,
   type HubAccess,
+  readersOf,
   type ResolvedEntry,
 } from '../hub/index.ts'
 import { desiredState, makePlan, type Plan } from '../plan/index.ts'
@@ -139,15 +140,14 @@ function kindAt({ vault }: Hub, path: string): DeclaredEntry['kind'] {
 }
 
 /** Lets Airflow's role read the configuration options that a test gives. The policies of a hub do not include them. */
-export async function allowConfigs(client: VaultClient, hub: Hub, { authMount, roles }: HubAccess): Promise<void> {
-  const airflow = roles.find(({ purpose }) => purpose.kind === 'airflow')
-  if (airflow === undefined) return
+export async function allowConfigs(client: VaultClient, hub: Hub, access: HubAccess): Promise<void> {
   await writePolicy(
     client,
     CONFIG_POLICY,
     `path "${hub.vault.mount}/data/${CONFIG_PATH}/*" { capabilities = ["read"] }`,
   )
-  await writeRole(client, authMount, airflow.name, { token_policies: [...airflow.policies, CONFIG_POLICY] })
+  for (const { name, policies } of readersOf(access))
+    await writeRole(client, access.authMount, name, { token_policies: [...policies, CONFIG_POLICY] })
 }
 
 const CONFIG_POLICY = 'test-airflow-config'

@@ -81,11 +81,16 @@ export async function generateSecretId(
   name: string,
   options: {
     readonly metadata?: Readonly<Record<string, string>> | undefined
+    /** A shorter life than the role gives it: `60s`. */
+    readonly ttl?: string | undefined
     readonly signal?: AbortSignal | undefined
   } = {},
 ): Promise<NewSecretId> {
-  const { metadata, signal } = options
-  const body = metadata === undefined ? {} : { metadata: JSON.stringify(metadata) }
+  const { metadata, ttl, signal } = options
+  const body = {
+    ...(metadata === undefined ? {} : { metadata: JSON.stringify(metadata) }),
+    ...(ttl === undefined ? {} : { ttl }),
+  }
   const reply = await ask(client, 'POST', `${rolePath(mount, name)}/secret-id`, { body, signal, retry: 'checked' })
   const data = reply.body.at('data')
   return { secretId: sensitive(data.at('secret_id').string()), accessor: data.at('secret_id_accessor').string() }

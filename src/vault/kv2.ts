@@ -185,15 +185,15 @@ export async function deleteSecret(
   await ask(client, 'DELETE', inMount(mount, 'data', path), { signal, retry: false })
 }
 
-/** Soft-deletes exactly this version: a newer one that was written meanwhile stays. */
+/** Soft-deletes exactly this version, or these: a newer one that was written meanwhile stays. */
 export async function deleteSecretVersion(
   client: VaultClient,
   mount: string,
   path: string,
-  version: number,
+  version: number | readonly number[],
   signal?: AbortSignal,
 ): Promise<void> {
-  await ask(client, 'POST', inMount(mount, 'delete', path), { body: { versions: [version] }, signal })
+  await ask(client, 'POST', inMount(mount, 'delete', path), { body: { versions: [version].flat() }, signal })
 }
 
 /** Undoes a soft delete. A destroyed version stays destroyed, without an error. */

@@ -13,7 +13,15 @@ import {
   readStoredVariable,
 } from '../airflow/index.ts'
 import { type Bound, mapBounded } from '../concurrency/index.ts'
-import { flattenData, type Hub, type HubAccess, type HubRole, roleOf, type RolePurpose } from '../hub/index.ts'
+import {
+  flattenData,
+  type Hub,
+  type HubAccess,
+  type HubRole,
+  readerOfProject,
+  roleOf,
+  type RolePurpose,
+} from '../hub/index.ts'
 import { type FingerprintKey, fingerprint, type Sensitive } from '../sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError } from '../vault/index.ts'
 import { differingFields, digestsOf } from './digest.ts'
@@ -100,7 +108,8 @@ class Readers {
   }
 
   of({ kind, project }: Pick<ExpectedObject, 'kind' | 'project'>): VaultClient {
-    const purpose: RolePurpose = kind === 'secret' ? { kind: 'project', project } : { kind: 'airflow' }
+    const purpose: RolePurpose =
+      kind === 'secret' ? { kind: 'project', project } : readerOfProject(this.#options.hub, project)
     const role = roleOf(this.#options.access, purpose)
     const client = this.#clients.get(role) ?? this.#options.clientFor(role)
     this.#clients.set(role, client)

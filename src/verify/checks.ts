@@ -3,7 +3,24 @@
  *
  * Only reading and listing are checked: a write that is wrongly allowed would change something.
  */
-import { type Hub, type HubAccess, hubOfProject, type HubRole } from '../hub/index.ts'
+import {
+  type DeclaredEntry,
+  foldersAsked,
+  type Hub,
+  type HubAccess,
+  hubOfProject,
+  type HubRole,
+  isMeantFor,
+  isReader,
+  layoutPolicies,
+  OBJECT_KINDS,
+  objectFolder,
+  projectFolder,
+  projectOfRole,
+  SHARED,
+  teamFolders,
+  vaultNameOf,
+} from '../hub/index.ts'
 import { encodePath, type VaultClient, VaultError } from '../vault/index.ts'
 import type { IsolationFinding } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
@@ -17,7 +34,7 @@ const NO_SUCH = 'plenum-verify-no-such-entry'
 export interface Check {
   readonly role: HubRole
   readonly subject: IsolationFinding['subject']
-  readonly expected: 'found' | 'miss' | 'refused'
+  readonly expected: Exclude<IsolationFinding['expected'], 'login'>
   readonly method: 'GET' | 'LIST'
   /** With the mount and `data/` or `metadata/`. */
   readonly path: string
@@ -27,50 +44,95 @@ export interface Check {
 
 /**
  * The checks of each role. A role's first check also logs it in. With `only`, they are those that concern this project:
- * its role, and whether Airflow's role is kept out of its secrets.
+ * its roles, and whether a role that all tasks share is kept out of its secrets.
  */
 export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMap<HubRole, readonly Check[]> {
   const checks = new Map<HubRole, readonly Check[]>()
   for (const role of access.roles) {
     const { purpose } = role
     if (purpose.kind === 'airflow')
-      checks.set(role, airflowChecks(only === undefined ? hub : hubOfProject(hub, only), role))
-    if (purpose.kind === 'project' && (only === undefined || purpose.project === only))
-      checks.set(role, projectChecks(hub, role, purpose.project))
+      checks.set(role, readerChecks(only === undefined ? hub : hubOfProject(hub, only), role))
+    else if (only !== undefined && projectOfRole(role) !== only) continue
+    else if (isReader(purpose)) checks.set(role, [...readerChecks(hub, role), ...wallChecks(hub, role)])
+    else if (purpose.kind === 'project') checks.set(role, projectChecks(hub, role, purpose.project))
+    else if (purpose.kind === 'team-ci' && only === undefined)
+      checks.set(role, pipelineChecks(hub, role, purpose.project))
   }
   return checks
 }
 
-function airflowChecks(hub: Hub, role: HubRole): Check[] {
-  const { mount, connections, variables, projects } = hub.vault
-  const check = checkOf(role, { kind: 'airflow' })
+function readerChecks(hub: Hub, role: HubRole): Check[] {
+  const { mount } = hub.vault
+  const check = checkOf(role)
   return [
-    ...[connections, variables].flatMap((prefix) => [
+    ...OBJECT_KINDS.flatMap((kind) => foldersAsked(hub, role.purpose, kind)).flatMap((prefix) => [
       check('miss', 'GET', `${mount}/data/${prefix}/${NO_SUCH}`),
       check('refused', 'LIST', `${mount}/metadata/${prefix}`),
       check('refused', 'GET', `${mount}/metadata/${prefix}/${NO_SUCH}`),
     ]),
-    ...hub.projects.map(({ name }) => check('refused', 'GET', `${mount}/data/${projects}/${name}/${NO_SUCH}`)),
+    ...hub.projects.map(({ name }) => check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NO_SUCH}`)),
   ]
+}
+
+/** The role is kept out of the folders of others, and finds their objects neither there nor in the folders it asks. */
+function wallChecks(hub: Hub, role: HubRole): Check[] {
+  const { purpose } = role
+  const get = (expected: Check['expected'], path: string): Check =>
+    checkOf(role)(expected, 'GET', `${hub.vault.mount}/data/${path}`)
+  const open = 'project' in purpose ? [SHARED, vaultNameOf(hub, purpose.project)] : [SHARED]
+  const foreign = hub.entries.filter((entry) => entry.kind !== 'secret' && !isMeantFor(purpose, entry))
+  return [
+    ...foldersBut(hub, open).map((folder) => get('refused', `${folder}/${NO_SUCH}`)),
+    ...sampleOf(foreign).flatMap(({ kind, id, path }) => [
+      get('refused', path),
+      ...(kind === 'secret' ? [] : foldersAsked(hub, purpose, kind)).map((folder) => get('gone', `${folder}/${id}`)),
+    ]),
+  ]
+}
+
+/** A pipeline may see whether the role that read for all teams still has its policy, so that is checked here too. */
+function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
+  const check = checkOf(role)
+  const secrets = hub.projects.flatMap(({ name }) => (name === project ? [] : projectFolder(hub, name)))
+  return [
+    check('gone', 'GET', `sys/policies/acl/${layoutPolicies(hub)[0]}`),
+    ...[...foldersBut(hub, [vaultNameOf(hub, project)]), ...secrets].map((folder) =>
+      check('refused', 'GET', `${hub.vault.mount}/data/${folder}/${NO_SUCH}`),
+    ),
+  ]
+}
+
+/** The common folders, and those of all teams but these. */
+function foldersBut(hub: Hub, teams: readonly string[]): string[] {
+  const others = [undefined, ...teamFolders(hub).filter((team) => !teams.includes(team))]
+  return others.flatMap((team) => OBJECT_KINDS.map((kind) => objectFolder(hub.vault, kind, team)))
+}
+
+/** How many objects of others a role tries. All of them would be 1.5 million requests for 50 teams with 200 objects each. */
+const MOST_FOREIGN = 200
+
+function sampleOf(entries: readonly DeclaredEntry[]): DeclaredEntry[] {
+  const step = Math.ceil(entries.length / MOST_FOREIGN)
+  return entries.filter((_, index) => index % step === 0)
 }
 
 function projectChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const { mount, connections, variables, projects } = hub.vault
-  const check = checkOf(role, { kind: 'project', project })
+  const check = checkOf(role)
   const own = hub.entries.filter((entry) => entry.kind === 'secret' && entry.project === project)
   const others = hub.projects.filter(({ name }) => name !== project)
   return [
     ...[connections, variables].map((prefix) => check('refused', 'GET', `${mount}/data/${prefix}/${NO_SUCH}`)),
     check('refused', 'LIST', `${mount}/metadata/${projects}`),
-    ...others.map(({ name }) => check('refused', 'GET', `${mount}/data/${projects}/${name}/${NO_SUCH}`)),
+    ...others.map(({ name }) => check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NO_SUCH}`)),
     ...own.map(({ path, external }) => check('found', 'GET', `${mount}/data/${path}`, external)),
   ]
 }
 
-function checkOf(role: HubRole, subject: Check['subject']) {
+function checkOf(role: HubRole) {
   return (expected: Check['expected'], method: Check['method'], path: string, external = false): Check => ({
     role,
-    subject,
+    subject: role.purpose,
     expected,
     method,
     path,
@@ -123,6 +185,15 @@ const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
     return {
       text: `403 and not 404 for what is not there (${path} as role ${role.name})`,
       hint: `Airflow then raises instead of looking further; ${deniedHint(role.name)}`,
+    }
+  },
+  gone: (answer, { path, role }) => {
+    if (answer.kind === 'failed') return { text: answer.text, hint: undefined }
+    if (answer.kind === 'denied') return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
+    if (answer.kind === 'absent') return undefined
+    return {
+      text: `${path} is there, and opens to a team what is not shared with it`,
+      hint: '`plenum apply` of the whole hub removes it, or says what is in the way',
     }
   },
   refused: (answer, { method, path, role }) => {

@@ -2,6 +2,7 @@
  * What verification finds, as plain data: it can be shown here, printed as JSON or sent to another process. No finding
  * holds a value; digests mean something only to whoever has the key of the run.
  */
+import type { RolePurpose } from '../hub/index.ts'
 
 /** One look-up that Airflow will make. */
 export interface Lookup {
@@ -13,6 +14,8 @@ export interface Lookup {
   readonly request: string
   /** Declared `external`: no apply can write it. */
   readonly external?: boolean
+  /** Where teams have roles: the one that makes it. A shared object is looked up once for each of its readers. */
+  readonly role?: string
 }
 
 export type LookupOutcome =
@@ -44,9 +47,9 @@ export interface LookupFinding extends Lookup {
 export interface IsolationFinding {
   /** The role's name in Vault. */
   readonly role: string
-  /** `airflow`, or the project that the role serves. */
-  readonly subject: { readonly kind: 'airflow' } | { readonly kind: 'project'; readonly project: string }
-  readonly expected: 'login' | 'found' | 'miss' | 'refused'
+  /** Whom the role serves. */
+  readonly subject: RolePurpose
+  readonly expected: 'login' | 'found' | 'miss' | 'refused' | 'gone'
   /** `GET secret/data/projects/trading/api_keys` */
   readonly request: string
   /** `undefined`: it holds. */

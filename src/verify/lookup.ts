@@ -9,25 +9,34 @@ import {
   readStoredConnection,
   readStoredVariable,
 } from '../airflow/index.ts'
-import type { DeclaredEntry, Hub } from '../hub/index.ts'
+import { type DeclaredEntry, foldersAsked, type Hub, type HubRole, isMeantFor } from '../hub/index.ts'
 import type { FingerprintKey } from '../sensitive/index.ts'
 import { readSecret, type SecretData, type VaultClient, VaultError } from '../vault/index.ts'
 import { digestsOf } from './digest.ts'
 import type { Lookup, LookupOutcome } from './findings.ts'
 
-/** Every connection, variable and option of the hub, also those that somebody else writes. */
-export function lookupsOf({ entries, vault, airflow }: Hub): readonly (Lookup & { readonly path: string })[] {
-  const lookup = (kind: Lookup['kind'], id: string, { project, path, external }: DeclaredEntry) => ({
-    kind,
-    id,
-    project,
-    path,
-    request: `${vault.mount}/data/${path}`,
-    external,
-  })
+interface PlannedLookup extends Lookup {
+  readonly path: string
+  /** Paths that Airflow asks first, and where it should find nothing. */
+  readonly before?: readonly string[]
+}
+
+/** Every connection, variable and option that this role is to get, also those that somebody else writes. */
+export function lookupsOf(hub: Hub, { name, purpose }: HubRole): PlannedLookup[] {
+  const { entries, vault, airflow } = hub
+  const lookup = (kind: Lookup['kind'], id: string, entry: DeclaredEntry): PlannedLookup => {
+    const { project, external, copies = [] } = entry
+    const asked = kind === 'option' ? [] : foldersAsked(hub, purpose, kind).map((folder) => `${folder}/${id}`)
+    const path = asked.find((one) => one === entry.path || copies.includes(one)) ?? entry.path
+    const before = asked.slice(0, asked.indexOf(path))
+    const role = hub.teams === undefined ? {} : { role: name }
+    return { kind, id, project, path, before, request: `${vault.mount}/data/${path}`, external, ...role }
+  }
   const secrets = new Map(entries.flatMap((entry) => (entry.kind === 'secret' ? [[entry.id, entry]] : [])))
   return [
-    ...entries.flatMap((entry) => (entry.kind === 'secret' ? [] : [lookup(entry.kind, entry.id, entry)])),
+    ...entries.flatMap((entry) =>
+      entry.kind === 'secret' || !isMeantFor(purpose, entry) ? [] : [lookup(entry.kind, entry.id, entry)],
+    ),
     ...[...airflow.options].flatMap(([option, secret]) => {
       const entry = secrets.get(secret)
       return entry === undefined ? [] : [lookup('option', option, entry)]
@@ -44,11 +53,15 @@ export interface LookupOptions {
 
 export async function makeLookup(
   client: VaultClient,
-  lookup: Lookup & { readonly path: string },
+  lookup: PlannedLookup,
   options: LookupOptions,
 ): Promise<LookupOutcome> {
   const { mount, generation, key, signal } = options
   try {
+    for (const path of lookup.before ?? []) {
+      const first = await readSecret(client, mount, path, { signal })
+      if (first.kind === 'found') return judgeStored(lookup, first.data, generation, key)
+    }
     const read = await readSecret(client, mount, lookup.path, { signal })
     if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
     return judgeStored(lookup, read.data, generation, key)

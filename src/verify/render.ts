@@ -34,7 +34,7 @@ export function verifySums({ lookups, isolation, provider }: VerifyReport): stri
       ? 'no connection or variable is declared'
       : elsewhere > 0
         ? `${elsewhere} of ${lookups.length} look-ups were not tried: Airflow cannot log in from this machine`
-        : `${resolved} of ${lookups.length} look-ups resolve as Airflow makes them (provider ${provider}, role airflow)`,
+        : `${resolved} of ${lookups.length} look-ups resolve as Airflow makes them (provider ${provider}, ${lookups[0]?.role === undefined ? 'role airflow' : 'each with the role of its reader'})`,
   ]
   const projects = new Map<string, boolean>()
   for (const { subject, problem } of isolation) {
@@ -46,12 +46,35 @@ export function verifySums({ lookups, isolation, provider }: VerifyReport): stri
     sums.push(
       `${well} of ${projects.size} ${projects.size === 1 ? 'project reads its' : 'projects read their'} own secrets and nothing else`,
     )
-  return sums
+  return [...sums, ...wallSums(isolation)]
+}
+
+function wallSums(isolation: VerifyReport['isolation']): string[] {
+  const broken = new Set(isolation.flatMap(({ role, problem }) => (problem === undefined ? [] : role)))
+  const rolesOf = (kind: string): string[] => [
+    ...new Set(isolation.flatMap(({ role, subject }) => (subject.kind === kind ? role : []))),
+  ]
+  const sum = (kind: string, what: string): string[] => {
+    const roles = rolesOf(kind)
+    return roles.length === 0 ? [] : [`${roles.filter((role) => !broken.has(role)).length} of ${roles.length} ${what}`]
+  }
+  const isMoving = rolesOf('team').length > 0 && rolesOf('airflow').length > 0
+  return [
+    ...sum('team', "teams' roles read nothing of others but what is shared"),
+    ...sum('team-ci', "teams' pipelines are kept out of the folders of others"),
+    ...rolesOf('shared').flatMap((role) =>
+      broken.has(role) ? [] : "the API server's role reads only what is shared with all",
+    ),
+    ...(isMoving ? ['the hub is moving: role airflow still reads everything'] : []),
+  ]
 }
 
 /** Lines for what is wrong, and nothing else. */
 export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
-  const lines = [...report.lookups.flatMap((lookup) => lookupLine(lookup, report.role)), ...isolationLines(report)]
+  const lines = [
+    ...report.lookups.flatMap((lookup) => lookupLine(lookup, lookup.role ?? report.role)),
+    ...isolationLines(report),
+  ]
   const kindWidth = Math.max(10, ...lines.map(({ kind }) => kind.length))
   const nameWidth = Math.max(0, ...lines.map(({ name }) => name.length))
   const indent = ' '.repeat(2 + kindWidth + 2 + nameWidth + 2)
@@ -68,11 +91,12 @@ export function verifyDocument({ provider, role, lookups, isolation, ok }: Verif
     ok,
     provider,
     role,
-    lookups: lookups.map(({ kind, id, project, request, outcome }) => ({
+    lookups: lookups.map(({ kind, id, project, request, role, outcome }) => ({
       kind,
       id,
       project,
       request,
+      ...(role === undefined ? {} : { role }),
       outcome: outcomeDocument(outcome),
     })),
     isolation: {

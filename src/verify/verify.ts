@@ -9,10 +9,20 @@
  */
 import { providerOf } from '../airflow/index.ts'
 import { type Bound, mapBounded } from '../concurrency/index.ts'
-import { type Hub, type HubAccess, hubOfProject, type HubRole, placeOfRole } from '../hub/index.ts'
-import type { FingerprintKey } from '../sensitive/index.ts'
+import {
+  type Hub,
+  type HubAccess,
+  hubOfProject,
+  type HubRole,
+  isReader,
+  placeOfRole,
+  readerOfProject,
+  roleOf,
+} from '../hub/index.ts'
+import { type FingerprintKey, fingerprintKey } from '../sensitive/index.ts'
 import { type VaultClient, VaultError } from '../vault/index.ts'
 import { type Check, checksOf, tryCheck } from './checks.ts'
+import { differingFields } from './digest.ts'
 import type { IsolationFinding, LookupFinding, VerifyReport } from './findings.ts'
 import { explainRefusedLogin, refusedTokenHint, type RoleFacts } from './refused-login.ts'
 import { lookupsOf, makeLookup } from './lookup.ts'
@@ -79,9 +89,12 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
 }
 
 async function verifyEntered(entered: readonly Entered[], options: VerifyOptions): Promise<VerifyReport> {
-  const { hub, project, concurrency, key, signal } = options
-  const airflow = entered.find(({ role }) => role.purpose.kind === 'airflow')
-  const declared = lookupsOf(project === undefined ? hub : hubOfProject(hub, project))
+  const { hub, project, concurrency, signal } = options
+  // Copies are compared with their originals by digests.
+  const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
+  const readers = entered.filter(({ role }) => isReader(role.purpose))
+  const part = project === undefined ? hub : hubOfProject(hub, project)
+  const declared = readers.flatMap((reader) => lookupsOf(part, reader.role).map((lookup) => ({ reader, lookup })))
   const checks = entered.flatMap(({ inside }) =>
     inside === undefined ? [] : inside.rest.map((check) => ({ client: inside.client, check })),
   )
@@ -94,29 +107,46 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
   }
 
   const { generation, version } = providerOf(hub.airflow.provider)
-  const lookups = await mapBounded(declared, concurrency, async ({ path, ...lookup }): Promise<LookupFinding> => {
-    const inside = airflow?.inside
-    if (inside === undefined) return count({ ...lookup, outcome: { kind: 'untried', elsewhere: airflow?.elsewhere } })
-    const outcome = await makeLookup(
-      inside.client,
-      { ...lookup, path },
-      { mount: hub.vault.mount, generation, key, signal },
-    )
-    return count({ ...lookup, outcome })
+  const made = await mapBounded(declared, concurrency, async ({ reader, lookup }): Promise<LookupFinding> => {
+    const { inside, elsewhere } = reader
+    const { path: _path, before: _before, ...shown } = lookup
+    if (inside === undefined) return count({ ...shown, outcome: { kind: 'untried', elsewhere } })
+    const outcome = await makeLookup(inside.client, lookup, { mount: hub.vault.mount, generation, key, signal })
+    return count({ ...shown, outcome })
   })
+  const lookups = comparedWithOriginals(made, options)
   const rest = await mapBounded(checks, concurrency, async ({ client, check }) =>
     count(await tryCheck(client, check, loginPathOf(check.role), signal)),
   )
   const isolation = [...entered.map(({ first }) => first), ...rest]
   return {
     provider: version,
-    role: airflow?.role.name ?? '',
+    role: readers[0]?.role.name ?? '',
     lookups,
     isolation,
     ok:
       lookups.every(({ outcome }) => outcome.kind === 'resolved') &&
       isolation.every(({ problem }) => problem === undefined),
   }
+}
+
+/** A look-up that gives something else than the original has failed: its copy is old, or another entry hides it. */
+function comparedWithOriginals(
+  lookups: readonly LookupFinding[],
+  { hub, access }: VerifyOptions,
+): readonly LookupFinding[] {
+  if (hub.teams === undefined) return lookups
+  const owners = new Map(hub.projects.map(({ name }) => [name, roleOf(access, readerOfProject(hub, name)).name]))
+  const originals = new Map(
+    lookups.flatMap((one) => (one.role === owners.get(one.project) ? [[`${one.kind}:${one.id}`, one.outcome]] : [])),
+  )
+  return lookups.map((one) => {
+    const original = originals.get(`${one.kind}:${one.id}`)
+    if (one.outcome.kind !== 'resolved' || original?.kind !== 'resolved') return one
+    const fields = differingFields(original.digests, one.outcome.digests)
+    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: \`plenum apply\` renews its copy`
+    return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
+  })
 }
 
 /**

@@ -45,7 +45,16 @@ const PROGRAMS: Readonly<Record<AirflowLine, Program>> = {
 const PATIENCE_MS = 90_000
 const COLLECTIONS: Readonly<Record<Entered['kind'], string>> = { connection: 'connections', variable: 'variables' }
 
-export async function startApiServer(line: AirflowLine, home: string): Promise<Editor> {
+interface ApiServer extends Editor {
+  readonly address: string
+  request(method: string, path: string, body?: Json): Promise<void>
+}
+
+export async function startApiServer(
+  line: AirflowLine,
+  home: string,
+  env: Readonly<Record<string, string>> = {},
+): Promise<ApiServer> {
   const program = PROGRAMS[line]
   const [port, python] = [await freePort(), pythonOf(line)]
   program.prepare(home)
@@ -54,6 +63,7 @@ export async function startApiServer(line: AirflowLine, home: string): Promise<E
     env: {
       ...environmentOf(home),
       ...program.env,
+      ...env,
       // The webserver looks for gunicorn on the PATH.
       PATH: [dirname(python), process.env['PATH'] ?? ''].join(delimiter),
     },
@@ -86,6 +96,8 @@ export async function startApiServer(line: AirflowLine, home: string): Promise<E
     await answerOf(answer)
   }
   return {
+    address,
+    request,
     create: (entered) => request('POST', COLLECTIONS[entered.kind], bodyOf(entered)),
     edit: (entered) => request('PATCH', pathOf(entered), bodyOf(entered)),
     remove: (entered) => request('DELETE', pathOf(entered)),

@@ -2,9 +2,10 @@
  * Airflow logs in to a real OpenBao with the identity that its platform gives it. `plenum` makes the role, and the
  * VaultBackend of a real Airflow reads with a token from a file.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { parse } from 'yaml'
 import { startBackend } from '../airflow/backend.case.ts'
 import { certify } from '../integration/certificate.case.ts'
 import { newPlace, type Place, plenum, work } from '../integration/hub-place.case.ts'
@@ -56,10 +57,10 @@ async function run(place: Place, args: readonly string[], token = vault.token) {
 }
 
 /** What a task of Airflow gets for the connection, with the settings that Plenum wrote. */
-async function readAsAirflow({ hub, home }: Place): Promise<string> {
+async function readAsAirflow({ hub, home }: Place, settings = 'airflow.prod.env'): Promise<string> {
   const airflowHome = join(home, 'airflow')
   mkdirSync(airflowHome, { recursive: true })
-  const backend = await startBackend('3.3', { home: airflowHome, sourced: join(hub, '.plenum/airflow.prod.env') })
+  const backend = await startBackend('3.3', { home: airflowHome, sourced: join(hub, '.plenum', settings) })
   try {
     return JSON.stringify(await backend.ask('connection', 'trading_db'))
   } finally {
@@ -160,4 +161,40 @@ it('logs in as the service account of a pod, and keeps the AppRole until the new
   } finally {
     await cluster.close()
   }
+})
+
+it("gives each team's workers a login of their own, which admits no other team", async () => {
+  const issuer = makeIssuer()
+  const place = newPlace()
+  const subject = (who: string): string => `system:serviceaccount:airflow:${who}`
+  const write = (who: string, as = who): void =>
+    writeFileSync(join(place.home, who), issuer.token({ sub: subject(as), aud: AUDIENCE }))
+  const login = (who: string): string => {
+    write(who)
+    return `{ jwt: { mount: teams, audience: "${AUDIENCE}", subject: "${subject(who)}", token_file: "${join(place.home, who)}" } }`
+  }
+  declare(
+    place,
+    'walls',
+    `, airflow_auth: ${login('api')}, team_auth: { trading: ${login('trading')}, analytics: ${login('analytics')} }`,
+  )
+  appendFileSync(join(place.hub, 'plenum.yaml'), '  analytics: { variables: { day: monday } }\nteams: apart\n')
+  expect((await run(place, ['plan'])).said).toContain('vault auth enable -path=teams jwt')
+  await vault.request('POST', 'sys/auth/teams', { body: { type: 'jwt' } })
+  await vault.request('POST', 'auth/teams/config', { body: { jwt_validation_pubkeys: [issuer.publicKey] } })
+  const up = await run(place, ['up', '--yes'])
+  expect(up.status, up.said).toBe(0)
+  expect(existsSync(join(place.run, 'credentials/prod/team-trading/secret_id'))).toBe(false)
+  expect(await readAsAirflow(place, 'credentials/prod/team-trading/airflow.env')).toContain(PASSWORD)
+  const planned = await run(place, ['plan', '--project', 'trading'], await tokenWith('plenum-walls-ci-trading'))
+  expect(planned.said).toMatch(/^no changes/)
+
+  const { spec } = parse((await run(place, ['airflow', 'config', 'pod', '--project', 'trading', '-q'])).said)
+  expect(spec.serviceAccountName).toBe('trading')
+  expect(spec.volumes).toMatchObject([
+    { projected: { sources: [{ serviceAccountToken: { path: 'trading', audience: AUDIENCE } }] } },
+  ])
+
+  write('trading', 'analytics')
+  expect((await run(place, ['verify'])).said).toMatch(/plenum-walls-team-trading +cannot log in/)
 })

@@ -15,16 +15,18 @@ import type { Screen } from '../screen.ts'
 export interface ApplyCommandOptions extends GlobalOptions {
   readonly yes?: boolean
   readonly overwrite?: boolean
+  readonly atOnce?: boolean
   readonly all?: boolean
   readonly project?: string
 }
 
 export async function apply(options: ApplyCommandOptions, screen: Screen): Promise<number> {
-  const { all = false, overwrite, project, yes = false } = options
+  const { all = false, overwrite, atOnce, project, yes = false } = options
   const hub = openHub(options, screen, referencesOf(project))
   const { plan, application } = await interruptible((signal) =>
     applyHub(hub, {
       overwrite,
+      atOnce,
       project,
       approve: (plan, where) => mayApply(hub, where, plan, yes, screen),
       observer: showingPlans(screen, all),

@@ -10,15 +10,16 @@ export interface PlanCommandOptions extends GlobalOptions {
   readonly exitCode?: boolean
   readonly all?: boolean
   readonly overwrite?: boolean
+  readonly atOnce?: boolean
   readonly project?: string
 }
 
 const STATUS_CHANGES = 3
 
 export async function plan(options: PlanCommandOptions, screen: Screen): Promise<number> {
-  const { all = false, overwrite, project, exitCode = false } = options
+  const { all = false, overwrite, atOnce, project, exitCode = false } = options
   const hub = openHub(options, screen, referencesOf(project))
-  const made = await interruptible((signal) => planHub(hub, { overwrite, project, observer: screen, signal }))
+  const made = await interruptible((signal) => planHub(hub, { overwrite, atOnce, project, observer: screen, signal }))
   screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
   screen.document(planDocument(made))
   return exitCode && !isEmptyPlan(made) ? STATUS_CHANGES : 0

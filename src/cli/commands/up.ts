@@ -21,6 +21,7 @@ export interface UpCommandOptions extends GlobalOptions {
   readonly detach?: boolean
   readonly yes?: boolean
   readonly overwrite?: boolean
+  readonly atOnce?: boolean
   readonly reportToParent?: boolean
 }
 
@@ -61,9 +62,9 @@ async function upHere(
   // In a terminal, SIGHUP means that the terminal was closed. A detached server gets it after log rotation.
   const onHangup = options.reportToParent === true ? () => started?.reopenAudit() : undefined
   const interruption = watchInterruption(process, onHangup)
-  const { overwrite, port } = options
+  const { overwrite, atOnce, port } = options
   try {
-    started = await bringUpHere(hub, port, { overwrite, observer: screen, signal: interruption.signal })
+    started = await bringUpHere(hub, port, { overwrite, atOnce, observer: screen, signal: interruption.signal })
     tell(started.report, screen)
     await ready(started.report)
     screen.say(`\n${DEV_WARNING}\nCtrl-C stops it, the data stays.`)
@@ -76,11 +77,16 @@ async function upHere(
   }
 }
 
-async function upDetached(hub: OpenHub, { port, overwrite, debug }: UpHereOptions, screen: Screen): Promise<number> {
+async function upDetached(
+  hub: OpenHub,
+  { port, overwrite, atOnce, debug }: UpHereOptions,
+  screen: Screen,
+): Promise<number> {
   const { pid, report } = await startDetached(hub, [
     '--port',
     String(port),
     ...(overwrite === true ? ['--overwrite'] : []),
+    ...(atOnce === true ? ['--at-once'] : []),
     ...(debug === true ? ['--debug'] : []),
   ])
   tell(report, screen)
@@ -92,10 +98,11 @@ async function upDetached(hub: OpenHub, { port, overwrite, debug }: UpHereOption
 
 /** On a Vault that runs elsewhere, in another process or on another machine. */
 async function upOn(reach: Reach, hub: OpenHub, options: UpCommandOptions, screen: Screen): Promise<number> {
-  const { overwrite, yes = false } = options
+  const { overwrite, atOnce, yes = false } = options
   const report = await interruptible((signal) =>
     bringUpThere(hub, reach, {
       overwrite,
+      atOnce,
       observer: screen,
       signal,
       async approve(plan) {

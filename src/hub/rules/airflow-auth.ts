@@ -7,23 +7,47 @@ import type { Json } from '../../sensitive/index.ts'
 import { AUTH_MOUNT } from '../access-policies.ts'
 import type { PlatformLogin } from '../hub.ts'
 import type { Complaint, DocPath } from '../messages.ts'
+import { admitSame } from '../platform-login.ts'
 import { isMapping, valueAt } from '../value.ts'
 import type { RuleContext } from './rule.ts'
+import { unknownProject } from './teams.ts'
 import { formComplaint } from './vault-paths.ts'
 
 export function checkAirflowAuth(context: RuleContext): void {
-  const { draft, document, findings } = context
+  const { draft, document } = context
   for (const [name, target] of draft.hub.environments) {
-    const path = ['environments', name, 'vault', 'airflow_auth']
-    if (target.kind === 'embedded' || !document.has(path)) continue
-    const login = target.airflowAuth
-    if (login === undefined) {
-      // A misspelt key has its own message.
-      if (isEmpty(valueAt(document.plain ?? null, path))) findings.error({ path, on: 'key' }, NO_WAY)
-    } else if (document.has([...path, 'kubernetes']) && document.has([...path, 'jwt']))
-      findings.error({ path, on: 'key' }, TWO_WAYS)
-    else checkLogin(login, [...path, login.kind], context)
+    if (target.kind === 'embedded') continue
+    const path = ['environments', name, 'vault']
+    if (document.has([...path, 'airflow_auth'])) checkWay(target.airflowAuth, [...path, 'airflow_auth'], context)
+    if (target.teamAuth !== undefined) checkTeams(target.teamAuth, [...path, 'team_auth'], context)
   }
+}
+
+function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, context: RuleContext): void {
+  const { draft, document, findings } = context
+  for (const project of Object.keys(valueAt(document.plain ?? null, above) ?? {})) {
+    const path = [...above, project]
+    const login = logins.get(project)
+    checkWay(login, path, context)
+    const unknown = unknownProject(draft.hub, project)
+    if (unknown !== undefined) findings.error({ path, on: 'key' }, { ...unknown, code: 'hub-airflow-auth' })
+    const [other = project] = [...logins].find(([, one]) => login !== undefined && admitSame(login, one)) ?? []
+    if (other === project) continue
+    const text = `the workers of ${other} could log in here too, and read what belongs to this project`
+    const hint = 'give each team a service account, namespace or subject of its own'
+    findings.error({ path, on: 'key' }, { code: 'hub-airflow-auth', text, hint })
+  }
+}
+
+function checkWay(login: PlatformLogin | undefined, path: DocPath, context: RuleContext): void {
+  const { document, findings } = context
+  if (login === undefined) {
+    // A misspelt key has its own message.
+    if (isEmpty(valueAt(document.plain ?? null, path)))
+      findings.error({ path, on: 'key' }, { ...NO_WAY, text: `${path[3]} says nothing` })
+  } else if (document.has([...path, 'kubernetes']) && document.has([...path, 'jwt']))
+    findings.error({ path, on: 'key' }, TWO_WAYS)
+  else checkLogin(login, [...path, login.kind], context)
 }
 
 function checkLogin(login: PlatformLogin, path: DocPath, context: RuleContext): void {
@@ -82,9 +106,8 @@ function mountComplaint(mount: string): Complaint | undefined {
   }
 }
 
-const NO_WAY: Complaint = {
+const NO_WAY: Omit<Complaint, 'text'> = {
   code: 'hub-airflow-auth',
-  text: 'airflow_auth says nothing',
   hint: 'give it kubernetes or jwt, or remove it: Airflow then logs in with AppRole',
 }
 const TWO_WAYS: Complaint = {

@@ -7,22 +7,28 @@
  * which compares without case. Two external entries may differ only in case: DAGs that write the id of one environment
  * variable in two ways need both.
  */
+import { objectPath } from '../layout.ts'
 import type { DraftEntry } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
 
 export function checkCollisions({ draft, findings }: RuleContext): void {
   const byPath = new Map<string, DraftEntry>()
   const byEnvName = new Map<string, DraftEntry>()
+  // Teams that are apart have different ids too: Airflow's database has each once, and the hub can move back.
+  const commonPath = ({ entry: { kind, id, path } }: DraftEntry): string =>
+    kind === 'secret' ? path : objectPath(draft.hub.vault, kind, id)
   for (const one of draft.entries) {
-    const { kind, id, path } = one.entry
+    const { kind, id } = one.entry
+    const path = commonPath(one)
     const spot = { path: one.path, on: 'key' } as const
     const same = byPath.get(path)
     if (same !== undefined) {
-      const text = `two entries would lie at ${path}; the other is in line ${same.entry.at.line} (project ${same.entry.project})`
+      const isApart = draft.hub.teams !== undefined
+      const text = `${isApart ? 'two projects declare this id' : `two entries would lie at ${path}`}; the other is in line ${same.entry.at.line} (project ${same.entry.project})`
       findings.error(spot, {
         code: 'hub-same-path',
         text,
-        hint: `${kind} ids are shared by all projects: rename one, or declare it once`,
+        hint: `${kind} ids are shared by all projects: rename one, or declare it once${isApart ? ' with share_with' : ''}`,
       })
     } else {
       byPath.set(path, one)
@@ -42,7 +48,7 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
     }
   }
   for (const one of draft.entries) {
-    const above = entryAbove(one.entry.path, byPath)
+    const above = entryAbove(commonPath(one), byPath)
     if (above === undefined) continue
     const text = `this lies below ${above.entry.path}, which is an entry itself (line ${above.entry.at.line})`
     findings.error(

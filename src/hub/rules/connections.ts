@@ -4,6 +4,7 @@ import type { Json } from '../../sensitive/index.ts'
 import { EXTERNAL_WITH_FIELDS } from '../explain.ts'
 import { isMisspelt } from '../explain-keys.ts'
 import { KNOWN_KEYS } from '../schema.ts'
+import { SHARING } from '../teams-schema.ts'
 import { valueAt } from '../value.ts'
 import type { RuleContext } from './rule.ts'
 
@@ -13,7 +14,7 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
     // This looks at the file, not at the draft, which lacks fields of the wrong type: they have their own message.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
-      if (KNOWN_KEYS.connection.some((key) => key !== 'external' && has(key)))
+      if (KNOWN_KEYS.connection.some((key) => key !== 'external' && !(key in SHARING) && has(key)))
         findings.error({ path, on: 'key' }, EXTERNAL_WITH_FIELDS)
       continue
     }

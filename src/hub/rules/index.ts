@@ -13,6 +13,7 @@ import { checkNotFilledIn } from './not-filled-in.ts'
 import { checkOptions } from './options.ts'
 import { checkReferences } from './references.ts'
 import type { Rule, RuleContext } from './rule.ts'
+import { checkTeams } from './teams.ts'
 import { checkUris } from './uris.ts'
 import { checkVaultPaths } from './vault-paths.ts'
 import { checkVersions } from './versions.ts'
@@ -25,6 +26,7 @@ const RULES: readonly Rule[] = [
   checkAirflowAuth,
   checkIds,
   checkCollisions,
+  checkTeams,
   checkConnections,
   checkUris,
   checkClearSecrets,

@@ -687,6 +687,13 @@ const WRONG: readonly Case[] = [
   ),
   own('a file that names its project', 'trading:\n  owner: me', `error hub-project-file at ${AT}.trading`),
   own('a file that names a file', 'owner: me\nfile: x.yaml\nvariables: {}', `error hub-unknown-key at ${AT}`),
+  // Teams; `teams.test.ts` has the rest
+  ['teams as a switch', hub(`${HEAD}teams: true\n`), 'error hub-teams at teams'],
+  [
+    'sharing without teams',
+    project('connections:\n  a: { external: true, shared: true }'),
+    `warning hub-share at ${AT}.connections.a`,
+  ],
   // Versions
   ['an Airflow that is no version', hub(HEAD.replace('"3.3"', 'latest')), 'error hub-version at airflow.version'],
   ['an Airflow that is too old', hub(HEAD.replace('"3.3"', '"1.10"')), 'error hub-version at airflow.version'],

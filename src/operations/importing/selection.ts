@@ -101,6 +101,7 @@ function selectFrom(
     except: options.except ?? [],
     withDefaults: options.withDefaults === true,
     openTeams: options.openTeams === true,
+    areTeamsApart: hub.current?.hub.teams === 'apart',
     rules: projectRules(
       options,
       hub.current?.hub.projects.map(({ name }) => name) ?? [],

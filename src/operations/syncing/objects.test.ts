@@ -1,18 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { pathOfAddress } from './addresses.ts'
+import { loaded, project } from '../../hub/hub-text.case.ts'
+import { SyncedObjects } from './objects.ts'
 
-const PATHS = {
-  connection: (id: string) => `airflow/connections/${id}`,
-  variable: (key: string) => `airflow/variables/${key}`,
-}
+const objects = new SyncedObjects(loaded(project('variables: { other: x }')))
 
-describe('pathOfAddress', () => {
+describe('the path of an address', () => {
   it.each([
     ['connection:warehouse', 'airflow/connections/warehouse'],
     ['variable:symbols', 'airflow/variables/symbols'],
     ['variable:team/key', 'airflow/variables/team/key'],
   ])('the path of %s is %s', (address, path) => {
-    expect(pathOfAddress(address, PATHS)).toBe(path)
+    expect(objects.pathOf(address)).toBe(path)
   })
 
   it.each([
@@ -26,6 +24,6 @@ describe('pathOfAddress', () => {
     'nothing',
     '',
   ])('there is no path for %s', (address) => {
-    expect(pathOfAddress(address, PATHS)).toBeUndefined()
+    expect(objects.pathOf(address)).toBeUndefined()
   })
 })

@@ -7,6 +7,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { Fernet } from '../../airflow/index.ts'
+import { refreshCopies } from '../../apply/index.ts'
 import { classifyName } from '../../detect/index.ts'
 import { type Hub, HubReferenceError, ownFolder } from '../../hub/index.ts'
 import { type AirflowDatabase, openAirflowDatabase } from '../../airflow-db/index.ts'
@@ -31,8 +32,9 @@ import { CommandError, ProblemsError } from '../failure.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { projectRules } from '../importing/selection.ts'
 import { type DatabaseSource, openForWriting } from '../importing/sources.ts'
+import { requireLayoutApplied } from '../team-guards.ts'
 import type { SyncOptions } from './options.ts'
-import { listObjects, objectPath } from './objects.ts'
+import { SyncedObjects } from './objects.ts'
 
 export interface SessionOptions {
   readonly options: SyncOptions
@@ -53,6 +55,7 @@ export class Session {
   readonly #options: SessionOptions
   readonly #reader: RowReader
   #hub: Hub
+  #objects: SyncedObjects
   #database: AirflowDatabase | undefined
   #passes: Passes | undefined
 
@@ -60,6 +63,7 @@ export class Session {
   constructor(options: SessionOptions) {
     this.#options = options
     this.#hub = options.hub.hub
+    this.#objects = new SyncedObjects(this.#hub)
     this.#reader = createRowReader(options.source.fernetKeys)
   }
 
@@ -73,7 +77,10 @@ export class Session {
   }
 
   async full(): Promise<PassResult> {
+    const { client, signal } = this.#options
+    const { teams } = this.#hub
     this.#reloadHub()
+    if ((teams ?? this.#hub.teams) !== undefined) await requireLayoutApplied(this.#hub, client, signal)
     return (await this.#opened()).full()
   }
 
@@ -136,14 +143,18 @@ export class Session {
           {
             reader: this.#reader,
             key,
-            select: (reading) => this.#select(reading, key),
+            select: (reading) => this.#assigned(this.#select(reading, key)),
             ownerOf: (project) => this.#hub.projects.find(({ name }) => name === project)?.owner,
             keepRaw: this.#options.options.bothWays === true,
           },
           signal,
         ),
-      listVault: (signal) => listObjects(this.#hub, client, signal),
-      pathOf: (address) => objectPath(this.#hub, address),
+      listVault: (signal) => this.#objects.list(client, signal),
+      pathOf: (address) => this.#objects.pathOf(address),
+      refreshCopies: async (address) => {
+        const object = this.#objects.placeOf(address)
+        return object === undefined ? [] : refreshCopies(client, this.#hub, object)
+      },
       isDeclaredElsewhere: (address) => this.#declared().get(address)?.external === false,
     }
   }
@@ -172,6 +183,19 @@ export class Session {
     return (subject, version, content) => carryBack(subject, version, content, carrying)
   }
 
+  /** Gives new objects their teams' folders, and warns of those that no team gets. */
+  #assigned(selection: Selection): Selection {
+    if (this.#hub.teams === undefined) return selection
+    const where = this.#options.source.target.label
+    const text = 'it belongs to no project of plenum.yaml, so no team reads it from Vault'
+    const hint = 'declare it in a project with  external: true , and run `plenum apply`'
+    const lost = selection.entries.filter(({ kind, id, project }) => !this.#objects.assign(`${kind}:${id}`, project))
+    const findings = lost.map(
+      ({ id }) => ({ severity: 'warning', code: 'sync-no-team', where, id, text, hint }) as const,
+    )
+    return { ...selection, findings: [...selection.findings, ...findings] }
+  }
+
   #select(reading: Reading, key: FingerprintKey): Selection {
     const { options } = this.#options
     const projects = this.#hub.projects.map(({ name }) => name)
@@ -180,6 +204,7 @@ export class Session {
       except: options.except ?? [],
       withDefaults: options.withDefaults === true,
       openTeams: options.openTeams === true,
+      areTeamsApart: this.#hub.teams === 'apart',
       rules: projectRules(
         options,
         projects,
@@ -211,6 +236,7 @@ export class Session {
       // If the hub has moved to other paths in Vault, nothing that was remembered about its objects is true any more.
       if (placeOf(hub) !== placeOf(this.#hub)) this.#passes = undefined
       this.#hub = hub
+      this.#objects = new SyncedObjects(hub)
       this.#declaredNow = undefined
     } catch (error) {
       if (!isHubProblem(error)) throw error
@@ -225,8 +251,8 @@ function answerOf({ deleteGone, keepGone }: SyncOptions): GoneAnswer | undefined
 }
 
 /** Where the hub keeps its objects. */
-function placeOf({ name, vault }: Hub): string {
-  return JSON.stringify([name, vault])
+function placeOf({ name, vault, teams }: Hub): string {
+  return JSON.stringify([name, vault, teams])
 }
 
 function isHubProblem(error: unknown): error is ProblemsError | CommandError | HubReferenceError {

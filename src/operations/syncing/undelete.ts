@@ -2,15 +2,16 @@
  * Restores objects that sync deleted in Vault: those of the last mass deletion, those of one pass, or all since a given
  * time. Needs no connection to Airflow's database. Sync does not touch these objects again until their rows are back.
  */
+import { refreshCopies } from '../../apply/index.ts'
 import { mapBounded } from '../../concurrency/index.ts'
 import { bringBack, type DeletedTogether, findDeleted, inPasses, lastMass, vaultOf } from '../../sync/index.ts'
 import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../failure.ts'
-import type { Observer } from '../observer.ts'
+import { type Observer, warn } from '../observer.ts'
 import type { OpenHub } from '../open-hub.ts'
 import type { Reach } from '../reach.ts'
 import { withVault } from '../with-vault.ts'
-import { listObjects, objectPath } from './objects.ts'
+import { SyncedObjects } from './objects.ts'
 import { clientOfRole } from './role-client.ts'
 
 export interface UndeleteOptions {
@@ -46,12 +47,16 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
     isLook: isDryRun,
     async work(reach, client) {
       const vault = vaultOf(client, hub.hub.vault.mount, Date.now, signal)
-      const pathOf = (address: string): string | undefined => objectPath(hub.hub, address)
-      const addresses = await listObjects(hub.hub, client, signal)
+      const objects = new SyncedObjects(hub.hub)
+      const pathOf = (address: string): string | undefined => objects.pathOf(address)
+      const addresses = await objects.list(client, signal)
       const passes = inPasses(await findDeleted(addresses, { vault, pathOf, concurrency: client.pace }))
       const found = { passes, chosen: choose(passes, options) }
       if (!(await approve(found))) return { ...found, isDone: false }
       await bringAllBack(hub, reach, client, found.chosen, signal)
+      const restored = found.chosen.flat().flatMap(({ address }) => objects.placeOf(address) ?? [])
+      const left = await mapBounded(restored, client.pace, (one) => refreshCopies(client, hub.hub, one))
+      for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')
       return { ...found, isDone: true }
     },
   })

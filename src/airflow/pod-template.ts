@@ -1,0 +1,56 @@
+/** Writes Airflow's settings as a pod template of the KubernetesExecutor. It holds no secret. Pure. */
+import { environmentName } from './render.ts'
+import { type AirflowSettings, shellQuote } from './settings.ts'
+
+export interface PodTemplate {
+  /** The name of the role in Vault. */
+  readonly role: string
+  readonly settings: AirflowSettings
+  /** Absolute paths of the files that the settings need. They come from one Secret, each to the same path. */
+  readonly files: readonly string[]
+  readonly serviceAccount: string | undefined
+  /** A token of the service account that Kubernetes does not mount by itself. */
+  readonly token: { readonly folder: string; readonly name: string; readonly audience: string | undefined } | undefined
+  /** The arguments of `airflow`. Undefined for a worker, which gets them from the executor. */
+  readonly command: readonly string[] | undefined
+}
+
+export function renderPodTemplate({ role, settings, files, serviceAccount, token, command }: PodTemplate): string {
+  const name = role.replaceAll(/[^a-z0-9]+/g, '-').replace(/-$/, '')
+  // Kubernetes replaces $(NAME) in a value, and makes one $ of two.
+  const env = settings.settings.map((one) => ({ name: environmentName(one), value: one.value.replaceAll('$', '$$$$') }))
+  const mounts: object[] = files.map((path, index) => ({
+    name: 'plenum',
+    mountPath: path,
+    subPath: `file-${index}`,
+    readOnly: true,
+  }))
+  const volumes: object[] = files.length === 0 ? [] : [{ name: 'plenum', secret: { secretName: name } }]
+  if (token !== undefined) {
+    mounts.push({ name: 'identity', mountPath: token.folder, readOnly: true })
+    const serviceAccountToken = { path: token.name, audience: token.audience }
+    volumes.push({ name: 'identity', projected: { sources: [{ serviceAccountToken }] } })
+  }
+  const sources = files.map((path, index) => shellQuote(`--from-file=file-${index}=${path}`))
+  return [
+    '# add this to your pod template, which has the image and the other settings of Airflow',
+    ...(files.length === 0 ? [] : [`# first: kubectl create secret generic ${name} ${sources.join(' ')}`]),
+    'apiVersion: v1',
+    'kind: Pod',
+    'metadata:',
+    `  name: ${name}`,
+    'spec:',
+    ...(serviceAccount === undefined ? [] : [`  serviceAccountName: ${JSON.stringify(serviceAccount)}`]),
+    '  containers:',
+    '    - name: base',
+    ...(command === undefined ? [] : [`      args: ${JSON.stringify(command)}`]),
+    ...list('      ', 'env', env),
+    ...list('      ', 'volumeMounts', mounts),
+    ...list('  ', 'volumes', volumes),
+    '',
+  ].join('\n')
+}
+
+function list(indent: string, key: string, items: readonly object[]): string[] {
+  return items.length === 0 ? [] : [`${indent}${key}:`, ...items.map((item) => `${indent}  - ${JSON.stringify(item)}`)]
+}
