@@ -1,3 +1,4 @@
+/** Tests which JSON numbers Python still reads as the same after JavaScript has parsed and written them. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { numbersSurvive } from './exact-numbers.ts'

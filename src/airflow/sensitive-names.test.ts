@@ -1,3 +1,4 @@
+/** Tests which names Airflow takes for names of secrets, whose values it masks in its logs and UI. */
 import { expect, it } from 'vitest'
 import { isSensitiveName } from './sensitive-names.ts'
 

@@ -1,3 +1,7 @@
+/**
+ * Tests that the audit broker writes each entry to every audit device, and refuses a request that none could record.
+ * Numbers such as S44 are those of docs/security-statements.md.
+ */
 import { describe, expect, it } from 'vitest'
 import { LogicalError } from '../logical/index.ts'
 import { AuditBroker, type AuditEvent } from './broker.ts'

@@ -3,7 +3,8 @@
  *
  * A caller's policies are compiled once; `authorize` then runs on every request and allocates nothing for a plain rule.
  * One rule decides: the first hit among exact path, exact path without the slash of a list, best pattern, best pattern
- * without the slash. Nothing else is consulted, so a broad grant never reaches past a more specific deny (S5).
+ * without the slash. Nothing else is consulted, so a broad grant never reaches past a more specific deny (S5 of
+ * docs/security-statements.md).
  *
  * Invariant: pure. The same policies and request give the same decision, whatever the order of the policies; requests
  * are judged, never kept, never changed. Anything unknown is denied.

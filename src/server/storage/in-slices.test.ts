@@ -1,3 +1,4 @@
+/** Tests that long lists of keys are read and sorted in slices, so that other requests are answered in between. */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStorage } from './memory.ts'
@@ -13,8 +14,8 @@ async function filled(names: readonly string[]): Promise<Storage> {
   return storage
 }
 
-describe('a list without hurry', () => {
-  it('is the list', async () => {
+describe('a list that is read in slices', () => {
+  it('equals the list that is read at once', async () => {
     const name = fc.stringMatching(/^[a-c\-0é\u{10000}\uff00]{1,3}$/u)
     await fc.assert(
       fc.asyncProperty(
