@@ -114,7 +114,7 @@ describe('comparePrecedence', () => {
   })
 })
 
-/** Vault-api 10.3 read aloud: slow, and with nothing to go wrong. */
+/** Follows Vault's rules for matching a path step by step. It is slow, but simple enough to check the fast matcher. */
 function chosenByHand(policies: readonly Policy[], path: string, operation: AccessRequest['operation']): boolean {
   const rules = policies.flatMap((policy) => policy.rules)
   const patterns = rules.map((rule) => rule.path).filter((one): one is PathPattern => one.kind !== 'template')

@@ -97,7 +97,7 @@ const asked = (rules: readonly Rule[]): fc.Arbitrary<string> =>
   )
 
 describe('S5, S8: the access decision', () => {
-  it('is the one of the specification, word by word', () => {
+  it('equals that of a naive matcher that tries every rule', () => {
     const cases = fc
       .array(rule, { minLength: 1, maxLength: 8 })
       .chain((rules) => fc.tuple(fc.constant(rules), asked(rules)))
@@ -123,7 +123,7 @@ describe('S5, S8: the access decision', () => {
     expect(allowed).toBeGreaterThan(100)
   })
 
-  it('of fixture F is that of the text by hand as well', () => {
+  it('of the naive matcher is right for a fixed example', () => {
     const rules: Rule[] = [
       { path: 'k/metadata/*', capabilities: ['list'] },
       { path: 'k/metadata/private/*', capabilities: ['deny'] },

@@ -104,7 +104,7 @@ describe.each(STORAGES)('KV version 1 on %s', (_, createStorage) => {
     }
   })
 
-  it('knows whether a secret is there (1.2)', async () => {
+  it('knows whether a secret is there', async () => {
     const kv = openDriver(create())
     expect(kv.backend.exists('a')).toBe(false)
     await kv.ask('update', 'a', '{"k":1}')

@@ -16,7 +16,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
   })
 
   describe(`keys and settings on ${name}`, () => {
-    describe('delete/, undelete/ and destroy/ (6.2)', () => {
+    describe('delete/, undelete/ and destroy/', () => {
       it('take versions as numbers, texts, one number or a text with commas', async () => {
         for (const versions of [[1, 2], ['1', '2'], '1, 2', [1, '2', 7]]) {
           const kv = open()
@@ -62,7 +62,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
       })
     })
 
-    describe('metadata/ (6.3)', () => {
+    describe('metadata/', () => {
       it('lists what is directly below, sorted; a key and a folder of one name both', async () => {
         const kv = open()
         for (const path of ['b', 'a/c/d', 'a', 'a-b']) await kv.ask('update', `data/${path}`, { data: {} })
@@ -213,7 +213,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
       })
     })
 
-    describe('config and subkeys/ (6.4)', () => {
+    describe('config and subkeys/', () => {
       it('shows and changes the settings of the mount', async () => {
         const kv = open()
         const initial = { max_versions: 0, cas_required: false, delete_version_after: '0s' }
@@ -285,7 +285,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
       })
     })
 
-    it('knows whether a key has metadata, also when all its versions are deleted (1.2)', async () => {
+    it('knows whether a key has metadata, also when all its versions are deleted', async () => {
       const kv = open()
       const exists = () => ['data/a', 'metadata/a'].map((path) => kv.backend.exists(path))
       expect(exists()).toEqual([false, false])

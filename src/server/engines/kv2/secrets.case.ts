@@ -15,7 +15,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
   })
 
   describe(`secrets on ${name}`, () => {
-    describe('data/ (6.1)', () => {
+    describe('data/', () => {
       it('writes a version and reads it, also after a restart', async () => {
         const kv = open()
         expect(await kv.get('update', 'data/a/b', { data: { k: 'v' } })).toEqual(version(1))
@@ -184,7 +184,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
       })
     })
 
-    describe('versions kept and their time (6.1)', () => {
+    describe('versions kept and their time', () => {
       it('prunes what the larger of the two limits does not keep, from storage too', async () => {
         const kv = open()
         await kv.ask('update', 'config', { max_versions: 2 })
