@@ -309,6 +309,16 @@ describe('the source code', () => {
     expect(speaking.map((file) => relative(src, file))).toEqual([])
   })
 
+  it('loads no hub, client or importer before a command is chosen, so that help and completion start quickly', () => {
+    const eagerImport = /^(?:import|export)\s(?!type\s)[^'"]*?\sfrom\s'(\.[^']+)'/gm
+    const loaded = new Set([join(src, 'cli/main.ts')])
+    for (const file of loaded)
+      for (const [, name = ''] of readFileSync(file, 'utf8').matchAll(eagerImport))
+        loaded.add(resolve(dirname(file), name))
+    const folders = new Set([...loaded].map((file) => unitOf(dirname(relative(src, file)))))
+    expect(folders).toEqual(new Set(['cli', 'operations', 'findings', 'airflow', 'sensitive', 'server/json']))
+  })
+
   it('has no file or folder for odds and ends, such as utils or helpers', () => {
     const drawers = production.filter((file) =>
       /\/(?:utils?|helpers?|common|lib|shared|types)(?:\/|\.ts$)/.test(relative(src, file)),

@@ -1,6 +1,5 @@
 /** `plenum sync`: its options and help texts. */
 import { Option } from 'commander'
-import { CONFLICT_RULES } from '../../sync/index.ts'
 import { parseDuration, parseMoment, parsePlace, parsePort, several } from '../arguments.ts'
 import type { CommandSpec } from '../command-tree.ts'
 import { databaseOptions } from '../importing/database-options.ts'
@@ -26,7 +25,8 @@ export const SYNC_COMMAND: CommandSpec = {
       .default({ host: '127.0.0.1', port: 9464 }, '127.0.0.1:9464')
       .argParser(parsePlace),
     new Option('--on-conflict <rule>', 'what to do if both sides have changed')
-      .choices([...CONFLICT_RULES])
+      // Importing `CONFLICT_RULES` would load sync, the hub and both clients at the start of every command.
+      .choices(['report', 'airflow-wins', 'vault-wins'])
       .default('report'),
     new Option('--both-ways', "also write changes in Vault that contain no secret to Airflow's database"),
     new Option(
