@@ -6,8 +6,10 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import {
   applyHub,
+  bringUpHere,
   bringUpThere,
   cleanUpSource,
+  followDatabase,
   importSource,
   isVerified,
   listCleanUps,
@@ -20,6 +22,7 @@ import {
   undoCleanUp,
   verifyOpenHub,
 } from '../../src/index.ts'
+import { forgetCleanUp } from '../../src/operations/importing/undo.ts'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
 import { removePlaces, variable, wasmPlace } from './airflow-places.case.ts'
 import { createTables, insert } from './airflow-tables.case.ts'
@@ -36,7 +39,7 @@ beforeAll(async () => {
   mkdirSync(folder)
   writeFileSync(
     join(folder, 'plenum.yaml'),
-    `version: 1\nhub: lib\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\nprojects: { trading: { variables: { symbols: AAPL } } }\n`,
+    `version: 1\nhub: lib\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\n  local: { vault: embedded }\nprojects: { trading: { variables: { symbols: AAPL } } }\n`,
   )
   vi.stubEnv('VAULT_TOKEN', server.rootToken.reveal())
   vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config'))
@@ -66,6 +69,10 @@ it('each operation reports, asks and returns without a terminal', async () => {
   expect((await applyHub(hub, { approve: no, observer, signal })).application?.done).toEqual([])
   expect(isVerified(await verifyOpenHub(hub, { observer, signal }))).toBe(true)
 
+  const started = await bringUpHere(openHub({ ...options, environment: 'local' }, observer), 0, { observer, signal })
+  await started.close()
+  expect(started.report.verify.ok).toBe(true)
+
   const env = join(folder, '.env')
   writeFileSync(env, 'AIRFLOW_VAR_DESK=planted-desk\n')
   const source = { source: 'env-file', paths: [env], observer, signal } as const
@@ -78,6 +85,11 @@ it('each operation reports, asks and returns without a terminal', async () => {
   const defaults = { holding: 'unassigned', names: 'secrets', spelling: 'lower' } as const
   await undoCleanUp(whole, { ...source, options: { ...options, ...defaults }, approve: yes })
   expect(readFileSync(env, 'utf8')).toBe('AIRFLOW_VAR_DESK=planted-desk\n')
+  await cleanUpSource({ ...source, options: { ...options, finish: 'remove' }, tell: () => undefined, approve: yes })
+  const [record] = await listCleanUps(whole, { observer, signal })
+  if (record?.kind !== 'record') throw new Error('the clean-up left no record')
+  expect(await forgetCleanUp(whole, record.index.id, { isDryRun: false, approve: yes, observer, signal })).toBe(true)
+  expect(await listCleanUps(whole, { observer, signal })).toEqual([])
 
   const rows = [variable(1, { key: 'rate', val: 'planted-rate' })]
   const dsn = await wasmPlace.make(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
@@ -92,6 +104,21 @@ it('each operation reports, asks and returns without a terminal', async () => {
   expect(pass.outcomes.map(([address]) => address)).toContain('variable:rate')
   const deleted = { pass: 'last', isDryRun: true, approve: no, observer, signal }
   expect(await undeleteSynced(whole, deleted)).toEqual({ passes: [], chosen: [], isDone: false })
+
+  const firstPass = new AbortController()
+  const onEnd = vi.fn(async () => undefined)
+  await followDatabase(whole, {
+    options: syncing,
+    intervalMs: 1000,
+    onStart: async () => onEnd,
+    onOutcome: () => undefined,
+    onEvent({ kind }) {
+      if (kind === 'pass') firstPass.abort()
+    },
+    observer,
+    signal: firstPass.signal,
+  })
+  expect(onEnd).toHaveBeenCalledOnce()
 
   expect(written.flatMap((one) => one.mock.calls)).toEqual([])
   expect(new Set(events.map(({ kind }) => kind))).toContain('planned')
