@@ -72,6 +72,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       'Compares plenum.yaml with Vault and lists what apply would do: which fields change, never their values. Also lists what drifted, what nobody declared, and what Vault hides from Airflow.',
     options: [
       new Option('--exit-code', 'exit 3 when there is something to do'),
+      new Option('--sarif <file>', 'also write what is wrong in plenum.yaml as SARIF'),
       new Option('--all', 'show every line of a long list'),
       overwrite(),
       project(),

@@ -8,5 +8,6 @@
  */
 export { explain, type Explanation, type FindingCode } from './catalogue.ts'
 export type { Finding } from './finding.ts'
-export { type FilePlace, githubAnnotation } from './github-annotation.ts'
+export { type Annotated, type FilePlace, githubAnnotation } from './github-annotation.ts'
 export type { HubMessageCode } from './hub.ts'
+export { sarifLog } from './sarif.ts'

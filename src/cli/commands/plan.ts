@@ -1,9 +1,11 @@
 /** `plenum plan`: shows what apply would do, without any value. */
+import type { Observer } from '../../operations/observer.ts'
 import { openHub, referencesOf } from '../../operations/open-hub.ts'
 import { planHub } from '../../operations/plan-and-apply.ts'
 import { isEmptyPlan, planDocument, renderPlan } from '../../plan/index.ts'
 import type { GlobalOptions } from '../globals.ts'
 import { interruptible } from '../interrupt.ts'
+import { openWithSarif } from '../sarif-file.ts'
 import type { Screen } from '../screen.ts'
 
 export interface PlanCommandOptions extends GlobalOptions {
@@ -12,13 +14,15 @@ export interface PlanCommandOptions extends GlobalOptions {
   readonly overwrite?: boolean
   readonly atOnce?: boolean
   readonly project?: string
+  readonly sarif?: string
 }
 
 const STATUS_CHANGES = 3
 
 export async function plan(options: PlanCommandOptions, screen: Screen): Promise<number> {
-  const { all = false, overwrite, atOnce, project, exitCode = false } = options
-  const hub = openHub(options, screen, referencesOf(project))
+  const { all = false, overwrite, atOnce, project, exitCode = false, sarif } = options
+  const open = (observer: Observer) => openHub(options, observer, referencesOf(project))
+  const hub = sarif === undefined ? open(screen) : await openWithSarif(sarif, screen, open)
   const made = await interruptible((signal) => planHub(hub, { overwrite, atOnce, project, observer: screen, signal }))
   screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
   screen.document(planDocument(made))

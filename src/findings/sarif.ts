@@ -1,0 +1,32 @@
+/**
+ * Writes findings as a SARIF 2.1.0 log, the format that code scanning services and editors read. Each code becomes a
+ * rule with its explanation from the catalogue. Pure.
+ */
+import { explain } from './catalogue.ts'
+import type { Annotated } from './github-annotation.ts'
+
+/** `version` is Plenum's own. `uriOf` turns the path of a file into the URI by which the log's reader finds it. */
+export function sarifLog(findings: readonly Annotated[], version: string, uriOf: (file: string) => string): object {
+  const rules = [...new Set(findings.map(({ code }) => code))].map(ruleOf)
+  const results = findings.map(({ code, severity, text, at }) => {
+    const region = { startLine: at.line, startColumn: at.column }
+    return {
+      ruleId: code,
+      level: severity,
+      message: { text },
+      locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(at.file) }, region } }],
+    }
+  })
+  return {
+    $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
+    version: '2.1.0',
+    runs: [{ tool: { driver: { name: 'plenum', version, rules } }, columnKind: 'utf16CodeUnits', results }],
+  }
+}
+
+function ruleOf(id: string): object {
+  const explanation = explain(id)
+  if (explanation === undefined) return { id }
+  const { happened, mend } = explanation
+  return { id, shortDescription: { text: happened }, help: { text: mend, markdown: mend } }
+}
