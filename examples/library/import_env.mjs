@@ -1,8 +1,6 @@
 /**
- * Uses Plenum as a library: brings the secrets of an `.env` file into a hub's Vault, and proves that Airflow can read
- * them.
- *
- *   node import_env.mjs my-hub my-hub/.env
+ * Imports the secrets of an `.env` file into a hub's Vault, and proves that Airflow can read them.
+ * Usage: node import_env.mjs my-hub my-hub/.env
  */
 import { bringUpHere, importSource, openHub } from 'plenum'
 
@@ -27,6 +25,6 @@ const equal = outcome?.proof.filter((one) => one.outcome.kind === 'equal').lengt
 console.log(`${equal} of ${selection.entries.length} are in Vault as ${file} has them`)
 
 const { report, close } = await bringUpHere(openHub(options, observer), 0, { observer, signal })
-console.log(`${report.verify.lookups.length} look-ups as Airflow makes them: ${report.verify.ok ? 'well' : 'not well'}`)
+console.log(`${report.verify.lookups.length} look-ups as Airflow makes them: ${report.verify.ok ? 'passed' : 'failed'}`)
 await close()
 process.exitCode = report.verify.ok && equal === selection.entries.length ? 0 : 1
