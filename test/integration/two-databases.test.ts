@@ -83,7 +83,7 @@ it('each gets back its own rows', async () => {
   // The newest record is that of the second database.
   const wrong = await plenum(one, '--undo', records[0]?.id ?? '', '--yes')
   expect([wrong.status, wrong.errors]).toEqual([1, expect.stringContaining('finish-other-database')])
-  expect(wrong.errors).toContain(`of ${labels[0]}, not of ${labels[1]}`)
+  expect(wrong.errors).toContain(`from ${labels[0]}, not from ${labels[1]}`)
   expect([await rowsOf(one), await rowsOf(two)]).toEqual([[], []])
 
   await well(plenum(one, '--undo', '--yes'))
