@@ -33,8 +33,8 @@ describe('files of several environments', () => {
 
   it.each([
     ['dev', ['.env', '.env.dev', '.env.local', 'values.yaml'], ['prod', 'prod']],
-    ['prod', ['.env', '.env.local', '.env.prod', 'values-prod.yaml', 'values.yaml'], ['dev']],
-    ['production', ['.env', '.env.local', '.env.prod', 'values-prod.yaml', 'values.yaml'], ['dev']],
+    ['prod', ['.env', '.env.local', '.env.prod', 'values.yaml', 'values-prod.yaml'], ['dev']],
+    ['production', ['.env', '.env.local', '.env.prod', 'values.yaml', 'values-prod.yaml'], ['dev']],
     ['staging', ['.env', '.env.local', 'values.yaml'], ['dev', 'prod', 'prod']],
   ])('are read if they belong to -e %s', (environment, taken, others) => {
     const files = ['.env', '.env.dev', '.env.local', '.env.prod', 'values-prod.yaml', 'values.yaml']
@@ -76,6 +76,30 @@ describe('files with unusual names', () => {
       'plenum import compose docker-compose-LocalExecutor.yml',
       `plenum import airflow-export '${folder}/my connections.json'`.replace(`${folder}/`, ''),
       'plenum import compose worker.Dockerfile',
+    ])
+  })
+
+  it('are recognised by their content where the name says nothing', () => {
+    const folder = folderWith({
+      'astro.yaml': 'airflow:\n  connections:\n    - conn_id: db\n',
+      'chart.yaml': 'airflowVersion: 2.9.1\n',
+      'community.yaml': 'airflow:\n  connections:\n    - id: db\n',
+      'conns.json': '{"db": {"conn_type": "postgres"}}',
+      'conns.yml': 'db:\r\n  conn_type: postgres\r\n',
+      'set-up.sh': 'export AIRFLOW_VAR_A=1\n',
+      'stack.yml': 'services:\n  db:\n    environment: {}\n',
+      '.travis.yml': 'services:\n  - docker\n',
+      'plenum.yaml':
+        'airflow:\n  version: "3.3"\nprojects:\n  p:\n    connections:\n      db:\n        conn_type: fs\n',
+    })
+    expect(callsIn(folder)).toEqual([
+      'plenum import airflow-settings astro.yaml',
+      'plenum import helm chart.yaml',
+      'plenum import helm community.yaml',
+      'plenum import airflow-export conns.json',
+      'plenum import airflow-export conns.yml',
+      'plenum import env-file set-up.sh',
+      'plenum import compose stack.yml',
     ])
   })
 

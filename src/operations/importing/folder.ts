@@ -1,6 +1,7 @@
 /**
  * Finds the files in a folder that can be imported, by their names. Only the folder itself is searched, with `airflow/`
- * and `.devcontainer/` in it.
+ * and `.devcontainer/` in it. Other files whose name or content looks like a source are listed and not read, because
+ * nothing shows that they are in use.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
@@ -9,9 +10,9 @@ import { chosenComposeFiles } from '../../importers/index.ts'
 import { ofOtherEnvironments } from './environment-files.ts'
 import { filesNamed, PROCESS_ENV } from './files.ts'
 import { reading } from './reading.ts'
+import { sourceByContent, type TextSource } from './source-by-content.ts'
 
-/** Sources that are files. */
-export type TextSource = 'env-file' | 'compose' | 'airflow-export' | 'airflow-settings' | 'helm'
+export type { TextSource }
 
 export interface FolderFiles {
   /**
@@ -46,6 +47,7 @@ const SAMPLE = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
 const DOCKERFILE = /^Dockerfile(?:\.[\w-]+)?$/
 const EXPORT = /^(?:connections|variables)(?:[-_.]export(?:ed)?)?\.(?:json|ya?ml|env)$/
 const SETTINGS = /^airflow_settings\.ya?ml$/
+const BASE_VALUES = /^values\.ya?ml$/
 const VALUES = /^values(?:[-_.][\w-]+)?\.ya?ml$/
 const REQUIREMENTS = /^(?:requirements|constraints)(?:[-_.][\w.-]*)?\.txt$/
 /** Less usual names of such files. The first pattern that matches decides on the source. */
@@ -70,7 +72,8 @@ export function filesOfFolder(folder: string, environment: string): FolderFiles 
   const calledIn = resolve(folder)
   const compose = chosenComposeFiles(calledIn, names, { env: PROCESS_ENV, files: filesNamed(new Map()) })
   const env = pick(ENV, SAMPLE)
-  const values = pick(VALUES)
+  // Helm lets the later file win, so the file that the others add to comes first.
+  const values = [...pick(BASE_VALUES), ...pick(VALUES, BASE_VALUES)]
   const ofOthers = new Map(
     ofOtherEnvironments([...env, ...values], environment).map((one) => [one.name, one.environment]),
   )
@@ -93,12 +96,13 @@ export function filesOfFolder(folder: string, environment: string): FolderFiles 
     texts: texts.filter(({ files }) => files.length > 0),
     requirements: pick(REQUIREMENTS).map(at),
     passedOver: others.flatMap((name) => {
-      const source = ALIKE.find(([, pattern]) => pattern.test(name))?.[0]
+      const source = ALIKE.find(([, pattern]) => pattern.test(name))?.[0] ?? sourceByContent(at(name))
       const other = ofOthers.get(name)
       if (source === undefined) return []
       if (other === undefined) return [passedOver(source, at(name), compose.map(at))]
       const call = `plenum import folder ${shellQuote(folder)} -e ${shellQuote(other)}`
-      return [{ source, file: at(name), why: `it belongs to an environment ${other} in plenum.yaml`, call }]
+      const why = `it belongs to the environment ${other}, which must be among the environments of plenum.yaml`
+      return [{ source, file: at(name), why, call }]
     }),
   }
 }
