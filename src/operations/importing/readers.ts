@@ -1,15 +1,16 @@
 /**
  * Finds out who still reads the files that a clean-up is about to edit, as far as that can be seen here: services in
- * compose files beside them, and DAGs that read environment variables.
+ * compose files beside them or in a folder nearby, and DAGs that read environment variables.
  */
-import { existsSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { existsSync, readdirSync } from 'node:fs'
+import { dirname, join, resolve, sep } from 'node:path'
 import type { Readers } from '../../finish/index.ts'
-import { type DagFile, readServices, type TextFile } from '../../importers/index.ts'
+import { type DagFile, ImportError, readServices, type ServiceReader, type TextFile } from '../../importers/index.ts'
 import { shown } from '../open-hub.ts'
 import { filesNamed, openText, PROCESS_ENV } from './files.ts'
-import { filesOfFolder } from './folder.ts'
+import { filesOfFolder, type FolderFiles } from './folder.ts'
 import type { ImportOptions } from './options.ts'
+import { reading } from './reading.ts'
 import type { OpenedImport } from './selection.ts'
 
 export interface FoundReaders extends Readers {
@@ -25,40 +26,67 @@ interface ComposeProject {
 
 export function findReaders(
   { files, dags }: Pick<OpenedImport, 'files' | 'dags'>,
-  { moved = [], environment }: ImportOptions,
+  { moved = [], environment }: Pick<ImportOptions, 'moved' | 'environment'>,
 ): FoundReaders {
   const folders = [...new Set(files.map((file) => dirname(resolve(file))))]
   const beside = folders.map((folder) => filesOfFolder(folder, environment))
-  const projects: readonly ComposeProject[] = [
-    { files, calledIn: undefined },
-    ...beside.flatMap(({ texts, calledIn }) =>
-      texts.flatMap((one) => (one.source === 'compose' ? [{ files: one.files, calledIn }] : [])),
-    ),
+  const edited = new Set(files.map((file) => resolve(file)))
+  // A project in another folder counts only if a service gets one of the files: else it has nothing to do with them.
+  const getsFile = (project: ComposeProject): boolean =>
+    orNone(() => servicesOf(project)).some(({ variables }) =>
+      variables.some(({ places }) => places.some(({ file }) => edited.has(file))),
+    )
+  const nearby = foldersNear(folders).flatMap((folder) => orNone(() => projectsOf(filesOfFolder(folder, environment))))
+  const projects = [{ files, calledIn: undefined }, ...beside.flatMap(projectsOf), ...nearby.filter(getsFile)]
+  const texts = opened([...projects, ...beside.flatMap((one) => one.texts)].flatMap((one) => one.files))
+  return { services: projects.flatMap(servicesOf), code: variablesIn(dags()), moved, texts }
+}
+
+function projectsOf({ texts, calledIn, passedOver }: FolderFiles): ComposeProject[] {
+  return [
+    ...texts.flatMap(({ source, files }) => (source === 'compose' ? [{ files, calledIn }] : [])),
     // Compose files that are not read by default are checked one by one: each of them adds to the project's main file,
     // or is a project itself.
-    ...beside.flatMap(({ passedOver }) =>
-      passedOver.flatMap(({ source, file }) => (source === 'compose' ? [{ files: [file], calledIn: undefined }] : [])),
-    ),
+    ...passedOver.flatMap(({ source, file }) => (source === 'compose' ? [{ files: [file], calledIn: undefined }] : [])),
   ]
-  const all = [...projects, ...beside.flatMap((one) => one.texts)].flatMap((one) => one.files)
-  const texts = new Map(
-    // COMPOSE_FILE may name files that do not exist.
-    all
-      .filter((path) => existsSync(path))
-      .map((path) => {
-        const absolute = resolve(path)
-        return [absolute, { ...openText(absolute), shown: shown(absolute) }]
-      }),
+}
+
+function servicesOf({ files, calledIn }: ComposeProject): readonly ServiceReader[] {
+  const texts = opened(files.filter((path) => /\.(?:ya?ml|json)$/i.test(path)))
+  return readServices(texts, { env: PROCESS_ENV, files: filesNamed(new Map()), calledIn })
+}
+
+/** Leaves out files that do not exist, which COMPOSE_FILE may name. */
+function opened(paths: readonly string[]): TextFile[] {
+  return [...new Set(paths.map((path) => resolve(path)))]
+    .filter((path) => existsSync(path))
+    .map((path) => ({ ...openText(path), shown: shown(path) }))
+}
+
+/**
+ * The folders from which a compose file may name a file, as `env/db.env` or `../.env`: those above the given ones up to
+ * the working folder, and the folders directly in any of them.
+ */
+function foldersNear(folders: readonly string[]): string[] {
+  const upwards = (folder: string): string[] =>
+    folder.startsWith(`${process.cwd()}${sep}`) ? [folder, ...upwards(dirname(folder))] : [folder]
+  const above = [...new Set(folders.flatMap(upwards))]
+  const below = above.flatMap((folder) =>
+    orNone(() => reading(folder, () => readdirSync(folder, { withFileTypes: true }))).flatMap((entry) =>
+      entry.isDirectory() ? [join(folder, entry.name)] : [],
+    ),
   )
-  const disk = filesNamed(new Map())
-  const services = projects.flatMap((project) => {
-    const opened = project.files.flatMap((path) => texts.get(resolve(path)) ?? [])
-    return readServices(
-      opened.filter(({ path }) => /\.(?:ya?ml|json)$/i.test(path)),
-      { env: PROCESS_ENV, files: disk, calledIn: project.calledIn },
-    )
-  })
-  return { services, code: variablesIn(dags()), moved, texts: [...texts.values()] }
+  return [...new Set([...above, ...below])].filter((folder) => !folders.includes(folder))
+}
+
+/** A folder nearby may be closed to this user, as the data of a database are. That does not stop a clean-up. */
+function orNone<T>(read: () => readonly T[]): readonly T[] {
+  try {
+    return read()
+  } catch (error) {
+    if (error instanceof ImportError) return []
+    throw error
+  }
 }
 
 /**
