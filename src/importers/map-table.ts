@@ -2,8 +2,10 @@
  * Reads a project map (`project-map.ts`) that is a table: text with commas, semicolons (which spreadsheets write where
  * the comma is the decimal sign) or tabs (their "Unicode text"). Two columns count. A header line may say which two.
  *
- * Invariant: this file only picks two cells of each row, and leaves out empty rows. `project-map.ts` checks the cells.
+ * Invariant: this file only picks two cells of each row, and leaves out empty rows and titles above the header.
+ * `project-map.ts` checks the cells.
  */
+import { isProjectName } from '../hub/index.ts'
 
 export interface MapRow {
   readonly pattern: string
@@ -22,15 +24,55 @@ export function isTable(name: string, text: string): boolean {
 }
 
 export function mapRows(text: string): MapRow[] {
-  const lines = linesOf(text).map((written, index) => ({ written, line: index + 1 }))
-  const filled = lines.filter(({ written }) => isRow(written))
-  const separator = /[,;\t]/.exec(filled[0]?.written ?? '')?.[0] ?? ','
-  const rows = filled.map(({ written, line }) => ({ cells: cellsOf(written, separator), line }))
-  const head = headOf(rows[0]?.cells ?? [])
-  const { pattern, project } = head ?? { pattern: 0, project: 1 }
+  const filled = recordsOf(linesOf(text)).filter(({ written }) => isRow(written))
+  const heads = filled.slice(0, MOST_TITLES + 1).map(({ written }) => headOf(cellsOf(written, separatorOf(written))))
+  const found = heads.findIndex((head) => head !== undefined)
+  // What stands above a header is a title, unless it could be a rule: a rule is never dropped.
+  const at = found > 0 && filled.slice(0, found).some(({ written }) => isRule(written)) ? -1 : found
+  const separator = separatorOf(filled[Math.max(at, 0)]?.written ?? '')
+  const { pattern, project } = heads[at] ?? { pattern: 0, project: 1 }
+  return filled.slice(at + 1).map(({ written, line }) => {
+    const cells = cellsOf(written, separator)
+    return { pattern: cells[pattern] ?? '', project: cells[project], line }
+  })
+}
+
+/** Rows that may stand above the header. */
+const MOST_TITLES = 10
+
+function separatorOf(line: string): string {
+  return /[,;\t]/.exec(line)?.[0] ?? ','
+}
+
+function isRule(line: string): boolean {
+  const [pattern = '', project = ''] = cellsOf(line, separatorOf(line))
+  return /^\S+$/.test(pattern) && isProjectName(project)
+}
+
+interface WrittenRow {
+  readonly written: string
+  readonly line: number
+}
+
+/** Joins the lines of a row in which a cell in quotes, such as a note, has line breaks. */
+function recordsOf(lines: readonly string[]): WrittenRow[] {
+  const rows: WrittenRow[] = []
+  for (let at = 0; at < lines.length; at += 1) {
+    const first = at
+    at = lastLineOf(lines, first)
+    rows.push({ written: lines.slice(first, at + 1).join('\n'), line: first + 1 })
+  }
   return rows
-    .slice(head === undefined ? 0 : 1)
-    .map(({ cells, line }) => ({ pattern: cells[pattern] ?? '', project: cells[project], line }))
+}
+
+/** A quote that does not close at the end of a cell joins nothing, so that it cannot swallow the rules below it. */
+function lastLineOf(lines: readonly string[], first: number): number {
+  const bare = (at: number): string => (lines[at] ?? '').replaceAll('""', '')
+  const isOdd = (at: number): boolean => bare(at).split('"').length % 2 === 0
+  if (!isRow(bare(first)) || !isOdd(first) || !/(?:^|[,;\t])"[^"]*$/.test(bare(first))) return first
+  let last = first + 1
+  while (last < lines.length && !isOdd(last)) last += 1
+  return /^[^"]*"(?:$|[,;\t])/.test(bare(last)) ? last : first
 }
 
 /** Spreadsheets on a Mac may end lines in CR alone, and `sep=;` in front tells Excel the separator. */
@@ -69,7 +111,7 @@ interface Columns {
 }
 
 /**
- * The columns that a header line names. Undefined where the first row is no header: an id may go to a project that is
+ * The columns that a header line names. Undefined where the row is no header: an id may go to a project that is
  * called `project`.
  */
 function headOf(cells: readonly string[]): Columns | undefined {

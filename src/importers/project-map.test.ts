@@ -22,6 +22,19 @@ describe('parseProjectMap', () => {
     expect(parsed('map.yaml', text)).toEqual(['trading_* trading', 'variable:x research', '007 1e3'])
   })
 
+  it.each([
+    ['a title', 'Who owns what, by team\nAs of;2024-05-01;\n\nid;project\nmail;platform\nlake;data\n'],
+    ['a header of two rows', 'Airflow,Owner\nid,project\nmail,platform\nlake,data\n'],
+    ['a note of two lines', 'id,project,note\nmail,platform,"ask ""Eva""\nfirst, please"\nlake,data,\n'],
+    ['quotes that do not close', 'mail,platform,"old\nlake,data,"new\n'],
+  ])('reads a table with %s', (_, text) => {
+    expect(parsed('map.csv', text)).toEqual(['mail platform', 'lake data'])
+  })
+
+  it('does not take a rule for a title', () => {
+    expect(parsed('map.csv', 'mail,platform\nkey,project\n')).toEqual(['mail platform', 'key project'])
+  })
+
   it('reads JSON', () => {
     expect(parsed('map.json', '{ "trading_*": "trading", "x": "y" }')).toEqual(['trading_* trading', 'x y'])
   })
