@@ -43,16 +43,22 @@ function readSections(text: string): ReadonlyMap<string, ReadonlyMap<string, str
   const sections = new Map<string, Map<string, string>>()
   let options: Map<string, string> | undefined
   let last: string | undefined
-  for (const line of text.replace(/^\uFEFF/, '').split(/\r?\n/)) {
-    if (/^\s*[#;]/.test(line)) continue
-    const section = /^\[(?<name>[^\]]+)\]/.exec(line)?.groups?.['name']
+  let lastIndent = 0
+  for (const line of text.replace(/^\uFEFF/, '').split(/\r\n?|\n/)) {
+    const indent = line.search(/\S/)
+    if (indent === -1 || /^\s*[#;]/.test(line)) continue
+    // A line continues an option only if it is indented further than that option.
+    if (options !== undefined && last !== undefined && indent > lastIndent) {
+      options.set(last, `${options.get(last) ?? ''}\n${line.trim()}`)
+      continue
+    }
+    lastIndent = indent
+    const section = /^\s*\[(?<name>[^\]]+)\]/.exec(line)?.groups?.['name']
     if (section !== undefined) {
       options = sections.get(section) ?? new Map<string, string>()
       sections.set(section, options)
       last = undefined
-    } else if (/^\s+\S/.test(line) && options !== undefined && last !== undefined) {
-      options.set(last, `${options.get(last) ?? ''}\n${line.trim()}`)
-    } else if (options !== undefined && line.trim() !== '') {
+    } else if (options !== undefined) {
       const { name = '', value = '' } = /^(?<name>[^=:]+?)\s*[=:]\s*(?<value>.*)$/.exec(line)?.groups ?? {}
       last = name.trim().toLowerCase()
       if (last === '') last = undefined
