@@ -61,6 +61,14 @@ class JsonProblem extends Error {
 const SPACE = /[ \t\n\r]*/y
 const PLAIN = /-?(?:\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|Infinity)|true|false|null|NaN/y
 
+/** What people add to JSON from other formats, by how it begins. */
+const FOREIGN = [
+  ['//', 'JSON allows no comments'],
+  ['/*', 'JSON allows no comments'],
+  ['#', 'JSON allows no comments'],
+  ['```', 'this is the ``` of Markdown, which is no part of the JSON'],
+] as const
+
 interface Point {
   readonly line: number
   readonly column: number
@@ -147,6 +155,7 @@ class JsonReader {
       if (this.#text.charAt(this.#offset) === end) break
       this.#take(',')
       this.#space()
+      if (this.#text.charAt(this.#offset) === end) throw this.#problem(`JSON allows no comma before this "${end}"`)
     }
     this.#offset += 1
   }
@@ -198,7 +207,8 @@ class JsonReader {
 
   #problem(message: string): JsonProblem {
     const { line, column } = this.#point()
-    return new JsonProblem(message, line, column)
+    const foreign = FOREIGN.find(([start]) => this.#text.startsWith(start, this.#offset))?.[1]
+    return new JsonProblem(foreign ?? message, line, column)
   }
 }
 

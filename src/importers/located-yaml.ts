@@ -23,6 +23,7 @@ import {
 import { DEEPEST, oddBlank } from '../text/index.ts'
 import type { Finding } from './found.ts'
 import type { Span, YamlItem, YamlMap, YamlNode } from './located-tree.ts'
+import { savedWrongly } from './saved-wrongly.ts'
 
 export interface LocatedYamlOptions {
   /** The file's name as people know it, for findings. */
@@ -46,6 +47,11 @@ export function readLocatedYaml({
   findings,
   hasNamesAlone = false,
 }: LocatedYamlOptions): readonly YamlNode[] {
+  const wrong = savedWrongly(shown, text)
+  if (wrong !== undefined) {
+    findings.push(wrong)
+    return []
+  }
   const lines = new LineCounter()
   const tokens = [...new Parser(lines.addNewLine).parse(text)]
   const finding = (offset: number, code: Finding['code'], said: string, hint: string): Finding => {

@@ -16,6 +16,7 @@ import { isProjectName, PROJECT_NAME_FORM } from '../hub/index.ts'
 import type { ProjectRule } from './assign.ts'
 import { ImportError } from './found.ts'
 import { isTable, mapRows } from './map-table.ts'
+import { savedWrongly } from './saved-wrongly.ts'
 import { oddBlank } from '../text/index.ts'
 import { decodeText, type TextFile } from './text-files.ts'
 
@@ -51,6 +52,8 @@ function tableLines(file: TextFile, text: string): Line[] {
 }
 
 function yamlLines(file: TextFile, text: string): Line[] {
+  const wrong = savedWrongly(file.shown, text)
+  if (wrong !== undefined) throw refused(file, 1, wrong.text, wrong.hint)
   const counter = new LineCounter()
   // `parseProjectMap` finds duplicates itself, because the library compares each key with all others.
   const document = parseDocument(text, { lineCounter: counter, uniqueKeys: false, prettyErrors: false })

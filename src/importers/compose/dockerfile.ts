@@ -7,6 +7,7 @@
  */
 import { sensitive } from '../../sensitive/index.ts'
 import type { Finding } from '../found.ts'
+import { savedWrongly } from '../saved-wrongly.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
 import { notText } from './documents.ts'
 import { type Instruction, instructionsOf } from './dockerfile-lines.ts'
@@ -30,6 +31,8 @@ export function dockerSettings(file: TextFile): DockerSettings {
   const { text, badLines } = decodeText(file)
   const [bad] = badLines
   if (bad !== undefined) return { stages: [], findings: [notText(file, bad)] }
+  const wrong = savedWrongly(file.shown, text)
+  if (wrong !== undefined) return { stages: [], findings: [wrong] }
   const { escape, instructions } = instructionsOf(text)
   return new DockerReader(file, escape).read(instructions)
 }

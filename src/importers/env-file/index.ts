@@ -51,6 +51,13 @@ function readFile(file: TextFile, env: EnvSource): Content {
       findings.push(badLine(file, line, name, 'its value has a line that is not UTF-8; it is not imported'))
       continue
     }
+    if (name.includes('\0')) {
+      findings.push({
+        ...badLine(file, line, undefined, UTF16_LINE),
+        hint: 'write it again, and save the file as UTF-8',
+      })
+      continue
+    }
     if (isRestOfValue(value.value.reveal(), broken.has(line - 1))) {
       findings.push(badLine(file, line, undefined, REST_OF_VALUE))
       continue
@@ -64,6 +71,7 @@ function readFile(file: TextFile, env: EnvSource): Content {
   return { found, findings, facts: factsOf(file, settings, text.includes('\r\n')) }
 }
 
+const UTF16_LINE = 'this line looks like UTF-16, which >> of Windows PowerShell appends, and is skipped'
 const NOT_UTF8 = 'this line is not UTF-8 and is skipped'
 
 function problems(file: TextFile, { problems: all, bare }: Dotenv): Finding[] {
