@@ -17,6 +17,7 @@ const COMMANDS = {
   declared: [['plan'], ['up', '--yes'], ['verify']],
   '.env': [['import', 'env-file', '.env', '--yes']],
   'connections.json': [['import', 'airflow-export', 'connections.json', '--yes']],
+  'connections.yaml': [['import', 'airflow-export', 'connections.yaml', '--yes']],
 }
 
 export async function sizes({ quick, print, note }) {
@@ -92,6 +93,22 @@ ${half(objects, (index) => `      v${index}: "value ${index}"`)}
     text: `${half(objects, (index) => `AIRFLOW_CONN_C${index}=postgres://reader:password-${index}@h${index}.example.com:5432/one`)}
 ${half(objects, (index) => `AIRFLOW_VAR_V${index}=value ${index}`)}
 `,
+  }),
+  'connections.yaml': (objects) => ({
+    file: 'connections.yaml',
+    text: Array.from(
+      { length: objects },
+      (_, index) => `c${index}:
+  conn_type: postgres
+  description: null
+  extra: null
+  host: h${index}.example.com
+  login: reader
+  password: password-${index}
+  port: 5432
+  schema: one
+`,
+    ).join(''),
   }),
   'connections.json': (objects) => ({
     file: 'connections.json',

@@ -116,6 +116,27 @@ describe('a YAML text as a tree', () => {
     expect([nodes.length, findings]).toEqual([1, []])
   })
 
+  it('reads long mappings and lists in batches with the same nodes, lines and findings as at once', () => {
+    const usual = ['x', '', '"y" # note', '|\n    text\n', '\n    a: 1\n    # note\n\n  # more', '{ a: [1] }']
+    const odd = ['&a { z: 1 }', '*a', '"open', 'x\n  k3: again', 'x\n  <<: { k200: m }', '{ a }', 'x\n bad: 1']
+    const values = fc.array(fc.constantFrom(...usual), { minLength: 100, maxLength: 330, size: 'max' })
+    const changes = fc.array(fc.tuple(fc.nat(330), fc.constantFrom(...odd)), { maxLength: 2 })
+    fc.assert(
+      fc.property(values, changes, fc.boolean(), (all, changed, isList) => {
+        const instead = new Map(changed)
+        const lines = all.map((value, at) => `  ${isList ? '-' : `k${at}:`} ${instead.get(at) ?? value}\n`)
+        const text = `---\nlong: &long\n${lines.join('')}again: *long\n`
+        // A text with a directive is read at once.
+        expect(read(`# comment\n${text}`)).toEqual(read(`%YAML 1.2\n${text}`))
+      }),
+      { numRuns: 40 },
+    )
+  })
+
+  it('refuses more than a million lines before it parses them', () => {
+    expect(read('- a\n'.repeat(1_000_001))).toMatchObject({ nodes: [], findings: [{ code: 'import-yaml-size' }] })
+  })
+
   it('takes the last of two equal keys', () => {
     const { nodes } = read('a: 1\na: 3')
     expect(nodes.map((node) => compactJson(node, yamlPlain))).toEqual(['{"a":3}'])

@@ -14,6 +14,7 @@ import {
   isMap,
   isScalar,
   isSeq,
+  Lexer,
   LineCounter,
   type Pair,
   Parser,
@@ -47,13 +48,13 @@ export function readLocatedYaml({
   findings,
   hasNamesAlone = false,
 }: LocatedYamlOptions): readonly YamlNode[] {
-  const wrong = savedWrongly(shown, text)
+  const wrong = savedWrongly(shown, text) ?? tooLong(shown, text)
   if (wrong !== undefined) {
     findings.push(wrong)
     return []
   }
   const lines = new LineCounter()
-  const tokens = [...new Parser(lines.addNewLine).parse(text)]
+  const { tokens, beginnings } = parse(text, lines)
   const finding = (offset: number, code: Finding['code'], said: string, hint: string): Finding => {
     const { line, col } = lines.linePos(offset)
     return { severity: 'error', code, where: `${shown}:${line}:${col}`, id: undefined, text: said, hint }
@@ -63,9 +64,7 @@ export function readLocatedYaml({
     findings.push(finding(deep, 'import-yaml-size', `this is nested deeper than ${DEEPEST} levels`, FLATTEN))
     return []
   }
-  // `failsafe`: every scalar is text.
-  const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false, keepSourceTokens: true })
-  return [...composer.compose(tokens)].flatMap((document) => {
+  return compose(tokens).flatMap((document) => {
     const [error] = document.errors
     if (error !== undefined) {
       const odd = oddBlank(text)
@@ -73,7 +72,7 @@ export function readLocatedYaml({
       findings.push(finding(odd ?? error.pos[0], 'import-yaml', said, 'correct it; nothing of this document was read'))
       return []
     }
-    const tree = new Tree(lines, hasNamesAlone)
+    const tree = new Tree(lines, hasNamesAlone, beginnings)
     try {
       const node = tree.root(document)
       for (const { offset, first } of tree.duplicates) {
@@ -88,6 +87,86 @@ export function readLocatedYaml({
       return []
     }
   })
+}
+
+/** An export of 100,000 connections has fewer. */
+const MOST_LINES = 1_000_000
+
+function tooLong(shown: string, text: string): Finding | undefined {
+  let count = 0
+  for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) count += 1
+  if (count <= MOST_LINES) return undefined
+  const said = `it has more than ${MOST_LINES} lines of YAML; nothing of it was read`
+  const hint = 'split it into several files'
+  return { severity: 'error', code: 'import-yaml-size', where: shown, id: undefined, text: said, hint }
+}
+
+function compose(tokens: readonly CST.Token[]): Document.Parsed[] {
+  // `failsafe`: every scalar is text.
+  const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false, keepSourceTokens: true })
+  return [...composer.compose(tokens)]
+}
+
+/** The first entries of a long mapping, or the first items of a long list, whose tokens are gone already. */
+interface Beginning {
+  readonly entries: Map<string, YamlItem>
+  readonly items: YamlItem[]
+  size: number
+}
+
+type Beginnings = Map<CST.Token | undefined, Beginning>
+type Block = CST.BlockMap | CST.BlockSequence
+
+/** How many items of a mapping or list are turned into nodes at once. */
+const BATCH = 100
+
+/**
+ * The library's tokens need over a hundred times the memory of their text. So long mappings and lists are turned into
+ * nodes batch by batch while the parser is still in them, and only the tokens of their last items are returned.
+ */
+function parse(text: string, lines: LineCounter): { readonly tokens: CST.Token[]; readonly beginnings: Beginnings } {
+  const parser = new Parser(lines.addNewLine)
+  const tokens: CST.Token[] = []
+  const beginnings: Beginnings = new Map()
+  const keptWhole = new Set<Block>()
+  // A directive changes what tags mean, and a batch would not know it.
+  const hasDirective = /^%(?:TAG|YAML)/m.test(text)
+  lines.addNewLine(0)
+  for (const lexeme of new Lexer().lex(text)) {
+    tokens.push(...parser.next(lexeme))
+    if (hasDirective || !lexeme.endsWith('\n')) continue
+    for (const [depth, open] of parser.stack.slice(1, DEEPEST).entries()) {
+      if (open.type !== 'block-map' && open.type !== 'block-seq') continue
+      // The parser may still change the last two items.
+      if (open.items.length < BATCH + 2 || keptWhole.has(open)) continue
+      if (!takeBatch(open, depth, lines, beginnings)) keptWhole.add(open)
+    }
+  }
+  return { tokens: [...tokens, ...parser.end()], beginnings }
+}
+
+/** False where the batch has a fault, an anchor, an alias or a merge: these are read with the whole document. */
+function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: Beginnings): boolean {
+  const value = { ...block }
+  value.items = block.items.slice(0, BATCH)
+  const tokens: CST.Token[] = [{ type: 'document', offset: block.offset, start: [], value }]
+  if (tooDeep(tokens, depth) !== undefined) return false
+  const [document] = compose(tokens)
+  if (document === undefined || document.errors.length > 0) return false
+  const batch = new Tree(lines, false, beginnings).alone(document)
+  if (batch === undefined) return false
+  const { node, size } = batch
+  const beginning: Beginning = beginnings.get(block) ?? { entries: new Map(), items: [], size: 0 }
+  if (node.kind === 'list') beginning.items.push(...node.items)
+  if (node.kind === 'map') {
+    if ([...node.entries.keys()].some((name) => beginning.entries.has(name))) return false
+    for (const [name, item] of node.entries) beginning.entries.set(name, item)
+  }
+  beginning.size += size - 1
+  beginnings.set(block, beginning)
+  block.items.splice(0, BATCH)
+  block.offset = endOf(document.contents) ?? block.offset
+  return true
 }
 
 const ODD_BLANK = 'this is a no-break space instead of a normal one; to YAML it is a letter'
@@ -121,9 +200,9 @@ class YamlProblem extends Error {
 }
 
 /** The offset at which tokens are nested too deep. Found without recursion, before the composer, which recurses. */
-function tooDeep(tokens: readonly CST.Token[]): number | undefined {
+function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   let level: CST.Token[] = tokens.flatMap((token) => (token.type === 'document' && token.value ? [token.value] : []))
-  for (let depth = 0; level.length > 0; depth += 1) {
+  for (let depth = from; level.length > 0; depth += 1) {
     if (depth > DEEPEST) return level[0]?.offset
     level = level.flatMap((token) =>
       'items' in token ? token.items.flatMap(({ key, value }) => [key, value].filter(isThere)) : [],
@@ -148,15 +227,30 @@ class Tree {
   readonly #lines: LineCounter
   readonly #hasNamesAlone: boolean
   readonly #anchors = new Map<string, Sized | 'open'>()
+  readonly #beginnings: Beginnings
   #added = 0
+  #hasMerge = false
 
-  constructor(lines: LineCounter, hasNamesAlone: boolean) {
+  constructor(lines: LineCounter, hasNamesAlone: boolean, beginnings: Beginnings) {
+    this.#beginnings = beginnings
     this.#lines = lines
     this.#hasNamesAlone = hasNamesAlone
   }
 
   root({ contents }: Document.Parsed): YamlNode {
     return this.#read(contents).node
+  }
+
+  /** Reads a part of a document. Undefined where it has a finding, or its meaning depends on the other parts. */
+  alone({ contents }: Document.Parsed): Sized | undefined {
+    try {
+      const read = this.#read(contents)
+      const hasFinding = this.duplicates.length > 0 || this.namesAlone.length > 0
+      return hasFinding || this.#hasMerge || this.#anchors.size > 0 ? undefined : read
+    } catch (problem) {
+      if (problem instanceof YamlProblem) return undefined
+      throw problem
+    }
   }
 
   #read(source: unknown): Sized {
@@ -192,26 +286,29 @@ class Tree {
   }
 
   #list(source: YAMLSeq): Sized {
+    const beginning = this.#beginnings.get(source.srcToken)
     const dashes = dashesOf(source)
-    let size = 1
+    let size = 1 + (beginning?.size ?? 0)
     const items = source.items.map((item, index): YamlItem => {
       const read = this.#read(item)
       size += read.size
       const offset = dashes?.[index] ?? offsetOf(item)
       return { node: read.node, span: this.#span(offset, endOf(item) ?? offset) }
     })
-    return { node: { kind: 'list', items, tag: source.tag }, size }
+    return { node: { kind: 'list', items: beginning?.items.concat(items) ?? items, tag: source.tag }, size }
   }
 
   #map(source: YAMLMap): Sized {
-    const entries = new Map<string, YamlItem>()
+    const beginning = this.#beginnings.get(source.srcToken)
+    const entries = new Map(beginning?.entries)
     const merged: YamlMap[] = []
-    let size = 1
+    let size = 1 + (beginning?.size ?? 0)
     for (const { key, value } of source.items as readonly Pair[]) {
       const name = this.#key(key)
       const read = this.#read(value)
       size += read.size + 1
       if (name === '<<' && isMergeKey(key)) {
+        this.#hasMerge = true
         merged.push(...this.#mergeable(read.node, offsetOf(key)))
         continue
       }
