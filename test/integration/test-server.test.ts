@@ -288,7 +288,10 @@ describe('the clock of a test server', () => {
     await clock.advance('24h')
     expect((await ask('GET', 'sys/key-status'))['term']).toBe(termBefore + 1)
     expect(await ciLogin()).toBe(200)
-    await clock.advance('90d')
+    // A mount that is not tuned would cut the 90 days of this secret_id to 32.
+    await clock.advance('85d')
+    expect(await ciLogin()).toBe(200)
+    await clock.advance('5d')
     expect(await ciLogin()).toBe(400)
     await clock.set('2040-01-01T00:00:00Z')
     await writeSecret(client, 'hub', 'late', sensitive({ a: 'b' }), 0)
