@@ -134,6 +134,7 @@ const TABLE: Readonly<Record<string, Row>> = {
       'node:net',
       'node:os',
       'node:path',
+      'node:timers/promises',
     ],
   },
   cli: {

@@ -8,16 +8,19 @@
  *   configureAirflow                   gives the settings for a process of Airflow
  *   placeToBringUp                     finds the Vault that runs, or the port for an embedded server
  *   bringUpHere, bringUpThere          do the work of `plenum up`: on a new embedded server, or on a Vault that runs
+ *   bringDown                          stops the embedded server of another process
  *   importSource                       brings a source into Vault and plenum.yaml, and proves that all of it arrived
  *   cleanUpSource                      removes from the source what was brought into Vault
  *   listCleanUps, undoCleanUp          list what was removed; put it back
+ *   forgetCleanUp                      gives up the way back
  *   syncOnce, followDatabase           bring changes of Airflow's database to Vault: once, or continuously
  *   undeleteSynced                     restores what sync deleted in Vault
  */
 export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from './airflow-config.ts'
 export { type Application, type Done, type NotDone } from './carry-out.ts'
+export { bringDown, type StoppedServer } from './down.ts'
 export { CommandError, type Problem, ProblemsError } from './failure.ts'
-export type { CleanedUp, CleanUpEvent, CleanUpQuestion } from './importing/clean-up.ts'
+export { type CleanedUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from './importing/clean-up.ts'
 export {
   type CleanUpCall,
   cleanUpSource,
@@ -26,14 +29,15 @@ export {
   importSource,
 } from './importing/import-source.ts'
 export type { ImportOptions, ImportSource } from './importing/options.ts'
-export type { ImportOutcome } from './importing/outcome.ts'
-export { listCleanUps, type RecordOptions, undoCleanUp, type UndoOptions } from './importing/undo.ts'
+export { type ImportOutcome, isImported } from './importing/outcome.ts'
+export { forgetCleanUp, listCleanUps, type RecordOptions, undoCleanUp, type UndoOptions } from './importing/undo.ts'
 export { type Approve, type Observer, type OperationEvent, type Person, silent } from './observer.ts'
 export { type HubOptions, type OpenHub, openHub } from './open-hub.ts'
 export {
   type Applied,
   applyHub,
   type ApplyHubOptions,
+  isApplied,
   planHub,
   type PlanHubOptions,
 } from './plan-and-apply.ts'
@@ -42,6 +46,7 @@ export {
   type Following,
   type FollowCall,
   followDatabase,
+  isInStep,
   type OnePass,
   type SyncCall,
   syncOnce,

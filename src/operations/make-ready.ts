@@ -33,7 +33,8 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
   const access = accessOf(hub.hub, hub.target)
   const plan = await compareWithVault(hub, { access, resolved, client, overwrite, atOnce, observer, signal })
   const idle = plan.changes.length === 0
-  if (!idle && !(await approve(plan, reach))) return undefined
+  // The embedded server is this person's own, so `up` changes it without a question.
+  if (!idle && reach.kind !== 'embedded' && !(await approve(plan, reach))) return undefined
   const apply = idle ? NOTHING_DONE : await carryOut(hub, plan, { access, resolved, client, observer, signal })
   if (signal.aborted) throw interrupted(apply)
 

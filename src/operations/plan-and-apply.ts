@@ -9,7 +9,7 @@ import {
   type ResolvedEntry,
   resolveEntries,
 } from '../hub/index.ts'
-import type { Plan } from '../plan/index.ts'
+import { isEmptyPlan, type Plan } from '../plan/index.ts'
 import { type Application, carryOut, NOTHING_DONE } from './carry-out.ts'
 import { compareWithVault } from './compare.ts'
 import type { Approve, Observer } from './observer.ts'
@@ -85,4 +85,14 @@ export async function applyHub(hub: OpenHub, options: ApplyHubOptions): Promise<
       return { plan, application: await carryOut(hub, plan, { ...wanted, client }) }
     },
   })
+}
+
+/** Whether the plan found something that applying it does not change: drift, or what is blocked or missing. */
+export function leavesAlone(plan: Plan): boolean {
+  return !isEmptyPlan({ ...plan, changes: [] })
+}
+
+/** Whether Vault now has all that plenum.yaml says. */
+export function isApplied({ plan, application }: Applied): boolean {
+  return application?.notDone.length === 0 && application.left === 0 && !leavesAlone(plan)
 }

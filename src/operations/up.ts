@@ -52,7 +52,7 @@ export interface UpOptions {
   readonly signal: AbortSignal
 }
 
-/** Undefined if the plan was not approved. @throws {CommandError | VaultError} */
+/** Undefined if the plan was not approved. The embedded server needs no approval. @throws {CommandError | VaultError} */
 export async function bringUpThere(
   hub: OpenHub,
   reach: Reach,

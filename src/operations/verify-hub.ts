@@ -14,7 +14,7 @@ import {
   type VerifyReport,
 } from '../verify/index.ts'
 import { airflowSettings, settingsFile, writtenKwargs } from './airflow-files.ts'
-import type { Observer } from './observer.ts'
+import { type Observer, warn } from './observer.ts'
 import { type OpenHub, requireProject, shown } from './open-hub.ts'
 import { openClient, type Reach } from './reach.ts'
 import { verifyWithCredentials } from './verify-roles.ts'
@@ -62,6 +62,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
       const report = await verifyWithCredentials(hub, { access, reach, observer, key, project, signal })
       const real =
         python === undefined ? undefined : await compareWithReal(hub, { access, reach, python, report, key, signal })
+      if (real !== undefined) warnOfOtherVersions(real, hub, observer)
       return { report, real }
     },
   })
@@ -122,4 +123,19 @@ async function compareOneRole(
     findings,
     causes: [...(isSame ? [] : causesOf(asked, shown(settingsFile(hub, role)))), ...lostOptionCauses(asked)],
   }
+}
+
+/** A declared `4.8` stands for every 4.8.x. */
+function isOfLine(version: string, declared: string): boolean {
+  return version === declared || version.startsWith(`${declared}.`)
+}
+
+function warnOfOtherVersions({ airflow, provider }: RealReport, { hub }: OpenHub, observer: Observer): void {
+  const { airflow: declared } = hub
+  if (isOfLine(airflow, declared.version) && isOfLine(provider, declared.provider)) return
+  warn(
+    observer,
+    `that interpreter has Airflow ${airflow} and provider ${provider}; ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,
+    'declare what runs, or name the interpreter that runs',
+  )
 }

@@ -6,10 +6,13 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import {
   applyHub,
+  bringDown,
   bringUpHere,
   bringUpThere,
   cleanUpSource,
+  configureAirflow,
   followDatabase,
+  forgetCleanUp,
   importSource,
   isVerified,
   listCleanUps,
@@ -22,7 +25,6 @@ import {
   undoCleanUp,
   verifyOpenHub,
 } from '../../src/index.ts'
-import { forgetCleanUp } from '../../src/operations/importing/undo.ts'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
 import { removePlaces, variable, wasmPlace } from './airflow-places.case.ts'
 import { createTables, insert } from './airflow-tables.case.ts'
@@ -73,9 +75,14 @@ it('each operation reports, asks and returns without a terminal', async () => {
   await started.close()
   expect(started.report.verify.ok).toBe(true)
 
+  expect(await bringDown({ ...options, environment: 'local' })).toBeUndefined()
+  expect((await configureAirflow(hub, { format: 'cfg', observer })).text).toContain('[secrets]')
+
   const env = join(folder, '.env')
   writeFileSync(env, 'AIRFLOW_VAR_DESK=planted-desk\n')
   const source = { source: 'env-file', paths: [env], observer, signal } as const
+  const checked = await importSource({ ...source, options: { ...options, check: true }, approve: yes })
+  expect(checked.outcome?.proof).toMatchObject([{ outcome: { kind: 'missing' } }])
   const { outcome } = await importSource({ ...source, options, approve: yes })
   expect(outcome?.proof.map(({ id, outcome: one }) => [id, one.kind])).toEqual([['desk', 'equal']])
   await cleanUpSource({ ...source, options: { ...options, finish: 'remove' }, tell: () => undefined, approve: yes })

@@ -2,9 +2,9 @@
 import type { Application } from '../../operations/carry-out.ts'
 import { CommandError } from '../../operations/failure.ts'
 import { type OpenHub, openHub, referencesOf } from '../../operations/open-hub.ts'
-import { applyHub } from '../../operations/plan-and-apply.ts'
+import { applyHub, isApplied, leavesAlone } from '../../operations/plan-and-apply.ts'
 import type { Reach } from '../../operations/reach.ts'
-import { isEmptyPlan, type Plan, planDocument } from '../../plan/index.ts'
+import { type Plan, planDocument } from '../../plan/index.ts'
 import { applySummary, notDoneLines } from '../apply-words.ts'
 import type { GlobalOptions } from '../globals.ts'
 import { interruptible } from '../interrupt.ts'
@@ -65,11 +65,10 @@ function finish(plan: Plan, application: Application, screen: Screen): number {
   if (plan.changes.length > 0) screen.say(applySummary(application))
   if (left > 0) screen.insist(`interrupted: ${done.length} applied, ${left} left; run it again`)
   screen.document({ plan: planDocument(plan), applied: application })
-  const nothingLeftAlone = isEmptyPlan({ ...plan, changes: [] })
-  if (!nothingLeftAlone)
+  if (leavesAlone(plan))
     screen.fail(
       'what drifted, is blocked or missing was left alone',
       'the plan shows which is which; --overwrite overwrites what drifted',
     )
-  return notDone.length === 0 && left === 0 && nothingLeftAlone ? 0 : 1
+  return isApplied({ plan, application }) ? 0 : 1
 }

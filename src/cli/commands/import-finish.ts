@@ -3,11 +3,11 @@
  * would change, without any value, and asks.
  */
 import type { FinishOutcome, FinishPlan, UndoIndex } from '../../finish/index.ts'
-import { cleanUp, type CleanUpEvent, type CleanUpQuestion } from '../../operations/importing/clean-up.ts'
+import { cleanUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from '../../operations/importing/clean-up.ts'
 import type { ImportOptions, ImportSource } from '../../operations/importing/options.ts'
 import { openImport } from '../../operations/importing/selection.ts'
-import { shown } from '../../operations/open-hub.ts'
-import { count, extentOf, mayDo, nothingBrought } from '../importing/clean-up.ts'
+import { requireImported } from '../../operations/importing/import-hub.ts'
+import { count, extentOf, mayDo } from '../importing/clean-up.ts'
 import { finishDocument, tellFinishPlan, tellOutcome, warnOfAirflow } from '../importing/finish-words.ts'
 import { tellSelection } from '../importing/report.ts'
 import { interruptible } from '../interrupt.ts'
@@ -22,8 +22,7 @@ export async function finishCommand(
   return interruptible(async (signal) => {
     const first = await openImport(source, paths, options, screen, signal)
     tellSelection(first, options, screen)
-    const { current } = first.hub
-    if (current === undefined) throw nothingBrought(shown(first.hub.found.file))
+    const current = requireImported(first.hub, 'finish')
     const { plan, continued, outcome, isApproved } = await cleanUp(current, first, {
       source,
       paths,
@@ -82,8 +81,5 @@ function conclude(
   if (outcome !== undefined) tellOutcome(outcome, screen)
   else if (continued.length === 0) screen.say('nothing to clean up')
   screen.document(finishDocument(plan, continued, outcome))
-  const isUnsettled = plan.left.some(({ reason }) => reason === 'not-proven' || reason === 'changed')
-  return isUnsettled || [...continued, ...(outcome === undefined ? [] : [outcome])].some(({ left }) => left.length > 0)
-    ? 1
-    : 0
+  return isCleanedUp({ plan, continued, outcome, isApproved: true }) ? 0 : 1
 }

@@ -3,11 +3,11 @@
  * records, `--forget` deletes one without putting anything back. No secret value is shown.
  */
 import type { UndoListed, UndoState } from '../../finish/index.ts'
-import { openImportHub } from '../../operations/importing/import-hub.ts'
+import { openImportHub, requireImported } from '../../operations/importing/import-hub.ts'
 import type { ImportOptions, ImportSource } from '../../operations/importing/options.ts'
 import { forgetCleanUp, listCleanUps, undoCleanUp } from '../../operations/importing/undo.ts'
-import { type OpenHub, shown } from '../../operations/open-hub.ts'
-import { count, extentOf, mayDo, nothingBrought } from '../importing/clean-up.ts'
+import type { OpenHub } from '../../operations/open-hub.ts'
+import { count, extentOf, mayDo } from '../importing/clean-up.ts'
 import { interruptible } from '../interrupt.ts'
 import type { Screen } from '../screen.ts'
 
@@ -17,8 +17,7 @@ export async function undoCommand(
   screen: Screen,
   paths: readonly string[],
 ): Promise<number> {
-  const { current, found } = openImportHub(options, screen, [])
-  if (current === undefined) throw nothingBrought(shown(found.file))
+  const current = requireImported(openImportHub(options, screen, []), 'undo')
   return interruptible(async (signal) => {
     const run: Run = { hub: current, source, paths, options, screen, signal }
     if (options.list === true)

@@ -5,10 +5,9 @@
  */
 import type { ImportReport } from '../../importers/index.ts'
 import { NOTHING_DONE } from '../../operations/carry-out.ts'
-import { CommandError } from '../../operations/failure.ts'
 import { bringIn, checkImport } from '../../operations/importing/import.ts'
 import type { ImportOptions, ImportSource } from '../../operations/importing/options.ts'
-import { type ImportOutcome, isProved } from '../../operations/importing/outcome.ts'
+import { type ImportOutcome, isImported } from '../../operations/importing/outcome.ts'
 import { type OpenedImport, openImport } from '../../operations/importing/selection.ts'
 import type { Observer, OperationEvent } from '../../operations/observer.ts'
 import { shown } from '../../operations/open-hub.ts'
@@ -43,7 +42,7 @@ export async function importCommand(
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
       screen.say('nothing to import')
-      return conclude(run, undefined)
+      return conclude(run, undefined, true)
     }
     return mode === 'check' ? check(run) : bring(run)
   })
@@ -64,14 +63,12 @@ interface Run {
 
 async function check(run: Run): Promise<number> {
   const { opened, options, screen, signal } = run
-  if (opened.hub.current === undefined) throw nothingBrought(opened)
   return conclude(run, await checkImport(opened, { port: options.port, observer: screen, signal }))
 }
 
 async function bring(run: Run): Promise<number> {
   const { opened, options, screen, signal } = run
   const { overwrite, port, dryRun = false, out } = options
-  for (const { text, hint } of opened.hub.doubts) screen.warn(text, hint)
   const outcome = await bringIn(opened, {
     overwrite,
     port,
@@ -96,11 +93,7 @@ function tell(event: OperationEvent, rest: Observer, screen: Screen): void {
   else rest.tell(event)
 }
 
-function conclude(
-  { opened, report, options, screen }: Run,
-  outcome: ImportOutcome | undefined,
-  isWanted = false,
-): number {
+function conclude({ report, options, screen }: Run, outcome: ImportOutcome | undefined, isWanted = false): number {
   const paint = screen.newsPaint
   if (outcome !== undefined) {
     const { application, leftAlone, proof } = outcome
@@ -118,16 +111,5 @@ function conclude(
       `${errors} ${errors === 1 ? 'object' : 'objects'} of the source could not be read or were refused`,
       'the report says which and why; everything else went on',
     )
-  return errors === 0 && isWell(opened, outcome, isWanted) ? 0 : 1
-}
-
-function isWell({ selection }: OpenedImport, outcome: ImportOutcome | undefined, isWanted: boolean): boolean {
-  if (outcome === undefined) return isWanted || selection.entries.length === 0
-  return outcome.application.notDone.length === 0 && outcome.leftAlone.length === 0 && isProved(outcome.proof)
-}
-
-function nothingBrought({ hub }: OpenedImport): CommandError {
-  return new CommandError('hub-not-found', `there is no ${shown(hub.found.file)}: nothing was imported yet`, {
-    hint: 'run it without --check first',
-  })
+  return errors === 0 && (outcome === undefined ? isWanted : isImported(outcome)) ? 0 : 1
 }

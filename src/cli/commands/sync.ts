@@ -5,8 +5,8 @@
 import { NOTIFY_SQL } from '../../airflow-db/index.ts'
 import { CommandError, describeFailure } from '../../operations/failure.ts'
 import { type OpenHub, openHub } from '../../operations/open-hub.ts'
-import { followDatabase, type SyncCall, syncOnce } from '../../operations/syncing/sync.ts'
-import { isTrouble, News, type Outcome, type PassResult, type SyncEvent, SyncStatus } from '../../sync/index.ts'
+import { followDatabase, isInStep, type SyncCall, syncOnce } from '../../operations/syncing/sync.ts'
+import { News, type Outcome, type SyncEvent, SyncStatus } from '../../sync/index.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { interruptible } from '../interrupt.ts'
 import type { Screen } from '../screen.ts'
@@ -34,7 +34,7 @@ export async function sync(options: SyncCommandOptions, screen: Screen): Promise
         signal,
       }
       return options.once === true || options.dryRun === true
-        ? onePass(hub, call, options, teller, screen)
+        ? onePass(hub, call, options, screen)
         : follow(hub, call, options, teller, screen)
     })
   } catch (error) {
@@ -53,12 +53,11 @@ async function onePass(
   hub: OpenHub,
   call: SyncCall,
   { port, dryRun }: SyncCommandOptions,
-  teller: Teller,
   screen: Screen,
 ): Promise<number> {
   const { result, outcomes } = await syncOnce(hub, { ...call, port })
   screen.say(`${dryRun === true ? 'nothing was written; ' : ''}${countWords(outcomes)}`)
-  return teller.needsSomebody(outcomes, result) ? 1 : 0
+  return isInStep({ result, outcomes }) ? 0 : 1
 }
 
 async function follow(
@@ -121,11 +120,6 @@ class Teller {
     }
     if (this.#screen.json) process.stdout.write(`${eventJson(event, Date.now())}\n`)
     else this.#show(event)
-  }
-
-  needsSomebody(outcomes: Iterable<readonly [string, Outcome]>, { findings = [] }: PassResult): boolean {
-    const isWaiting = [...outcomes].some(([, outcome]) => isTrouble(outcome) || outcome.kind === 'raced')
-    return isWaiting || findings.some(({ severity }) => severity === 'error')
   }
 
   #show(event: SyncEvent): void {

@@ -106,7 +106,6 @@ async function upOn(reach: Reach, hub: OpenHub, options: UpCommandOptions, scree
       observer: screen,
       signal,
       async approve(plan) {
-        if (reach.kind === 'embedded') return true
         screen.say(`${renderPlan(plan, { paint: screen.newsPaint, all: false, now: Date.now() })}\n`)
         return mayApply(hub, reach, plan, yes, screen)
       },

@@ -1,7 +1,7 @@
 /**
  * `plenum verify`: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may.
  */
-import { type OpenHub, openHub, shown } from '../../operations/open-hub.ts'
+import { openHub } from '../../operations/open-hub.ts'
 import { isVerified, type RealReport, verifyOpenHub } from '../../operations/verify-hub.ts'
 import type { Paint } from '../../plan/index.ts'
 import { renderVerify, verifyDocument } from '../../verify/index.ts'
@@ -21,26 +21,9 @@ export async function verify(options: VerifyCommandOptions, screen: Screen): Pro
   const verified = await interruptible((signal) => verifyOpenHub(hub, { python, project, observer: screen, signal }))
   const { report, real } = verified
   screen.print(screen.calls(renderVerify(report, screen.paint)))
-  if (real !== undefined) {
-    warnOfOtherVersions(real, hub, screen)
-    screen.print(renderReal(real, screen.paint))
-  }
+  if (real !== undefined) screen.print(renderReal(real, screen.paint))
   screen.document({ ...(verifyDocument(report) as object), ...(real === undefined ? {} : { real }) })
   return isVerified(verified) ? 0 : 1
-}
-
-/** A declared `4.8` stands for every 4.8.x. */
-function isOfLine(version: string, declared: string): boolean {
-  return version === declared || version.startsWith(`${declared}.`)
-}
-
-function warnOfOtherVersions({ airflow, provider }: RealReport, { hub }: OpenHub, screen: Screen): void {
-  const { airflow: declared } = hub
-  if (isOfLine(airflow, declared.version) && isOfLine(provider, declared.provider)) return
-  screen.warn(
-    `that interpreter has Airflow ${airflow} and provider ${provider}; ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,
-    'declare what runs, or name the interpreter that runs',
-  )
 }
 
 function renderReal({ airflow, provider, findings, causes }: RealReport, paint: Paint): string {

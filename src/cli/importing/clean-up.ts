@@ -37,9 +37,3 @@ export function extentOf({ files, rows, database }: Extent): string {
   const whose = database === undefined ? '' : ` of ${database.label}`
   return [...files, ...(rows > 0 ? [`${count(rows, 'row')}${whose}`] : [])].join(', ')
 }
-
-export function nothingBrought(file: string): CommandError {
-  return new CommandError('hub-not-found', `there is no ${file}: nothing was imported yet`, {
-    hint: 'run the import without --finish first',
-  })
-}

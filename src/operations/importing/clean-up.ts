@@ -67,6 +67,13 @@ export interface CleanedUp {
   readonly isApproved: boolean
 }
 
+/** Whether the source has nothing left but what stays there on purpose. */
+export function isCleanedUp({ plan, continued, outcome, isApproved }: CleanedUp): boolean {
+  if (!isApproved || plan === undefined) return false
+  if (plan.left.some(({ reason }) => reason === 'not-proven' || reason === 'changed')) return false
+  return [...continued, outcome].every((one) => one === undefined || one.left.length === 0)
+}
+
 /** `first` is what was read from the sources. @throws {CommandError | FinishError | VaultError} */
 export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpOptions): Promise<CleanedUp> {
   const { source, paths, options, observer, signal } = asked

@@ -8,7 +8,7 @@ import { AirflowVersionError, providerOf } from '../../airflow/index.ts'
 import { type DeclaredAddition, declareEntries } from '../../hub/index.ts'
 import { type ChosenVersions, chooseVersions, type SaidVersion } from '../../importers/index.ts'
 import { CommandError } from '../failure.ts'
-import { type FoundHub, findHub, HUB_FILE, type OpenHub, openHubText, readHubFile } from '../open-hub.ts'
+import { type FoundHub, findHub, HUB_FILE, type OpenHub, openHubText, readHubFile, shown } from '../open-hub.ts'
 import type { ImportOptions } from './options.ts'
 import { type Observer, silent } from '../observer.ts'
 
@@ -103,4 +103,12 @@ export function hubNameOf(folder: string): string {
     .slice(0, 40)
     .replace(/-+$/, '')
   return /^[a-z]/.test(name) ? name : 'my-hub'
+}
+
+/** The hub that an earlier import has filled. @throws {CommandError} if there is no plenum.yaml yet. */
+export function requireImported({ current, found }: ImportHub, option: 'check' | 'finish' | 'undo'): OpenHub {
+  if (current !== undefined) return current
+  throw new CommandError('hub-not-found', `there is no ${shown(found.file)}: nothing was imported yet`, {
+    hint: `run it without --${option} first`,
+  })
 }

@@ -4,9 +4,9 @@
  */
 import type { Selection } from '../../importers/index.ts'
 import type { HubOptions } from '../open-hub.ts'
-import { CommandError } from '../failure.ts'
 import { cleanUp, type CleanedUp, type CleanUpOptions } from './clean-up.ts'
-import { bringIn, type BringOptions } from './import.ts'
+import { bringIn, type BringOptions, checkImport } from './import.ts'
+import { requireImported } from './import-hub.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import type { ImportOutcome } from './outcome.ts'
 import { openImport } from './selection.ts'
@@ -26,15 +26,15 @@ export interface Imported {
   readonly outcome: ImportOutcome | undefined
 }
 
-/** A hub without a plenum.yaml gets one. @throws {ImportError | CommandError | VaultError} */
+/** A hub without a plenum.yaml gets one. With `check`, only the proof is made. @throws {ImportError | CommandError | VaultError} */
 export async function importSource({ source, paths, options, ...asked }: ImportCall): Promise<Imported> {
   const whole = withDefaults(options)
   const { overwrite, dryRun, port, out } = whole
   const opened = await openImport(source, paths, whole, asked.observer, asked.signal)
   const { selection } = opened
-  const outcome =
-    selection.entries.length === 0 ? undefined : await bringIn(opened, { overwrite, dryRun, port, out, ...asked })
-  return { selection, outcome }
+  if (selection.entries.length === 0) return { selection, outcome: undefined }
+  const work = whole.check === true ? checkImport : bringIn
+  return { selection, outcome: await work(opened, { overwrite, dryRun, port, out, ...asked }) }
 }
 
 export interface CleanUpCall extends Omit<CleanUpOptions, 'options'> {
@@ -47,10 +47,7 @@ export interface CleanUpCall extends Omit<CleanUpOptions, 'options'> {
 export async function cleanUpSource({ options, ...asked }: CleanUpCall): Promise<CleanedUp> {
   const whole = withDefaults(options)
   const opened = await openImport(asked.source, asked.paths, whole, asked.observer, asked.signal)
-  const { current, found } = opened.hub
-  if (current === undefined)
-    throw new CommandError('hub-not-found', `there is no ${found.file}: nothing was imported yet`)
-  return cleanUp(current, opened, { ...asked, options: whole })
+  return cleanUp(requireImported(opened.hub, 'finish'), opened, { ...asked, options: whole })
 }
 
 function withDefaults(options: ImportCall['options']): ImportOptions {

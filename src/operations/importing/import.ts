@@ -9,7 +9,7 @@ import { encodeLike, readBytes } from '../../text/index.ts'
 import { type Application, carryOut, NOTHING_DONE } from '../carry-out.ts'
 import { equipReaders } from '../equip-readers.ts'
 import { CommandError } from '../failure.ts'
-import type { Approve, Observer } from '../observer.ts'
+import { type Approve, type Observer, warn } from '../observer.ts'
 import { type OpenHub, readHubFile, shown } from '../open-hub.ts'
 import { writePublicFile } from '../public-files.ts'
 import type { Reach } from '../reach.ts'
@@ -17,7 +17,7 @@ import { leftAloneOf } from '../up-report.ts'
 import { withVault } from '../with-vault.ts'
 import { type ImportPlan, planImport, type PlanImportOptions, proveImport } from './bring.ts'
 import { writeHistory } from './history.ts'
-import type { ChangedFile, Declared } from './import-hub.ts'
+import { type ChangedFile, type Declared, requireImported } from './import-hub.ts'
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
 import type { OpenedImport } from './selection.ts'
 
@@ -36,6 +36,7 @@ export interface BringOptions {
 
 /** Undefined when nothing was changed: a dry run, or a plan that was not approved. @throws {CommandError} */
 export async function bringIn(opened: OpenedImport, options: BringOptions): Promise<ImportOutcome | undefined> {
+  for (const { text, hint } of opened.hub.doubts) warn(options.observer, text, hint)
   const { observer, signal, approve, port, dryRun = false } = options
   const { entries } = opened.selection
   const whole = opened.hub.declaring(entries)
@@ -82,6 +83,7 @@ export async function checkImport(
   { hub: into, selection: { entries } }: OpenedImport,
   { port, observer, signal }: Pick<BringOptions, 'port' | 'observer' | 'signal'>,
 ): Promise<ImportOutcome> {
+  requireImported(into, 'check')
   // All entries count as declared here: this is about values in Vault, whether plenum.yaml declares them or not.
   const { hub } = into.declaring(entries)
   const proof = await withVault({

@@ -28,6 +28,11 @@ export function arrivedEntries(
   return entries.filter(({ kind, id }) => !waiting.has(`${kind}:${id}`) && !alone.has(`${kind}:${id}`))
 }
 
+/** Whether every selected object is in Vault and arrives at its reader. */
+export function isImported({ application, leftAlone, proof }: ImportOutcome): boolean {
+  return application.notDone.length === 0 && leftAlone.length === 0 && isProved(proof)
+}
+
 export function isProved(proof: readonly ArrivalFinding[]): boolean {
   return proof.every(({ outcome }) => outcome.kind === 'equal')
 }

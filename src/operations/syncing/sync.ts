@@ -3,7 +3,15 @@
  * (`followDatabase`).
  */
 import { AirflowDatabaseError } from '../../airflow-db/index.ts'
-import { Alarm, type Outcome, type PassResult, runSync, type SyncEvent, troubleOf } from '../../sync/index.ts'
+import {
+  Alarm,
+  isTrouble,
+  type Outcome,
+  type PassResult,
+  runSync,
+  type SyncEvent,
+  troubleOf,
+} from '../../sync/index.ts'
 import { againAfterLostAnswer, type VaultClient, VaultError } from '../../vault/index.ts'
 import { databaseOf, type DatabaseSource } from '../importing/sources.ts'
 import { type Observer, silent, warn } from '../observer.ts'
@@ -55,6 +63,12 @@ export async function syncOnce(
       }
     },
   })
+}
+
+/** Whether the pass has left nothing for a person, or for another pass. */
+export function isInStep({ result: { findings = [] }, outcomes }: OnePass): boolean {
+  const isWaiting = outcomes.some(([, outcome]) => isTrouble(outcome) || outcome.kind === 'raced')
+  return !isWaiting && findings.every(({ severity }) => severity !== 'error')
 }
 
 export interface Following {
