@@ -25,6 +25,7 @@ export {
   readActual,
   type ReadActualOptions,
 } from './apply/index.ts'
+export { explain, type Finding } from './findings/index.ts'
 export {
   accessOf,
   type EnvSource,

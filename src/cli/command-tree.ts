@@ -36,6 +36,7 @@ const overwrite = (): Option =>
   )
 const atOnce = (): Option =>
   new Option('--at-once', 'also change the walls between teams in a way that takes secrets from running tasks')
+const sarif = (): Option => new Option('--sarif <file>', 'also write what is wrong as SARIF')
 const project = (): Option =>
   new Option('--project <name>', 'only this project: others may lack values, and nothing of theirs is read or changed')
 
@@ -72,7 +73,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       'Compares plenum.yaml with Vault and lists what apply would do: which fields change, never their values. Also lists what drifted, what nobody declared, and what Vault hides from Airflow.',
     options: [
       new Option('--exit-code', 'exit 3 when there is something to do'),
-      new Option('--sarif <file>', 'also write what is wrong in plenum.yaml as SARIF'),
+      sarif(),
       new Option('--all', 'show every line of a long list'),
       overwrite(),
       project(),
@@ -105,6 +106,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     options: [
       new Option('--airflow <python>', 'also ask the real VaultBackend of this Python interpreter, and compare'),
       new Option('--project <name>', 'only what this project declares, and who may read it'),
+      sarif(),
     ],
     examples: ['plenum verify', 'plenum verify --airflow ~/airflow/venv/bin/python'],
     run: async (options, screen) => (await import('./commands/verify.ts')).verify(options, screen),

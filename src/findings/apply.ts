@@ -1,5 +1,35 @@
-/** Why a plan could not be carried out. */
+/** What a plan or a verification has found, and why a plan could not be carried out. */
 export const APPLY = {
+  'plan-drifted': {
+    happened: 'Vault has something else than Plenum wrote, and `apply` leaves it alone',
+    mend: 'bring the change into `plenum.yaml`, or run `plenum apply --overwrite`',
+  },
+  'plan-blocked': {
+    happened: '`apply` cannot make this change until a person has cleared the way',
+    mend: 'do what the hint says, and plan again',
+  },
+  'plan-missing': {
+    happened: 'an entry is declared `external`, and Vault does not have it',
+    mend: 'let whoever holds the value write it, or import it',
+  },
+  'plan-shadowed': {
+    happened: 'warning: an environment variable has this object too, and Airflow uses that value when Vault fails',
+    mend: 'remove the variable',
+  },
+  'verify-lookup': {
+    happened:
+      'Airflow does not get this object; as a warning: another provider version would not, or it could not be tried here',
+    mend: '`plenum plan` shows what differs from `plenum.yaml`',
+  },
+  'verify-role': {
+    happened:
+      'a role cannot log in, or has more or fewer rights than it should; as a warning: it could not be tried here',
+    mend: '`plenum up` corrects roles and issues new credentials',
+  },
+  'verify-backend': {
+    happened: 'the Airflow of `--airflow` gets something else than Plenum does with the same role',
+    mend: 'start it with the settings that `plenum airflow config` prints, and remove those that the message names',
+  },
   'apply-no-prompt': {
     happened: 'Plenum has to ask for a value, but there is no terminal',
     mend: 'run `plenum apply` on a terminal, or write the value into Vault yourself',

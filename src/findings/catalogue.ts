@@ -39,7 +39,7 @@ interface Group {
 export const GROUPS: readonly Group[] = [
   group('The call and the machine', COMMAND),
   group('plenum.yaml', HUB),
-  group('plan and apply', APPLY),
+  group('plan, apply and verify', APPLY),
   group('Vault', VAULT),
   group("Airflow's forms", AIRFLOW),
   group('The embedded server: start, store, keys', STORE),

@@ -4,16 +4,9 @@
  *
  * Invariant: everything is escaped, so that no text can end the line and begin a workflow command of its own.
  */
+import type { FilePlace } from './finding.ts'
 
-/** Where in a file something is wrong, counted from 1. */
-export interface FilePlace {
-  /** Absolute, or relative to the folder that the workflow checked out. */
-  readonly file: string
-  readonly line: number
-  readonly column: number
-}
-
-export interface Annotated {
+interface Annotated {
   readonly severity: 'error' | 'warning'
   readonly code: string
   readonly at: FilePlace

@@ -7,7 +7,7 @@
  * hints from it. Pure, and imports no other folder of Plenum.
  */
 export { explain, type Explanation, type FindingCode } from './catalogue.ts'
-export type { Finding } from './finding.ts'
-export { type Annotated, type FilePlace, githubAnnotation } from './github-annotation.ts'
+export type { FilePlace, Finding } from './finding.ts'
+export { githubAnnotation } from './github-annotation.ts'
 export type { HubMessageCode } from './hub.ts'
 export { sarifLog } from './sarif.ts'

@@ -3,18 +3,21 @@
  * rule with its explanation from the catalogue. Pure.
  */
 import { explain } from './catalogue.ts'
-import type { Annotated } from './github-annotation.ts'
+import type { Finding } from './finding.ts'
 
 /** `version` is Plenum's own. `uriOf` turns the path of a file into the URI by which the log's reader finds it. */
-export function sarifLog(findings: readonly Annotated[], version: string, uriOf: (file: string) => string): object {
+export function sarifLog(findings: readonly Finding[], version: string, uriOf: (file: string) => string): object {
   const rules = [...new Set(findings.map(({ code }) => code))].map(ruleOf)
-  const results = findings.map(({ code, severity, text, at }) => {
-    const region = { startLine: at.line, startColumn: at.column }
+  const results = findings.map(({ code, severity, text, hint, at }) => {
+    const physicalLocation = at && {
+      artifactLocation: { uri: uriOf(at.file) },
+      region: { startLine: at.line, startColumn: at.column },
+    }
     return {
       ruleId: code,
       level: severity,
-      message: { text },
-      locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(at.file) }, region } }],
+      message: { text: hint === undefined ? text : `${text}\n${hint}` },
+      locations: physicalLocation === undefined ? [] : [{ physicalLocation }],
     }
   })
   return {

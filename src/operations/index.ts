@@ -20,6 +20,7 @@ export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from 
 export { type Application, type Done, type NotDone } from './carry-out.ts'
 export { bringDown, type StoppedServer } from './down.ts'
 export { CommandError, type Problem, ProblemsError } from './failure.ts'
+export { findingsOfError, findingsOfPlan, findingsOfVerification } from './findings.ts'
 export { type CleanedUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from './importing/clean-up.ts'
 export {
   type CleanUpCall,

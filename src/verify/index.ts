@@ -23,6 +23,6 @@ export {
 } from './real-backend.ts'
 export { type Cause, causesOf, lostOptionCauses } from './real-backend-causes.ts'
 export { REAL_BACKEND_PROGRAM } from './real-backend-program.ts'
-export { findingLines, renderVerify, verifyDocument, type VerifyPaint, verifySums } from './render.ts'
+export { findingLines, problemsOf, renderVerify, verifyDocument, type VerifyPaint, verifySums } from './render.ts'
 export type { RoleFacts } from './refused-login.ts'
 export { Elsewhere, type VerifyOptions, verifyHub } from './verify.ts'

@@ -69,12 +69,17 @@ function wallSums(isolation: VerifyReport['isolation']): string[] {
   ]
 }
 
-/** Lines for what is wrong, and nothing else. */
-export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
-  const lines = [
+/** What is wrong, before it is aligned and coloured. */
+export function problemsOf(report: VerifyReport): Line[] {
+  return [
     ...report.lookups.flatMap((lookup) => lookupLine(lookup, lookup.role ?? report.role)),
     ...isolationLines(report),
   ]
+}
+
+/** Lines for what is wrong, and nothing else. */
+export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
+  const lines = problemsOf(report)
   const kindWidth = Math.max(10, ...lines.map(({ kind }) => kind.length))
   const nameWidth = Math.max(0, ...lines.map(({ name }) => name.length))
   const indent = ' '.repeat(2 + kindWidth + 2 + nameWidth + 2)

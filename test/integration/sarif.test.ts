@@ -1,13 +1,11 @@
-/** Tests the log that `plenum plan --sarif` writes. No server runs, because the log is written before Vault is asked. */
+/** Tests the logs that `plenum plan --sarif` and `plenum verify --sarif` write. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { explain } from '../../src/findings/index.ts'
+import { main, newPlace, plenum, UP, work } from './hub-place.case.ts'
 
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
-const work = mkdtempSync(join(tmpdir(), 'plenum-sarif-'))
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
 const HEAD = `version: 1
@@ -54,7 +52,27 @@ it('reports a secret in clear text without its value', () => {
   expect(JSON.stringify(log)).not.toContain('planted')
 })
 
-it('is empty for a hub without mistakes, and is not written without a hub', () => {
-  expect(plan('project_trading_symbols: AAPL').log).toMatchObject({ runs: [{ results: [] }] })
+it('is not written without a hub, or without an answer of Vault', () => {
+  expect(plan('project_trading_symbols: AAPL')).toMatchObject({ status: 1, log: undefined })
   expect(plan(undefined)).toMatchObject({ status: 1, log: undefined })
+})
+
+it('is empty for a healthy hub, and has what plan and verify find at its declaration', async () => {
+  const place = newPlace()
+  await plenum(place, [...UP, '--detach'])
+  onTestFinished(async () => void (await plenum(place, ['down'])))
+  const check = async (command: string) => {
+    const { stderr } = await plenum(place, [command, '--sarif', 'log'], { env: { GITHUB_ACTIONS: 'true' } })
+    return { stderr, results: JSON.parse(readFileSync(join(place.hub, 'log'), 'utf8')).runs[0].results }
+  }
+  expect(await check('plan')).toEqual({ stderr: '', results: [] })
+  appendFileSync(join(place.hub, 'plenum.yaml'), '      absent: { external: true }\n')
+  for (const [command, ruleId] of [
+    ['plan', 'plan-missing'],
+    ['verify', 'verify-lookup'],
+  ] as const) {
+    const { stderr, results } = await check(command)
+    expect(results).toMatchObject([{ ruleId, locations: [{ physicalLocation: { region: { startLine: 12 } } }] }])
+    expect(stderr).toContain(`line=12,col=7,title=plenum ${ruleId}::variable absent`)
+  }
 })

@@ -1,11 +1,11 @@
 /** `plenum plan`: shows what apply would do, without any value. */
-import type { Observer } from '../../operations/observer.ts'
+import { findingsOfPlan } from '../../operations/findings.ts'
 import { openHub, referencesOf } from '../../operations/open-hub.ts'
 import { planHub } from '../../operations/plan-and-apply.ts'
 import { isEmptyPlan, planDocument, renderPlan } from '../../plan/index.ts'
 import type { GlobalOptions } from '../globals.ts'
 import { interruptible } from '../interrupt.ts'
-import { openWithSarif } from '../sarif-file.ts'
+import { reportingToCi } from '../ci-report.ts'
 import type { Screen } from '../screen.ts'
 
 export interface PlanCommandOptions extends GlobalOptions {
@@ -21,10 +21,11 @@ const STATUS_CHANGES = 3
 
 export async function plan(options: PlanCommandOptions, screen: Screen): Promise<number> {
   const { all = false, overwrite, atOnce, project, exitCode = false, sarif } = options
-  const open = (observer: Observer) => openHub(options, observer, referencesOf(project))
-  const hub = sarif === undefined ? open(screen) : await openWithSarif(sarif, screen, open)
-  const made = await interruptible((signal) => planHub(hub, { overwrite, atOnce, project, observer: screen, signal }))
-  screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
-  screen.document(planDocument(made))
-  return exitCode && !isEmptyPlan(made) ? STATUS_CHANGES : 0
+  return reportingToCi(sarif, screen, async (observer) => {
+    const hub = openHub(options, observer, referencesOf(project))
+    const made = await interruptible((signal) => planHub(hub, { overwrite, atOnce, project, observer, signal }))
+    screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
+    screen.document(planDocument(made))
+    return { status: exitCode && !isEmptyPlan(made) ? STATUS_CHANGES : 0, findings: findingsOfPlan(hub.hub, made) }
+  })
 }

@@ -1,10 +1,12 @@
 /**
  * `plenum verify`: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may.
  */
+import { findingsOfVerification } from '../../operations/findings.ts'
 import { openHub } from '../../operations/open-hub.ts'
 import { isVerified, type RealReport, verifyOpenHub } from '../../operations/verify-hub.ts'
 import type { Paint } from '../../plan/index.ts'
 import { renderVerify, verifyDocument } from '../../verify/index.ts'
+import { reportingToCi } from '../ci-report.ts'
 import type { GlobalOptions } from '../globals.ts'
 import { interruptible } from '../interrupt.ts'
 import type { Screen } from '../screen.ts'
@@ -13,17 +15,20 @@ export interface VerifyCommandOptions extends GlobalOptions {
   /** Path of a Python interpreter. */
   readonly airflow?: string
   readonly project?: string
+  readonly sarif?: string
 }
 
 export async function verify(options: VerifyCommandOptions, screen: Screen): Promise<number> {
-  const hub = openHub(options, screen, 'unchecked')
-  const { airflow: python, project } = options
-  const verified = await interruptible((signal) => verifyOpenHub(hub, { python, project, observer: screen, signal }))
-  const { report, real } = verified
-  screen.print(screen.calls(renderVerify(report, screen.paint)))
-  if (real !== undefined) screen.print(renderReal(real, screen.paint))
-  screen.document({ ...(verifyDocument(report) as object), ...(real === undefined ? {} : { real }) })
-  return isVerified(verified) ? 0 : 1
+  return reportingToCi(options.sarif, screen, async (observer) => {
+    const hub = openHub(options, observer, 'unchecked')
+    const { airflow: python, project } = options
+    const verified = await interruptible((signal) => verifyOpenHub(hub, { python, project, observer, signal }))
+    const { report, real } = verified
+    screen.print(screen.calls(renderVerify(report, screen.paint)))
+    if (real !== undefined) screen.print(renderReal(real, screen.paint))
+    screen.document({ ...(verifyDocument(report) as object), ...(real === undefined ? {} : { real }) })
+    return { status: isVerified(verified) ? 0 : 1, findings: findingsOfVerification(hub.hub, verified) }
+  })
 }
 
 function renderReal({ airflow, provider, findings, causes }: RealReport, paint: Paint): string {
