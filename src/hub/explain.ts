@@ -75,7 +75,9 @@ const EXPLAIN_VALUE: Readonly<Record<Place, (raw: Json, path: DocPath, findings:
 function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   const key = path.at(-1)
   if (path.length === 1 && key === 'version') {
-    return { code: 'hub-version', text: 'this version of the file format is not known', hint: 'write  version: 1' }
+    const text =
+      raw === '1' ? 'the version is a number, without quotes' : 'this version of the file format is not known'
+    return { code: 'hub-version', text, hint: 'write  version: 1' }
   }
   if (path.length === 1 && key === 'teams')
     return { code: 'hub-teams', text: 'this way to keep teams is not known', hint: 'write together, moving or apart' }

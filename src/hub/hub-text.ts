@@ -1,5 +1,6 @@
 /** Decodes the bytes of plenum.yaml, or of a project's own file, or says why that is not possible: they are no text, or too many. Pure. */
 import { basename } from 'node:path'
+import { savingFault } from '../text/index.ts'
 import { describeNoText, type FileContent, readText, saveAsUtf8 } from './file-text.ts'
 import type { HubMessage } from './hub.ts'
 
@@ -16,7 +17,14 @@ export type HubText =
 /** `file` is the absolute path. */
 export function readHubText(file: string, bytes: FileContent): HubText {
   const reading = readText(bytes, LARGEST_HUB)
-  if (reading.kind === 'text') return reading
+  if (reading.kind === 'text') {
+    const fault = savingFault(reading.text)
+    if (fault === undefined) return reading
+    return {
+      kind: 'error',
+      error: { severity: 'error', code: 'hub-not-text', at: { file, line: 1, column: 1 }, path: '', ...fault },
+    }
+  }
   const name = basename(file)
   const isNoText = reading.kind === 'not-text'
   const error: HubMessage = {

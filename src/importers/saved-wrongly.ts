@@ -1,23 +1,8 @@
-/**
- * Finds faults that come from the way in which a file was saved or copied. A parser would blame the syntax for them, or
- * take the whole file for one comment and find nothing. Pure.
- */
+/** Reports a source that was saved or copied wrongly, before a parser blames its syntax. Pure. */
+import { savingFault } from '../text/index.ts'
 import type { Finding } from './found.ts'
 
 export function savedWrongly(shown: string, text: string): Finding | undefined {
-  const finding = (said: string, hint: string): Finding => {
-    return { severity: 'error', code: 'import-not-text', where: `${shown}:1`, id: undefined, text: said, hint }
-  }
-  if (isUnmarkedUtf16(text)) return finding('this is UTF-16 without a byte order mark', 'save the file as UTF-8')
-  if (/^\s*```/.test(text)) return finding('the file begins with the ``` of Markdown', 'remove the lines with ```')
-  const inner = text.trimEnd()
-  if (inner.includes('\r') && !inner.includes('\n')) {
-    return finding('its lines end in CR alone', 'save the file with LF or CR LF as line ends')
-  }
-  return undefined
-}
-
-/** Read as UTF-8, such a text has a NUL beside each Latin letter. */
-function isUnmarkedUtf16(text: string): boolean {
-  return [0, 1].some((at) => text[at] === '\0' && text[at + 2] === '\0' && text[at + 1] !== '\0')
+  const fault = savingFault(text)
+  return fault && { severity: 'error', code: 'import-not-text', where: `${shown}:1`, id: undefined, ...fault }
 }

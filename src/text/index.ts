@@ -3,9 +3,10 @@
  * is imported. There is no other way in Plenum.
  *
  * Invariant: bytes that are no text are never replaced silently. The caller gets the numbers of their lines and decides
- * what to do: this folder knows neither secrets nor formats, and tells people nothing.
+ * what to do: this folder knows neither secrets nor formats.
  */
 export { decodeText, type DecodedText, encodeLike, type Encoding, isUtf16, textWithGaps } from './decode.ts'
 export { readBytes } from './file.ts'
 export { DEEPEST, isTooDeep, LARGEST_FILE } from './limits.ts'
 export { oddBlank } from './odd-blank.ts'
+export { savingFault } from './saving-fault.ts'

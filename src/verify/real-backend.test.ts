@@ -1,3 +1,4 @@
+/** Tests how the answers of a real Airflow's secrets backend are read and compared with Plenum's own look-ups. */
 import { describe, expect, it } from 'vitest'
 import { fingerprint, fingerprintKey, sensitive } from '../sensitive/index.ts'
 import type { LookupFinding } from './findings.ts'

@@ -91,7 +91,7 @@ interface WrittenShare {
 const PRINTED = /^Unseal Key \d+: *(\S+)$/
 
 function sharesIn(text: string): WrittenShare[] {
-  const lines = text.split(/\r?\n/).map((line, index) => ({ line: index + 1, share: line.trim() }))
+  const lines = text.split(/\r\n?|\n/).map((line, index) => ({ line: index + 1, share: line.trim() }))
   const printed = lines.flatMap(({ line, share }): WrittenShare[] => {
     const [, key] = PRINTED.exec(share) ?? []
     return key === undefined ? [] : [{ line, share: key }]
