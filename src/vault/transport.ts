@@ -1,6 +1,6 @@
 /**
- * Sends one HTTP request over pooled connections, and returns status and text. Only this file uses undici. Loading
- * undici takes 0.1 s, so that happens with the first request.
+ * Sends one HTTP request over pooled connections, and returns status and text. Only this file uses undici. It loads
+ * undici's Agent alone, with the first request: the whole package takes 0.1 s longer, for fetch and WebSockets.
  *
  * Invariant: never more than `maxResponseBytes` of an answer in memory (counted while it arrives), and every failure
  * says whether the request may have left this machine.
@@ -91,7 +91,7 @@ export class Transport implements Carrier {
 }
 
 async function openAgent(options: TransportOptions): Promise<Agent> {
-  const { Agent } = await import('undici')
+  const { default: Agent } = await import('undici/lib/dispatcher/agent.js')
   const { caCert, clientCert, clientKey, tlsServerName } = options
   return new Agent({
     connections: options.connections,
