@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Application, NotDone } from '../operations/carry-out.ts'
+import type { ApplyResult, NotDone } from '../operations/carry-out.ts'
 import { applySummary, notDoneLines, problemLines } from './apply-words.ts'
 import { PLAIN } from './screen.ts'
 
-const application = (done: Application['done'], rest: Partial<Application> = {}): Application => ({
+const applied = (done: ApplyResult['done'], rest: Partial<ApplyResult> = {}): ApplyResult => ({
   done,
   notDone: [],
   left: 0,
@@ -20,7 +20,7 @@ const failed: NotDone = {
 
 describe('the summary of applied changes', () => {
   it('says so when there was nothing to do', () => {
-    expect(applySummary(application([]))).toBe('no changes')
+    expect(applySummary(applied([]))).toBe('no changes')
   })
 
   it('counts kinds when everything was created', () => {
@@ -28,7 +28,7 @@ describe('the summary of applied changes', () => {
       action: 'create' as const,
       address,
     }))
-    expect(applySummary(application(done))).toBe('4 of 4 created: 1 mount, 2 policies, 1 connection (0.4 s)')
+    expect(applySummary(applied(done))).toBe('4 of 4 created: 1 mount, 2 policies, 1 connection (0.4 s)')
   })
 
   it('counts actions when they are mixed', () => {
@@ -37,13 +37,13 @@ describe('the summary of applied changes', () => {
       { action: 'update' as const, address: 'variable:b' },
       { action: 'delete' as const, address: 'variable:c' },
     ]
-    expect(applySummary(application(done, { notDone: [failed], left: 1 }))).toBe(
+    expect(applySummary(applied(done, { notDone: [failed], left: 1 }))).toBe(
       '3 of 5 applied: 1 created, 1 changed, 1 deleted (0.4 s)',
     )
   })
 
   it('does not hide that nothing worked', () => {
-    expect(applySummary(application([], { notDone: [failed] }))).toBe('0 of 1 applied (0.4 s)')
+    expect(applySummary(applied([], { notDone: [failed] }))).toBe('0 of 1 applied (0.4 s)')
   })
 })
 

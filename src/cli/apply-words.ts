@@ -1,5 +1,5 @@
 /** Describes in words what applying a plan has done: a summary, and a line for each change that was not made. Pure. */
-import type { Action, Application, NotDone } from '../operations/carry-out.ts'
+import type { Action, ApplyResult, NotDone } from '../operations/carry-out.ts'
 import type { Paint } from '../plan/index.ts'
 
 const DONE_WORDS: Readonly<Record<Action, string>> = {
@@ -21,7 +21,7 @@ const KINDS: readonly (readonly [kind: string, one: string, many: string])[] = [
 ]
 
 /** `26 of 26 created: 1 mount, 6 policies (0.4 s)`, `3 of 4 applied: 1 created, 2 changed (0.1 s)`, `no changes`. */
-export function applySummary({ done, notDone, left, milliseconds }: Application): string {
+export function applySummary({ done, notDone, left, milliseconds }: ApplyResult): string {
   const total = done.length + notDone.length + left
   if (total === 0) return 'no changes'
   const share = `${done.length} of ${total}`

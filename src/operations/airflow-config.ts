@@ -13,7 +13,7 @@ import {
 } from '../airflow/index.ts'
 import { accessOf, centralReader, type Hub, roleOf, type RolePurpose, vaultNameOf } from '../hub/index.ts'
 import {
-  type AirflowReach,
+  type AirflowEndpoint,
   airflowCredentialFiles,
   airflowSettings,
   composeService,
@@ -23,7 +23,7 @@ import { CommandError } from './failure.ts'
 import { type Observer, warn } from './observer.ts'
 import { callFor, type OpenHub, requireProject, shown } from './open-hub.ts'
 import { addressAt, portFor } from './ports.ts'
-import { reachOf } from './reach.ts'
+import { endpointOf } from './endpoint.ts'
 import { readServerFile } from './server-file.ts'
 
 export interface AirflowConfigOptions {
@@ -47,12 +47,12 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const { format, process = 'worker', observer } = options
   const { purpose, start, title } = choose(hub.hub, options)
   const role = roleOf(accessOf(hub.hub, hub.target), purpose)
-  const reach = await whereAirflowLooks(hub, observer)
-  const service = format === 'compose' ? composeService(hub, role, reach) : undefined
+  const endpoint = await whereAirflowLooks(hub, observer)
+  const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
   if (service?.sharesNetwork === true && hub.target.kind === 'embedded') warn(observer, LOOPBACK_ALONE, LISTEN_HINT)
   if (format === 'pod' && hub.target.kind === 'embedded')
     warn(observer, 'no pod reaches the embedded server', 'choose an environment with the address of a Vault: -e')
-  const common = airflowSettings(hub, role, reach)
+  const common = airflowSettings(hub, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)
   const { kwargs } = airflowCredentialFiles(hub, role)
   if (role.login === undefined && !existsSync(kwargs))
@@ -68,7 +68,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
     service !== undefined
       ? renderComposeService({ ...service, settings, command, purpose: title })
       : format === 'pod'
-        ? renderPodTemplate({ ...podTemplate(hub, role, reach), settings, command })
+        ? renderPodTemplate({ ...podTemplate(hub, role, endpoint), settings, command })
         : renderSettings(settings, format as SettingsFormat)
   const how =
     start === undefined
@@ -119,8 +119,8 @@ const LISTEN_HINT =
  * The address of Vault for the settings. They can be shown before the embedded server runs: then this is the address
  * that it will have.
  */
-async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<AirflowReach> {
-  if (hub.target.kind === 'remote') return reachOf(hub)
+async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<AirflowEndpoint> {
+  if (hub.target.kind === 'remote') return endpointOf(hub)
   const running = readServerFile(hub.run)
   const address = running?.address ?? addressAt(await portFor(hub))
   if (running === undefined)

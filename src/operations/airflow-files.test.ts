@@ -6,7 +6,7 @@ import { accessOf, roleOf } from '../hub/index.ts'
 import { sensitive } from '../sensitive/index.ts'
 import {
   airflowCredentialFiles,
-  type AirflowReach,
+  type AirflowEndpoint,
   airflowSettings,
   lostOptionWarnings,
   writeAirflowFiles,
@@ -24,8 +24,8 @@ const hub = openHub({ hub: folder, environment: 'dev' }, silent)
 const role = roleOf(accessOf(hub.hub), { kind: 'airflow' })
 
 /** Writes Airflow's files for a Vault that is reached like this, and returns the keyword arguments in them. */
-function kwargsFor(reach: Partial<AirflowReach>): Record<string, unknown> {
-  const where = { address: 'https://vault', namespace: undefined, caCertFile: undefined, connection: {}, ...reach }
+function kwargsFor(endpoint: Partial<AirflowEndpoint>): Record<string, unknown> {
+  const where = { address: 'https://vault', namespace: undefined, caCertFile: undefined, connection: {}, ...endpoint }
   writeAirflowFiles(hub, role, where, { roleId: 'r', secretId: sensitive('s') })
   return JSON.parse(readFileSync(airflowCredentialFiles(hub, role).kwargs, 'utf8')) as Record<string, unknown>
 }
@@ -62,13 +62,13 @@ it('gives Airflow its `airflow_address`, and warns if it gets the address of a s
   const address = 'https://v1'
   const cluster = { address, connection: { otherAddresses: ['https://v2'] } }
   const nodes = [address, 'https://v2']
-  const warnings = (reach: Partial<AirflowReach>): readonly string[] =>
+  const warnings = (endpoint: Partial<AirflowEndpoint>): readonly string[] =>
     airflowSettings(hub, role, {
       namespace: undefined,
       caCertFile: undefined,
       connection: {},
       address,
-      ...reach,
+      ...endpoint,
     }).warnings
   expect(warnings(cluster).join()).toMatch(/https:\/\/v1, the address of one node.*airflow_address/)
   expect(warnings({ nodes }).join()).toContain('the address of one node')

@@ -27,18 +27,18 @@ import {
   shortRoleName,
 } from '../hub/index.ts'
 import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
-import { type ContainerReach, HOST_OF_CONTAINERS } from './container-listener.ts'
+import { type ContainerEndpoint, HOST_OF_CONTAINERS } from './container-listener.ts'
 import type { CredentialFiles, Credentials } from './credential-files.ts'
 import type { OpenHub } from './open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from './private-files.ts'
 import { prepareRunFolder } from './run-folder.ts'
-import type { Reach } from './reach.ts'
+import type { Endpoint } from './endpoint.ts'
 
 /** Where Airflow finds its Vault. */
-export interface AirflowReach
-  extends Pick<Reach, 'address' | 'airflowAddress' | 'namespace' | 'caCertFile' | 'containers'> {
+export interface AirflowEndpoint
+  extends Pick<Endpoint, 'address' | 'airflowAddress' | 'namespace' | 'caCertFile' | 'containers'> {
   readonly connection: Pick<
-    Reach['connection'],
+    Endpoint['connection'],
     'caCert' | 'clientCert' | 'clientKey' | 'otherAddresses' | 'skipVerify'
   >
   /** The addresses of the cluster's nodes, if Vault was asked for them. */
@@ -56,19 +56,19 @@ export function settingsFile(hub: OpenHub, role: HubRole): string {
     : airflowCredentialFiles(hub, role).settings
 }
 
-export function airflowSettings(hub: OpenHub, role: HubRole, reach: AirflowReach): AirflowSettings {
-  const { settings, warnings } = secretsSettings(settingsOptions(hub, role, reach))
+export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
+  const { settings, warnings } = secretsSettings(settingsOptions(hub, role, endpoint))
   const lost = lostOptionWarnings(Object.keys(process.env), hub.hub.airflow.options)
-  return { settings, warnings: [...warnings, ...oneNodeWarnings(reach), ...lost] }
+  return { settings, warnings: [...warnings, ...oneNodeWarnings(endpoint), ...lost] }
 }
 
 /**
  * The settings for an Airflow that runs in a container, and how to run that container. The folder with the credentials
  * is mounted at the same path as on this machine, so that every path in the settings is right in the container too.
  */
-export function composeService(hub: OpenHub, role: HubRole, reach: AirflowReach): ComposeService {
+export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): ComposeService {
   const files = airflowCredentialFiles(hub, role)
-  const options = settingsOptions(hub, role, reach)
+  const options = settingsOptions(hub, role, endpoint)
   const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
   // Without a credential the folder is only needed for the certificates that Plenum has put there.
@@ -89,8 +89,8 @@ export function composeService(hub: OpenHub, role: HubRole, reach: AirflowReach)
 }
 
 /** The settings for an Airflow in a pod, and what that pod has to have. */
-export function podTemplate(hub: OpenHub, role: HubRole, reach: AirflowReach): Omit<PodTemplate, 'command'> {
-  const options = settingsOptions(hub, role, reach)
+export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): Omit<PodTemplate, 'command'> {
+  const options = settingsOptions(hub, role, endpoint)
   const { login } = role
   const accounts =
     login?.kind === 'jwt'
@@ -123,12 +123,12 @@ function isLoopback(address: string): boolean {
 function writeContainerFiles(
   hub: OpenHub,
   role: HubRole,
-  { address }: ContainerReach,
+  { address }: ContainerEndpoint,
   credentials: Pick<KwargsOptions, 'roleId' | 'secretId'>,
 ): void {
   const files = airflowCredentialFiles(hub, role)
-  const reach = { address, namespace: undefined, caCertFile: files.authority, connection: {} }
-  const kwargs = backendKwargs({ ...settingsOptions(hub, role, reach), ...credentials })
+  const endpoint = { address, namespace: undefined, caCertFile: files.authority, connection: {} }
+  const kwargs = backendKwargs({ ...settingsOptions(hub, role, endpoint), ...credentials })
   writePrivateFile(files.containerKwargs, kwargs.reveal())
 }
 
@@ -158,7 +158,7 @@ export function writtenKwargs(hub: OpenHub, role: HubRole): Sensitive<Readonly<R
  * Warns if Airflow gets the address of only one node of a cluster. Whoever sets `airflow_address` chose it on purpose
  * and gets no warning.
  */
-function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: AirflowReach): string[] {
+function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: AirflowEndpoint): string[] {
   const hasOthers = (connection.otherAddresses ?? []).length > 0
   if (airflowAddress !== undefined || !(hasOthers || (nodes.length > 1 && nodes.includes(address)))) return []
   return [
@@ -174,26 +174,26 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
 export function writeAirflowFiles(
   hub: OpenHub,
   role: HubRole,
-  reach: AirflowReach,
+  endpoint: AirflowEndpoint,
   credentials: Credentials | undefined,
 ): AirflowSettings {
   const files = airflowCredentialFiles(hub, role)
   makePrivateFolder(files.folder)
-  const { caCert, clientCert, clientKey } = reach.connection
-  if (caCert !== undefined && reach.caCertFile === undefined) writePrivateFile(files.authority, caCert)
+  const { caCert, clientCert, clientKey } = endpoint.connection
+  if (caCert !== undefined && endpoint.caCertFile === undefined) writePrivateFile(files.authority, caCert)
   if (clientCert !== undefined && clientKey !== undefined)
     writePrivateFile(files.certificate, `${clientCert.trimEnd()}\n${clientKey.trimEnd()}\n`)
-  const options = settingsOptions(hub, role, reach)
+  const options = settingsOptions(hub, role, endpoint)
   if (credentials !== undefined) {
     writePrivateFile(files.kwargs, backendKwargs({ ...options, ...credentials }).reveal())
   } else if (options.platform !== undefined) {
     writePrivateFile(files.kwargs, platformKwargsText(options, options.platform))
     for (const old of [files.roleId, files.secretId]) rmSync(old, { force: true })
   }
-  if (reach.containers !== undefined && credentials !== undefined)
-    writeContainerFiles(hub, role, reach.containers, credentials)
+  if (endpoint.containers !== undefined && credentials !== undefined)
+    writeContainerFiles(hub, role, endpoint.containers, credentials)
   else if (!listensForContainers(hub)) rmSync(files.containerKwargs, { force: true })
-  const settings = airflowSettings(hub, role, reach)
+  const settings = airflowSettings(hub, role, endpoint)
   prepareRunFolder(hub.run)
   const central = role.purpose.kind === centralReader(hub.hub).kind ? [hub.run.airflowEnv(hub.environment)] : []
   for (const file of new Set([settingsFile(hub, role), ...central]))
@@ -204,7 +204,7 @@ export function writeAirflowFiles(
 function settingsOptions(
   hub: OpenHub,
   role: HubRole,
-  { address, airflowAddress = address, namespace, caCertFile, connection }: AirflowReach,
+  { address, airflowAddress = address, namespace, caCertFile, connection }: AirflowEndpoint,
 ): SettingsOptions {
   const { airflow, vault } = hub.hub
   const files = airflowCredentialFiles(hub, role)

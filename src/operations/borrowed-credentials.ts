@@ -6,11 +6,11 @@ import { BORROWED_FOR, type HubAccess, type HubRole, projectOfRole, shortRoleNam
 import { generateSecretId, readRoleId } from '../vault/index.ts'
 import { type Credentials, readCredentials } from './credential-files.ts'
 import type { OpenHub } from './open-hub.ts'
-import { openOperator, type Reach } from './reach.ts'
+import { openOperator, type Endpoint } from './endpoint.ts'
 
 interface Borrowing {
   readonly access: HubAccess
-  readonly reach: Reach
+  readonly endpoint: Endpoint
   readonly project: string | undefined
   readonly signal: AbortSignal
 }
@@ -18,7 +18,7 @@ interface Borrowing {
 /** Empty unless teams are apart and one project is verified. @throws {CommandError | VaultError} */
 export async function borrowCredentials(
   hub: OpenHub,
-  { access, reach, project, signal }: Borrowing,
+  { access, endpoint, project, signal }: Borrowing,
 ): Promise<Map<HubRole, Credentials>> {
   const borrowed = new Map<HubRole, Credentials>()
   if (hub.hub.teams !== 'apart' || project === undefined) return borrowed
@@ -26,7 +26,7 @@ export async function borrowCredentials(
     .filter((role) => projectOfRole(role) === project && role.purpose.kind !== 'team-ci' && role.login === undefined)
     .filter((role) => readCredentials(hub.run.credentials(hub.environment, shortRoleName(role))) === undefined)
   if (lacking.length === 0) return borrowed
-  const client = openOperator(hub, reach)
+  const client = openOperator(hub, endpoint)
   try {
     for (const role of lacking) {
       const roleId = await readRoleId(client, access.authMount, role.name, signal)

@@ -25,7 +25,7 @@ export interface NotDone extends Done {
   readonly hint: string | undefined
 }
 
-export interface Application {
+export interface ApplyResult {
   readonly done: readonly Done[]
   readonly notDone: readonly NotDone[]
   /** How many changes were not tried, because of an interruption. */
@@ -33,9 +33,9 @@ export interface Application {
   readonly milliseconds: number
 }
 
-export const NOTHING_DONE: Application = { done: [], notDone: [], left: 0, milliseconds: 0 }
+export const NOTHING_DONE: ApplyResult = { done: [], notDone: [], left: 0, milliseconds: 0 }
 
-export interface ApplicationOptions {
+export interface CarryOutOptions {
   readonly access: HubAccess
   readonly resolved: readonly ResolvedEntry[]
   readonly client: VaultClient
@@ -43,7 +43,7 @@ export interface ApplicationOptions {
   readonly signal: AbortSignal
 }
 
-export async function carryOut(hub: OpenHub, plan: Plan, options: ApplicationOptions): Promise<Application> {
+export async function carryOut(hub: OpenHub, plan: Plan, options: CarryOutOptions): Promise<ApplyResult> {
   const { access, resolved, client, observer, signal } = options
   const progress = beginStep(observer, 'apply')
   const started = performance.now()
@@ -66,7 +66,7 @@ export async function carryOut(hub: OpenHub, plan: Plan, options: ApplicationOpt
 }
 
 /** Pure. */
-export function sumUp(results: readonly ChangeResult[], milliseconds: number, interrupted: boolean): Application {
+export function sumUp(results: readonly ChangeResult[], milliseconds: number, interrupted: boolean): ApplyResult {
   const notDone = results.flatMap((result): NotDone[] => {
     const { action, address, status } = result
     if (status === 'applied' || (status === 'skipped' && interrupted)) return []

@@ -14,7 +14,7 @@ import type { ServerOptions } from '../server/index.ts'
  */
 export const HOST_OF_CONTAINERS = 'host.docker.internal'
 
-export interface ContainerReach {
+export interface ContainerEndpoint {
   /** `https://host.docker.internal:8200` */
   readonly address: string
   /** The authority's certificate, in PEM. */
@@ -22,7 +22,7 @@ export interface ContainerReach {
 }
 
 export interface ContainerListener {
-  readonly reach: ContainerReach
+  readonly endpoint: ContainerEndpoint
   readonly listener: NonNullable<ServerOptions['listeners']>[number]
 }
 
@@ -38,7 +38,7 @@ export async function listenForContainers(listen: string): Promise<ContainerList
     random: randomBytes,
   })
   return {
-    reach: { address: `https://${HOST_OF_CONTAINERS}:${port}`, authority },
+    endpoint: { address: `https://${HOST_OF_CONTAINERS}:${port}`, authority },
     listener: {
       kind: 'tcp',
       host,

@@ -30,11 +30,11 @@ import { type ServerTroubles, watchTroubles } from './server-troubles.ts'
 import { endSharing, keepStores } from './stores.ts'
 import { readVersion } from './version.ts'
 import { userLockoutOf } from './user-lockout.ts'
-import { embeddedReach, type Reach } from './reach.ts'
+import { embeddedEndpoint, type Endpoint } from './endpoint.ts'
 import type { Observer } from './observer.ts'
 
 export interface Embedded {
-  readonly reach: Reach
+  readonly endpoint: Endpoint
   /** Does this work with a root token, which is revoked afterwards, also if the work fails. */
   asRoot<T>(work: (client: VaultClient) => Promise<T>): Promise<T>
   /** Opens the audit log again, after log rotation has moved the file. */
@@ -73,10 +73,10 @@ export async function startEmbedded(
   })
   try {
     const { storeId } = server.core
-    const running = { pid: process.pid, address: server.address, storeId, containers: containers?.reach }
+    const running = { pid: process.pid, address: server.address, storeId, containers: containers?.endpoint }
     writeServerFile(run, running)
     return {
-      reach: embeddedReach(running),
+      endpoint: embeddedEndpoint(running),
       asRoot: rootOf(server, {
         troubles,
         auditLog: run.auditLog,
@@ -109,7 +109,7 @@ export async function startEmbedded(
 export async function lookInto(
   hub: OpenHub,
   observer: Observer,
-): Promise<Pick<Embedded, 'reach' | 'asRoot' | 'close'>> {
+): Promise<Pick<Embedded, 'endpoint' | 'asRoot' | 'close'>> {
   const own = await readStored(hub.run.vault)
   if (own.length > 0 || !sharesFirst(hub)) return openInMemory(hub, { content: own, audit: hub.run, observer })
   const first = firstRun(hub)
@@ -151,7 +151,7 @@ async function openInMemory(hub: OpenHub, { content, audit, observer }: InMemory
   })
   const { core } = server
   return {
-    reach: embeddedReach({ address: NOWHERE, storeId: core.storeId }, server),
+    endpoint: embeddedEndpoint({ address: NOWHERE, storeId: core.storeId }, server),
     asRoot: rootOf(server, {
       troubles,
       auditLog: ownKey === undefined ? audit.auditLog : undefined,

@@ -19,7 +19,7 @@ import type { OpenHub } from './open-hub.ts'
 import { rememberPort } from './ports.ts'
 import { makePrivateFolder, writePrivateFile } from './private-files.ts'
 import { prepareRunFolder } from './run-folder.ts'
-import type { Reach } from './reach.ts'
+import type { Endpoint } from './endpoint.ts'
 
 export interface EquippedReaders {
   readonly credentials: IssuedCredentials
@@ -29,18 +29,22 @@ export interface EquippedReaders {
 export async function equipReaders(
   hub: OpenHub,
   access: HubAccess,
-  { reach, client, signal }: { readonly reach: Reach; readonly client: VaultClient; readonly signal: AbortSignal },
+  {
+    endpoint,
+    client,
+    signal,
+  }: { readonly endpoint: Endpoint; readonly client: VaultClient; readonly signal: AbortSignal },
 ): Promise<EquippedReaders> {
   prepareRunFolder(hub.run)
-  const { storeId } = reach
+  const { storeId } = endpoint
   const now = Date.now()
   const credentials = await issueCredentials({ client, hub, access, storeId, concurrency: client.pace, now, signal })
-  if (reach.kind === 'embedded') rememberPort(hub.run, reach.airflowAddress ?? reach.address)
-  const nodes = reach.kind === 'remote' ? await nodeAddresses(client, signal) : []
-  if (reach.containers !== undefined) writeAuthority(hub, access, reach.containers.authority)
+  if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
+  const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
+  if (endpoint.containers !== undefined) writeAuthority(hub, access, endpoint.containers.authority)
   const equip = (role: HubRole): AirflowSettings => {
     const own = role.login === undefined ? requireCredentials(hub, role, storeId) : undefined
-    return writeAirflowFiles(hub, role, { ...reach, nodes }, own)
+    return writeAirflowFiles(hub, role, { ...endpoint, nodes }, own)
   }
   const central = roleOf(access, centralReader(hub.hub))
   for (const role of readersOf(access)) if (role !== central) equip(role)

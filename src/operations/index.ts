@@ -17,7 +17,7 @@
  *   undeleteSynced                     restores what sync deleted in Vault
  */
 export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from './airflow-config.ts'
-export { type Application, type Done, type NotDone } from './carry-out.ts'
+export { type ApplyResult, type Done, type NotDone } from './carry-out.ts'
 export { bringDown, type StoppedServer } from './down.ts'
 export { CommandError, type Problem, ProblemsError } from './failure.ts'
 export { findingsOfError, findingsOfPlan, findingsOfVerification } from './findings.ts'
@@ -42,7 +42,7 @@ export {
   planHub,
   type PlanHubOptions,
 } from './plan-and-apply.ts'
-export type { Reach } from './reach.ts'
+export type { Endpoint } from './endpoint.ts'
 export {
   type Following,
   type FollowCall,

@@ -6,19 +6,19 @@ import { renderSettings } from '../airflow/index.ts'
 import { accessOf, readersOf, shortRoleName, type ResolvedEntry } from '../hub/index.ts'
 import type { VaultClient } from '../vault/index.ts'
 import { settingsFile } from './airflow-files.ts'
-import { type Application, carryOut, NOTHING_DONE } from './carry-out.ts'
+import { type ApplyResult, carryOut, NOTHING_DONE } from './carry-out.ts'
 import { compareWithVault } from './compare.ts'
 import { CommandError } from './failure.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 import { equipReaders } from './equip-readers.ts'
-import type { Reach } from './reach.ts'
+import type { Endpoint } from './endpoint.ts'
 import { leftAloneOf, type UpReport } from './up-report.ts'
 import { verifyWithCredentials } from './verify-roles.ts'
 import { type Approve, type Observer, warn } from './observer.ts'
 
 export interface ReadyOptions {
   readonly resolved: readonly ResolvedEntry[]
-  readonly reach: Reach
+  readonly endpoint: Endpoint
   readonly client: VaultClient
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
@@ -29,27 +29,27 @@ export interface ReadyOptions {
 
 /** `undefined` when the plan was not approved. */
 export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
-  const { resolved, reach, client, overwrite, atOnce, observer, signal, approve } = options
+  const { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve } = options
   const access = accessOf(hub.hub, hub.target)
   const plan = await compareWithVault(hub, { access, resolved, client, overwrite, atOnce, observer, signal })
   const idle = plan.changes.length === 0
   // The embedded server is this person's own, so `up` changes it without a question.
-  if (!idle && reach.kind !== 'embedded' && !(await approve(plan, reach))) return undefined
+  if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
   const apply = idle ? NOTHING_DONE : await carryOut(hub, plan, { access, resolved, client, observer, signal })
   if (signal.aborted) throw interrupted(apply)
 
-  const { credentials, settings } = await equipReaders(hub, access, { reach, client, signal })
+  const { credentials, settings } = await equipReaders(hub, access, { endpoint, client, signal })
   for (const warning of settings.warnings) warn(observer, warning)
-  const verify = await verifyWithCredentials(hub, { access, reach, observer, signal })
+  const verify = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
 
   return {
     hub: hub.hub.name,
     environment: hub.environment,
     vault: {
-      kind: reach.kind,
-      address: reach.address,
-      containers: reach.containers?.address,
-      data: reach.kind === 'embedded' ? shown(hub.run.home) : undefined,
+      kind: endpoint.kind,
+      address: endpoint.address,
+      containers: endpoint.containers?.address,
+      data: endpoint.kind === 'embedded' ? shown(hub.run.home) : undefined,
     },
     apply,
     leftAlone: leftAloneOf(plan),
@@ -69,7 +69,7 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
   }
 }
 
-function interrupted({ done, left, notDone }: Application): CommandError {
+function interrupted({ done, left, notDone }: ApplyResult): CommandError {
   return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
     hint: 'run it again: it goes on where it stopped',
   })

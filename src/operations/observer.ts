@@ -8,8 +8,8 @@ import type { FilePlace } from '../findings/index.ts'
 import type { Plan } from '../plan/index.ts'
 import type { Sensitive } from '../sensitive/index.ts'
 import type { ServerEvent } from '../server/index.ts'
-import type { Application } from './carry-out.ts'
-import type { Reach } from './reach.ts'
+import type { ApplyResult } from './carry-out.ts'
+import type { Endpoint } from './endpoint.ts'
 
 export type OperationEvent =
   | {
@@ -27,7 +27,7 @@ export type OperationEvent =
   | { readonly kind: 'step-ended'; readonly step: string }
   /** What is about to be changed, before anybody is asked. */
   | { readonly kind: 'planned'; readonly plan: Plan }
-  | { readonly kind: 'applied'; readonly application: Application }
+  | { readonly kind: 'applied'; readonly applied: ApplyResult }
   /** New entries were written to plenum.yaml, or to the file that `--out` names. */
   | { readonly kind: 'declared'; readonly file: string; readonly isNew: boolean }
   /** An event of the embedded server that runs in this process during the operation. */
@@ -45,7 +45,7 @@ export interface Person {
 }
 
 /** Asks whether a plan may be carried out on this Vault. Only called if the plan changes something. */
-export type Approve = (plan: Plan, where: Pick<Reach, 'kind' | 'address'>) => Promise<boolean>
+export type Approve = (plan: Plan, where: Pick<Endpoint, 'kind' | 'address'>) => Promise<boolean>
 
 export const silent: Observer = { tell: () => undefined }
 

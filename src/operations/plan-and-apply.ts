@@ -10,7 +10,7 @@ import {
   resolveEntries,
 } from '../hub/index.ts'
 import { isEmptyPlan, type Plan } from '../plan/index.ts'
-import { type Application, carryOut, NOTHING_DONE } from './carry-out.ts'
+import { type ApplyResult, carryOut, NOTHING_DONE } from './carry-out.ts'
 import { compareWithVault } from './compare.ts'
 import type { Approve, Observer } from './observer.ts'
 import { type OpenHub, requireProject } from './open-hub.ts'
@@ -66,7 +66,7 @@ export interface ApplyHubOptions extends PlanHubOptions {
 export interface Applied {
   readonly plan: Plan
   /** Undefined when the plan was not approved. */
-  readonly application: Application | undefined
+  readonly applied: ApplyResult | undefined
 }
 
 /** Reports the plan, asks, and carries it out. @throws {HubReferenceError | CommandError | VaultError} */
@@ -77,12 +77,12 @@ export async function applyHub(hub: OpenHub, options: ApplyHubOptions): Promise<
     hub,
     observer,
     needsFirst: true,
-    async work(reach, client) {
+    async work(endpoint, client) {
       const plan = await compareWithVault(hub, { ...wanted, client, overwrite, atOnce })
       observer.tell({ kind: 'planned', plan })
-      if (plan.changes.length === 0) return { plan, application: NOTHING_DONE }
-      if (!(await approve(plan, reach))) return { plan, application: undefined }
-      return { plan, application: await carryOut(hub, plan, { ...wanted, client }) }
+      if (plan.changes.length === 0) return { plan, applied: NOTHING_DONE }
+      if (!(await approve(plan, endpoint))) return { plan, applied: undefined }
+      return { plan, applied: await carryOut(hub, plan, { ...wanted, client }) }
     },
   })
 }
@@ -93,6 +93,6 @@ export function leavesAlone(plan: Plan): boolean {
 }
 
 /** Whether Vault now has all that plenum.yaml says. */
-export function isApplied({ plan, application }: Applied): boolean {
-  return application?.notDone.length === 0 && application.left === 0 && !leavesAlone(plan)
+export function isApplied({ plan, applied }: Applied): boolean {
+  return applied?.notDone.length === 0 && applied.left === 0 && !leavesAlone(plan)
 }

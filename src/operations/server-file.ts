@@ -4,7 +4,7 @@
  * the original folder.
  */
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
-import type { ContainerReach } from './container-listener.ts'
+import type { ContainerEndpoint } from './container-listener.ts'
 import { writePrivateFile } from './private-files.ts'
 import type { RunFolder } from './run-folder.ts'
 
@@ -15,7 +15,7 @@ export interface RunningServer {
   /** The id of its store, which also names the folder with the operator's credentials. */
   readonly storeId: string
   /** Where containers reach it, if it listens for them. */
-  readonly containers?: ContainerReach | undefined
+  readonly containers?: ContainerEndpoint | undefined
 }
 
 /** As it is in the file. */
@@ -57,13 +57,13 @@ function parse(text: string): WrittenServer | undefined {
     URL.canParse(address) &&
     typeof storeId === 'string' &&
     typeof folder === 'string'
-    ? { pid, address, storeId, folder, ...(isContainerReach(containers) ? { containers } : {}) }
+    ? { pid, address, storeId, folder, ...(isContainerEndpoint(containers) ? { containers } : {}) }
     : undefined
 }
 
-function isContainerReach(value: unknown): value is ContainerReach {
+function isContainerEndpoint(value: unknown): value is ContainerEndpoint {
   if (typeof value !== 'object' || value === null) return false
-  const { address, authority } = value as Partial<Record<keyof ContainerReach, unknown>>
+  const { address, authority } = value as Partial<Record<keyof ContainerEndpoint, unknown>>
   return typeof address === 'string' && typeof authority === 'string'
 }
 

@@ -2,7 +2,7 @@
 import { EXTERNAL_HINT } from '../hub/index.ts'
 import type { Drift, Plan } from '../plan/index.ts'
 import type { VerifyReport } from '../verify/index.ts'
-import type { Application } from './carry-out.ts'
+import type { ApplyResult } from './carry-out.ts'
 import type { IssuedCredentials } from './credentials.ts'
 
 export interface UpReport {
@@ -16,7 +16,7 @@ export interface UpReport {
     /** The folder with the embedded store, as messages show it. */
     readonly data: string | undefined
   }
-  readonly apply: Application
+  readonly apply: ApplyResult
   /** What was not touched because it drifted, is blocked or is missing, and what a person can do about it. */
   readonly leftAlone: readonly LeftAlone[]
   readonly credentials: IssuedCredentials

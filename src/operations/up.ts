@@ -7,7 +7,7 @@ import { makeReady } from './make-ready.ts'
 import { type Approve, type Observer, warn } from './observer.ts'
 import type { OpenHub } from './open-hub.ts'
 import { settlePort } from './ports.ts'
-import { embeddedReach, openOperator, type Reach, reachOf } from './reach.ts'
+import { embeddedEndpoint, openOperator, type Endpoint, endpointOf } from './endpoint.ts'
 import { findRunning } from './running.ts'
 import type { RunningServer } from './server-file.ts'
 import type { UpReport } from './up-report.ts'
@@ -15,7 +15,7 @@ import type { UpReport } from './up-report.ts'
 /** Where a hub is brought up. */
 export type UpPlace =
   /** On a Vault that runs already. `running` is set if that is the embedded server of another process. */
-  | { readonly kind: 'there'; readonly reach: Reach; readonly running: RunningServer | undefined }
+  | { readonly kind: 'there'; readonly endpoint: Endpoint; readonly running: RunningServer | undefined }
   /** On an embedded server that has to be started, at this port. */
   | { readonly kind: 'here'; readonly port: number }
 
@@ -26,7 +26,7 @@ export async function placeToBringUp(
   hub: OpenHub,
   { port, observer }: { readonly port?: number | undefined; readonly observer: Observer },
 ): Promise<UpPlace> {
-  if (hub.target.kind === 'remote') return { kind: 'there', reach: await reachOf(hub), running: undefined }
+  if (hub.target.kind === 'remote') return { kind: 'there', endpoint: await endpointOf(hub), running: undefined }
   if (process.env['VAULT_ADDR'] !== undefined && process.env['VAULT_ADDR'] !== '')
     warn(
       observer,
@@ -34,7 +34,7 @@ export async function placeToBringUp(
       'unset VAULT_ADDR to use the embedded server everywhere',
     )
   const running = await findRunning(hub.run)
-  if (running !== undefined) return { kind: 'there', reach: embeddedReach(running), running }
+  if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const { listen } = hub.target
   if (listen !== undefined && !listen.startsWith('127.'))
     warn(
@@ -55,13 +55,13 @@ export interface UpOptions {
 /** Undefined if the plan was not approved. The embedded server needs no approval. @throws {CommandError | VaultError} */
 export async function bringUpThere(
   hub: OpenHub,
-  reach: Reach,
+  endpoint: Endpoint,
   { overwrite = false, atOnce, observer, signal, approve }: UpOptions & { readonly approve: Approve },
 ): Promise<UpReport | undefined> {
   const resolved = resolveEntries(hub)
-  const client = openOperator(hub, reach)
+  const client = openOperator(hub, endpoint)
   try {
-    return await makeReady(hub, { resolved, reach, client, overwrite, atOnce, observer, signal, approve })
+    return await makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve })
   } finally {
     await client.close()
   }
@@ -91,9 +91,9 @@ export async function bringUpHere(
   const listen = hub.target.kind === 'embedded' ? hub.target.listen : undefined
   const embedded = await startEmbedded(hub, port, observer, listen)
   try {
-    const { reach } = embedded
+    const { endpoint } = embedded
     const report = await embedded.asRoot((client) =>
-      makeReady(hub, { resolved, reach, client, overwrite, atOnce, observer, signal, approve: async () => true }),
+      makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve: async () => true }),
     )
     if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
     return { report, reopenAudit: () => embedded.reopenAudit(), close: () => embedded.close() }

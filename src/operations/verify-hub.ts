@@ -16,7 +16,7 @@ import {
 import { airflowSettings, settingsFile, writtenKwargs } from './airflow-files.ts'
 import { type Observer, warn } from './observer.ts'
 import { type OpenHub, requireProject, shown } from './open-hub.ts'
-import { openClient, type Reach } from './reach.ts'
+import { openClient, type Endpoint } from './endpoint.ts'
 import { verifyWithCredentials } from './verify-roles.ts'
 import { withVault } from './with-vault.ts'
 
@@ -57,11 +57,11 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     isLook: python === undefined,
     needsFirst: true,
     // No token here, because each role logs in with its own credentials.
-    enter: (reach) => openClient(reach, noToken),
-    async work(reach) {
-      const report = await verifyWithCredentials(hub, { access, reach, observer, key, project, signal })
+    enter: (endpoint) => openClient(endpoint, noToken),
+    async work(endpoint) {
+      const report = await verifyWithCredentials(hub, { access, endpoint, observer, key, project, signal })
       const real =
-        python === undefined ? undefined : await compareWithReal(hub, { access, reach, python, report, key, signal })
+        python === undefined ? undefined : await compareWithReal(hub, { access, endpoint, python, report, key, signal })
       if (real !== undefined) warnOfOtherVersions(real, hub, observer)
       return { report, real }
     },
@@ -77,7 +77,7 @@ export function isVerified({ report, real }: Verified): boolean {
 
 interface RealOptions {
   readonly access: HubAccess
-  readonly reach: Reach
+  readonly endpoint: Endpoint
   readonly python: string
   readonly report: VerifyReport
   readonly key: FingerprintKey
@@ -102,11 +102,11 @@ async function compareWithReal(hub: OpenHub, options: RealOptions): Promise<Real
 async function compareOneRole(
   hub: OpenHub,
   role: HubRole,
-  { reach, python, report, key, signal }: RealOptions,
+  { endpoint, python, report, key, signal }: RealOptions,
 ): Promise<RealReport> {
   const lookups = report.lookups.filter((one) => (one.role ?? role.name) === role.name)
   const { askRealBackend } = await import('./real-backend.ts')
-  const settings = airflowSettings(hub, role, reach)
+  const settings = airflowSettings(hub, role, endpoint)
   const { airflow, provider, asked, outcomes } = await askRealBackend({
     python,
     settings,

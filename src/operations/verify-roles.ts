@@ -19,13 +19,13 @@ import { type Credentials, readCredentials } from './credential-files.ts'
 import { newCredentialsHint, requireCredentials } from './credentials.ts'
 import { CommandError } from './failure.ts'
 import { type OpenHub, shown } from './open-hub.ts'
-import { openClient, openOperator, type Reach } from './reach.ts'
+import { openClient, openOperator, type Endpoint } from './endpoint.ts'
 import { beginStep, type Observer } from './observer.ts'
 import { roleFiles } from './roles.ts'
 
 export interface VerificationOptions {
   readonly access: HubAccess
-  readonly reach: Reach
+  readonly endpoint: Endpoint
   readonly observer: Observer
   readonly key?: FingerprintKey
   /** Only what concerns this project. Default: the whole hub. */
@@ -40,8 +40,8 @@ const SILENCE: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeou
  * Fails if the server does not answer, so that there is one message about that instead of one for each role. Any answer
  * will do, even an error: the checks of the roles judge it.
  */
-async function requireAnswer(reach: Reach, signal: AbortSignal): Promise<void> {
-  const client = openClient(reach, noToken)
+async function requireAnswer(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
+  const client = openClient(endpoint, noToken)
   try {
     await health(client, signal)
   } catch (error) {
@@ -53,22 +53,22 @@ async function requireAnswer(reach: Reach, signal: AbortSignal): Promise<void> {
 
 export async function verifyWithCredentials(
   hub: OpenHub,
-  { access, reach, observer, key, project, signal }: VerificationOptions,
+  { access, endpoint, observer, key, project, signal }: VerificationOptions,
 ): Promise<VerifyReport> {
-  await requireAnswer(reach, signal)
-  const borrowed = await borrowCredentials(hub, { access, reach, project, signal })
+  await requireAnswer(endpoint, signal)
+  const borrowed = await borrowCredentials(hub, { access, endpoint, project, signal })
   const progress = beginStep(observer, 'verify')
   try {
     return await verifyHub({
       hub: hub.hub,
       access,
       project,
-      concurrency: reach.connection.pace,
+      concurrency: endpoint.connection.pace,
       clientFor: (role) =>
-        (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, reach })) ??
-        openAsRole(hub, role, { access, reach }, borrowed.get(role)),
-      factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, reach }, signal)),
-      newCredentialsHint: newCredentialsHint(hub, reach.storeId),
+        (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, endpoint })) ??
+        openAsRole(hub, role, { access, endpoint }, borrowed.get(role)),
+      factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, endpoint }, signal)),
+      newCredentialsHint: newCredentialsHint(hub, endpoint.storeId),
       ...(key === undefined ? {} : { key }),
       onProgress: (done, total) => progress.update(done, total),
       signal,
@@ -85,14 +85,14 @@ export async function verifyWithCredentials(
 async function factsOf(
   hub: OpenHub,
   role: HubRole,
-  { access, reach }: Pick<VerificationOptions, 'access' | 'reach'>,
+  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
   signal: AbortSignal,
 ): Promise<RoleFacts | undefined> {
   if (role.login !== undefined) return undefined
-  const { roleId, secretId } = requireCredentials(hub, role, reach.storeId)
+  const { roleId, secretId } = requireCredentials(hub, role, endpoint.storeId)
   let operator: VaultClient | undefined
   try {
-    operator = openOperator(hub, reach)
+    operator = openOperator(hub, endpoint)
     const settings = await readRole(operator, access.authMount, role.name, signal)
     if (settings === undefined) return { settings, isItsRoleId: false, secretId: undefined }
     return {
@@ -116,7 +116,7 @@ async function factsOf(
 function elsewhereOf(
   hub: OpenHub,
   role: HubRole,
-  { access, reach }: Pick<VerificationOptions, 'access' | 'reach'>,
+  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
 ): Elsewhere | undefined {
   const { login } = role
   if (login !== undefined)
@@ -124,7 +124,7 @@ function elsewhereOf(
       ? undefined
       : new Elsewhere(`${login.tokenFile} cannot be read here`, whereAirflowIs(hub, login))
   if (platformMethods(access).length === 0) return undefined
-  const files = roleFiles(hub, role, reach.storeId)
+  const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
   return new Elsewhere(`${shown(files.folder)} has no credentials`, 'verify it where `plenum up` has written them')
 }
@@ -149,7 +149,7 @@ function isReadable(path: string): boolean {
 export function openAsRole(
   hub: OpenHub,
   role: HubRole,
-  { access, reach }: Pick<VerificationOptions, 'access' | 'reach'>,
+  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
   credentials?: Credentials,
 ): VaultClient {
   const { login } = role
@@ -163,11 +163,11 @@ export function openAsRole(
           hint: whereAirflowIs(hub, login),
         },
       )
-    return openClient(reach, platformToken({ mount, role: role.name, tokenFile, now: Date.now }))
+    return openClient(endpoint, platformToken({ mount, role: role.name, tokenFile, now: Date.now }))
   }
-  const { roleId, secretId } = credentials ?? requireCredentials(hub, role, reach.storeId)
+  const { roleId, secretId } = credentials ?? requireCredentials(hub, role, endpoint.storeId)
   return openClient(
-    reach,
+    endpoint,
     appRoleToken({ mount: access.authMount, roleId: sensitive(roleId), secretId, now: Date.now }),
   )
 }

@@ -6,7 +6,7 @@ import type { VaultClient } from '../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
 import { addressAt, settlePort } from './ports.ts'
 import { findRunning } from './running.ts'
-import { openOperator, type Reach, reachOf } from './reach.ts'
+import { openOperator, type Endpoint, endpointOf } from './endpoint.ts'
 import type { Observer } from './observer.ts'
 
 export interface VaultWork<T> {
@@ -25,8 +25,8 @@ export interface VaultWork<T> {
   /**
    * Makes the client for a server that runs already. Default: the operator's client. May return one with fewer rights.
    */
-  readonly enter?: (reach: Reach) => VaultClient | undefined
-  readonly work: (reach: Reach, client: VaultClient) => Promise<T>
+  readonly enter?: (endpoint: Endpoint) => VaultClient | undefined
+  readonly work: (endpoint: Endpoint, client: VaultClient) => Promise<T>
 }
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
@@ -34,15 +34,15 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   if (await mustStart(options)) {
     const embedded = await start(options)
     try {
-      return await embedded.asRoot((client) => work(embedded.reach, client))
+      return await embedded.asRoot((client) => work(embedded.endpoint, client))
     } finally {
       await embedded.close()
     }
   }
-  const reach = await reachOf(hub)
-  const client = enter?.(reach) ?? openOperator(hub, reach)
+  const endpoint = await endpointOf(hub)
+  const client = enter?.(endpoint) ?? openOperator(hub, endpoint)
   try {
-    return await work(reach, client)
+    return await work(endpoint, client)
   } finally {
     await client.close()
   }
@@ -53,7 +53,7 @@ async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unk
   if (isLook) return lookInto(hub, observer)
   const usual = await settlePort(hub, undefined, observer)
   const embedded = await startEmbedded(hub, port ?? usual, observer)
-  return { ...embedded, reach: { ...embedded.reach, airflowAddress: addressAt(usual) } }
+  return { ...embedded, endpoint: { ...embedded.endpoint, airflowAddress: addressAt(usual) } }
 }
 
 /** Not if VAULT_ADDR is set, because then every command but `up` uses that Vault. */

@@ -32,7 +32,7 @@ import {
   readRow,
   readTexts,
   variableRow,
-} from '../../src/finish/hub-before.case.ts'
+} from '../../src/clean-up/hub-before.case.ts'
 import {
   carryOutFinish,
   type FileAccess,
@@ -44,7 +44,7 @@ import {
   newUndoId,
   planFinish,
   undoFinish,
-} from '../../src/finish/index.ts'
+} from '../../src/clean-up/index.ts'
 import { accessOf, loadHub, roleOf } from '../../src/hub/index.ts'
 import type { Reading } from '../../src/importers/found.ts'
 import type { TextFile } from '../../src/importers/text-files.ts'

@@ -63,12 +63,12 @@ it('each operation reports, asks and returns without a terminal', async () => {
 
   const plan = await planHub(hub, { observer, signal })
   expect(plan.changes.map(({ address }) => address)).toContain('variable:symbols')
-  expect((await applyHub(hub, { approve: no, observer, signal })).application).toBeUndefined()
+  expect((await applyHub(hub, { approve: no, observer, signal })).applied).toBeUndefined()
   const place = await placeToBringUp(hub, { observer })
   if (place.kind !== 'there') throw new Error('the Vault of this hub runs already')
-  const report = await bringUpThere(hub, place.reach, { approve: yes, observer, signal })
+  const report = await bringUpThere(hub, place.endpoint, { approve: yes, observer, signal })
   expect(report?.apply.done).toHaveLength(plan.changes.length)
-  expect((await applyHub(hub, { approve: no, observer, signal })).application?.done).toEqual([])
+  expect((await applyHub(hub, { approve: no, observer, signal })).applied?.done).toEqual([])
   expect(isVerified(await verifyOpenHub(hub, { observer, signal }))).toBe(true)
 
   const started = await bringUpHere(openHub({ ...options, environment: 'local' }, observer), 0, { observer, signal })

@@ -82,7 +82,7 @@ it('a team applies its project while another one lacks a variable', async () => 
   expect(() => openFor('analytics')).toThrow('WAREHOUSE is not set')
 
   const project = 'trading'
-  const { plan, application } = await applyHub(openFor(project), { ...doing, project, approve: yes })
+  const { plan, applied } = await applyHub(openFor(project), { ...doing, project, approve: yes })
   expect(addresses(plan)).toEqual([
     `create mount:${name}`,
     ...(plan.changes.some(({ kind }) => kind === 'auth') ? ['create auth:approle'] : []),
@@ -92,7 +92,7 @@ it('a team applies its project while another one lacks a variable', async () => 
     'create variable:symbols',
     'create secret:trading/exchange',
   ])
-  expect(application?.notDone).toEqual([])
+  expect(applied?.notDone).toEqual([])
   expect((await planHub(openFor(project), { ...doing, project })).changes).toEqual([])
 })
 
@@ -109,7 +109,7 @@ it('a team deletes what it no longer declares, and neither deletes nor sees what
   const whole = openHub(options, silent)
   const place = await placeToBringUp(whole, doing)
   if (place.kind !== 'there') throw new Error('the Vault of this hub does not run')
-  expect((await bringUpThere(whole, place.reach, { ...doing, approve: yes }))?.apply.notDone).toEqual([])
+  expect((await bringUpThere(whole, place.endpoint, { ...doing, approve: yes }))?.apply.notDone).toEqual([])
   vi.stubEnv('WAREHOUSE', undefined)
 
   write('projects/trading.yaml', TRADING.replace('  old: x\n', ''))

@@ -98,7 +98,7 @@ export class TeamsHub {
   async up(how: How = {}): Promise<this> {
     const hub = this.open()
     const place = await placeToBringUp(hub, { observer: silent })
-    const report = place.kind === 'there' ? await bringUpThere(hub, place.reach, doing(how)) : undefined
+    const report = place.kind === 'there' ? await bringUpThere(hub, place.endpoint, doing(how)) : undefined
     if (report === undefined) throw new Error('nothing was brought up')
     assert.deepEqual([...report.apply.notDone, ...report.leftAlone, ...problemsOf(report.verify)], [])
     assert(isAllWell(report))

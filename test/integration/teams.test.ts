@@ -92,8 +92,8 @@ describe("a team's pipeline", () => {
       .edit('symbols: AAPL', 'fresh: x')
       .edit('host: prices', 'host: quotes')
     await hub.withToken(token, async () => {
-      const { plan, application } = await hub.apply({ project })
-      expect([plan.hidden, plan.unmanaged, application?.notDone, application?.done.length]).toEqual([[], [], [], 4])
+      const { plan, applied } = await hub.apply({ project })
+      expect([plan.hidden, plan.unmanaged, applied?.notDone, applied?.done.length]).toEqual([[], [], [], 4])
       expect(await hub.problems({ project })).toEqual([])
     })
     expect(await hub.read('connections/analytics/prices')).toMatchObject({ host: 'quotes' })
@@ -111,8 +111,8 @@ describe("a team's pipeline", () => {
     hub.edit('symbols: AAPL', 'symbols: { value: AAPL, shared: true }')
     const refused = hub.withToken(await hub.tokenOf('ci-trading'), () => hub.apply({ project }))
     await expect(refused).rejects.toMatchObject({ code: 'teams-whole-hub-first' })
-    const { application } = await hub.withToken(await hub.tokenOf('ci'), () => hub.apply())
-    expect(application?.notDone).toEqual([])
+    const { applied } = await hub.withToken(await hub.tokenOf('ci'), () => hub.apply())
+    expect(applied?.notDone).toEqual([])
     expect(await hub.read('variables/shared/symbols')).toEqual({ value: 'AAPL' })
   })
 

@@ -1,9 +1,9 @@
 /** `plenum apply`: shows the plan, asks, carries it out and reports the result. */
-import type { Application } from '../../operations/carry-out.ts'
+import type { ApplyResult } from '../../operations/carry-out.ts'
 import { CommandError } from '../../operations/failure.ts'
 import { type OpenHub, openHub, referencesOf } from '../../operations/open-hub.ts'
 import { applyHub, isApplied, leavesAlone } from '../../operations/plan-and-apply.ts'
-import type { Reach } from '../../operations/reach.ts'
+import type { Endpoint } from '../../operations/endpoint.ts'
 import { type Plan, planDocument } from '../../plan/index.ts'
 import { applySummary, notDoneLines } from '../apply-words.ts'
 import type { GlobalOptions } from '../globals.ts'
@@ -23,7 +23,7 @@ export interface ApplyCommandOptions extends GlobalOptions {
 export async function apply(options: ApplyCommandOptions, screen: Screen): Promise<number> {
   const { all = false, overwrite, atOnce, project, yes = false } = options
   const hub = openHub(options, screen, referencesOf(project))
-  const { plan, application } = await interruptible((signal) =>
+  const { plan, applied } = await interruptible((signal) =>
     applyHub(hub, {
       overwrite,
       atOnce,
@@ -33,7 +33,7 @@ export async function apply(options: ApplyCommandOptions, screen: Screen): Promi
       signal,
     }),
   )
-  if (application !== undefined) return finish(plan, application, screen)
+  if (applied !== undefined) return finish(plan, applied, screen)
   screen.say('nothing was changed')
   screen.document({ plan: planDocument(plan), applied: null })
   return 1
@@ -42,7 +42,7 @@ export async function apply(options: ApplyCommandOptions, screen: Screen): Promi
 /** Asks the person at the terminal. @throws {CommandError} if there is nobody to ask and `--yes` was not given. */
 export async function mayApply(
   { environment }: Pick<OpenHub, 'environment'>,
-  { address }: Pick<Reach, 'address'>,
+  { address }: Pick<Endpoint, 'address'>,
   plan: Plan,
   yes: boolean,
   screen: Screen,
@@ -59,16 +59,16 @@ export async function mayApply(
   return confirmed(`Make ${what}?`)
 }
 
-function finish(plan: Plan, application: Application, screen: Screen): number {
-  const { done, notDone, left } = application
+function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
+  const { done, notDone, left } = applied
   for (const line of notDoneLines(notDone, screen.newsPaint)) screen.insist(line)
-  if (plan.changes.length > 0) screen.say(applySummary(application))
+  if (plan.changes.length > 0) screen.say(applySummary(applied))
   if (left > 0) screen.insist(`interrupted: ${done.length} applied, ${left} left; run it again`)
-  screen.document({ plan: planDocument(plan), applied: application })
+  screen.document({ plan: planDocument(plan), applied: applied })
   if (leavesAlone(plan))
     screen.fail(
       'what drifted, is blocked or missing was left alone',
       'the plan shows which is which; --overwrite overwrites what drifted',
     )
-  return isApplied({ plan, application }) ? 0 : 1
+  return isApplied({ plan, applied }) ? 0 : 1
 }

@@ -2,7 +2,7 @@
  * `plenum import SOURCE --finish`: removes from the source what an import has brought into Vault. Shows first what
  * would change, without any value, and asks.
  */
-import type { FinishOutcome, FinishPlan, UndoIndex } from '../../finish/index.ts'
+import type { FinishOutcome, FinishPlan, UndoIndex } from '../../clean-up/index.ts'
 import { cleanUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from '../../operations/importing/clean-up.ts'
 import type { ImportOptions, ImportSource } from '../../operations/importing/options.ts'
 import { openImport } from '../../operations/importing/selection.ts'

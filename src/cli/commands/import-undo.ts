@@ -2,7 +2,7 @@
  * `plenum import SOURCE --undo`: puts back what `--finish` removed, and deletes its undo record. `--list` shows all
  * records, `--forget` deletes one without putting anything back. No secret value is shown.
  */
-import type { UndoListed, UndoState } from '../../finish/index.ts'
+import type { UndoListed, UndoState } from '../../clean-up/index.ts'
 import { openImportHub, requireImported } from '../../operations/importing/import-hub.ts'
 import type { ImportOptions, ImportSource } from '../../operations/importing/options.ts'
 import { forgetCleanUp, listCleanUps, undoCleanUp } from '../../operations/importing/undo.ts'

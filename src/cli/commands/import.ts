@@ -88,7 +88,7 @@ async function bring(run: Run): Promise<number> {
 
 function tell(event: OperationEvent, rest: Observer, screen: Screen): void {
   if (event.kind === 'applied')
-    for (const line of notDoneLines(event.application.notDone, screen.newsPaint)) screen.insist(line)
+    for (const line of notDoneLines(event.applied.notDone, screen.newsPaint)) screen.insist(line)
   else if (event.kind === 'declared') screen.say(`${event.isNew ? 'wrote' : 'declared in'} ${shown(event.file)}`)
   else rest.tell(event)
 }
@@ -96,12 +96,12 @@ function tell(event: OperationEvent, rest: Observer, screen: Screen): void {
 function conclude({ report, options, screen }: Run, outcome: ImportOutcome | undefined, isWanted = false): number {
   const paint = screen.newsPaint
   if (outcome !== undefined) {
-    const { application, leftAlone, proof } = outcome
+    const { applied, leftAlone, proof } = outcome
     for (const line of problemLines(leftAlone, paint.warn('!'), paint)) screen.insist(line)
     for (const line of proofLines(proof, paint)) screen.insist(line)
     const translation = translationWarning(proof)
     if (translation !== undefined) screen.warn(translation)
-    if (application !== NOTHING_DONE) screen.say(applySummary(application))
+    if (applied !== NOTHING_DONE) screen.say(applySummary(applied))
     if (proof.length > 0) screen.say(proofSummary(proof))
   }
   writeReport(report, outcome, options, screen)

@@ -9,14 +9,21 @@ import type { GlobalOptions } from '../globals.ts'
 import { nearestHub, openHub } from '../../operations/open-hub.ts'
 import type { Screen } from '../screen.ts'
 import { type Details, statusDocument, statusText } from '../serving/status-words.ts'
-import { ambientTokens, DEFAULT_ADDRESS, operatorTokens, type Reach, reachAt, reachOf } from '../../operations/reach.ts'
+import {
+  ambientTokens,
+  DEFAULT_ADDRESS,
+  operatorTokens,
+  type Endpoint,
+  endpointAt,
+  endpointOf,
+} from '../../operations/endpoint.ts'
 
 export interface ServerStatusOptions extends GlobalOptions {
   readonly address?: string
 }
 
 interface Target {
-  readonly reach: Reach
+  readonly endpoint: Endpoint
   /** @throws {CommandError} when no token is to be had. */
   readonly tokens: () => TokenProvider
 }
@@ -25,10 +32,10 @@ interface Target {
 const TOKENLESS: ReadonlySet<string> = new Set(['token-missing', 'operator-credentials-missing'])
 
 export async function serverStatusCommand(options: ServerStatusOptions, screen: Screen): Promise<number> {
-  const { reach, tokens } = await targetOf(options, screen)
-  const seal = await withClient(reach, noToken, (client) => sealStatus(client))
-  const details = seal.sealed ? ({ kind: 'sealed' } as const) : await detailsOf(reach, tokens)
-  const report = { address: reach.address, source: reach.source, seal, details }
+  const { endpoint, tokens } = await targetOf(options, screen)
+  const seal = await withClient(endpoint, noToken, (client) => sealStatus(client))
+  const details = seal.sealed ? ({ kind: 'sealed' } as const) : await detailsOf(endpoint, tokens)
+  const report = { address: endpoint.address, source: endpoint.source, seal, details }
   screen.print(statusText(report, screen.paint))
   screen.document(statusDocument(report))
   return seal.sealed ? 2 : 0
@@ -39,20 +46,20 @@ async function targetOf(options: ServerStatusOptions, screen: Screen): Promise<T
   const { address } = options
   const named = address ?? process.env['VAULT_ADDR'] ?? ''
   if (named !== '') {
-    const reach = await reachAt(named, address === undefined ? 'VAULT_ADDR' : '--address')
-    return { reach, tokens: () => ambientTokens() }
+    const endpoint = await endpointAt(named, address === undefined ? 'VAULT_ADDR' : '--address')
+    return { endpoint, tokens: () => ambientTokens() }
   }
   if (options.hub === undefined && nearestHub() === undefined) {
-    return { reach: await reachAt(DEFAULT_ADDRESS, 'the default address'), tokens: () => ambientTokens() }
+    return { endpoint: await endpointAt(DEFAULT_ADDRESS, 'the default address'), tokens: () => ambientTokens() }
   }
   const hub = openHub(options, screen, 'unchecked')
-  const reach = await reachOf(hub)
-  return { reach, tokens: () => operatorTokens(hub, reach) }
+  const endpoint = await endpointOf(hub)
+  return { endpoint, tokens: () => operatorTokens(hub, endpoint) }
 }
 
-async function detailsOf(reach: Reach, tokens: () => TokenProvider): Promise<Details> {
+async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promise<Details> {
   try {
-    const status = await withClient(reach, tokens(), (client) => serverStatus(client))
+    const status = await withClient(endpoint, tokens(), (client) => serverStatus(client))
     return { kind: 'known', status }
   } catch (error) {
     if (error instanceof CommandError && TOKENLESS.has(error.code)) return { kind: 'no-token' }
@@ -71,7 +78,7 @@ const UNKNOWN: Readonly<Partial<Record<VaultError['code'], Exclude<Details['kind
 }
 
 async function withClient<T>(
-  { connection }: Reach,
+  { connection }: Endpoint,
   tokens: TokenProvider,
   work: (client: VaultClient) => Promise<T>,
 ): Promise<T> {

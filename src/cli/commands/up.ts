@@ -4,7 +4,7 @@
  */
 import { resolveEntries } from '../../hub/index.ts'
 import { callFor, type OpenHub, openHub } from '../../operations/open-hub.ts'
-import type { Reach } from '../../operations/reach.ts'
+import type { Endpoint } from '../../operations/endpoint.ts'
 import { isAllWell, type UpReport } from '../../operations/up-report.ts'
 import { bringUpHere, bringUpThere, placeToBringUp, type StartedHub } from '../../operations/up.ts'
 import { renderPlan } from '../../plan/index.ts'
@@ -32,10 +32,10 @@ export async function up(options: UpCommandOptions, screen: Screen): Promise<num
   screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
   const place = await placeToBringUp(hub, { port: options.port, observer: screen })
   if (place.kind === 'there') {
-    const { reach, running } = place
+    const { endpoint, running } = place
     if (running !== undefined)
       screen.say(`  already running at ${running.address} (process ${running.pid}); applying to it`)
-    return upOn(reach, hub, options, screen)
+    return upOn(endpoint, hub, options, screen)
   }
   const here = { ...options, port: place.port }
   if (options.detach === true) return upDetached(hub, here, screen)
@@ -97,17 +97,17 @@ async function upDetached(
 }
 
 /** On a Vault that runs elsewhere, in another process or on another machine. */
-async function upOn(reach: Reach, hub: OpenHub, options: UpCommandOptions, screen: Screen): Promise<number> {
+async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpCommandOptions, screen: Screen): Promise<number> {
   const { overwrite, atOnce, yes = false } = options
   const report = await interruptible((signal) =>
-    bringUpThere(hub, reach, {
+    bringUpThere(hub, endpoint, {
       overwrite,
       atOnce,
       observer: screen,
       signal,
       async approve(plan) {
         screen.say(`${renderPlan(plan, { paint: screen.newsPaint, all: false, now: Date.now() })}\n`)
-        return mayApply(hub, reach, plan, yes, screen)
+        return mayApply(hub, endpoint, plan, yes, screen)
       },
     }),
   )

@@ -2,7 +2,7 @@
  * Shows a clean-up: its plan before the question, its result, and the document for `--json`. None of them has a secret
  * value.
  */
-import type { ByHand, FinishOutcome, FinishPlan, LeftPlace } from '../../finish/index.ts'
+import type { ByHand, FinishOutcome, FinishPlan, LeftPlace } from '../../clean-up/index.ts'
 import type { ServiceReader } from '../../importers/index.ts'
 import type { Screen } from '../screen.ts'
 import { count, extentOf } from './clean-up.ts'

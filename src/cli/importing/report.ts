@@ -63,12 +63,15 @@ export function writeReport(
 }
 
 function importDocument(report: ImportReport, outcome: ImportOutcome | undefined): unknown {
-  return { ...report, outcome: outcome ?? null }
+  if (outcome === undefined) return { ...report, outcome: null }
+  // Programs read this field under the name `application`.
+  const { applied: application, ...rest } = outcome
+  return { ...report, outcome: { application, ...rest } }
 }
 
 function conclusion(outcome: ImportOutcome | undefined): string {
   if (outcome === undefined) return '\nNothing was imported.\n'
-  const { notDone } = outcome.application
+  const { notDone } = outcome.applied
   const lines = [
     ...notDone.map(({ address, text }) => `- not imported: ${address}: ${text}`),
     ...outcome.leftAlone.map(({ address, text }) => `- left alone: ${address}: ${text}`),

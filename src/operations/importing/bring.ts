@@ -23,7 +23,7 @@ import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
 import { type ArrivalFinding, type ExpectedObject, proveArrival } from '../../verify/index.ts'
 import { compareWithVault } from '../compare.ts'
 import type { OpenHub } from '../open-hub.ts'
-import type { Reach } from '../reach.ts'
+import type { Endpoint } from '../endpoint.ts'
 import { openAsRole } from '../verify-roles.ts'
 import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
 import { begunHistory, type History } from './history.ts'
@@ -129,7 +129,7 @@ function resolvedEntries(declared: DeclaredEntries, entries: readonly ImportedEn
 
 export interface ProveOptions {
   readonly access: HubAccess
-  readonly reach: Reach
+  readonly endpoint: Endpoint
   readonly observer: Observer
   readonly signal: AbortSignal
 }
@@ -138,7 +138,7 @@ export interface ProveOptions {
 export async function proveImport(
   hub: OpenHub,
   entries: readonly ImportedEntry[],
-  { access, reach, observer, signal }: ProveOptions,
+  { access, endpoint, observer, signal }: ProveOptions,
 ): Promise<readonly ArrivalFinding[]> {
   const declared = declaredEntries(hub.hub)
   const objects = entries.flatMap(({ kind, id, project, data }): ExpectedObject[] => {
@@ -152,8 +152,8 @@ export async function proveImport(
       access,
       objects,
       key: fingerprintKey(),
-      concurrency: reach.connection.pace,
-      clientFor: (role) => openAsRole(hub, role, { access, reach }),
+      concurrency: endpoint.connection.pace,
+      clientFor: (role) => openAsRole(hub, role, { access, endpoint }),
       onProgress: (done, total) => progress.update(done, total),
       signal,
     })

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import type { AirflowDatabase } from '../../airflow-db/index.ts'
-import { type FileAccess, FinishError, type FinishPorts, type UndoStore } from '../../finish/index.ts'
+import { type FileAccess, FinishError, type FinishPorts, type UndoStore } from '../../clean-up/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { type OpenHub, shown } from '../open-hub.ts'
 import { writePublicFile } from '../public-files.ts'

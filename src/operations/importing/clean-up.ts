@@ -17,14 +17,14 @@ import {
   planFinish,
   readAllRows,
   type UndoIndex,
-} from '../../finish/index.ts'
+} from '../../clean-up/index.ts'
 import { createRowReader, type ServiceReader, type TextFile } from '../../importers/index.ts'
 import { addressOf } from '../../plan/index.ts'
 import { fingerprintKey } from '../../sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import type { Observer } from '../observer.ts'
 import { type OpenHub, shown } from '../open-hub.ts'
-import type { Reach } from '../reach.ts'
+import type { Endpoint } from '../endpoint.ts'
 import { withVault } from '../with-vault.ts'
 import { portsOf, storeOf } from './clean-up-places.ts'
 import { declaredEntries } from './declared-entries.ts'
@@ -82,12 +82,12 @@ export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpO
     port: options.port,
     observer,
     isLook: options.dryRun,
-    async work(reach, client) {
+    async work(endpoint, client) {
       const continued = await goOn(asked, hub, client)
       if (continued === 'not-now') return { plan: undefined, continued: [], outcome: undefined, isApproved: false }
       // Finishing the interrupted clean-up has changed the sources, so they are read again.
       const opened = continued.length === 0 ? first : await openImport(source, paths, options, observer, signal)
-      return { continued, ...(await cleanUpNow(asked, opened, reach, client)) }
+      return { continued, ...(await cleanUpNow(asked, opened, endpoint, client)) }
     },
   })
 }
@@ -134,13 +134,13 @@ async function goOn(
 async function cleanUpNow(
   asked: CleanUpOptions,
   opened: OpenedImport,
-  reach: Reach,
+  endpoint: Endpoint,
   client: VaultClient,
 ): Promise<Omit<CleanedUp, 'continued'>> {
   const { options, observer, signal, tell, approve } = asked
   const { entries } = opened.selection
   const { hub } = opened.hub.declaring(entries)
-  const proof = await proofOf(hub, entries, { reach, observer, signal })
+  const proof = await proofOf(hub, entries, { endpoint, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)
   try {

@@ -6,13 +6,13 @@ import { existsSync } from 'node:fs'
 import { accessOf } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../importers/index.ts'
 import { encodeLike, readBytes } from '../../text/index.ts'
-import { type Application, carryOut, NOTHING_DONE } from '../carry-out.ts'
+import { type ApplyResult, carryOut, NOTHING_DONE } from '../carry-out.ts'
 import { equipReaders } from '../equip-readers.ts'
 import { CommandError } from '../failure.ts'
 import { type Approve, type Observer, warn } from '../observer.ts'
 import { type OpenHub, readHubFile, shown } from '../open-hub.ts'
 import { writePublicFile } from '../public-files.ts'
-import type { Reach } from '../reach.ts'
+import type { Endpoint } from '../endpoint.ts'
 import { leftAloneOf } from '../up-report.ts'
 import { withVault } from '../with-vault.ts'
 import { type ImportPlan, planImport, type PlanImportOptions, proveImport } from './bring.ts'
@@ -47,7 +47,7 @@ export async function bringIn(opened: OpenedImport, options: BringOptions): Prom
     port,
     observer,
     isLook: dryRun,
-    async work(reach, client) {
+    async work(endpoint, client) {
       const planning = { client, history: opened.history, overwrite: options.overwrite === true, observer, signal }
       const planned = await planImport(hub, entries, planning)
       const { plan } = planned
@@ -56,24 +56,24 @@ export async function bringIn(opened: OpenedImport, options: BringOptions): Prom
         'the plan above says what differs; the same call with --overwrite writes it again',
       )
       observer.tell({ kind: 'planned', plan })
-      if (dryRun || (plan.changes.length > 0 && !(await approve(plan, reach)))) return undefined
+      if (dryRun || (plan.changes.length > 0 && !(await approve(plan, endpoint)))) return undefined
       const last = await afterHistory(hub, opened, planned, planning)
-      const application = await apply(hub, last, planning)
+      const applied = await apply(hub, last, planning)
       const changes = last.plan.changes.map(({ address }) => address)
-      const arrived = arrivedEntries(entries, { application, leftAlone, planned: changes })
+      const arrived = arrivedEntries(entries, { applied, leftAlone, planned: changes })
       // Reported before the next steps, because they may fail as a result of what was not applied.
-      observer.tell({ kind: 'applied', application })
+      observer.tell({ kind: 'applied', applied })
       if (arrived.length > 0) {
         // Usually all entries have arrived, and the text that exists already is right. Making it again takes time for a
         // large plenum.yaml.
         declare(arrived.length === entries.length ? whole : opened.hub.declaring(arrived), options)
       }
-      if (signal.aborted) throw interrupted(application)
-      if (arrived.length === 0) return { application, leftAlone, proof: [] }
+      if (signal.aborted) throw interrupted(applied)
+      if (arrived.length === 0) return { applied, leftAlone, proof: [] }
       // The proof is made with the readers' own credentials; a hub that was just made has none yet.
-      await equipReaders(hub, planned.access, { reach, client, signal })
-      const proof = await proofOf(hub, arrived, { reach, observer, signal })
-      return { application, leftAlone, proof }
+      await equipReaders(hub, planned.access, { endpoint, client, signal })
+      const proof = await proofOf(hub, arrived, { endpoint, observer, signal })
+      return { applied, leftAlone, proof }
     },
   })
 }
@@ -91,17 +91,17 @@ export async function checkImport(
     port,
     observer,
     isLook: true,
-    work: (reach) => proofOf(hub, entries, { reach, observer, signal }),
+    work: (endpoint) => proofOf(hub, entries, { endpoint, observer, signal }),
   })
-  return { application: NOTHING_DONE, leftAlone: [], proof }
+  return { applied: NOTHING_DONE, leftAlone: [], proof }
 }
 
 export async function proofOf(
   hub: OpenHub,
   entries: readonly ImportedEntry[],
-  { reach, observer, signal }: Pick<BringOptions, 'observer' | 'signal'> & { readonly reach: Reach },
+  { endpoint, observer, signal }: Pick<BringOptions, 'observer' | 'signal'> & { readonly endpoint: Endpoint },
 ): Promise<ImportOutcome['proof']> {
-  return proveImport(hub, entries, { access: accessOf(hub.hub, hub.target), reach, observer, signal })
+  return proveImport(hub, entries, { access: accessOf(hub.hub, hub.target), endpoint, observer, signal })
 }
 
 /**
@@ -128,7 +128,7 @@ async function apply(
   hub: OpenHub,
   { plan, access, resolved }: ImportPlan,
   { client, observer, signal }: PlanImportOptions,
-): Promise<Application> {
+): Promise<ApplyResult> {
   if (plan.changes.length === 0) return NOTHING_DONE
   return carryOut(hub, plan, { access, resolved, client, observer, signal })
 }
@@ -172,7 +172,7 @@ function requireOneFile({ changed }: Declared, { out }: BringOptions): void {
   })
 }
 
-function interrupted({ done, left, notDone }: Application): CommandError {
+function interrupted({ done, left, notDone }: ApplyResult): CommandError {
   return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
     hint: 'run it again: it goes on where it stopped, and writes nothing twice',
   })

@@ -3,11 +3,11 @@
  */
 import type { ImportedEntry } from '../../importers/index.ts'
 import type { ArrivalFinding } from '../../verify/index.ts'
-import type { Application } from '../carry-out.ts'
+import type { ApplyResult } from '../carry-out.ts'
 import type { LeftAlone } from '../up-report.ts'
 
 export interface ImportOutcome {
-  readonly application: Application
+  readonly applied: ApplyResult
   /** What the plan did not touch, because it drifted or is blocked. */
   readonly leftAlone: readonly LeftAlone[]
   /** For each object that is in Vault after the import, whether it arrives at its reader. */
@@ -20,17 +20,17 @@ export interface ImportOutcome {
  */
 export function arrivedEntries(
   entries: readonly ImportedEntry[],
-  { application, leftAlone, planned }: { readonly planned: readonly string[] } & Omit<ImportOutcome, 'proof'>,
+  { applied, leftAlone, planned }: { readonly planned: readonly string[] } & Omit<ImportOutcome, 'proof'>,
 ): ImportedEntry[] {
-  const done = new Set(application.done.map(({ address }) => address))
+  const done = new Set(applied.done.map(({ address }) => address))
   const waiting = new Set(planned.filter((address) => !done.has(address)))
   const alone = new Set(leftAlone.map(({ address }) => address))
   return entries.filter(({ kind, id }) => !waiting.has(`${kind}:${id}`) && !alone.has(`${kind}:${id}`))
 }
 
 /** Whether every selected object is in Vault and arrives at its reader. */
-export function isImported({ application, leftAlone, proof }: ImportOutcome): boolean {
-  return application.notDone.length === 0 && leftAlone.length === 0 && isProved(proof)
+export function isImported({ applied, leftAlone, proof }: ImportOutcome): boolean {
+  return applied.notDone.length === 0 && leftAlone.length === 0 && isProved(proof)
 }
 
 export function isProved(proof: readonly ArrivalFinding[]): boolean {

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
-import type { Readers } from '../../finish/index.ts'
+import type { Readers } from '../../clean-up/index.ts'
 import { type DagFile, ImportError, readServices, type ServiceReader, type TextFile } from '../../importers/index.ts'
 import { shown } from '../open-hub.ts'
 import { filesNamed, openText, PROCESS_ENV } from './files.ts'

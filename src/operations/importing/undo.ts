@@ -13,7 +13,7 @@ import {
   type UndoIndex,
   type UndoListed,
   type UndoOutcome,
-} from '../../finish/index.ts'
+} from '../../clean-up/index.ts'
 import { type VaultClient, VaultError } from '../../vault/index.ts'
 import { type Observer, warn } from '../observer.ts'
 import type { OpenHub } from '../open-hub.ts'

@@ -4,19 +4,19 @@ import type { VaultClient } from '../../vault/index.ts'
 import { readCredentials } from '../credential-files.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { roleFiles } from '../roles.ts'
-import type { Reach } from '../reach.ts'
+import type { Endpoint } from '../endpoint.ts'
 import { openAsRole } from '../verify-roles.ts'
 
 /**
  * A client with no more rights than sync needs. Undefined if VAULT_TOKEN is set, or if the role's credentials are not
  * on this machine.
  */
-export function clientOfRole(hub: OpenHub, reach: Reach): VaultClient | undefined {
+export function clientOfRole(hub: OpenHub, endpoint: Endpoint): VaultClient | undefined {
   const { VAULT_TOKEN } = process.env
   if (VAULT_TOKEN !== undefined && VAULT_TOKEN !== '') return undefined
   const access = accessOf(hub.hub, hub.target)
   const role = roleOf(access, { kind: 'sync' })
-  const files = roleFiles(hub, role, reach.storeId)
+  const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) === undefined) return undefined
-  return openAsRole(hub, role, { access, reach })
+  return openAsRole(hub, role, { access, endpoint })
 }

@@ -16,7 +16,7 @@ import { againAfterLostAnswer, type VaultClient, VaultError } from '../../vault/
 import { databaseOf, type DatabaseSource } from '../importing/sources.ts'
 import { type Observer, silent, warn } from '../observer.ts'
 import { type HubOptions, type OpenHub, openHub } from '../open-hub.ts'
-import { openOperator, reachOf } from '../reach.ts'
+import { openOperator, endpointOf } from '../endpoint.ts'
 import { withVault } from '../with-vault.ts'
 import type { SyncOptions } from './options.ts'
 import { clientOfRole } from './role-client.ts'
@@ -48,7 +48,7 @@ export async function syncOnce(
     port,
     observer,
     isLook: options.dryRun,
-    enter: (reach) => clientOfRole(hub, reach),
+    enter: (endpoint) => clientOfRole(hub, endpoint),
     async work(_, client) {
       const session = openSession(hub, call, { source, client, onNotify: () => undefined })
       try {
@@ -95,13 +95,13 @@ export async function followDatabase(hub: OpenHub, call: FollowCall): Promise<vo
   const { options, intervalMs, onStart, onEvent, signal } = call
   const { fullEveryMs = options.bothWays === true ? 60_000 : 600_000 } = call
   const source = await databaseOf(options)
-  const reach = await reachOf(hub)
-  const client = clientOfRole(hub, reach) ?? openOperator(hub, reach)
+  const endpoint = await endpointOf(hub)
+  const client = clientOfRole(hub, endpoint) ?? openOperator(hub, endpoint)
   const alarm = new Alarm()
   const session = openSession(hub, call, { source, client, onNotify: () => alarm.ring() })
   try {
     await requirePossible(session, signal)
-    const end = await onStart({ from: source.target.label, to: reach.address, outcomes: () => session.outcomes() })
+    const end = await onStart({ from: source.target.label, to: endpoint.address, outcomes: () => session.outcomes() })
     try {
       await runSync({
         passes: session,

@@ -9,7 +9,7 @@ import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../failure.ts'
 import { type Observer, warn } from '../observer.ts'
 import type { OpenHub } from '../open-hub.ts'
-import type { Reach } from '../reach.ts'
+import type { Endpoint } from '../endpoint.ts'
 import { withVault } from '../with-vault.ts'
 import { SyncedObjects } from './objects.ts'
 import { clientOfRole } from './role-client.ts'
@@ -45,7 +45,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
     port,
     observer,
     isLook: isDryRun,
-    async work(reach, client) {
+    async work(endpoint, client) {
       const vault = vaultOf(client, hub.hub.vault.mount, Date.now, signal)
       const objects = new SyncedObjects(hub.hub)
       const pathOf = (address: string): string | undefined => objects.pathOf(address)
@@ -53,7 +53,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       const passes = inPasses(await findDeleted(addresses, { vault, pathOf, concurrency: client.pace }))
       const found = { passes, chosen: choose(passes, options) }
       if (!(await approve(found))) return { ...found, isDone: false }
-      await bringAllBack(hub, reach, client, found.chosen, signal)
+      await bringAllBack(hub, endpoint, client, found.chosen, signal)
       const restored = found.chosen.flat().flatMap(({ address }) => objects.placeOf(address) ?? [])
       const left = await mapBounded(restored, client.pace, (one) => refreshCopies(client, hub.hub, one))
       for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')
@@ -80,14 +80,14 @@ export function passName([first]: DeletedTogether): string {
 
 async function bringAllBack(
   hub: OpenHub,
-  reach: Reach,
+  endpoint: Endpoint,
   client: VaultClient,
   passes: readonly DeletedTogether[],
   signal: AbortSignal,
 ): Promise<void> {
   const { mount } = hub.hub.vault
   // Restoring also changes metadata. The operator may lack the right to do that, but sync's role has it.
-  const role = clientOfRole(hub, reach)
+  const role = clientOfRole(hub, endpoint)
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
     // The first deletion is restored last, so that the pass keeps its name until everything is restored.

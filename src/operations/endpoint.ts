@@ -35,7 +35,7 @@ import {
   type VaultClientOptions,
   type VaultEnvironment,
 } from '../vault/index.ts'
-import type { ContainerReach } from './container-listener.ts'
+import type { ContainerEndpoint } from './container-listener.ts'
 import { readCredentials } from './credential-files.ts'
 import { CommandError } from './failure.ts'
 import { callFor, type OpenHub, shown } from './open-hub.ts'
@@ -43,7 +43,7 @@ import { findRunning } from './running.ts'
 import type { RunningServer } from './server-file.ts'
 
 /** How to reach a Vault, without a token. */
-export interface Reach {
+export interface Endpoint {
   readonly kind: 'embedded' | 'remote'
   readonly address: string
   /**
@@ -56,7 +56,7 @@ export interface Reach {
   /** Identifies the embedded store. Undefined for any other Vault. */
   readonly storeId: string | undefined
   /** Where containers reach the embedded server, if it listens for them. */
-  readonly containers?: ContainerReach | undefined
+  readonly containers?: ContainerEndpoint | undefined
   readonly namespace: string | undefined
   /** Absolute path of a PEM file, for Airflow's settings. */
   readonly caCertFile: string | undefined
@@ -67,14 +67,14 @@ export interface Reach {
 export const DEFAULT_ADDRESS = 'http://127.0.0.1:8200'
 
 /** @throws {CommandError} when the environment is embedded and its server does not run. */
-export async function reachOf(hub: OpenHub, env: NodeJS.ProcessEnv = process.env): Promise<Reach> {
+export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = process.env): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
   const { target } = hub
   checkAddress(vault)
   if (target.kind === 'embedded' && vault.address === undefined) {
     const running = await findRunning(hub.run)
     if (running === undefined) throw notRunning(hub)
-    return embeddedReach(running)
+    return embeddedEndpoint(running)
   }
   const declared = target.kind === 'remote' ? target : undefined
   const files = {
@@ -132,7 +132,11 @@ export function addressesOf(given: string | undefined, declared: RemoteTarget | 
  * certificates.
  * @throws {CommandError} if the address is no http or https URL
  */
-export async function reachAt(address: string, source: string, env: NodeJS.ProcessEnv = process.env): Promise<Reach> {
+export async function endpointAt(
+  address: string,
+  source: string,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
   if (!/^https?:\/\/./.test(address)) throw noAddress(source)
   const { namespace, caCertFile } = vault
@@ -147,10 +151,10 @@ export async function reachAt(address: string, source: string, env: NodeJS.Proce
 }
 
 /** `local` is a server in this process, which gets its requests without a connection. */
-export function embeddedReach(
+export function embeddedEndpoint(
   { address, storeId, containers }: Pick<RunningServer, 'address' | 'storeId' | 'containers'>,
   local?: LocalServer,
-): Reach {
+): Endpoint {
   return {
     kind: 'embedded',
     address,
@@ -165,12 +169,12 @@ export function embeddedReach(
 }
 
 /** The operator's client. Connects to nothing yet. @throws {CommandError} if there is no token. */
-export function openOperator(hub: OpenHub, reach: Reach, env: NodeJS.ProcessEnv = process.env): VaultClient {
-  return openClient(reach, operatorTokens(hub, reach, env))
+export function openOperator(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = process.env): VaultClient {
+  return openClient(endpoint, operatorTokens(hub, endpoint, env))
 }
 
-export function openClient(reach: Reach, tokens: TokenProvider): VaultClient {
-  return new VaultClient({ ...reach.connection, tokens })
+export function openClient(endpoint: Endpoint, tokens: TokenProvider): VaultClient {
+  return new VaultClient({ ...endpoint.connection, tokens })
 }
 
 /** The token in VAULT_TOKEN, else the one that `vault login` saved. @throws {CommandError} if there is neither. */
@@ -185,10 +189,10 @@ export function ambientTokens(env: NodeJS.ProcessEnv = process.env, where = ''):
 }
 
 /** The operator's token, from the first place that has one. @throws {CommandError} if there is none. */
-export function operatorTokens(hub: OpenHub, reach: Reach, env: NodeJS.ProcessEnv = process.env): TokenProvider {
+export function operatorTokens(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = process.env): TokenProvider {
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return staticToken(token)
-  if (reach.storeId !== undefined) return embeddedTokens(hub, reach.storeId)
+  if (endpoint.storeId !== undefined) return embeddedTokens(hub, endpoint.storeId)
   return declaredTokens(hub, hub.target.kind === 'remote' ? hub.target.auth : { kind: 'ambient' })
 }
 

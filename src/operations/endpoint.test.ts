@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { addressesOf } from './reach.ts'
+import { addressesOf } from './endpoint.ts'
 
 describe('where an environment is found', () => {
   const declared = {
