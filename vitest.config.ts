@@ -83,7 +83,7 @@ const config: ViteUserConfig = defineConfig({
             'test/airflow/team-tasks.test.ts',
             ...ALSO_OPENBAO.map((name) => `test/integration/${name}.test.ts`),
           ],
-          setupFiles: ['test/openbao/own-server.case.ts'],
+          setupFiles: ['test/openbao/own-server.helper.ts'],
           pool: 'forks',
           maxWorkers: AT_ONCE,
           testTimeout: 120_000,

@@ -210,7 +210,7 @@ function importsOf(file: string): Import[] {
   })
 }
 
-const production = filesBelow(src).filter((file) => file.endsWith('.ts') && !/\.(?:test|case)\.ts$/.test(file))
+const production = filesBelow(src).filter((file) => file.endsWith('.ts') && !/\.(?:test|case|helper)\.ts$/.test(file))
 const imports = production.flatMap(importsOf)
 
 /** Engines and auth methods must not know each other: inside those families "own folder" means the method's own. */

@@ -85,7 +85,7 @@ const sorted = (codes: Iterable<string>): string[] => [...new Set(codes)].sort()
 describe('the catalogue of codes', () => {
   const catalogue = join(root, 'src/findings/')
   const sources = filesBelow(join(root, 'src'), '.ts').filter(
-    (path) => !/\.(?:test|case)\.ts$/.test(path) && !path.startsWith(catalogue),
+    (path) => !/\.(?:test|case|helper)\.ts$/.test(path) && !path.startsWith(catalogue),
   )
   const texts = sources.map((path) => readFileSync(path, 'utf8'))
   const evident = sorted(texts.flatMap(codesIn))

@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 
 const root = resolve(import.meta.dirname, '..')
 const SOURCES = readdirSync(join(root, 'src/server'), { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile() && /(?<!\.test|\.case)\.ts$/.test(entry.name))
+  .filter((entry) => entry.isFile() && /(?<!\.test|\.case|\.helper)\.ts$/.test(entry.name))
   .map((entry) => join(entry.parentPath, entry.name))
 
 interface Line {

@@ -11,7 +11,7 @@ const root = resolve(import.meta.dirname, '..')
 
 const tests = ['src', 'test']
   .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
-  .filter((entry) => entry.isFile() && /\.(?:test|case)\.ts$/.test(entry.name))
+  .filter((entry) => entry.isFile() && /\.(?:test|case|helper)\.ts$/.test(entry.name))
   .map((entry) => join(entry.parentPath, entry.name))
   .map((path) => ({ name: relative(root, path), text: readFileSync(path, 'utf8') }))
 

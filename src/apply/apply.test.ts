@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { isEmptyPlan } from '../plan/index.ts'
 import { sensitive } from '../sensitive/index.ts'
 import { VaultError } from '../vault/index.ts'
-import { refused } from '../vault/fake-vault.case.ts'
+import { refused } from '../vault/fake-vault.helper.ts'
 import {
   carryOut,
   generated,
@@ -12,8 +12,8 @@ import {
   type SampleEntry,
   statuses,
   takenFrom,
-} from './sample-hub.case.ts'
-import { type Connected, CUT, startSimulatedVault } from './simulated-vault.case.ts'
+} from './sample-hub.helper.ts'
+import { type Connected, CUT, startSimulatedVault } from './simulated-vault.helper.ts'
 
 let at: Connected
 

@@ -2,10 +2,10 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { desiredState } from '../plan/index.ts'
 import { fingerprintKey } from '../sensitive/index.ts'
 import { VaultError } from '../vault/index.ts'
-import { refused } from '../vault/fake-vault.case.ts'
+import { refused } from '../vault/fake-vault.helper.ts'
 import { readActual } from './read-actual.ts'
-import { carryOut, planFor, sample, type Sample, takenFrom } from './sample-hub.case.ts'
-import { type Connected, startSimulatedVault } from './simulated-vault.case.ts'
+import { carryOut, planFor, sample, type Sample, takenFrom } from './sample-hub.helper.ts'
+import { type Connected, startSimulatedVault } from './simulated-vault.helper.ts'
 
 const KEY = fingerprintKey(Buffer.alloc(32, 1))
 let at: Connected

@@ -6,7 +6,7 @@ import { type JsonRecord, readMetadata, readSecret, type VaultClient, writeSecre
 import { sensitive } from '../sensitive/index.ts'
 import { carryOutFinish, continueFinish, type FinishPorts } from './carry-out.ts'
 import { FinishError } from './errors.ts'
-import { inputFor, MemoryFiles, MemoryRows, systemError, variableRow } from './hub-before.case.ts'
+import { inputFor, MemoryFiles, MemoryRows, systemError, variableRow } from './hub-before.helper.ts'
 import type { FinishPlan } from './finish-plan.ts'
 import { planFinish } from './plan.ts'
 import { undoFinish } from './undo.ts'

@@ -5,7 +5,7 @@ import { readCompose, readEnvFiles } from '../importers/index.ts'
 import type { Reading } from '../importers/found.ts'
 import type { TextFile } from '../importers/text-files.ts'
 import type { FinishPlan } from './finish-plan.ts'
-import { ALL_MOVED, entryFor, KEY, MemoryFiles } from './hub-before.case.ts'
+import { ALL_MOVED, entryFor, KEY, MemoryFiles } from './hub-before.helper.ts'
 import { planFinish } from './plan.ts'
 import type { TextMode } from './text-edit.ts'
 

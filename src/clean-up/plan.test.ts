@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Origin, SourceKind } from '../importers/found.ts'
-import { entryFor, found, inputFor, MemoryFiles, MemoryRows, readTexts, variableRow } from './hub-before.case.ts'
+import { entryFor, found, inputFor, MemoryFiles, MemoryRows, readTexts, variableRow } from './hub-before.helper.ts'
 import type { FinishInput, FinishPlan } from './finish-plan.ts'
 import { filesToEdit, planFinish } from './plan.ts'
 import { editorOf } from './places.ts'

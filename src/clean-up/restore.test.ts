@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../sensitive/index.ts'
-import { inputFor, MemoryFiles } from './hub-before.case.ts'
+import { inputFor, MemoryFiles } from './hub-before.helper.ts'
 import type { FinishTexts } from './finish-plan.ts'
 import { planFinish } from './plan.ts'
 import { cleaned, restored } from './restore.ts'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { sensitive } from '../sensitive/index.ts'
 import { classifyName } from './index.ts'
-import { ROWS } from './names-and-values.case.ts'
+import { ROWS } from './names-and-values.helper.ts'
 
 /** The rows that get a wrong answer. A longer list means a higher error rate (docs/sources/env-file.md). */
 const MISSED: readonly string[] = []

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { type AccessOperation, compileAcl } from '../server/policy/acl.ts'
 import { DEFAULT_POLICY, DEFAULT_POLICY_TEXT } from '../server/policy/fixed.ts'
 import { parsePolicy } from '../server/policy/parse.ts'
-import { HEAD, loaded } from './hub-text.case.ts'
+import { HEAD, loaded } from './hub-text.helper.ts'
 import { accessOf, type HubAccess, POLICY_MARK, roleOf, type RolePurpose } from './index.ts'
 
 const HUB = loaded(

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type DeclaredAddition, declareEntries, HubEditError } from './index.ts'
-import { EXAMPLE, HEAD, load, loaded } from './hub-text.case.ts'
+import { EXAMPLE, HEAD, load, loaded } from './hub-text.helper.ts'
 
 const FILE = '/hub/plenum.yaml'
 const NEW = { name: 'my-hub', airflow: '3.3', provider: '4.8' }

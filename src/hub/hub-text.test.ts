@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { load, project, shownMessages } from './hub-text.case.ts'
+import { load, project, shownMessages } from './hub-text.helper.ts'
 import { readHubText } from './hub-text.ts'
 
 const TEXT = project('variables: { a: b }')

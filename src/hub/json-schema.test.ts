@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { EXAMPLE, HEAD } from './hub-text.case.ts'
+import { EXAMPLE, HEAD } from './hub-text.helper.ts'
 import { hubJsonSchema, projectJsonSchema } from './index.ts'
 
 interface Schema {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { EXAMPLE, HEAD, load, loaded, messagesOf, project, shownMessages } from './hub-text.case.ts'
+import { EXAMPLE, HEAD, load, loaded, messagesOf, project, shownMessages } from './hub-text.helper.ts'
 import { formatHubMessage } from './index.ts'
 
 const EXAMPLE_ENV = 'IBKR_ACCOUNT_ID=a\nIBKR_API_KEY=b\nTRADING_API_KEY=c\nBINANCE_API_KEY=d\n'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { EXAMPLE, HEAD, load, loaded, messagesOf, OWN_FILE, ownFile, shownMessages } from './hub-text.case.ts'
+import { EXAMPLE, HEAD, load, loaded, messagesOf, OWN_FILE, ownFile, shownMessages } from './hub-text.helper.ts'
 
 /** The example, with its project cut out, pasted into a file and unindented. */
 const [above = '', below = ''] = EXAMPLE.split('  trading:\n')

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { HEAD, loaded, project, sources, type World } from './hub-text.case.ts'
+import { HEAD, loaded, project, sources, type World } from './hub-text.helper.ts'
 import { HubReferenceError, resolveEntries, resolveEntry, resolveText } from './index.ts'
 
 /** The fields of the first entry: values in clear, all others as they are. */

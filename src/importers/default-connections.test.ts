@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_CONNECTIONS, isUntouchedDefault } from './default-connections.ts'
-import { connection, variable } from './found.case.ts'
+import { connection, variable } from './found.helper.ts'
 
 describe('isUntouchedDefault', () => {
   it.each(Object.entries(DEFAULT_CONNECTIONS))('knows %s', (id, data) => {

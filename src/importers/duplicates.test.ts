@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { fingerprintKey } from '../sensitive/index.ts'
 import { duplicatesOf } from './duplicates.ts'
-import { connection, envName, found, variable } from './found.case.ts'
+import { connection, envName, found, variable } from './found.helper.ts'
 import type { Found } from './found.ts'
 
 const key = fingerprintKey(Buffer.alloc(32, 1))

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { OWN_KEYS } from '../hub/index.ts'
 import { entryMetadata } from './entry-metadata.ts'
-import { connection, variable } from './found.case.ts'
+import { connection, variable } from './found.helper.ts'
 
 describe('entryMetadata', () => {
   it('keeps description and team of a variable', () => {

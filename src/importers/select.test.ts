@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '../airflow/index.ts'
 import { fingerprintKey, type Sensitive } from '../sensitive/index.ts'
-import { connection, envName, found, reading, variable } from './found.case.ts'
+import { connection, envName, found, reading, variable } from './found.helper.ts'
 import type { Finding, Found } from './found.ts'
 import { selectObjects } from './select.ts'
 import type { LeftOut, NameClass, SelectOptions, Selection } from './selection.ts'

@@ -4,7 +4,7 @@ import { type Json, sensitive } from '../sensitive/index.ts'
 import { desiredState } from './desired.ts'
 import type { DesiredEntry } from './plan.ts'
 import { shadowsOf } from './shadow.ts'
-import { KEY, print } from './simulated-target.case.ts'
+import { KEY, print } from './simulated-target.helper.ts'
 
 const HUB: Hub = {
   name: 'h',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { makePlan } from './make.ts'
 import type { Actual, ActualSettings, Desired } from './plan.ts'
-import { OPTIONS } from './simulated-target.case.ts'
+import { OPTIONS } from './simulated-target.helper.ts'
 
 const settings = { token_policies: ['p'] }
 const METHOD: Desired = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { isEmptyPlan, makePlan } from './make.ts'
 import type { Actual, Change, Desired, DesiredSettings, Plan } from './plan.ts'
-import { entry, OPTIONS, ours, SimulatedTarget, stored, type Stored } from './simulated-target.case.ts'
+import { entry, OPTIONS, ours, SimulatedTarget, stored, type Stored } from './simulated-target.helper.ts'
 
 const OVERWRITE = { ...OPTIONS, overwrite: true }
 const PATH = 'connections/c'

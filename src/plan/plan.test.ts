@@ -14,7 +14,7 @@ import {
   SimulatedTarget,
   stored,
   type Stored,
-} from './simulated-target.case.ts'
+} from './simulated-target.helper.ts'
 
 const PLAIN = { good: same, bad: same, warn: same, dim: same, bold: same }
 const RENDER = { paint: PLAIN, all: true, now: 2000 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { HEAD, loaded } from '../hub/hub-text.case.ts'
+import { HEAD, loaded } from '../hub/hub-text.helper.ts'
 import { usedByOthers } from './used-by-others.ts'
 
 it('finds what other projects copy from, and not what the project itself does', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer } from './index.ts'
-import { turnsDuring } from './turns.case.ts'
+import { turnsDuring } from './turns.helper.ts'
 
 const NAMES = 3000
 const folder = mkdtempSync(join(tmpdir(), 'plenum-long-lists-'))

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ConflictRule } from './decide.ts'
 import { type AirflowRow, carryOut, decideAbout, type Following, type Subject } from './follow.ts'
-import { KEY, MemoryVault, rowOf, vaultError } from './memory-vault.case.ts'
+import { KEY, MemoryVault, rowOf, vaultError } from './memory-vault.helper.ts'
 import type { Outcome } from './outcome.ts'
 import { digestOf, GONE } from './record.ts'
 import { sensitive } from '../sensitive/index.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Step } from './follow.ts'
 import { type GoneAnswer, isMass, judge, RowsGoneError } from './gone.ts'
-import { KEY, rowOf } from './memory-vault.case.ts'
+import { KEY, rowOf } from './memory-vault.helper.ts'
 import { digestOf } from './record.ts'
 import { sensitive } from '../sensitive/index.ts'
 

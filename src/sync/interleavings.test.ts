@@ -1,7 +1,7 @@
-/** Tests sync with random orders of events (`order-of-events.case.ts`). PLENUM_SYNC_RUNS sets how many are tried. */
+/** Tests sync with random orders of events (`order-of-events.helper.ts`). PLENUM_SYNC_RUNS sets how many are tried. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { events, outOfStep, play } from './order-of-events.case.ts'
+import { events, outOfStep, play } from './order-of-events.helper.ts'
 
 const RUNS = { numRuns: Number(process.env['PLENUM_SYNC_RUNS'] ?? 400) }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { vaultError } from './memory-vault.case.ts'
+import { vaultError } from './memory-vault.helper.ts'
 import type { Outcome } from './outcome.ts'
-import { inStep, Stage } from './stage.case.ts'
+import { inStep, Stage } from './stage.helper.ts'
 
 describe('a full pass', () => {
   it('brings every row to Vault, and only the first time', async () => {

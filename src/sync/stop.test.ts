@@ -1,9 +1,9 @@
 /** Sync stops when the database was reset, restored, or is another one. */
 import { describe, expect, it } from 'vitest'
 import { RowsGoneError } from './gone.ts'
-import { vaultError } from './memory-vault.case.ts'
+import { vaultError } from './memory-vault.helper.ts'
 import type { Passes } from './pass.ts'
-import { inStep, type Stage } from './stage.case.ts'
+import { inStep, type Stage } from './stage.helper.ts'
 
 const IDS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { vaultError } from './memory-vault.case.ts'
-import { inStep, type Stage } from './stage.case.ts'
+import { vaultError } from './memory-vault.helper.ts'
+import { inStep, type Stage } from './stage.helper.ts'
 import { bringBack, type DeletedObject, findDeleted, inPasses, lastMass } from './undelete.ts'
 
 const find = ({ vault }: Stage): Promise<readonly DeletedObject[]> =>

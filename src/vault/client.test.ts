@@ -14,7 +14,7 @@ import {
   refused,
   startFakeVault,
   TOKEN,
-} from './fake-vault.case.ts'
+} from './fake-vault.helper.ts'
 import { noToken } from './token-providers.ts'
 
 let vault: FakeVault

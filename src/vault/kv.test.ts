@@ -2,7 +2,15 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { sensitive } from '../sensitive/index.ts'
 import { VaultClient } from './client.ts'
 import { Cluster } from './cluster.ts'
-import { ABSENT, type Answer, type Asked, type FakeVault, failure, refused, startFakeVault } from './fake-vault.case.ts'
+import {
+  ABSENT,
+  type Answer,
+  type Asked,
+  type FakeVault,
+  failure,
+  refused,
+  startFakeVault,
+} from './fake-vault.helper.ts'
 import { listPlainSecrets, readPlainSecret } from './kv1.ts'
 import { listSecrets, readSecretVersions, writeSecret } from './kv2.ts'
 import { noToken } from './token-providers.ts'

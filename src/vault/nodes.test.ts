@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { Cluster } from './cluster.ts'
-import { type Answer, type Asked, type FakeVault, failure, refused, startFakeVault } from './fake-vault.case.ts'
+import { type Answer, type Asked, type FakeVault, failure, refused, startFakeVault } from './fake-vault.helper.ts'
 import type { VaultClient } from './client.ts'
 
 const running: FakeVault[] = []

@@ -13,9 +13,9 @@ import {
   readStoredConnection,
 } from '../../src/airflow/index.ts'
 import { canonicalJson, type Json, Sensitive, sensitive } from '../../src/sensitive/index.ts'
-import { AIRFLOW_LINES, type AirflowLine } from './airflow.case.ts'
-import { foreignSecret, SEED, sample, text, uri, uriConnection } from './generators.case.ts'
-import { runProgram } from './program.case.ts'
+import { AIRFLOW_LINES, type AirflowLine } from './airflow.helper.ts'
+import { foreignSecret, SEED, sample, text, uri, uriConnection } from './generators.helper.ts'
+import { runProgram } from './program.helper.ts'
 
 type JsonObject = Readonly<Record<string, Json>>
 

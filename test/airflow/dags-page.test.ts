@@ -8,10 +8,10 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { RunningDatabase } from '../integration/database-process.case.ts'
-import { startPostgres } from '../integration/postgres.case.ts'
-import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.case.ts'
-import { hubFolder } from './hub.case.ts'
+import type { RunningDatabase } from '../integration/database-process.helper.ts'
+import { startPostgres } from '../integration/postgres.helper.ts'
+import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.helper.ts'
+import { hubFolder } from './hub.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const page = readFileSync(join(root, 'docs/dags.md'), 'utf8')

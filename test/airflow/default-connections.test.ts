@@ -3,8 +3,8 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { parseConnectionJson, parseConnectionUri, storedConnection } from '../../src/airflow/index.ts'
 import { DEFAULT_CONNECTIONS, type Found, isUntouchedDefault } from '../../src/importers/index.ts'
 import { type Json, sensitive } from '../../src/sensitive/index.ts'
-import { AIRFLOW_LINES, type AirflowLine } from './airflow.case.ts'
-import { runProgram } from './program.case.ts'
+import { AIRFLOW_LINES, type AirflowLine } from './airflow.helper.ts'
+import { runProgram } from './program.helper.ts'
 
 interface Made {
   readonly conn_id: string

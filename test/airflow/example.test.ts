@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.case.ts'
+import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-example-'))

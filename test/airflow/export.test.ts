@@ -11,10 +11,10 @@ import type { Found, Reading } from '../../src/importers/found.ts'
 import { readLocatedJson } from '../../src/importers/located-json.ts'
 import type { YamlNode } from '../../src/importers/located-tree.ts'
 import type { Json } from '../../src/sensitive/index.ts'
-import { AIRFLOW_LINES } from './airflow.case.ts'
-import { SEED, sample } from './generators.case.ts'
-import { runProgram } from './program.case.ts'
-import { type ConnectionRow, FERNET_KEY, LOTS, type VariableRow } from './rows.case.ts'
+import { AIRFLOW_LINES } from './airflow.helper.ts'
+import { SEED, sample } from './generators.helper.ts'
+import { runProgram } from './program.helper.ts'
+import { type ConnectionRow, FERNET_KEY, LOTS, type VariableRow } from './rows.helper.ts'
 
 interface Exported {
   readonly files: Readonly<Record<string, string>>

@@ -8,12 +8,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { mapBounded } from '../../src/concurrency/index.ts'
-import { AIRFLOW_LINES, type AirflowLine, type Ran } from './airflow.case.ts'
-import { DATABASE_KINDS, type DatabaseKind, type DatabaseServer, populate, STARTERS } from './database.case.ts'
-import { SEED } from './generators.case.ts'
-import { hubFolder } from './hub.case.ts'
-import { CONNECTION_IDS, FERNET_KEY, VARIABLE_KEYS } from './rows.case.ts'
-import { type Comparison, compareObjects, type LookUp, lookUpBoth } from './same-objects.case.ts'
+import { AIRFLOW_LINES, type AirflowLine, type Ran } from './airflow.helper.ts'
+import { DATABASE_KINDS, type DatabaseKind, type DatabaseServer, populate, STARTERS } from './database.helper.ts'
+import { SEED } from './generators.helper.ts'
+import { hubFolder } from './hub.helper.ts'
+import { CONNECTION_IDS, FERNET_KEY, VARIABLE_KEYS } from './rows.helper.ts'
+import { type Comparison, compareObjects, type LookUp, lookUpBoth } from './same-objects.helper.ts'
 
 /**
  * How the import finds its source: by the folder of the installation, or by the database's address and a file with the

@@ -8,10 +8,10 @@ import { type Connection, normalizeConnType, storedConnection, storedVariable } 
 import { mapBounded } from '../../src/concurrency/index.ts'
 import { canonicalJson, type Json, type Sensitive, sensitive } from '../../src/sensitive/index.ts'
 import { writeSecret } from '../../src/vault/index.ts'
-import { AIRFLOW_LINES, type AirflowLine } from './airflow.case.ts'
-import { connection, id, SEED, sample, text } from './generators.case.ts'
-import { runProgram } from './program.case.ts'
-import { openTestVault, type TestVault } from './vault.case.ts'
+import { AIRFLOW_LINES, type AirflowLine } from './airflow.helper.ts'
+import { connection, id, SEED, sample, text } from './generators.helper.ts'
+import { runProgram } from './program.helper.ts'
+import { openTestVault, type TestVault } from './vault.helper.ts'
 
 const CONNECTIONS = 1600
 const VARIABLES = 700

@@ -17,8 +17,8 @@ import {
 } from '../../src/airflow/index.ts'
 import { sensitive } from '../../src/sensitive/index.ts'
 import { enableAuth, generateSecretId, readRoleId, writePolicy, writeRole, writeSecret } from '../../src/vault/index.ts'
-import { AIRFLOW_LINES, type AirflowLine, pythonOf, run } from './airflow.case.ts'
-import { openTestVault, type TestVault } from './vault.case.ts'
+import { AIRFLOW_LINES, type AirflowLine, pythonOf, run } from './airflow.helper.ts'
+import { openTestVault, type TestVault } from './vault.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-settings-'))
 const odd = join(work, `it's a "folder" $HOME \${X} 100%s %(here)s #; \\n üñí`)

@@ -7,9 +7,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { AIRFLOW_LINES } from './airflow.case.ts'
-import { startBackend } from './backend.case.ts'
-import { hubFolder } from './hub.case.ts'
+import { AIRFLOW_LINES } from './airflow.helper.ts'
+import { startBackend } from './backend.helper.ts'
+import { hubFolder } from './hub.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-spellings-'))
 const hub = hubFolder(work)

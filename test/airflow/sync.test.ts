@@ -9,12 +9,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { AirflowLine } from './airflow.case.ts'
-import { startApiServer } from './api-server.case.ts'
-import { startCommands } from './commands.case.ts'
-import { type DatabaseKind, type DatabaseServer, reset, STARTERS } from './database.case.ts'
-import type { Editor, Entered, EnteredConnection, EnteredVariable } from './entered.case.ts'
-import { type Followed, followed } from './followed.case.ts'
+import type { AirflowLine } from './airflow.helper.ts'
+import { startApiServer } from './api-server.helper.ts'
+import { startCommands } from './commands.helper.ts'
+import { type DatabaseKind, type DatabaseServer, reset, STARTERS } from './database.helper.ts'
+import type { Editor, Entered, EnteredConnection, EnteredVariable } from './entered.helper.ts'
+import { type Followed, followed } from './followed.helper.ts'
 
 interface Case {
   readonly line: AirflowLine

@@ -7,12 +7,12 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { type AirflowConfigOptions, configureAirflow, isVerified, silent, verifyOpenHub } from '../../src/index.ts'
-import { TeamsHub, useTeamsTarget } from '../integration/teams.case.ts'
-import { type AirflowLine, environmentOf, pythonOf, run } from './airflow.case.ts'
-import { startApiServer } from './api-server.case.ts'
-import { type Backend, startBackend } from './backend.case.ts'
-import { startChild, until } from './child.case.ts'
-import { migrate, STARTERS } from './database.case.ts'
+import { TeamsHub, useTeamsTarget } from '../integration/teams.helper.ts'
+import { type AirflowLine, environmentOf, pythonOf, run } from './airflow.helper.ts'
+import { startApiServer } from './api-server.helper.ts'
+import { type Backend, startBackend } from './backend.helper.ts'
+import { startChild, until } from './child.helper.ts'
+import { migrate, STARTERS } from './database.helper.ts'
 
 useTeamsTarget()
 vi.setConfig({ testTimeout: 600_000 })

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { startTestServer } from '../../src/testing/index.ts'
-import { AIRFLOW_LINES, environmentOf, pythonOf, run } from './airflow.case.ts'
+import { AIRFLOW_LINES, environmentOf, pythonOf, run } from './airflow.helper.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'plenum-test-server-'))
 afterAll(() => rmSync(home, { recursive: true, force: true }))

@@ -8,8 +8,8 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.case.ts'
-import { hubFolder } from './hub.case.ts'
+import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.helper.ts'
+import { hubFolder } from './hub.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-verify-'))
 const hub = hubFolder(work)

@@ -18,10 +18,10 @@ import {
   removePlaces,
   rowsOf,
   serverPlace,
-} from './airflow-places.case.ts'
-import { createTables, type EngineName } from './airflow-tables.case.ts'
-import { startMariadb } from './mariadb.case.ts'
-import { type RunningDatabase, startPostgres } from './postgres.case.ts'
+} from './airflow-places.helper.ts'
+import { createTables, type EngineName } from './airflow-tables.helper.ts'
+import { startMariadb } from './mariadb.helper.ts'
+import { type RunningDatabase, startPostgres } from './postgres.helper.ts'
 
 let postgres: RunningDatabase
 let mariadb: RunningDatabase | undefined

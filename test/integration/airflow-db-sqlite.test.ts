@@ -26,8 +26,8 @@ import {
   variable,
   walPlace,
   wasmPlace,
-} from './airflow-places.case.ts'
-import { createTables, insert } from './airflow-tables.case.ts'
+} from './airflow-places.helper.ts'
+import { createTables, insert } from './airflow-tables.helper.ts'
 
 beforeAll(() => {
   // A folder of its own for temporary files: the tests count the copies that this process makes.

@@ -13,11 +13,11 @@ import {
   read,
   removePlaces,
   serverPlace,
-} from './airflow-places.case.ts'
-import { createTables } from './airflow-tables.case.ts'
-import { certify } from './certificate.case.ts'
-import { startMariadb } from './mariadb.case.ts'
-import { type RunningDatabase, startPostgres } from './postgres.case.ts'
+} from './airflow-places.helper.ts'
+import { createTables } from './airflow-tables.helper.ts'
+import { certify } from './certificate.helper.ts'
+import { startMariadb } from './mariadb.helper.ts'
+import { type RunningDatabase, startPostgres } from './postgres.helper.ts'
 
 const ca = join(folder, 'server.pem')
 const servers: RunningDatabase[] = []

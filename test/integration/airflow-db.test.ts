@@ -24,7 +24,7 @@ import {
   variable,
   walPlace,
   wasmPlace,
-} from './airflow-places.case.ts'
+} from './airflow-places.helper.ts'
 import {
   AIRFLOW_VERSIONS,
   type AirflowVersion,
@@ -33,9 +33,9 @@ import {
   encrypt,
   insert,
   teamId,
-} from './airflow-tables.case.ts'
-import { startMariadb } from './mariadb.case.ts'
-import { type RunningDatabase, startPostgres } from './postgres.case.ts'
+} from './airflow-tables.helper.ts'
+import { startMariadb } from './mariadb.helper.ts'
+import { type RunningDatabase, startPostgres } from './postgres.helper.ts'
 
 const places = new Map<string, Place>([
   ['SQLite', wasmPlace],

@@ -1,5 +1,5 @@
 /**
- * Applies plenum.yaml to the embedded server or any Vault or OpenBao (see target.case.ts): nothing is lost, nothing of
+ * Applies plenum.yaml to the embedded server or any Vault or OpenBao (see target.helper.ts): nothing is lost, nothing of
  * others is overwritten, and the second time there is nothing to do.
  */
 import { randomBytes } from 'node:crypto'
@@ -30,7 +30,7 @@ import {
   writeRole,
   writeSecret,
 } from '../../src/vault/index.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const CONCURRENCY = 16
 const ENV: Readonly<Record<string, string>> = { PASSWORD: 'planted-password', KEY: 'planted-key' }

@@ -1,9 +1,9 @@
 /**
- * The auth method `approle`, endpoint by endpoint, on the embedded server, OpenBao or Vault (see target.case.ts).
+ * The auth method `approle`, endpoint by endpoint, on the embedded server, OpenBao or Vault (see target.helper.ts).
  * Logins and their limits are in vault-api.test.ts too.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 /**
  * Whether the server is the embedded one. OpenBao does some things in its own way: docs/server-api.md has each with its

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { type AuditPlace, type EmbeddedServer, startServer } from '../../src/server/index.ts'
-import { launchServer, stopServer, stopServers } from './plenum-server.case.ts'
+import { launchServer, stopServer, stopServers } from './plenum-server.helper.ts'
 
 const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-audit-server-'))

@@ -7,7 +7,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { openTarget, type Target } from './target.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-audit-wire-'))
 let target: Target

@@ -25,7 +25,16 @@ import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer } from '../../src/server/index.ts'
 import { openLmdbStorage } from '../../src/server/storage/index.ts'
-import { type Place, expectRefusal, goodPlace, keyFile, newPlace, plenum, UP, useGoodPlace } from './hub-place.case.ts'
+import {
+  type Place,
+  expectRefusal,
+  goodPlace,
+  keyFile,
+  newPlace,
+  plenum,
+  UP,
+  useGoodPlace,
+} from './hub-place.helper.ts'
 
 useGoodPlace()
 

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { searchFolder, searchFor } from './canary.case.ts'
+import { searchFolder, searchFor } from './canary.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-canary-'))
 const hub = join(work, 'hub')

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { newPlace, type Place, plenum, work } from './hub-place.case.ts'
+import { newPlace, type Place, plenum, work } from './hub-place.helper.ts'
 
 let place: Place
 let port: number

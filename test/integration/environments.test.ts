@@ -6,7 +6,7 @@ import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeF
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { newPlace, type Place, plenum, UP, work } from './hub-place.case.ts'
+import { newPlace, type Place, plenum, UP, work } from './hub-place.helper.ts'
 
 const OLDER = join(import.meta.dirname, '../older-hubs/one-store')
 const BY_HAND = 'projects/trading/by-hand'

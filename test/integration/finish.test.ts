@@ -32,7 +32,7 @@ import {
   readRow,
   readTexts,
   variableRow,
-} from '../../src/clean-up/hub-before.case.ts'
+} from '../../src/clean-up/hub-before.helper.ts'
 import {
   carryOutFinish,
   type FileAccess,

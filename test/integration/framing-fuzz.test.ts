@@ -4,7 +4,7 @@
  *
  * There are two ways to send: all at once, as a pipelining client does, and each after the answer to the one before.
  * When all are sent at once, a LIST may be refused, because its answer could overtake another; then nothing behind it
- * is answered either. Runs against the embedded server or any other (see target.case.ts). PLENUM_FUZZ_RUNS and
+ * is answered either. Runs against the embedded server or any other (see target.helper.ts). PLENUM_FUZZ_RUNS and
  * PLENUM_FUZZ_SEED make it longer, or repeat it.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { openTarget, type Target } from './target.case.ts'
-import { exchange, message, type WireAnswer } from './wire.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
+import { exchange, message, type WireAnswer } from './wire.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-framing-'))
 const log = join(folder, 'audit.log')

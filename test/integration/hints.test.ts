@@ -6,8 +6,8 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sensitive, staticToken, VaultClient } from '../../src/vault/index.ts'
-import { newPlace, type Place, plenum, UP, work } from './hub-place.case.ts'
-import { launchServer, stopServers } from './plenum-server.case.ts'
+import { newPlace, type Place, plenum, UP, work } from './hub-place.helper.ts'
+import { launchServer, stopServers } from './plenum-server.helper.ts'
 
 let address: string
 let root: VaultClient

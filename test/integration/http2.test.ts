@@ -9,7 +9,7 @@ import { connect as secureConnect } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { LogicalError } from '../../src/server/logical/index.ts'
 import { type EmbeddedServer, startServer, type Listener } from '../../src/server/index.ts'
-import { certify, type TestCertificate } from './certificate.case.ts'
+import { certify, type TestCertificate } from './certificate.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-http2-'))
 let own: TestCertificate

@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readAuthMounts, readMounts } from '../../src/vault/index.ts'
-import { type Between, startBetween } from './between.case.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { type Between, startBetween } from './between.helper.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-at-once-'))

@@ -4,7 +4,7 @@
  */
 import { type ChildProcess } from 'node:child_process'
 import { describe, expect, it, vi } from 'vitest'
-import { plain } from './before-plenum-canaries.case.ts'
+import { plain } from './before-plenum-canaries.helper.ts'
 import {
   type Answer,
   echo,
@@ -21,7 +21,7 @@ import {
   search,
   startFront,
   usePlantedPlace,
-} from './planted-place.case.ts'
+} from './planted-place.helper.ts'
 
 usePlantedPlace()
 // A test runs up to ten commands, and the machine may be busy.

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { sensitive } from '../../src/sensitive/index.ts'
 import { writeSecret } from '../../src/vault/index.ts'
-import { badRows, change, ENVIRONMENT, FERNET_KEY, plain, plantBroken } from './before-plenum-canaries.case.ts'
+import { badRows, change, ENVIRONMENT, FERNET_KEY, plain, plantBroken } from './before-plenum-canaries.helper.ts'
 import {
   closing,
   expectDone,
@@ -30,7 +30,7 @@ import {
   TOKEN_FILE,
   usePlantedPlace,
   work,
-} from './planted-place.case.ts'
+} from './planted-place.helper.ts'
 
 usePlantedPlace()
 // A test runs up to ten commands, and the machine may be busy.

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
 import { listAllSecrets } from '../../src/vault/index.ts'
-import { type Between, startBetween } from './between.case.ts'
+import { type Between, startBetween } from './between.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const main = join(root, 'dist/cli/main.js')

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type JsonObject, parseJson, stringifyJson } from '../../src/server/json/index.ts'
 import { enableSecretsEngine } from '../../src/vault/index.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-numbers-'))

@@ -18,7 +18,7 @@ import {
   writeCustomMetadata,
   writeSecret,
 } from '../../src/vault/index.ts'
-import { type Between, startBetween } from './between.case.ts'
+import { type Between, startBetween } from './between.helper.ts'
 
 const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-import-vault-'))

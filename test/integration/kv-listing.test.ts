@@ -1,6 +1,6 @@
 /** Lists in pieces and recursive lists ("scans") of KV mounts, which OpenBao has and Vault does not. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 let v1: string

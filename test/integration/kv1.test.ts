@@ -1,6 +1,6 @@
 /** KV version 1, as clients see it: on the embedded server, Vault and OpenBao alike. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 let mount: string

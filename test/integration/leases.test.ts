@@ -1,6 +1,6 @@
-/** The leases of tokens on the wire, asked of the embedded server, OpenBao or Vault alike (target.case.ts). */
+/** The leases of tokens on the wire, asked of the embedded server, OpenBao or Vault alike (target.helper.ts). */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 let approle: string

@@ -26,8 +26,8 @@ import {
   verifyOpenHub,
 } from '../../src/index.ts'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
-import { removePlaces, variable, wasmPlace } from './airflow-places.case.ts'
-import { createTables, insert } from './airflow-tables.case.ts'
+import { removePlaces, variable, wasmPlace } from './airflow-places.helper.ts'
+import { createTables, insert } from './airflow-tables.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-library-'))

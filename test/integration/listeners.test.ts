@@ -13,7 +13,7 @@ import { text } from 'node:stream/consumers'
 import { connect as secureConnect } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, type Listener, startServer, type TlsSettings } from '../../src/server/index.ts'
-import { certify, type TestCertificate } from './certificate.case.ts'
+import { certify, type TestCertificate } from './certificate.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-listeners-'))
 const at = (name: string): string => join(folder, name)

@@ -6,8 +6,8 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { goodPlace, newPlace, type Place, plenum, useGoodPlace, work } from './hub-place.case.ts'
-import { endWriters, sqliteTables } from './airflow-edits.case.ts'
+import { goodPlace, newPlace, type Place, plenum, useGoodPlace, work } from './hub-place.helper.ts'
+import { endWriters, sqliteTables } from './airflow-edits.helper.ts'
 
 useGoodPlace()
 

@@ -17,7 +17,7 @@ import {
   UP,
   useGoodPlace,
   work,
-} from './hub-place.case.ts'
+} from './hub-place.helper.ts'
 
 useGoodPlace()
 

@@ -13,8 +13,8 @@ import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { newsOf } from '../../src/cli/serving/news.ts'
 import { type EmbeddedServer, type Listener, type ServerEvent, startServer } from '../../src/server/index.ts'
-import { certify, type TestCertificate } from './certificate.case.ts'
-import { exchange } from './wire.case.ts'
+import { certify, type TestCertificate } from './certificate.helper.ts'
+import { exchange } from './wire.helper.ts'
 
 const execute = promisify(execFile)
 const folder = mkdtempSync(join(tmpdir(), 'plenum-malformed-'))

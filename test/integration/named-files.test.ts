@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { newPlace, type Place, plenum, work } from './hub-place.case.ts'
+import { newPlace, type Place, plenum, work } from './hub-place.helper.ts'
 
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 

@@ -1,11 +1,11 @@
 /**
  * Fuzz test of S8: whatever its name, a secret is found under the name that it was written under and under no other, is
  * listed in its folder, and is gone after its deletion. Runs against the embedded server or any other (see
- * target.case.ts).
+ * target.helper.ts).
  */
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { openTarget, type Target } from './target.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const numRuns = Number(process.env['PLENUM_FUZZ_RUNS'] ?? 60)
 const seed = Number(process.env['PLENUM_FUZZ_SEED'] ?? Date.now() % 2 ** 31)

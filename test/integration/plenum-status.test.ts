@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { serverStatus } from '../../src/vault/index.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const auditFolder = mkdtempSync(join(tmpdir(), 'plenum-status-'))
 let target: Target

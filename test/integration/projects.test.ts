@@ -1,6 +1,6 @@
 /**
  * Two teams with a file each for their project: each plans, applies and verifies its own, whatever the other one lacks.
- * Runs against the embedded server or any Vault or OpenBao (see target.case.ts).
+ * Runs against the embedded server or any Vault or OpenBao (see target.helper.ts).
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -19,7 +19,7 @@ import {
   silent,
   verifyOpenHub,
 } from '../../src/index.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-projects-'))
 const folder = join(work, 'hub')

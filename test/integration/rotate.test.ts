@@ -1,6 +1,6 @@
-/** `sys/rotate`, its settings, and `sys/key-status`, on the embedded server or any other (see target.case.ts). */
+/** `sys/rotate`, its settings, and `sys/key-status`, on the embedded server or any other (see target.helper.ts). */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 beforeAll(async () => {

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSyn
 import { join } from 'node:path'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { explain } from '../../src/findings/index.ts'
-import { main, newPlace, plenum, UP, work } from './hub-place.case.ts'
+import { main, newPlace, plenum, UP, work } from './hub-place.helper.ts'
 
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 

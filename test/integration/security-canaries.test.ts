@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startServer, type EmbeddedServer } from '../../src/server/index.ts'
-import { searchFor } from './canary.case.ts'
+import { searchFor } from './canary.helper.ts'
 
 const CANARY = 'Qk7PlantedCanary'
 const SEED = Number(process.env['PLENUM_FUZZ_SEED'] ?? Date.now() % 2 ** 31)
@@ -88,7 +88,7 @@ const SECRETS: readonly string[] = ['password', 'token', 'secret_id', 'role_id',
 
 function fieldsInSources(): Fields {
   const text = readdirSync(join(import.meta.dirname, '../../src/server'), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && /(?<!\.test|\.case)\.ts$/.test(entry.name))
+    .filter((entry) => entry.isFile() && /(?<!\.test|\.case|\.helper)\.ts$/.test(entry.name))
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))
     .join('\n')
   const names = (pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name]) => name ?? '')

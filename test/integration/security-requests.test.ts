@@ -1,12 +1,12 @@
 /**
  * Security statements about requests (docs/security-statements.md): what a path, a verb, a header or a body may not do.
- * Runs against the embedded server, OpenBao or Vault (see target.case.ts). Where another server answers otherwise, the
+ * Runs against the embedded server, OpenBao or Vault (see target.helper.ts). Where another server answers otherwise, the
  * test says so.
  */
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openTarget, type Target } from './target.case.ts'
-import { ask, exchange, message, type WireAnswer } from './wire.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
+import { ask, exchange, message, type WireAnswer } from './wire.helper.ts'
 
 const VALUE = 'planted-behind-a-deny'
 const RUNS = Number(process.env['PLENUM_FUZZ_RUNS'] ?? 150)

@@ -1,10 +1,10 @@
 /**
  * Security statements about logins, tokens and policies (docs/security-statements.md). Runs against the embedded
- * server, OpenBao or Vault (see target.case.ts). Statements that the suite of a single endpoint tests are not repeated
+ * server, OpenBao or Vault (see target.helper.ts). Statements that the suite of a single endpoint tests are not repeated
  * here.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 let mount: string

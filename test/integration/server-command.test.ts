@@ -9,8 +9,8 @@ import { hostname, tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { sensitive, staticToken, VaultClient } from '../../src/vault/index.ts'
-import { certify } from './certificate.case.ts'
-import { launchServer, stopServer, stopServers } from './plenum-server.case.ts'
+import { certify } from './certificate.helper.ts'
+import { launchServer, stopServer, stopServers } from './plenum-server.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-server-command-'))
 afterEach(stopServers)

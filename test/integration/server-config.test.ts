@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { launchServer, type ServerProcess, stopServer, stopServers } from './plenum-server.case.ts'
+import { launchServer, type ServerProcess, stopServer, stopServers } from './plenum-server.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-server-config-'))
 afterEach(stopServers)

@@ -5,7 +5,7 @@
  * `npm run build` comes first.
  */
 import { expect, it } from 'vitest'
-import { soak } from './soak.case.ts'
+import { soak } from './soak.helper.ts'
 
 const KILLS = Number(process.env['PLENUM_KILLS'] ?? '8')
 const SEED = process.env['PLENUM_SEED']

@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { certify } from './certificate.case.ts'
-import { launchServer, type ServerProcess, stopServer, stopServers } from './plenum-server.case.ts'
+import { certify } from './certificate.helper.ts'
+import { launchServer, type ServerProcess, stopServer, stopServers } from './plenum-server.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-server-log-'))
 afterEach(stopServers)

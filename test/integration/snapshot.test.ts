@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { forged, pack, unpack } from '../../src/server/snapshot/archive.case.ts'
+import { forged, pack, unpack } from '../../src/server/snapshot/archive.helper.ts'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
 
 const SNAPSHOT = 'sys/storage/raft/snapshot'

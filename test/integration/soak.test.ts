@@ -3,7 +3,7 @@
  * the full run, and `server-kill.test.ts` runs another part. They run the built package: `npm run build` comes first.
  */
 import { expect, it } from 'vitest'
-import { soak } from './soak.case.ts'
+import { soak } from './soak.helper.ts'
 
 /** Long enough for a machine that has ten times as much work as cores. */
 const timeout = 400_000

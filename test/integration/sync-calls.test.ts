@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sensitive } from '../../src/sensitive/index.ts'
 import { writeSecret } from '../../src/vault/index.ts'
-import { type AirflowTables, endWriters, sqliteTables } from './airflow-edits.case.ts'
-import { endAll, SyncHub } from './sync-place.case.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { type AirflowTables, endWriters, sqliteTables } from './airflow-edits.helper.ts'
+import { endAll, SyncHub } from './sync-place.helper.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-sync-calls-'))
 let target: Target

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { sensitive } from '../../src/sensitive/index.ts'
 import { readSecret, writeSecret } from '../../src/vault/index.ts'
-import { badRows, change, FERNET_KEY, makeDatabase, plain } from './before-plenum-canaries.case.ts'
+import { badRows, change, FERNET_KEY, makeDatabase, plain } from './before-plenum-canaries.helper.ts'
 import {
   type Call,
   echo,
@@ -30,7 +30,7 @@ import {
   sources,
   startFront,
   usePlantedPlace,
-} from './planted-place.case.ts'
+} from './planted-place.helper.ts'
 
 usePlantedPlace()
 // A test runs up to ten commands, and the machine may be busy.

@@ -7,12 +7,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { type AirflowTables, endWriters, postgresTables, sqliteTables } from './airflow-edits.case.ts'
-import { createTables } from './airflow-tables.case.ts'
-import type { RunningDatabase } from './database-process.case.ts'
-import { startPostgres } from './postgres.case.ts'
-import { endAll, isAbout, outcomesIn, type Ran, SyncHub, type SyncLine } from './sync-place.case.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { type AirflowTables, endWriters, postgresTables, sqliteTables } from './airflow-edits.helper.ts'
+import { createTables } from './airflow-tables.helper.ts'
+import type { RunningDatabase } from './database-process.helper.ts'
+import { startPostgres } from './postgres.helper.ts'
+import { endAll, isAbout, outcomesIn, type Ran, SyncHub, type SyncLine } from './sync-place.helper.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-sync-gone-'))
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g']

@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readSecret, readSecretVersions, undeleteSecretVersion } from '../../src/vault/index.ts'
-import { type AirflowTables, endWriters, sqliteTables } from './airflow-edits.case.ts'
-import { endAll, SyncHub } from './sync-place.case.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { type AirflowTables, endWriters, sqliteTables } from './airflow-edits.helper.ts'
+import { endAll, SyncHub } from './sync-place.helper.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const KILLS = Number(process.env['PLENUM_KILLS'] ?? '6')
 const IDS = Array.from({ length: 40 }, (_, index) => `v${index}`)

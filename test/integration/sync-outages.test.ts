@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
-import { AirflowTables, endWriters, postgresTables, sqliteTables } from './airflow-edits.case.ts'
-import type { RunningDatabase } from './database-process.case.ts'
-import { startPostgres } from './postgres.case.ts'
+import { AirflowTables, endWriters, postgresTables, sqliteTables } from './airflow-edits.helper.ts'
+import type { RunningDatabase } from './database-process.helper.ts'
+import { startPostgres } from './postgres.helper.ts'
 import {
   endAll,
   freePort,
@@ -21,8 +21,8 @@ import {
   type RunningSync,
   SyncHub,
   type SyncLine,
-} from './sync-place.case.ts'
-import { openTarget, type Target } from './target.case.ts'
+} from './sync-place.helper.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-sync-outages-'))
 const X = 'variable:x'

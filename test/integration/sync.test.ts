@@ -1,5 +1,5 @@
 /**
- * `plenum sync` between a real Vault (see target.case.ts), and Airflow's tables in a real SQLite and a real PostgreSQL;
+ * `plenum sync` between a real Vault (see target.helper.ts), and Airflow's tables in a real SQLite and a real PostgreSQL;
  * always as the hub's role for sync, with the policy that `plenum apply` gave it.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -8,12 +8,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sensitive } from '../../src/sensitive/index.ts'
 import { deleteSecretVersion, listAllSecrets, writeSecret } from '../../src/vault/index.ts'
-import { type AirflowTables, endWriters, postgresTables, sqliteTables } from './airflow-edits.case.ts'
-import { makeKey } from './airflow-tables.case.ts'
-import type { RunningDatabase } from './database-process.case.ts'
-import { startPostgres } from './postgres.case.ts'
-import { endAll, isAbout, outcomesIn, SyncHub } from './sync-place.case.ts'
-import { openTarget, type Target } from './target.case.ts'
+import { type AirflowTables, endWriters, postgresTables, sqliteTables } from './airflow-edits.helper.ts'
+import { makeKey } from './airflow-tables.helper.ts'
+import type { RunningDatabase } from './database-process.helper.ts'
+import { startPostgres } from './postgres.helper.ts'
+import { endAll, isAbout, outcomesIn, SyncHub } from './sync-place.helper.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-sync-databases-'))
 let target: Target

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startTestServer } from '../../src/testing/index.ts'
-import { field, openTarget, type Target } from './target.case.ts'
+import { field, openTarget, type Target } from './target.helper.ts'
 
 let vault: Target
 beforeAll(async () => {

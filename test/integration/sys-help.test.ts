@@ -1,6 +1,6 @@
 /** Help and the OpenAPI document over the wire, on the embedded server, OpenBao or Vault alike. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 let mount: string

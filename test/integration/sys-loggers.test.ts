@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openLog } from '../../src/cli/serving/log.ts'
 import { type EmbeddedServer, startServer } from '../../src/server/index.ts'
-import { openTarget } from './target.case.ts'
+import { openTarget } from './target.helper.ts'
 
 const lines: string[] = []
 const log = openLog({

@@ -1,6 +1,6 @@
 /** Password policies over the wire, on the embedded server, OpenBao or Vault alike. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openTarget, type Target } from './target.case.ts'
+import { openTarget, type Target } from './target.helper.ts'
 
 let vault: Target
 let name: string

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, describe, expect, it, vi } from 'vitest'
 import { VaultClient } from '../../src/vault/index.ts'
-import { endWriters, sqliteTables } from './airflow-edits.case.ts'
-import { SyncHub } from './sync-place.case.ts'
-import { field } from './target.case.ts'
-import { PROJECTS, TeamsHub, useTeamsTarget } from './teams.case.ts'
+import { endWriters, sqliteTables } from './airflow-edits.helper.ts'
+import { SyncHub } from './sync-place.helper.ts'
+import { field } from './target.helper.ts'
+import { PROJECTS, TeamsHub, useTeamsTarget } from './teams.helper.ts'
 
 useTeamsTarget()
 afterAll(endWriters)

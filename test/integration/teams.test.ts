@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { importSource, silent } from '../../src/index.ts'
 import { listAllSecrets, readPolicy, writePolicy } from '../../src/vault/index.ts'
-import { TeamsHub, useTeamsTarget } from './teams.case.ts'
+import { TeamsHub, useTeamsTarget } from './teams.helper.ts'
 
 useTeamsTarget()
 const apart = () => new TeamsHub().declare().up()

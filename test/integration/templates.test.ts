@@ -1,9 +1,9 @@
 /**
  * Policies with templates, which put the caller's name or id into a path. On the embedded server, OpenBao or Vault
- * alike (see target.case.ts).
+ * alike (see target.helper.ts).
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type Target } from './target.case.ts'
+import { field, openTarget, type Target } from './target.helper.ts'
 
 let vault: Target
 let people: string

@@ -1,9 +1,9 @@
 /**
- * Tokens and token roles over the wire, on the embedded server, OpenBao or Vault alike (see target.case.ts). Where a
+ * Tokens and token roles over the wire, on the embedded server, OpenBao or Vault alike (see target.helper.ts). Where a
  * real server differs the test says so; docs/server-api.md has the reasons.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 const roles: string[] = []

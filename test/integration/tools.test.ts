@@ -1,7 +1,7 @@
-/** `sys/tools` on the wire, asked of the embedded server, OpenBao or Vault alike (target.case.ts). */
+/** `sys/tools` on the wire, asked of the embedded server, OpenBao or Vault alike (target.helper.ts). */
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 

@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
-import { removePlaces, variable, wasmPlace } from './airflow-places.case.ts'
-import { createTables, insert } from './airflow-tables.case.ts'
+import { removePlaces, variable, wasmPlace } from './airflow-places.helper.ts'
+import { createTables, insert } from './airflow-tables.helper.ts'
 
 const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-two-databases-'))

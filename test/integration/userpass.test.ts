@@ -1,9 +1,9 @@
 /**
  * The auth method `userpass` and the lockout of its users, on the embedded server, OpenBao or Vault alike (see
- * target.case.ts). Where they differ the test says so by name.
+ * target.helper.ts). Where they differ the test says so by name.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 const PASSWORD = 'correct horse'
 

@@ -1,9 +1,9 @@
 /**
- * What Plenum relies on in the API of Vault: one suite for the embedded server, OpenBao and Vault (see target.case.ts).
+ * What Plenum relies on in the API of Vault: one suite for the embedded server, OpenBao and Vault (see target.helper.ts).
  * Where a real server answers differently the test names it.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 let mount: string

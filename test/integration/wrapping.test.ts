@@ -1,5 +1,5 @@
 /**
- * Response wrapping over the wire, on the embedded server, OpenBao or Vault alike (see target.case.ts). Tests that need
+ * Response wrapping over the wire, on the embedded server, OpenBao or Vault alike (see target.helper.ts). Tests that need
  * the server's audit log or clock start an embedded server of their own.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startTestServer } from '../../src/testing/index.ts'
-import { field, openTarget, type RawAnswer, type Target } from './target.case.ts'
+import { field, openTarget, type RawAnswer, type Target } from './target.helper.ts'
 
 let vault: Target
 let mount: string

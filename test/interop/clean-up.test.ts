@@ -6,8 +6,8 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { run } from '../airflow/airflow.case.ts'
-import { prepareCompose, type Prepared } from './programs.case.ts'
+import { run } from '../airflow/airflow.helper.ts'
+import { prepareCompose, type Prepared } from './programs.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-clean-up-'))

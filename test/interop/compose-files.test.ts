@@ -10,8 +10,8 @@ import { renderComposeService } from '../../src/airflow/index.ts'
 import { filesNamed, openText } from '../../src/operations/importing/files.ts'
 import { filesOfFolder } from '../../src/operations/importing/folder.ts'
 import { readCompose } from '../../src/importers/index.ts'
-import { run } from '../airflow/airflow.case.ts'
-import { prepareCompose, type Prepared } from './programs.case.ts'
+import { run } from '../airflow/airflow.helper.ts'
+import { prepareCompose, type Prepared } from './programs.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-compose-files-'))
 

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
-import { run } from '../airflow/airflow.case.ts'
-import { CACHE, PREPARE, type Prepared, shell } from './programs.case.ts'
+import { run } from '../airflow/airflow.helper.ts'
+import { CACHE, PREPARE, type Prepared, shell } from './programs.helper.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/clients.md'), 'utf8')
 

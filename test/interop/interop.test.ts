@@ -7,11 +7,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { run } from '../airflow/airflow.case.ts'
-import { openTarget, type Target } from '../integration/target.case.ts'
-import { CLIENT_NAMES, EVERY_CLIENT, OVER_TLS, OWN } from './cases.case.ts'
-import { PREPARE, type Prepared } from './programs.case.ts'
-import { type SecureServer, startSecureServer } from './tls.case.ts'
+import { run } from '../airflow/airflow.helper.ts'
+import { openTarget, type Target } from '../integration/target.helper.ts'
+import { CLIENT_NAMES, EVERY_CLIENT, OVER_TLS, OWN } from './cases.helper.ts'
+import { PREPARE, type Prepared } from './programs.helper.ts'
+import { type SecureServer, startSecureServer } from './tls.helper.ts'
 
 /** A line of a program's output. */
 interface Report {

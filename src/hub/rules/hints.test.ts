@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { HEAD, load, messagesOf, project, type World } from '../hub-text.case.ts'
-import { connection, hub, prod, secret, variable, withVault } from './one-line.case.ts'
+import { HEAD, load, messagesOf, project, type World } from '../hub-text.helper.ts'
+import { connection, hub, prod, secret, variable, withVault } from './one-line.helper.ts'
 
 describe('hints', () => {
   const hintOf = (text: string, world: World = {}) => messagesOf(load(text, world))[0]?.hint

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { HEAD, project, type World } from '../hub-text.case.ts'
-import { connection, hub, option, prod, said, secret, variable, withVault } from './one-line.case.ts'
+import { HEAD, project, type World } from '../hub-text.helper.ts'
+import { connection, hub, option, prod, said, secret, variable, withVault } from './one-line.helper.ts'
 
 /** Hubs that come close to breaking a rule and are right. */
 const RIGHT: readonly (readonly [what: string, text: string, world?: World])[] = [

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { accessOf } from '../access.ts'
-import { HEAD, load, loaded, messagesOf, OWN_FILE } from '../hub-text.case.ts'
+import { HEAD, load, loaded, messagesOf, OWN_FILE } from '../hub-text.helper.ts'
 
 const ANALYTICS = `  analytics:
     variables: { day: monday, open: { value: x, share_with: [trading] } }

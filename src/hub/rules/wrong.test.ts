@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { LARGEST_FILE } from '../../text/index.ts'
-import { HEAD, ownFile, project, type World } from '../hub-text.case.ts'
+import { HEAD, ownFile, project, type World } from '../hub-text.helper.ts'
 import { HUB } from '../../findings/hub.ts'
 import type { FileContent } from '../file-text.ts'
-import { AT, connection, hub, option, prod, said, secret, variable, withVault } from './one-line.case.ts'
+import { AT, connection, hub, option, prod, said, secret, variable, withVault } from './one-line.helper.ts'
 
 type Case = readonly [what: string, text: string, expected: string | readonly string[], world?: World]
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { loaded, project } from '../../hub/hub-text.case.ts'
+import { loaded, project } from '../../hub/hub-text.helper.ts'
 import { SyncedObjects } from './objects.ts'
 
 const objects = new SyncedObjects(loaded(project('variables: { other: x }')))

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { LogicalError } from '../logical/index.ts'
 import { AuditBroker, type AuditEvent } from './broker.ts'
-import { auditedRequest, auditedResponse, PLANTED } from './exchange.case.ts'
+import { auditedRequest, auditedResponse, PLANTED } from './exchange.helper.ts'
 import { type AuditSink, AuditWriteError } from './line-sink.ts'
 
 const OPTIONS = { hmacAccessor: true, elideListResponses: false, logRaw: false, prefix: '' }

@@ -9,7 +9,7 @@ import {
   login,
   PLANTED,
   TOKEN,
-} from './exchange.case.ts'
+} from './exchange.helper.ts'
 import { createHasher } from './hash.ts'
 
 const hasher = createHasher(Buffer.alloc(32, 1))

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson, parseJson, stringifyJson } from '../json/index.ts'
-import { turnsDuring } from '../turns.case.ts'
+import { turnsDuring } from '../turns.helper.ts'
 import { createHasher } from './hash.ts'
 
 const salt = Buffer.alloc(32, 7)

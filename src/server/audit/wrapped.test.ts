@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { createEntries, type EntryOptions } from './entry.ts'
-import { auditedRequest, auditedResponse, PLANTED } from './exchange.case.ts'
+import { auditedRequest, auditedResponse, PLANTED } from './exchange.helper.ts'
 import { createHasher } from './hash.ts'
 
 const hasher = createHasher(Buffer.alloc(32, 1))

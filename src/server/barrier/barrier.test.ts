@@ -14,7 +14,7 @@ import {
   storedKeyOf,
   textAt,
   turn,
-} from './fixture.case.ts'
+} from './fixture.helper.ts'
 import { BarrierError, createBarrier } from './index.ts'
 
 storageSuite({

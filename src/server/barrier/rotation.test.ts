@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStorage, type Storage } from '../storage/index.ts'
 import { encryptSealed } from './cipher.ts'
-import { code, dump, gated, isZero, makeBarrier, options, put, rootKey, textAt, turn } from './fixture.case.ts'
+import { code, dump, gated, isZero, makeBarrier, options, put, rootKey, textAt, turn } from './fixture.helper.ts'
 import { createBarrier, MOST_ENCRYPTIONS } from './index.ts'
 import { decodeKeyring, encodeKeyring, isNewerKeyring, newKeyring } from './keyring.ts'
 

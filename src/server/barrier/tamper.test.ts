@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Storage } from '../storage/index.ts'
-import { code, makeBarrier, options, put, rootKey, storedKeyOf, textAt } from './fixture.case.ts'
+import { code, makeBarrier, options, put, rootKey, storedKeyOf, textAt } from './fixture.helper.ts'
 import { createBarrier } from './index.ts'
 
 describe('S46: whoever can write the disk cannot change what is read', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createMemoryStorage } from '../storage/index.ts'
-import { code, dump, gated, makeBarrier, options, put, rootKey, textAt, turn } from './fixture.case.ts'
+import { code, dump, gated, makeBarrier, options, put, rootKey, textAt, turn } from './fixture.helper.ts'
 import { createBarrier } from './index.ts'
 
 describe('terms', () => {

@@ -5,7 +5,7 @@ import { createKv2 } from '../engines/kv2/index.ts'
 import { INHERIT } from '../engines/system/index.ts'
 import { parseJson, stringifyJson } from '../json/index.ts'
 import { type JsonObject, LogicalError, type Operation } from '../logical/index.ts'
-import { createShelf, type Shelf } from '../token/shelf.case.ts'
+import { createShelf, type Shelf } from '../token/shelf.helper.ts'
 import { MountTable } from './mounts.ts'
 
 const UPGRADING = /^400 Upgrading from non-versioned to versioned data\./

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { loadTokenVectors, type TokenVector } from '../token/vectors.case.ts'
+import { loadTokenVectors, type TokenVector } from '../token/vectors.helper.ts'
 import { effectiveLeaseTtl, type LeaseTtl } from './lease-ttl.ts'
 
 function tunedOf(vector: TokenVector): { readonly tuned: LeaseTtl; readonly effective: LeaseTtl } {

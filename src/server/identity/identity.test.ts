@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { createShelf, type Shelf } from '../token/shelf.case.ts'
+import { createShelf, type Shelf } from '../token/shelf.helper.ts'
 import { Entities } from './index.ts'
 
 const BOB = { accessor: 'auth_userpass_1', alias: 'bob' }

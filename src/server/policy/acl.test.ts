@@ -5,7 +5,7 @@ import { type AccessRequest, compileAcl, type Decision } from './acl.ts'
 import { parsePolicy } from './parse.ts'
 import { comparePrecedence, matchesSegments, parsePattern, type PathPattern, patternKey } from './pattern.ts'
 import type { Policy } from './policy.ts'
-import { anyPolicies, OPERATIONS, patternText, plainPolicies, requestPath, ruleText } from './rules.case.ts'
+import { anyPolicies, OPERATIONS, patternText, plainPolicies, requestPath, ruleText } from './rules.helper.ts'
 
 const operation = fc.constantFrom(...OPERATIONS)
 const data = fc.option(fc.constantFrom<JsonObject>({ k: 'x' }, { k: 'z' }, { other: 1 }, {}), { nil: undefined })

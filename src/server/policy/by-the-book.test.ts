@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { type AccessOperation, compileAcl } from './acl.ts'
 import { parsePolicy } from './parse.ts'
 import { CAPABILITIES } from './policy.ts'
-import { OPERATIONS, patternText, requestPath, ruleText } from './rules.case.ts'
+import { OPERATIONS, patternText, requestPath, ruleText } from './rules.helper.ts'
 
 interface Rule {
   readonly path: string

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../json/json.ts'
 import { judgeParameters, type ParameterVerdict } from './parameters.ts'
 import { parsePolicy } from './parse.ts'
-import { ruleText } from './rules.case.ts'
+import { ruleText } from './rules.helper.ts'
 
 function judge(conditions: string, data: JsonObject | undefined): ParameterVerdict {
   const [rule] = parsePolicy('p', ruleText('a', ['update'], conditions)).rules

@@ -3,7 +3,7 @@ import { LogicalError } from '../logical/errors.ts'
 import type { Storage } from '../storage/storage.ts'
 import { RootPolicyError } from './acl.ts'
 import { DEFAULT_POLICY_TEXT } from './fixed.ts'
-import { ruleText } from './rules.case.ts'
+import { ruleText } from './rules.helper.ts'
 import { PolicyStore, StoredPolicyError } from './store.ts'
 
 /** Just enough of a storage for a flat folder of policies. */

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compileAcl } from './acl.ts'
 import { parsePolicy } from './parse.ts'
-import { ruleText } from './rules.case.ts'
+import { ruleText } from './rules.helper.ts'
 import type { TemplateSubject } from './template.ts'
 
 const nobody: TemplateSubject = { id: 'e-1', name: 'alice', metadata: {}, aliases: [], groups: [] }

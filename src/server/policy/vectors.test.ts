@@ -6,7 +6,7 @@ import { parsePolicy } from './parse.ts'
 import { formatPattern } from './pattern.ts'
 import type { Policy } from './policy.ts'
 import { PolicySyntaxError } from './syntax-error.ts'
-import { loadVectors, readVectorFile, type AccessVector, type Vector, type VectorFile } from './vectors.case.ts'
+import { loadVectors, readVectorFile, type AccessVector, type Vector, type VectorFile } from './vectors.helper.ts'
 
 const files = loadVectors()
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { createMessage, decrypt, encrypt, generateKey, type PrivateKey, readMessage, revokeKey } from 'openpgp'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { createRekey, createRootGeneration, encryptShares, readPgpKeys, type ShareBackup } from './index.ts'
-import { hex, make, unsealed, unsealWith } from './sealed.case.ts'
+import { hex, make, unsealed, unsealWith } from './sealed.helper.ts'
 import { combineShares } from './shares.ts'
 
 const NOW = Date.now()

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStorage, type Storage } from '../storage/index.ts'
 import { createRekey, type Rekey } from './index.ts'
-import { hex, make, refusal, type Sealed, unsealed, unsealWith } from './sealed.case.ts'
+import { hex, make, refusal, type Sealed, unsealed, unsealWith } from './sealed.helper.ts'
 
 type World = Sealed & { readonly keys: readonly Buffer[]; readonly rekey: Rekey }
 

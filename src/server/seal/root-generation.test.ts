@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { createRootGeneration, type RootGeneration } from './index.ts'
-import { hex, refusal, unsealed } from './sealed.case.ts'
+import { hex, refusal, unsealed } from './sealed.helper.ts'
 
 const TOKEN = 'hvs.abcdefghijklmnopqrstuvwx'
 const OTP = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ01'

@@ -3,7 +3,7 @@ import { combine } from 'shamir-secret-sharing'
 import { describe, expect, it } from 'vitest'
 import { LogicalError } from '../logical/index.ts'
 import { createMemoryStorage, type Storage } from '../storage/index.ts'
-import { hex, initialized, make, refusal } from './sealed.case.ts'
+import { hex, initialized, make, refusal } from './sealed.helper.ts'
 
 describe('initialisation', () => {
   it.each([

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { LogicalError } from '../logical/index.ts'
-import { initialized } from './sealed.case.ts'
+import { initialized } from './sealed.helper.ts'
 
 const SHARES = 5
 const THRESHOLD = 3

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { createMemoryStorage } from './memory.ts'
 import { compareKeys, sortKeys, type Storage, type Write } from './storage.ts'
 import { listInSlices, sortInSlices } from './in-slices.ts'
-import { turnsDuring } from '../turns.case.ts'
+import { turnsDuring } from '../turns.helper.ts'
 
 const put = (key: string): Write => ({ kind: 'put', key, value: new Uint8Array() })
 

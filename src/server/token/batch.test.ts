@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { alive, indexes, make } from './family.case.ts'
-import { createCipher, createRandom, createTokenWorld } from './shelf.case.ts'
+import { alive, indexes, make } from './family.helper.ts'
+import { createCipher, createRandom, createTokenWorld } from './shelf.helper.ts'
 
 describe('batch tokens', () => {
   it('S38: live without a store, across a restart and a key rotation', async () => {

@@ -1,8 +1,8 @@
 /** What a token keeps in its cubbyhole goes with it, however it goes. */
 import { describe, expect, it } from 'vitest'
 import type { TokenEntry } from '../logical/index.ts'
-import { commitAsked, family, make } from './family.case.ts'
-import { createTokenWorld, type TokenWorld } from './shelf.case.ts'
+import { commitAsked, family, make } from './family.helper.ts'
+import { createTokenWorld, type TokenWorld } from './shelf.helper.ts'
 import type { TokenStore } from './token-store.ts'
 
 const PATHS = ['secret/a', 'mark/a', 'secret/b/c', 'mark/b/c']

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { make } from './family.case.ts'
+import { make } from './family.helper.ts'
 import { TokenLeases } from './leases.ts'
-import { createTokenWorld, START } from './shelf.case.ts'
+import { createTokenWorld, START } from './shelf.helper.ts'
 
 describe('leases of tokens', () => {
   it('are found by the path that made the token and its id, and by nothing less', async () => {

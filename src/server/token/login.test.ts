@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { AuthGrant } from '../logical/logical.ts'
 import { type LoginOptions, planLogin } from './login.ts'
-import { createTokenWorld, START } from './shelf.case.ts'
+import { createTokenWorld, START } from './shelf.helper.ts'
 
 const GRANT: AuthGrant = {
   displayName: '',

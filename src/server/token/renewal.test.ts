@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { make } from './family.case.ts'
+import { make } from './family.helper.ts'
 import type { NewToken } from './new-token.ts'
-import { createTokenWorld, START } from './shelf.case.ts'
+import { createTokenWorld, START } from './shelf.helper.ts'
 
 describe('renewal', () => {
   const terms = { ttl: 100, maxTtl: 0, period: 0, mount: { default: 3600, max: 7200 } }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { alive, commitAsked, family, indexes, make } from './family.case.ts'
-import { createTokenWorld } from './shelf.case.ts'
+import { alive, commitAsked, family, indexes, make } from './family.helper.ts'
+import { createTokenWorld } from './shelf.helper.ts'
 
 describe('revocation', () => {
   it('S40: ends the token and all below it, and no orphan', async () => {

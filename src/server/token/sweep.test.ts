@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { alive, family, indexes, make } from './family.case.ts'
-import { createTokenWorld } from './shelf.case.ts'
+import { alive, family, indexes, make } from './family.helper.ts'
+import { createTokenWorld } from './shelf.helper.ts'
 
 describe('sweeping', () => {
   it('removes what has expired, with what is below it, and nothing else', async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { TokenEntry } from '../logical/logical.ts'
-import { alive, indexes, make } from './family.case.ts'
+import { alive, indexes, make } from './family.helper.ts'
 import { TokenRecordError } from './record.ts'
-import { createTokenWorld, START } from './shelf.case.ts'
+import { createTokenWorld, START } from './shelf.helper.ts'
 
 describe('tokens at rest', () => {
   it('S27: neither token nor accessor is stored as a key, and the token nowhere', async () => {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { base62, newAccessor, newServiceToken } from './token-text.ts'
-import { createRandom } from './shelf.case.ts'
+import { createRandom } from './shelf.helper.ts'
 
 describe('token texts', () => {
   it('have the field’s shape', () => {

@@ -11,7 +11,7 @@ import {
   type RenewalVector,
   type TokenVector,
   type TtlVector,
-} from './vectors.case.ts'
+} from './vectors.helper.ts'
 
 const SYSTEM = { default: 2_764_800, max: 2_764_800 }
 /** Any time will do: what counts is what has passed since. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { make } from './family.case.ts'
+import { make } from './family.helper.ts'
 import { TokenRecordError } from './record.ts'
-import { createTokenWorld, START, type TokenWorld } from './shelf.case.ts'
+import { createTokenWorld, START, type TokenWorld } from './shelf.helper.ts'
 import { WrappingTokens } from './wrapping.ts'
 
 const ANSWER = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonObject, LogicalResponse } from '../../logical/index.ts'
-import { bad, createAppRoleWorld, internal, MOUNT_POINT, type AppRoleWorld, wrongCredentials } from './world.case.ts'
+import { bad, createAppRoleWorld, internal, MOUNT_POINT, type AppRoleWorld, wrongCredentials } from './world.helper.ts'
 
 const WRONG = wrongCredentials as object
 

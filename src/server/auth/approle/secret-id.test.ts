@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '../../logical/index.ts'
-import { bad, createAppRoleWorld, internal, wrongCredentials } from './world.case.ts'
+import { bad, createAppRoleWorld, internal, wrongCredentials } from './world.helper.ts'
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/
 

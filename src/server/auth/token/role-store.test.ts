@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createShelf } from '../../token/shelf.case.ts'
+import { createShelf } from '../../token/shelf.helper.ts'
 import { newTokenRole, type TokenRole } from './role.ts'
 import { TokenRoleStore } from './role-store.ts'
 

@@ -7,7 +7,7 @@ import type {
   Operation,
   TokenEntry,
 } from '../../logical/index.ts'
-import { createShelf, createTokenWorld, START, type TokenWorld } from '../../token/shelf.case.ts'
+import { createShelf, createTokenWorld, START, type TokenWorld } from '../../token/shelf.helper.ts'
 import { createTokenBackend } from './index.ts'
 
 interface World extends TokenWorld {

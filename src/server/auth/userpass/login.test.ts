@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import type { LogicalResponse } from '../../logical/index.ts'
 import { hashPassword, PASSWORD_COST, passwordMatches } from './password.ts'
-import { COST, createUserpassWorld, MOUNT_POINT, PASSWORD, type UserpassWorld } from './world.case.ts'
+import { COST, createUserpassWorld, MOUNT_POINT, PASSWORD, type UserpassWorld } from './world.helper.ts'
 
 const WRONG = { code: 'invalid-credentials', message: 'invalid username or password', channel: 'bare' }
 

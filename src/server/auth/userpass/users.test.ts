@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '../../logical/index.ts'
-import { createUserpassWorld, PASSWORD } from './world.case.ts'
+import { createUserpassWorld, PASSWORD } from './world.helper.ts'
 
 const FRESH: JsonObject = {
   token_bound_cidrs: [],

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { createMemoryStorage, MarkedEntryError, openLmdbStorage, type Storage } from '../../storage/index.ts'
-import { openDriver } from './driver.case.ts'
+import { openDriver } from './driver.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-kv1-'))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -3,7 +3,7 @@ import { RawJson } from '../../json/index.ts'
 import type { LogicalResponse } from '../../logical/index.ts'
 import { createMemoryStorage, type Storage } from '../../storage/index.ts'
 import { KvStorageError } from './codec.ts'
-import { openDriver } from './driver.case.ts'
+import { openDriver } from './driver.helper.ts'
 
 /** Every entry of the key `a`, to put single ones back later. */
 const KEYS = ['meta/a', 'mark/a', 'data/a/1', 'data/a/2'] as const

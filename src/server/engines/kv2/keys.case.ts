@@ -2,7 +2,7 @@
 import { afterAll, describe, expect, it } from 'vitest'
 import { stringifyJson } from '../../json/index.ts'
 import type { Storage } from '../../storage/index.ts'
-import { type Driver, openDriver, TIME, version } from './driver.case.ts'
+import { type Driver, openDriver, TIME, version } from './driver.helper.ts'
 
 export function keysSuite(name: string, createStorage: () => Storage): void {
   const storages: Storage[] = []

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parseCustomMetadata, patchCustomMetadata } from './custom-metadata.ts'
-import { fieldsOf, openDriver } from './driver.case.ts'
+import { fieldsOf, openDriver } from './driver.helper.ts'
 import { durationText } from './answers.ts'
 
 const many = (count: number, from = 0) =>

@@ -1,7 +1,7 @@
 /** What KV version 2 answers about secrets and their versions, one test for each rule. Runs on every storage. */
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Storage } from '../../storage/index.ts'
-import { type Driver, openDriver, START, TIME, version } from './driver.case.ts'
+import { type Driver, openDriver, START, TIME, version } from './driver.helper.ts'
 
 export function secretsSuite(name: string, createStorage: () => Storage): void {
   const storages: Storage[] = []

@@ -3,9 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { python } from './airflow-places.case.ts'
-import { type Cells, createTables, encrypt, insert, makeKey } from './airflow-tables.case.ts'
-import type { RunningDatabase } from './database-process.case.ts'
+import { python } from './airflow-places.helper.ts'
+import { type Cells, createTables, encrypt, insert, makeKey } from './airflow-tables.helper.ts'
+import type { RunningDatabase } from './database-process.helper.ts'
 
 /** The tables `connection` and `variable` of one database, and methods that edit them as Airflow does. */
 export class AirflowTables {

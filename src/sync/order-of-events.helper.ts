@@ -8,7 +8,7 @@ import fc from 'fast-check'
 import type { ConflictRule } from './decide.ts'
 import { type GoneAnswer, RowsGoneError } from './gone.ts'
 import type { Passes } from './pass.ts'
-import { World } from './world.case.ts'
+import { World } from './world.helper.ts'
 
 export type Event =
   | { readonly kind: 'edit' | 'drop' | 'vault-edit' | 'vault-same' | 'vault-drop'; readonly id: number }

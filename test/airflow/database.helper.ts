@@ -4,11 +4,11 @@
  */
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startMariadb } from '../integration/mariadb.case.ts'
-import { type RunningDatabase, startPostgres } from '../integration/postgres.case.ts'
-import { type AirflowLine, environmentOf, pythonOf, run } from './airflow.case.ts'
-import { runProgram } from './program.case.ts'
-import { FERNET_KEY, LOTS } from './rows.case.ts'
+import { startMariadb } from '../integration/mariadb.helper.ts'
+import { type RunningDatabase, startPostgres } from '../integration/postgres.helper.ts'
+import { type AirflowLine, environmentOf, pythonOf, run } from './airflow.helper.ts'
+import { runProgram } from './program.helper.ts'
+import { FERNET_KEY, LOTS } from './rows.helper.ts'
 
 export const DATABASE_KINDS = ['sqlite', 'postgres', 'mariadb'] as const
 export type DatabaseKind = (typeof DATABASE_KINDS)[number]
@@ -75,7 +75,7 @@ export interface Populated {
   readonly defaults: readonly string[]
 }
 
-/** Writes every row of `rows.case.ts`, through Airflow's models, and Airflow's default connections. */
+/** Writes every row of `rows.helper.ts`, through Airflow's models, and Airflow's default connections. */
 export function populate(line: AirflowLine, home: string): Promise<Populated> {
   return fill(line, home, { lots: LOTS, defaults: true })
 }

@@ -1,4 +1,4 @@
-/** A hub of several teams on the server of `target.case.ts`, and what each of its roles can read there. */
+/** A hub of several teams on the server of `target.helper.ts`, and what each of its roles can read there. */
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +16,7 @@ import {
   verifyOpenHub,
 } from '../../src/index.ts'
 import type { Applied, OpenHub, Plan, PlanHubOptions, VerifyReport } from '../../src/index.ts'
-import { field, openTarget, type Target } from './target.case.ts'
+import { field, openTarget, type Target } from './target.helper.ts'
 
 export const PROJECTS: string = `
 trading:

@@ -2,7 +2,7 @@
 import type { ConflictRule } from './decide.ts'
 import type { AirflowRow } from './follow.ts'
 import type { GoneAnswer } from './gone.ts'
-import { KEY, MemoryVault, rowOf } from './memory-vault.case.ts'
+import { KEY, MemoryVault, rowOf } from './memory-vault.helper.ts'
 import type { Outcome } from './outcome.ts'
 import { Passes, type PassOptions } from './pass.ts'
 

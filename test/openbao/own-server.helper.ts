@@ -4,7 +4,7 @@
  * what holds for a whole server: audit devices, quotas, keys.
  */
 import { afterAll } from 'vitest'
-import { startOpenBao } from './node.case.ts'
+import { startOpenBao } from './node.helper.ts'
 
 const { address, token, stop } = await startOpenBao()
 process.env['PLENUM_TEST_VAULT_ADDR'] = address

@@ -5,8 +5,8 @@
  */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { type Ran, run, type RunOptions } from '../airflow/airflow.case.ts'
-import type { ClientName } from './cases.case.ts'
+import { type Ran, run, type RunOptions } from '../airflow/airflow.helper.ts'
+import type { ClientName } from './cases.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const environments = join(root, '.cache')

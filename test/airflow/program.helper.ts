@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type AirflowLine, pythonOf, run } from './airflow.case.ts'
+import { type AirflowLine, pythonOf, run } from './airflow.helper.ts'
 
 export interface ProgramOptions {
   /** AIRFLOW_HOME. Default: an empty folder that is removed afterwards. */

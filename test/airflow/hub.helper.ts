@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sensitive } from '../../src/sensitive/index.ts'
 import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
-import { type Ran, run } from './airflow.case.ts'
+import { type Ran, run } from './airflow.helper.ts'
 
 export interface HubFolder {
   readonly folder: string

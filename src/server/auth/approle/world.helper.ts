@@ -1,6 +1,6 @@
 /** An approle mount with its storage, its clock and its token store, for the tests here. */
 import type { Backend, JsonObject, LogicalRequest, LogicalResponse, Operation } from '../../logical/index.ts'
-import { createTokenWorld, createShelf, type Shelf, type TokenWorld } from '../../token/shelf.case.ts'
+import { createTokenWorld, createShelf, type Shelf, type TokenWorld } from '../../token/shelf.helper.ts'
 import { createAppRole } from './index.ts'
 
 export interface AppRoleWorld {

@@ -4,7 +4,7 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Json } from '../sensitive/index.ts'
-import { ABSENT, type Answer, type Asked, type FakeVault, refused, startFakeVault } from '../vault/fake-vault.case.ts'
+import { ABSENT, type Answer, type Asked, type FakeVault, refused, startFakeVault } from '../vault/fake-vault.helper.ts'
 import type { VaultClient } from '../vault/index.ts'
 
 type Data = { readonly [key: string]: Json }

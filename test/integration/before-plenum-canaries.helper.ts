@@ -8,7 +8,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import sqlite from 'node-sqlite3-wasm'
-import { type Cells, createTables, encrypt, insert, makeKey } from './airflow-tables.case.ts'
+import { type Cells, createTables, encrypt, insert, makeKey } from './airflow-tables.helper.ts'
 
 export const MARK = 'Zq7kanary'
 /** A value without special characters. */

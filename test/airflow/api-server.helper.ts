@@ -3,14 +3,14 @@
  * webserver` of 2.11, on loopback, on a free port, with one worker and everybody an administrator. Tests enter
  * connections and variables through it, as the user interface of Airflow 3 does.
  *
- * The server leads a process group of its own, which ends with `stop()` or with the test's process (child.case.ts).
+ * The server leads a process group of its own, which ends with `stop()` or with the test's process (child.helper.ts).
  */
 import { writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import type { Json } from '../../src/sensitive/index.ts'
-import { type AirflowLine, environmentOf, pythonOf } from './airflow.case.ts'
-import { freePort, startChild, until } from './child.case.ts'
-import type { Editor, Entered } from './entered.case.ts'
+import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
+import { freePort, startChild, until } from './child.helper.ts'
+import type { Editor, Entered } from './entered.helper.ts'
 
 interface Program {
   readonly arguments: (port: number) => readonly string[]

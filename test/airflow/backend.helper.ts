@@ -5,8 +5,8 @@
 import { createInterface } from 'node:readline'
 import { join } from 'node:path'
 import type { Json } from '../../src/sensitive/index.ts'
-import { type AirflowLine, environmentOf, pythonOf } from './airflow.case.ts'
-import { startChild } from './child.case.ts'
+import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
+import { startChild } from './child.helper.ts'
 
 export interface Backend {
   /** Returns the value in the form of found.py, `null` for none. Ask one question at a time. */

@@ -5,8 +5,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { connect, createServer, type Socket } from 'node:net'
-import { freePort, makeServerFolder, startServer } from '../integration/database-process.case.ts'
-import { program } from './node.case.ts'
+import { freePort, makeServerFolder, startServer } from '../integration/database-process.helper.ts'
+import { program } from './node.helper.ts'
 
 export interface Cluster {
   /** Address of the balancer. */

@@ -7,9 +7,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Json } from '../../src/sensitive/index.ts'
-import { type AirflowLine, environmentOf, pythonOf } from './airflow.case.ts'
-import { startChild } from './child.case.ts'
-import type { Editor, EnteredConnection, EnteredVariable } from './entered.case.ts'
+import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
+import { startChild } from './child.helper.ts'
+import type { Editor, EnteredConnection, EnteredVariable } from './entered.helper.ts'
 
 /** Run one command at a time. */
 export async function startCommands(line: AirflowLine, home: string): Promise<Editor> {

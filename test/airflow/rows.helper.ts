@@ -7,7 +7,7 @@
  * have these.
  */
 import * as fc from 'fast-check'
-import { connection, id, sample, text } from './generators.case.ts'
+import { connection, id, sample, text } from './generators.helper.ts'
 
 export interface ConnectionRow {
   readonly conn_id: string

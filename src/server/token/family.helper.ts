@@ -1,6 +1,6 @@
 /** Tokens to begin with, for the tests of the token store. */
 import type { NewToken } from './new-token.ts'
-import type { TokenWorld } from './shelf.case.ts'
+import type { TokenWorld } from './shelf.helper.ts'
 import type { IssuedToken, TokenStore } from './token-store.ts'
 
 export const PLAIN: NewToken = {

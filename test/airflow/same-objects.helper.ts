@@ -6,8 +6,8 @@
  */
 import { normalizeConnType } from '../../src/airflow/index.ts'
 import { canonicalJson, type Json } from '../../src/sensitive/index.ts'
-import type { AirflowLine } from './airflow.case.ts'
-import { type ProgramOptions, runProgram } from './program.case.ts'
+import type { AirflowLine } from './airflow.helper.ts'
+import { type ProgramOptions, runProgram } from './program.helper.ts'
 
 type Kind = 'connection' | 'variable'
 /** A value with its Python type, as found.py writes it. `null` for none. */

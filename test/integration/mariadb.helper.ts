@@ -6,9 +6,9 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { createConnection } from 'mysql2/promise'
-import { makeServerFolder, type RunningDatabase, type StartOptions, startServer } from './database-process.case.ts'
+import { makeServerFolder, type RunningDatabase, type StartOptions, startServer } from './database-process.helper.ts'
 
-export type { RunningDatabase } from './database-process.case.ts'
+export type { RunningDatabase } from './database-process.helper.ts'
 
 const host = '127.0.0.1'
 const user = 'plenum_admin'

@@ -7,12 +7,12 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { canonicalJson, type Json } from '../../src/sensitive/index.ts'
 import { readMetadata, type SecretMetadata, type VaultClient } from '../../src/vault/index.ts'
-import type { AirflowLine, Ran } from './airflow.case.ts'
-import { type Backend, startBackend } from './backend.case.ts'
-import { type Child, startChild, until } from './child.case.ts'
-import { type DatabaseServer, migrate } from './database.case.ts'
-import { asFound, type Editor, type Entered } from './entered.case.ts'
-import { type HubFolder, hubFolder } from './hub.case.ts'
+import type { AirflowLine, Ran } from './airflow.helper.ts'
+import { type Backend, startBackend } from './backend.helper.ts'
+import { type Child, startChild, until } from './child.helper.ts'
+import { type DatabaseServer, migrate } from './database.helper.ts'
+import { asFound, type Editor, type Entered } from './entered.helper.ts'
+import { type HubFolder, hubFolder } from './hub.helper.ts'
 
 /** How long an edit may take to reach the backend. */
 const PATIENCE_MS = 15_000

@@ -13,9 +13,9 @@ import {
   type ServerFolder,
   type StartOptions,
   startServer,
-} from './database-process.case.ts'
+} from './database-process.helper.ts'
 
-export type { RunningDatabase } from './database-process.case.ts'
+export type { RunningDatabase } from './database-process.helper.ts'
 
 const host = '127.0.0.1'
 const user = 'plenum_admin'

@@ -1,6 +1,6 @@
 /** A userpass mount with its storage, its clock and its token store, for the tests here. */
 import type { Backend, JsonObject, LogicalResponse, Operation } from '../../logical/index.ts'
-import { createShelf, createTokenWorld, type Shelf, type TokenWorld } from '../../token/shelf.case.ts'
+import { createShelf, createTokenWorld, type Shelf, type TokenWorld } from '../../token/shelf.helper.ts'
 import { createUserpass } from './index.ts'
 
 export interface UserpassWorld {

@@ -1,6 +1,6 @@
 /**
  * Connections and variables as a person enters them into Airflow, and `Editor`, the interface of the ways to do that
- * (api-server.case.ts, commands.case.ts). Each way goes through Airflow's own code, so that the rows are those that a
+ * (api-server.helper.ts, commands.helper.ts). Each way goes through Airflow's own code, so that the rows are those that a
  * real hub has.
  */
 import type { Json } from '../../src/sensitive/index.ts'

@@ -13,8 +13,8 @@ import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, expect } from 'vitest'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
 import { enableSecretsEngine } from '../../src/vault/index.ts'
-import { FERNET_KEY, hard, MARK, plain, plantSources } from './before-plenum-canaries.case.ts'
-import { filesBelow, type Search, searchFolder, searchFor } from './canary.case.ts'
+import { FERNET_KEY, hard, MARK, plain, plantSources } from './before-plenum-canaries.helper.ts'
+import { filesBelow, type Search, searchFolder, searchFor } from './canary.helper.ts'
 
 export const main: string = join(import.meta.dirname, '../../dist/cli/main.js')
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-import-canary-'))

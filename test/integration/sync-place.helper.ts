@@ -17,8 +17,8 @@ import {
   readSecretVersions,
   type SecretVersion,
 } from '../../src/vault/index.ts'
-import type { AirflowTables } from './airflow-edits.case.ts'
-import type { Target } from './target.case.ts'
+import type { AirflowTables } from './airflow-edits.helper.ts'
+import type { Target } from './target.helper.ts'
 
 const main = join(import.meta.dirname, '../../dist/cli/main.js')
 

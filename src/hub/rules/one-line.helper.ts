@@ -1,5 +1,5 @@
 /** Helpers for the tests of rules: functions that write a small hub, and one that lists the messages about it. */
-import { HEAD, load, messagesOf, project, type World } from '../hub-text.case.ts'
+import { HEAD, load, messagesOf, project, type World } from '../hub-text.helper.ts'
 
 /** `severity code at path`, without the text. */
 export function said(text: string, world: World = {}): string[] {

@@ -9,8 +9,8 @@ import { type AirflowDatabase, openAirflowDatabase, parseDsn, type RawRow } from
 import { createRowReader, readAirflowDatabase } from '../../src/importers/airflow-db/index.ts'
 import type { Reading } from '../../src/importers/found.ts'
 import { sensitive } from '../../src/sensitive/index.ts'
-import { type Cells, encrypt, type EngineName, insert, makeKey } from './airflow-tables.case.ts'
-import type { RunningDatabase } from './database-process.case.ts'
+import { type Cells, encrypt, type EngineName, insert, makeKey } from './airflow-tables.helper.ts'
+import type { RunningDatabase } from './database-process.helper.ts'
 
 /** Path of the Python interpreter itself, not of a wrapper script that looks for it. */
 export const python: string = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], {
