@@ -38,6 +38,8 @@ export interface HubDocument {
   has(path: DocPath): boolean
   /** The projects that have a file of their own, with its absolute path. */
   readonly projectFiles: ReadonlyMap<string, string>
+  /** Whether the files of some projects were left out. Default false. */
+  readonly isPartial?: boolean
 }
 
 const NO_FILES: ReadonlyMap<string, string> = new Map()

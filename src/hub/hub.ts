@@ -146,6 +146,8 @@ export interface Hub {
   readonly environments: ReadonlyMap<string, VaultTarget>
   readonly projects: readonly Project[]
   readonly entries: readonly DeclaredEntry[]
+  /** The hub was loaded for this project `alone`, and lacks entries of others. Default: it has all. */
+  readonly onlyFor?: string | undefined
 }
 
 /** An error or a warning about plenum.yaml. With an error there is no `Hub`; a warning is only shown. */

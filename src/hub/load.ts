@@ -32,13 +32,16 @@ export interface LoadOptions {
 /**
  * Whether `env` and `file` references have to lead somewhere. `unchecked` is for what needs no values: showing the
  * settings of Airflow, stopping a server. `project`: only those of this project have to. Default: `required`.
+ *
+ * With `alone`, the files of other teams may be left out. Such a hub serves only to plan and apply that project.
  */
-export type ReferenceCheck = 'required' | 'unchecked' | { readonly project: string }
+export type ReferenceCheck = 'required' | 'unchecked' | { readonly project: string; readonly alone?: boolean }
 
 export function loadHub(options: LoadOptions): HubResult {
   const { file, text, env, files, projectTexts, references = 'required' } = options
   const own = readDocument(file, typeof text === 'string' ? parseText(text) : text)
-  const document = withProjectFiles(own, { file, files, texts: projectTexts })
+  const alone = typeof references === 'object' && references.alone === true ? references.project : undefined
+  const document = withProjectFiles(own, { file, files, texts: projectTexts, alone })
   const { findings, plain } = document
   const written = plain === undefined ? undefined : readStructure(plain, document)
   if (written === undefined) return { kind: 'errors', errors: findings.errors, warnings: findings.warnings }
@@ -50,7 +53,8 @@ export function loadHub(options: LoadOptions): HubResult {
   // A team is not told what another one could do better in its own file.
   const others = new Set([...document.projectFiles].flatMap(([name, path]) => (name === project ? [] : path)))
   const warnings = findings.warnings.filter(({ at }) => project === undefined || !others.has(at.file))
-  return errors.length > 0 ? { kind: 'errors', errors, warnings } : { kind: 'hub', hub: draft.hub, warnings }
+  const hub = document.isPartial === true ? { ...draft.hub, onlyFor: alone } : draft.hub
+  return errors.length > 0 ? { kind: 'errors', errors, warnings } : { kind: 'hub', hub, warnings }
 }
 
 /** Stand-ins for what is missing or wrong at the top, so that the rest can be checked. Never part of a result. */

@@ -8,6 +8,7 @@ import { type HubDocument, type ParsedText, parseText, readDocument } from './do
 import type { HubFiles } from './env-layers.ts'
 import { readHubText } from './hub-text.ts'
 import { type Complaint, type DocPath, Findings, type Spot } from './messages.ts'
+import { projectsNeeded, standsAlone } from './project-alone.ts'
 import { KNOWN_KEYS } from './schema.ts'
 import { isMapping, type Mapping } from './value.ts'
 
@@ -17,6 +18,8 @@ export interface ProjectFileSources {
   readonly files: HubFiles
   /** Texts that count in place of what lies on the disk, by absolute path. */
   readonly texts?: ReadonlyMap<string, ParsedText> | undefined
+  /** Where teams are apart: the project that is worked on. The files of others are left out if it can do without. */
+  readonly alone?: string | undefined
 }
 
 /** The document as it is when no project has a file of its own. */
@@ -25,8 +28,17 @@ export function withProjectFiles(document: HubDocument, sources: ProjectFileSour
   const projects = isMapping(plain) ? plain['projects'] : undefined
   if (!isMapping(plain) || !isMapping(projects)) return document
   const reader = new ProjectFileReader(document, sources)
-  const whole = Object.fromEntries(Object.entries(projects).map(([name, one]) => [name, reader.read(name, one)]))
-  return reader.found.size === 0 ? document : joined(document, { ...plain, projects: whole }, reader.found)
+  const alone = plain['teams'] === 'apart' ? sources.alone : undefined
+  const needed = alone === undefined ? undefined : projectsNeeded(plain, alone)
+  const whole = Object.fromEntries(
+    Object.entries(projects).map(([name, one]) => [name, reader.read(name, one, needed?.has(name) ?? true)]),
+  )
+  const { unread } = reader
+  const isPartial = alone !== undefined && unread.size > 0 && standsAlone(whole, alone, [...unread.values()])
+  if (!isPartial) for (const name of unread.keys()) whole[name] = reader.read(name, projects[name] ?? null, true)
+  return reader.found.size === 0
+    ? document
+    : { ...joined(document, { ...plain, projects: whole }, reader.found), isPartial }
 }
 
 /** This key stays in plenum.yaml, because it decides which folders of Vault the project gets. */
@@ -35,7 +47,7 @@ const VAULT_NAME = 'vault_name'
 /** A project's own file. */
 interface Part {
   readonly file: string
-  /** Undefined when the file cannot be used at all. */
+  /** Undefined when the file cannot be used at all, or is not needed. */
   readonly document: HubDocument | undefined
 }
 
@@ -72,6 +84,8 @@ function joined(document: HubDocument, plain: Json, parts: ReadonlyMap<string, P
 
 class ProjectFileReader {
   readonly found = new Map<string, Part>()
+  /** The texts of the files that were not parsed, by project. */
+  readonly unread = new Map<string, string>()
   readonly #document: HubDocument
   readonly #sources: ProjectFileSources
 
@@ -81,7 +95,7 @@ class ProjectFileReader {
   }
 
   /** What the project declares: as it is written, or what its own file has. */
-  read(name: string, written: Json): Json {
+  read(name: string, written: Json, isNeeded: boolean): Json {
     if (!isMapping(written) || !Object.hasOwn(written, 'file')) return written
     const { findings } = this.#document
     const { file: named } = written
@@ -89,21 +103,21 @@ class ProjectFileReader {
     for (const key of Object.keys(written))
       if (key !== 'file' && key !== VAULT_NAME) findings.errorAtKey(['projects', name, key], BESIDE_FILE)
     const file = typeof named === 'string' && named !== '' ? resolve(dirname(this.#sources.file), named) : undefined
-    const other = [...this.found].find(([, part]) => part.file === file)?.[0]
+    const other = [...this.found].find(([one, part]) => one !== name && part.file === file)?.[0]
     const complaint = file === undefined ? NO_PATH : other === undefined ? undefined : takenBy(other)
     if (file === undefined || complaint !== undefined) {
       this.found.set(name, { file: '', document: undefined })
       findings.error({ path, on: 'value' }, complaint ?? NO_PATH)
       return {}
     }
-    const document = this.#open(file, name)
+    const document = this.#open(file, name, isNeeded)
     this.found.set(name, { file, document })
     const { [VAULT_NAME]: vaultName } = written
     const content = document === undefined ? {} : contentOf(document, name)
     return vaultName === undefined ? content : { ...content, [VAULT_NAME]: vaultName }
   }
 
-  #open(file: string, name: string): HubDocument | undefined {
+  #open(file: string, name: string, isNeeded: boolean): HubDocument | undefined {
     const { files, texts } = this.#sources
     const { findings } = this.#document
     const above = ['projects', name]
@@ -116,8 +130,9 @@ class ProjectFileReader {
       return undefined
     }
     const read = readHubText(file, bytes)
-    if (read.kind === 'text') return readDocument(file, parseText(read.text), above)
-    findings.add(read.error)
+    if (read.kind !== 'text') findings.add(read.error)
+    else if (isNeeded) return readDocument(file, parseText(read.text), above)
+    else this.unread.set(name, read.text)
     return undefined
   }
 }

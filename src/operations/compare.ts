@@ -7,8 +7,8 @@ import { type HubAccess, hubOfProject, type ResolvedEntry } from '../hub/index.t
 import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers } from '../plan/index.ts'
 import { fingerprintKey } from '../sensitive/index.ts'
 import type { VaultClient } from '../vault/index.ts'
-import type { OpenHub } from './open-hub.ts'
-import { beginStep, type Observer } from './observer.ts'
+import { type OpenHub, openHub } from './open-hub.ts'
+import { beginStep, type Observer, silent } from './observer.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameWalls } from './team-guards.ts'
 
 export interface ComparisonOptions {
@@ -28,6 +28,16 @@ export interface ComparisonOptions {
 }
 
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
+  const { onlyFor, file } = hub.hub
+  if (onlyFor !== undefined && onlyFor !== options.project)
+    throw new RangeError(`this hub was opened for project ${onlyFor} alone, and a plan would delete what others have`)
+  const plan = await compare(hub, options)
+  if (onlyFor === undefined || plan.changes.every(({ action }) => action !== 'delete')) return plan
+  // Only the files of other teams say whether one has taken the entry over, or copies a value from it.
+  return compare(openHub({ hub: file, environment: hub.environment }, silent, { project: onlyFor }), options)
+}
+
+async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const { access, resolved, client, overwrite, observer, signal, partial = false, project } = options
   const key = fingerprintKey()
   const desired = desiredState(hub.hub, access, resolved, key)

@@ -95,9 +95,9 @@ export function openHub(options: HubOptions, observer: Observer, references: Ref
   return openHubText(found, readHubFile(found.file), options, observer, references)
 }
 
-/** The references that work on this project needs, or on the whole hub when there is none. */
+/** The references that a plan of this project needs, or of the whole hub when there is none. */
 export function referencesOf(project: string | undefined): ReferenceCheck {
-  return project === undefined ? 'required' : { project }
+  return project === undefined ? 'required' : { project, alone: true }
 }
 
 /** Like `openHub`, for texts that are not written to their files yet. @throws {ProblemsError} */

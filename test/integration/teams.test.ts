@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { importSource, silent } from '../../src/index.ts'
+import { importSource, openHub, planHub, silent } from '../../src/index.ts'
 import { listAllSecrets, readPolicy, writePolicy } from '../../src/vault/index.ts'
 import { TeamsHub, useTeamsTarget } from './teams.helper.ts'
 
@@ -98,6 +98,28 @@ describe("a team's pipeline", () => {
     })
     expect(await hub.read('connections/analytics/prices')).toMatchObject({ host: 'quotes' })
     expect(await hub.read('variables/trading/symbols')).toBe(404)
+  })
+
+  it('does without the files of others, until an id or a deletion concerns them', async () => {
+    const hub = new TeamsHub().declare({
+      projects: '{ trading: { file: trading.yaml }, analytics: { file: analytics.yaml } }',
+    })
+    const write = (team: string, variables: string) =>
+      writeFileSync(join(hub.folder, `${team}.yaml`), `owner: ${team}\nvariables: { ${variables} }`)
+    const open = () => openHub({ hub: hub.folder, environment: 'dev' }, silent, { project, alone: true })
+    const doing = { observer: silent, signal: AbortSignal.timeout(60_000) }
+    write('trading', 'a: x, b: x, c: x')
+    write('analytics', 'day: monday')
+    await hub.up()
+    write('analytics', 'day: [')
+    expect((await planHub(open(), { ...doing, project })).changes).toEqual([])
+    await expect(planHub(open(), doing)).rejects.toThrow('opened for project trading alone')
+    write('analytics', '"b": x')
+    expect(open).toThrow('two projects declare this id')
+    write('trading', 'a: x')
+    expect((await planHub(open(), { ...doing, project })).changes).toMatchObject([
+      { action: 'delete', address: 'variable:c' },
+    ])
   })
 
   it('leaves the copies of others in its folder alone', async () => {
