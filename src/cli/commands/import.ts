@@ -13,6 +13,7 @@ import type { Observer, OperationEvent } from '../../operations/observer.ts'
 import { shown } from '../../operations/open-hub.ts'
 import { applySummary, notDoneLines, problemLines } from '../apply-words.ts'
 import type { Positional } from '../command-tree.ts'
+import { keepHeapTight } from '../heap.ts'
 import { modeOf } from '../importing/mode.ts'
 import { proofLines, proofSummary, translationWarning } from '../importing/outcome.ts'
 import { checkReportFile, tellSelection, writeReport } from '../importing/report.ts'
@@ -29,6 +30,7 @@ export async function importCommand(
 ): Promise<number> {
   const mode = modeOf(options)
   checkReportFile(options)
+  keepHeapTight()
   if (mode === 'finish' || mode === 'undo') {
     const command =
       mode === 'finish'
