@@ -24,6 +24,8 @@ const SUPPORTED_NODE = '24'
  * - every version of Airflow's tables on every database: this is SQL through drivers in plain JavaScript.
  *   `airflow-db-tls` (PostgreSQL, MariaDB) and `import` (SQLite) test on both that the drivers connect;
  * - large numbers of names and fields: this is text in plain JavaScript;
+ * - what Plenum decides and says about a hub, in suites that start many commands: `transcripts`, `canary`,
+ *   `sync-canary` and `library` run the same commands and operations on both;
  * - how npm installs the package: npm runs on the Node of this machine in both cases.
  * Everything else runs on both: servers, TLS, commands with all their output, the published package.
  */
@@ -45,6 +47,16 @@ const NOT_TWICE = [
   'airflow-db-sqlite',
   'names-fuzz',
   'teams-moves',
+  'environments',
+  'hints',
+  'import-canary',
+  'import-spellings',
+  'looks',
+  'sync',
+  'sync-calls',
+  'sync-gone',
+  'teams',
+  'two-databases',
   'install',
   'security-canaries',
 ]
