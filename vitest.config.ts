@@ -26,6 +26,7 @@ const ALSO_OPENBAO = [
   'kv1',
   'leases',
   'names-fuzz',
+  'people-policies',
   'projects',
   'rotate',
   'security-requests',

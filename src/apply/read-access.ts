@@ -3,7 +3,15 @@
  * hub's mark. A role has no place for a mark, and is Plenum's when each of its policies is.
  */
 import { mapBounded } from '../concurrency/index.ts'
-import { type Hub, namePrefix, placeOfRole, POLICY_MARK, roleIdOf } from '../hub/index.ts'
+import {
+  type Hub,
+  isGrantPolicy,
+  namePrefix,
+  personPolicyPrefix,
+  placeOfRole,
+  POLICY_MARK,
+  roleIdOf,
+} from '../hub/index.ts'
 import { type ActualSettings, addressOf, idOf } from '../plan/index.ts'
 import type { Json } from '../sensitive/index.ts'
 import { listPolicies, listRoles, readPolicy, readRole, type VaultClient } from '../vault/index.ts'
@@ -19,8 +27,9 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
   return Array.isArray(policies) ? (policies as readonly Json[]).filter((name) => typeof name === 'string') : []
 }
 
+/** What people have is no part of a plan: `publish.ts` and `plenum people` write it. */
 function isOfHub(hub: Hub, name: string): boolean {
-  return name.startsWith(namePrefix(hub))
+  return name.startsWith(namePrefix(hub)) && !isGrantPolicy(hub, name) && !name.startsWith(personPolicyPrefix(hub))
 }
 
 export async function readPolicies(

@@ -30,6 +30,10 @@ export const APPLY = {
     happened: 'the Airflow of `--airflow` gets something else than Plenum does with the same role',
     mend: 'start it with the settings that `plenum airflow config` prints, and remove those that the message names',
   },
+  'apply-left-to-operator': {
+    happened: 'warning: this token may not write what the web page and its people need; everything else goes on',
+    mend: 'let the operator run `plenum apply` once',
+  },
   'apply-no-prompt': {
     happened: 'Plenum has to ask for a value, but there is no terminal',
     mend: 'run `plenum apply` on a terminal, or write the value into Vault yourself',

@@ -216,8 +216,8 @@ export function mayRead(exact: string, why: string): PolicyRule {
 }
 
 /** The rights on an entry, for each part of the KV API that leads to it. */
-type OnEntries = readonly (Pick<PolicyRule, 'capabilities' | 'parameters' | 'why'> & {
-  readonly api: 'data' | 'metadata' | 'delete' | 'undelete' | 'destroy'
+export type OnEntries = readonly (Pick<PolicyRule, 'capabilities' | 'parameters' | 'why'> & {
+  readonly api: 'data' | 'metadata' | 'delete' | 'undelete' | 'destroy' | 'subkeys' | 'detailed-metadata'
 })[]
 
 export const CI_ON_ENTRIES: OnEntries = [

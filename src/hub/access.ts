@@ -32,6 +32,14 @@ import {
 import type { Hub, PlatformLogin, VaultTarget } from './hub.ts'
 import { SHARED, vaultNameOf } from './layout.ts'
 import { teamCiRules } from './team-ci-policy.ts'
+import {
+  catalogRules,
+  ciRulesForPeople,
+  grantPolicy,
+  grantRules,
+  grantsOf,
+  operatorRulesForPeople,
+} from './people-policies.ts'
 import { admissionSettings } from './platform-login.ts'
 import { policyText, type PolicyRule } from './policy-text.ts'
 import { roleSettings, SETTING_NAMES, tokenSettings } from './role-settings.ts'
@@ -90,6 +98,17 @@ export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
   const mounts = platformMethods({ roles }).map(({ mount }) => mount)
   const policies = new Map(roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts)] as const))
   return { authMount: AUTH_MOUNT, policies, roles }
+}
+
+/** The policies for people, from name to HCL text. No role has them, and no plan compares them. */
+export function grantPolicies(hub: Hub): Map<string, string> {
+  const mark = POLICY_MARK(hub).replace(/^# /, '')
+  return new Map(
+    grantsOf(hub).map((grant) => [
+      grantPolicy(hub, grant),
+      policyText([mark, `people who may ${grant.right} ${grant.project ?? 'all projects'}`], grantRules(hub, grant)),
+    ]),
+  )
 }
 
 function purposesOf({ teams, projects }: Hub): RolePurpose[] {
@@ -179,14 +198,20 @@ function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [
     case 'team-ci': {
       const readers = [roleName(hub, { ...purpose, kind: 'team' }), roleName(hub, { ...purpose, kind: 'project' })]
       const rules = teamCiRules(hub, purpose.project, { own: roleName(hub, purpose), readers, mounts })
-      return [`the pipeline of project ${purpose.project}`, [...rules, ...layoutRules(hub)]]
+      return [
+        `the pipeline of project ${purpose.project}`,
+        [...rules, ...layoutRules(hub), ...catalogRules(hub, purpose.project, ['create', 'read', 'update'])],
+      ]
     }
     case 'ci':
       return ['a pipeline that runs plenum plan and plenum apply', rulesOfCi(hub, mounts)]
     case 'sync':
       return ['plenum sync: what people change in Airflow', [...syncRules(hub), ...layoutRules(hub)]]
     case 'operator':
-      return ['a person who runs the hub', [...operatorRules(hub), ...platformRoleRules(hub, mounts, 'write')]]
+      return [
+        'a person who runs the hub',
+        [...operatorRules(hub), ...platformRoleRules(hub, mounts, 'write'), ...operatorRulesForPeople(hub)],
+      ]
   }
 }
 
@@ -199,5 +224,5 @@ function rulesOfCi(hub: Hub, mounts: readonly string[]): PolicyRule[] {
   const writable = purposesOf(hub)
     .filter(({ kind }) => kind !== 'ci' && kind !== 'sync' && kind !== 'operator')
     .map((purpose) => roleName(hub, purpose))
-  return [...ciRules(hub, writable, SETTING_NAMES), ...platformRoleRules(hub, mounts, 'read')]
+  return [...ciRules(hub, writable, SETTING_NAMES), ...platformRoleRules(hub, mounts, 'read'), ...ciRulesForPeople(hub)]
 }

@@ -13,6 +13,7 @@ export { namePrefix } from './access-policies.ts'
 export {
   accessOf,
   folderOfPolicy,
+  grantPolicies,
   type HubAccess,
   type HubRole,
   layoutPolicies,
@@ -110,3 +111,15 @@ export { placeOfRole, roleIdOf, type RolePlace, rolePlaceOf } from './role-place
 export { isProjectName, PROJECT_NAME_FORM } from './rules/names.ts'
 export type { WrittenHub } from './written.ts'
 export { KUBERNETES_TOKEN } from './platform-login-schema.ts'
+export { catalogOf } from './catalog.ts'
+export { catalogFolder, catalogPath } from './catalog-format.ts'
+export {
+  type Grant,
+  grantPolicy,
+  grantsOf,
+  isGrantPolicy,
+  peopleMount,
+  personPolicyPrefix,
+  type Right,
+  singlePathsOf,
+} from './people-policies.ts'

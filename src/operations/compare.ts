@@ -9,6 +9,7 @@ import { fingerprintKey } from '../sensitive/index.ts'
 import type { VaultClient } from '../vault/index.ts'
 import { type OpenHub, openHub } from './open-hub.ts'
 import { beginStep, type Observer, silent } from './observer.ts'
+import { withoutOperatorsPart } from './publish.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameWalls } from './team-guards.ts'
 
 export interface ComparisonOptions {
@@ -63,14 +64,15 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     if (!partial) {
       const plan = makePlan(desired, actual, { overwrite, shadowing: shadowsOf(hub.hub, hub.env, hub.files) })
       if (options.atOnce !== true) requireNoInterruption(hub.hub, plan)
-      return plan
+      return await withoutOperatorsPart(hub.hub, plan, actual, options)
     }
     const wanted = new Set<string>(desired.map(({ address }) => address))
-    return makePlan(
+    const plan = makePlan(
       desired,
       actual.filter(({ address }) => wanted.has(address)),
       { overwrite, shadowing: [] },
     )
+    return await withoutOperatorsPart(hub.hub, plan, actual, options)
   } finally {
     progress.end()
   }

@@ -12,6 +12,7 @@ import { CommandError } from './failure.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 import { equipReaders } from './equip-readers.ts'
 import type { Endpoint } from './endpoint.ts'
+import { publishAfter } from './publish.ts'
 import { leftAloneOf, type UpReport } from './up-report.ts'
 import { verifyWithCredentials } from './verify-roles.ts'
 import { type Approve, type Observer, warn } from './observer.ts'
@@ -37,6 +38,7 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
   if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
   const apply = idle ? NOTHING_DONE : await carryOut(hub, plan, { access, resolved, client, observer, signal })
   if (signal.aborted) throw interrupted(apply)
+  await publishAfter(hub.hub, plan, apply, { client, observer, signal })
 
   const { credentials, settings } = await equipReaders(hub, access, { endpoint, client, signal })
   for (const warning of settings.warnings) warn(observer, warning)

@@ -14,6 +14,7 @@ import { type ApplyResult, carryOut, NOTHING_DONE } from './carry-out.ts'
 import { compareWithVault } from './compare.ts'
 import type { Approve, Observer } from './observer.ts'
 import { type OpenHub, requireProject } from './open-hub.ts'
+import { publishAfter } from './publish.ts'
 import { withVault } from './with-vault.ts'
 
 export interface PlanHubOptions {
@@ -80,9 +81,11 @@ export async function applyHub(hub: OpenHub, options: ApplyHubOptions): Promise<
     async work(endpoint, client) {
       const plan = await compareWithVault(hub, { ...wanted, client, overwrite, atOnce })
       observer.tell({ kind: 'planned', plan })
-      if (plan.changes.length === 0) return { plan, applied: NOTHING_DONE }
-      if (!(await approve(plan, endpoint))) return { plan, applied: undefined }
-      return { plan, applied: await carryOut(hub, plan, { ...wanted, client }) }
+      const isIdle = plan.changes.length === 0
+      if (!isIdle && !(await approve(plan, endpoint))) return { plan, applied: undefined }
+      const applied = isIdle ? NOTHING_DONE : await carryOut(hub, plan, { ...wanted, client })
+      await publishAfter(hub.hub, plan, applied, { ...wanted, client })
+      return { plan, applied }
     },
   })
 }

@@ -145,7 +145,7 @@ describe("a team's pipeline", () => {
     const hub = await apart()
     const { name, target } = hub
     const stored = await listAllSecrets(target.client, name, '', { concurrency: 4 })
-    const foreign = stored.filter((path) => !path.includes(`/${own}/`) && !ownCopies.test(path))
+    const foreign = stored.filter((path) => !`${path}/`.includes(`/${own}/`) && !ownCopies.test(path))
     expect(foreign.length).toBeGreaterThanOrEqual(3)
     const folders = ['airflow/connections', 'airflow/variables', 'projects'].flatMap((one) => [
       one,

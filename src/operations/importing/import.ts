@@ -13,6 +13,7 @@ import { type Approve, type Observer, warn } from '../observer.ts'
 import { type OpenHub, readHubFile, shown } from '../open-hub.ts'
 import { writePublicFile } from '../public-files.ts'
 import type { Endpoint } from '../endpoint.ts'
+import { publishAfter } from '../publish.ts'
 import { leftAloneOf } from '../up-report.ts'
 import { withVault } from '../with-vault.ts'
 import { type ImportPlan, planImport, type PlanImportOptions, proveImport } from './bring.ts'
@@ -70,6 +71,9 @@ export async function bringIn(opened: OpenedImport, options: BringOptions): Prom
       }
       if (signal.aborted) throw interrupted(applied)
       if (arrived.length === 0) return { applied, leftAlone, proof: [] }
+      // Otherwise `hub` has declarations that plenum.yaml has not got.
+      if (arrived.length === entries.length && options.out === undefined)
+        await publishAfter(hub.hub, plan, applied, planning)
       // The proof is made with the readers' own credentials; a hub that was just made has none yet.
       await equipReaders(hub, planned.access, { endpoint, client, signal })
       const proof = await proofOf(hub, arrived, { endpoint, observer, signal })

@@ -1,0 +1,46 @@
+/** Makes a project's catalog from its declarations. Pure. */
+import { relative } from 'node:path'
+import type { Catalog, CatalogEntry } from './catalog-format.ts'
+import type { DeclaredEntry, Hub, Project } from './hub.ts'
+import { newIdsOf } from './people-policies.ts'
+
+/** In characters. With escapes and UTF-8 a part still stays below Vault's 1 MB. */
+const LARGEST_PART = 200_000
+
+/** Returns its parts, at least one. */
+export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
+  const parts: CatalogEntry[][] = [[]]
+  let size = 0
+  for (const entry of hub.entries.flatMap((one) => (one.project === name ? entryOf(hub, one) : []))) {
+    const { length } = JSON.stringify(entry)
+    if (size > 0 && size + length > LARGEST_PART) {
+      parts.push([])
+      size = 0
+    }
+    size += length
+    parts.at(-1)?.push(entry)
+  }
+  const {
+    airflow: { version, provider },
+    vault,
+    teams = 'together',
+  } = hub
+  const head = {
+    project: name,
+    vaultName,
+    owner: owner ?? null,
+    airflow: { version, provider },
+    vault,
+    teams,
+    newIds: newIdsOf(hub, name),
+  } as const
+  return parts.map((entries) => ({ format: 1, ...head, parts: parts.length, entries }))
+}
+
+function entryOf({ folder }: Hub, { project: _project, at: _at, fields, ...rest }: DeclaredEntry): CatalogEntry {
+  const named = [...fields].map(([name, one]) => [
+    name,
+    one.kind === 'file' ? { ...one, path: relative(folder, one.path) } : one,
+  ])
+  return { ...rest, fields: Object.fromEntries(named) }
+}

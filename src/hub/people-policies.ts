@@ -1,0 +1,206 @@
+/**
+ * The policies for people. Each right has one for the whole hub, and one for each project: `plenum-<hub>-edit`,
+ * `plenum-<hub>-edit-<project>`. Pure.
+ *
+ *   review    sees names, fields, versions and policies, and no value
+ *   replace   writes and deletes too
+ *   edit      reads values too
+ */
+import { entryRules, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
+import { catalogFolder, catalogPath } from './catalog-format.ts'
+import type { Hub } from './hub.ts'
+import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, vaultNameOf } from './layout.ts'
+import type { PolicyRule } from './policy-text.ts'
+
+export type Right = 'review' | 'replace' | 'edit'
+
+/** Without a project, the right is for the whole hub. */
+export interface Grant {
+  readonly right: Right
+  readonly project?: string | undefined
+}
+
+export function grantsOf({ projects }: Hub): Grant[] {
+  return [undefined, ...projects.map(({ name }) => name)].flatMap((project) =>
+    (['review', 'replace', 'edit'] as const).map((right) => ({ right, project })),
+  )
+}
+
+export function grantPolicy(hub: Hub, { right, project }: Grant): string {
+  return `${namePrefix(hub)}${right}${project === undefined ? '' : `-${vaultNameOf(hub, project)}`}`
+}
+
+/** Also true for a project that the hub no longer has. */
+export function isGrantPolicy(hub: Hub, name: string): boolean {
+  return name.startsWith(namePrefix(hub)) && /^(?:review|replace|edit)(?:-|$)/.test(name.slice(namePrefix(hub).length))
+}
+
+/** The beginning of the name of the policy with which one person sets the own password. */
+export function personPolicyPrefix(hub: Pick<Hub, 'name'>): string {
+  return `${namePrefix(hub)}person-`
+}
+
+/** The hub has a userpass method of its own, so that its operator can touch nobody else's users. Below `auth/`. */
+export function peopleMount({ name }: Pick<Hub, 'name'>): string {
+  return `plenum-${name}`
+}
+
+/** In a common folder a project owns the ids that begin with `project_<name>_`, unless another project could mean them. */
+export function newIdsOf(hub: Hub, project: string): string | null {
+  if (hub.teams === 'apart') return ''
+  const prefixOf = (name: string): string => `project_${name.replaceAll(/[.-]/g, '_')}_`
+  const others = [
+    ...hub.projects.flatMap(({ name }) => (name === project ? [] : prefixOf(name))),
+    ...hub.entries.flatMap((entry) => (entry.project === project ? [] : entry.id)),
+  ]
+  const prefix = prefixOf(project)
+  return others.some((id) => id.startsWith(prefix)) ? null : prefix
+}
+
+/** With more, a policy would near Vault's limit of 1 MB. Such a project needs folders of its own. */
+const MOST_SINGLE_PATHS = 500
+
+/** The paths that a project's policies have to name one by one. Undefined when they are too many, and are left out. */
+export function singlePathsOf(hub: Hub, project: string): string[] | undefined {
+  const prefix = newIdsOf(hub, project)
+  const paths = hub.entries
+    .filter((entry) => entry.project === project && entry.kind !== 'secret')
+    .flatMap(({ id, path, copies = [] }) => (prefix !== null && id.startsWith(prefix) ? copies : [path, ...copies]))
+  return paths.length > MOST_SINGLE_PATHS ? undefined : paths.sort()
+}
+
+export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
+  const { vault } = hub
+  const rights = ON_ENTRIES[right]
+  const prefix = namePrefix(hub)
+  const projects: PolicyRule = {
+    path: { exact: `${vault.mount}/metadata/${catalogFolder(hub.name)}` },
+    capabilities: ['list'],
+    why: 'names of the projects',
+  }
+  if (project === undefined) {
+    return [
+      projects,
+      {
+        path: { below: `${vault.mount}/data/${catalogFolder(hub.name)}` },
+        capabilities: ['read'],
+        why: 'what is declared',
+      },
+      ...entryRules(vault.mount, [vault.connections, vault.variables, vault.projects], rights),
+      ...accessRules(hub),
+    ]
+  }
+  const isApart = hub.teams === 'apart'
+  const newIds = isApart ? null : newIdsOf(hub, project)
+  return [
+    projects,
+    ...catalogRules(hub, project, ['read']),
+    ...entryRules(vault.mount, isApart ? foldersOfProject(hub, project) : [projectFolder(hub, project)], rights),
+    ...rights
+      .filter(({ api }) => api !== 'detailed-metadata')
+      .flatMap(({ api, ...rest }): PolicyRule[] => [
+        ...(newIds === null ? [] : OBJECT_KINDS).map((kind) => ({
+          ...rest,
+          path: { startingWith: `${vault.mount}/${api}/${objectFolder(vault, kind)}/${newIds}` },
+        })),
+        ...(singlePathsOf(hub, project) ?? []).map((path) => ({
+          ...rest,
+          path: { exact: `${vault.mount}/${api}/${path}` },
+        })),
+      ]),
+    mayRead(
+      `${POLICIES}/${prefix}${isApart ? `team-${vaultNameOf(hub, project)}` : 'airflow'}`,
+      'what Airflow may read',
+    ),
+  ]
+}
+
+export function catalogRules(hub: Hub, project: string, capabilities: PolicyRule['capabilities']): PolicyRule[] {
+  const first = `${hub.vault.mount}/data/${catalogPath(hub.name, vaultNameOf(hub, project))}`
+  return [{ exact: first }, { below: first }].map((path) => ({ path, capabilities, why: 'what the project declares' }))
+}
+
+/** Rights to see who may read what. A role_id alone admits nobody, and no rule here makes a secret-id. */
+function accessRules(hub: Hub): PolicyRule[] {
+  const users = `auth/${peopleMount(hub)}/users`
+  const why = 'see who has access'
+  return [
+    mayRead('sys/auth', why),
+    ...[POLICIES, ROLES, users].map((exact): PolicyRule => ({ path: { exact }, capabilities: ['list'], why })),
+    ...[`${POLICIES}/${namePrefix(hub)}`, `${ROLES}/${namePrefix(hub)}`, `${users}/`].map(
+      (startingWith): PolicyRule => ({ path: { startingWith }, capabilities: ['read'], why }),
+    ),
+  ]
+}
+
+/** What the operator needs beyond plan and apply: for the web page, and to give people access. */
+export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
+  const { mount, connections, variables, projects } = hub.vault
+  const patch = (['data', 'metadata'] as const).map((api) => ({
+    api,
+    capabilities: ['patch'] as const,
+    why: 'change single fields',
+  }))
+  return [
+    ...entryRules(mount, [connections, variables, projects], [...WITHOUT_VALUES, ...patch]),
+    {
+      path: { exact: `sys/auth/${peopleMount(hub)}` },
+      capabilities: ['create', 'read', 'update', 'sudo'],
+      why: "enable the sign-in of the hub's people",
+    },
+    {
+      path: { below: `auth/${peopleMount(hub)}/users` },
+      capabilities: ['create', 'read', 'update', 'delete', 'list'],
+      why: "the hub's people",
+    },
+  ]
+}
+
+/** What CI needs to keep catalogs and the policies for people in step with plenum.yaml. */
+export function ciRulesForPeople(hub: Hub): PolicyRule[] {
+  const capabilities = ['create', 'read', 'update'] as const
+  const { mount } = hub.vault
+  return [
+    {
+      path: { below: `${mount}/data/${catalogFolder(hub.name)}` },
+      capabilities: [...capabilities, 'delete'],
+      why: 'catalogs',
+    },
+    {
+      path: { below: `${mount}/metadata/${catalogFolder(hub.name)}` },
+      capabilities: ['list'],
+      why: 'names of catalogs',
+    },
+    ...grantsOf(hub).map((grant) => ({
+      path: { exact: `${POLICIES}/${grantPolicy(hub, grant)}` },
+      capabilities,
+      why: 'a policy for people',
+    })),
+  ]
+}
+
+const WITHOUT_VALUES: OnEntries = [
+  { api: 'subkeys', capabilities: ['read'], why: 'names of fields' },
+  { api: 'detailed-metadata', capabilities: ['list'], why: 'all versions in one list' },
+]
+
+const CHANGING: OnEntries = [
+  ...WITHOUT_VALUES,
+  {
+    api: 'metadata',
+    capabilities: ['read', 'list', 'patch'],
+    parameters: { custom_metadata: 'any' },
+    why: 'versions and marks',
+  },
+  { api: 'delete', capabilities: ['create', 'update'], why: 'soft delete' },
+  { api: 'undelete', capabilities: ['create', 'update'], why: 'take a deletion back' },
+]
+
+const ON_ENTRIES: Readonly<Record<Right, OnEntries>> = {
+  review: [...WITHOUT_VALUES, { api: 'metadata', capabilities: ['read', 'list'], why: 'versions' }],
+  replace: [...CHANGING, { api: 'data', capabilities: ['create', 'update', 'patch'], why: 'write values' }],
+  edit: [
+    ...CHANGING,
+    { api: 'data', capabilities: ['create', 'read', 'update', 'patch'], why: 'read and write values' },
+  ],
+}
