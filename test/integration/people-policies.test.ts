@@ -105,3 +105,23 @@ it('lets the CI of an older hub apply as before, and leaves the rest to the oper
   expect(await applyAs('ci')).toEqual([])
   expect(await readPolicy(client, `plenum-${hub.name}-edit-trading`)).toContain('variables/fresh')
 })
+
+it('records who wrote each version', async ({ skip }) => {
+  const hub = new TeamsHub()
+  const { target, name } = hub
+  skip(!target.embedded, 'OpenBao does not record who wrote a version')
+  await hub.declare().apply()
+  const made = await target.request('POST', 'auth/token/create', { body: { display_name: 'reporting' } })
+  const token = String(field(made, 'auth', 'client_token'))
+  const path = 'airflow/variables/trading/symbols'
+  await target.request('POST', `${name}/data/${path}`, { token, body: { data: { value: 'x' } } })
+  await target.request('POST', `${name}/delete/${path}`, { body: { versions: [2] } })
+  const root = field(await target.request('GET', 'auth/token/lookup-self'), 'data', 'display_name')
+  expect(field(await target.request('GET', `${name}/metadata/${path}`), 'data')).toMatchObject({
+    last_updated_by: { actor: root },
+    versions: {
+      1: { created_by: { actor: root, operation: 'create' } },
+      2: { created_by: { actor: 'token-reporting', operation: 'update' } },
+    },
+  })
+})

@@ -17,8 +17,9 @@ export function versionAnswer(meta: KeyMetadata, version: number): JsonObject | 
 
 export function keyAnswer(meta: KeyMetadata): JsonObject {
   const versions = object({})
-  for (const [version, { createdTime, deletionTime, destroyed }] of meta.versions) {
+  for (const [version, { createdTime, deletionTime, destroyed, createdBy }] of meta.versions) {
     versions[String(version)] = object({
+      ...(createdBy && { created_by: object(createdBy) }),
       created_time: timeText(createdTime),
       deletion_time: timeText(deletionTime),
       destroyed,
@@ -30,6 +31,7 @@ export function keyAnswer(meta: KeyMetadata): JsonObject {
     current_version: meta.currentVersion,
     custom_metadata: customMetadataAnswer(meta),
     delete_version_after: durationText(meta.deleteVersionAfter),
+    ...(meta.updatedBy && { last_updated_by: object(meta.updatedBy) }),
     max_versions: meta.maxVersions,
     oldest_version: meta.oldestVersion,
     updated_time: timeText(meta.updatedTime),

@@ -7,7 +7,8 @@
  *     meta/<path>              JSON  {"format":1,"revision":R,"current":2,"oldest":0,"created":ms,"updated":ms,
  *                                     "max_versions":0,"cas_required":false,"delete_version_after":0,
  *                                     "custom_metadata":null | [["key","value"], ...],
- *                                     "versions":[[version, created, deletion | null, destroyed, revision], ...]}
+ *                                     "versions":[[version, created, deletion | null, destroyed, revision, by], ...],
+ *                                     "by":{"actor":…}}       either `by` may be missing
  *
  *     mark/<path>              +--------+---------------------+
  *                              | 1      | R, 8 bytes          |     big-endian
@@ -23,7 +24,7 @@
  * Invariant (S46): whoever can write the disk cannot roll back one entry unnoticed. `meta` and `mark` must name the same
  * revision, and a value the revision that `meta` has for its version. All are written in one atomic commit.
  */
-import type { KeyMetadata, MountConfig, VersionMetadata } from './versions.ts'
+import type { Attribution, KeyMetadata, MountConfig, VersionMetadata } from './versions.ts'
 
 /** What is stored contradicts itself, or is of a format that this server does not know. */
 export class KvStorageError extends Error {
@@ -51,6 +52,7 @@ type StoredVersion = readonly [
   deletion: number | null,
   destroyed: boolean,
   revision: number,
+  by?: Attribution | null,
 ]
 
 interface StoredKey {
@@ -65,6 +67,7 @@ interface StoredKey {
   readonly delete_version_after: number
   readonly custom_metadata: readonly (readonly [string, string])[] | null
   readonly versions: readonly StoredVersion[]
+  readonly by?: Attribution | undefined
 }
 
 interface StoredConfig {
@@ -86,13 +89,15 @@ export function encodeMetadata(meta: KeyMetadata): Uint8Array {
     cas_required: meta.casRequired,
     delete_version_after: meta.deleteVersionAfter,
     custom_metadata: meta.customMetadata === null ? null : [...meta.customMetadata],
-    versions: Array.from(meta.versions, ([version, { createdTime, deletionTime, destroyed, revision }]) => [
+    versions: Array.from(meta.versions, ([version, { createdTime, deletionTime, destroyed, revision, createdBy }]) => [
       version,
       createdTime,
       deletionTime ?? null,
       destroyed,
       revision,
+      createdBy ?? null,
     ]),
+    by: meta.updatedBy,
   }
   return Buffer.from(JSON.stringify(stored))
 }
@@ -106,6 +111,7 @@ export function decodeMetadata(bytes: Uint8Array): KeyMetadata {
     oldestVersion: stored.oldest,
     createdTime: stored.created,
     updatedTime: stored.updated,
+    updatedBy: stored.by,
     maxVersions: stored.max_versions,
     casRequired: stored.cas_required,
     deleteVersionAfter: stored.delete_version_after,
@@ -114,8 +120,14 @@ export function decodeMetadata(bytes: Uint8Array): KeyMetadata {
   }
 }
 
-function decodeVersion([version, created, deletion, destroyed, revision]: StoredVersion): [number, VersionMetadata] {
-  return [version, { createdTime: created, deletionTime: deletion ?? undefined, destroyed, revision }]
+function decodeVersion([version, created, deletion, destroyed, revision, by]: StoredVersion): [
+  number,
+  VersionMetadata,
+] {
+  return [
+    version,
+    { createdTime: created, deletionTime: deletion ?? undefined, destroyed, revision, createdBy: by ?? undefined },
+  ]
 }
 
 export function encodeConfig(config: MountConfig): Uint8Array {

@@ -15,6 +15,7 @@ import {
   type LogicalResponse,
 } from '../../logical/index.ts'
 import { object, versionAnswer } from './answers.ts'
+import { attributed } from './attribution.ts'
 import { type Engine, KEY_PATH, type Operations } from './operations.ts'
 import type { KeyState } from './key-store.ts'
 import { isObject, mergeObject, subkeysOf } from './merge-patch.ts'
@@ -54,8 +55,10 @@ export function dataOperations(engine: Engine): Operations {
     read: (request, path) => read(engine, answers, request, path),
     update: (request, path) => write(engine, request, path),
     patch: (request, path) => patch(engine, request, path),
-    delete: async (_, path) => {
-      await engine.changeExisting(path, (meta, now) => softDelete(meta, [meta.currentVersion], now))
+    delete: async (request, path) => {
+      await engine.changeExisting(path, (meta, now) =>
+        attributed(request, meta, softDelete(meta, [meta.currentVersion], now)),
+      )
       return { kind: 'none' }
     },
   }
@@ -121,7 +124,8 @@ function isLive(meta: KeyMetadata, version: number, { now }: Engine): boolean {
   return versionState(meta, version, now()) === 'live'
 }
 
-function write(engine: Engine, { data }: LogicalRequest, path: string): Promise<LogicalResponse> {
+function write(engine: Engine, request: LogicalRequest, path: string): Promise<LogicalResponse> {
+  const { data } = request
   const document = objectField(data, 'data')
   if (document === undefined) throw invalidRequest('no data provided')
   const cas = casParameter(data)
@@ -129,11 +133,12 @@ function write(engine: Engine, { data }: LogicalRequest, path: string): Promise<
   return engine.exclusively(path, async () => {
     const meta = engine.keys.find(path)?.meta
     requireCas(checkCas(meta, engine.config.current, cas))
-    return store(engine, path, meta, text)
+    return store(engine, request, path, meta, text)
   })
 }
 
-function patch(engine: Engine, { data }: LogicalRequest, path: string): Promise<LogicalResponse> {
+function patch(engine: Engine, request: LogicalRequest, path: string): Promise<LogicalResponse> {
+  const { data } = request
   const changes = objectField(data, 'data')
   if (changes === undefined) throw invalidRequest('no data provided')
   const cas = casParameter(data)
@@ -144,17 +149,18 @@ function patch(engine: Engine, { data }: LogicalRequest, path: string): Promise<
     const found = find(engine, path, 0)
     if (found?.document === undefined) return { kind: 'gone', data: found?.metadata ?? null }
     const text = checkedText(mergeObject(fieldsOf(found.document), changes))
-    return store(engine, path, meta, text)
+    return store(engine, request, path, meta, text)
   })
 }
 
 async function store(
   engine: Engine,
+  request: LogicalRequest,
   path: string,
   meta: KeyMetadata | undefined,
   text: string,
 ): Promise<LogicalResponse> {
-  const transition = addVersion(meta, engine.config.current, engine.now())
+  const transition = attributed(request, meta, addVersion(meta, engine.config.current, engine.now()))
   await engine.keys.change(path, transition, text)
   const { next } = transition
   const answer = versionAnswer(next, next.currentVersion)

@@ -1,5 +1,6 @@
 /** `delete/`, `undelete/` and `destroy/`: single versions of a key. What is not there is passed over. */
 import { type Description, invalidRequest } from '../../logical/index.ts'
+import { attributed } from './attribution.ts'
 import { type ChangeVersions, type Engine, KEY_PATH, type Operations } from './operations.ts'
 import { versionsParameter } from './parameters.ts'
 import { destroy, softDelete, undelete } from './versions.ts'
@@ -35,10 +36,10 @@ function onVersions(
   plan: (versions: readonly number[]) => ChangeVersions,
 ): Operations {
   return {
-    update: async ({ data }, path) => {
-      const versions = versionsParameter(data)
+    update: async (request, path) => {
+      const versions = versionsParameter(request.data)
       if (versions.length === 0) throw invalidRequest(whenNone)
-      await engine.changeExisting(path, plan(versions))
+      await engine.changeExisting(path, (meta, now) => attributed(request, meta, plan(versions)(meta, now)))
       return { kind: 'none' }
     },
   }

@@ -15,7 +15,11 @@ export interface MountConfig {
   readonly deleteVersionAfter: number
 }
 
+/** `actor`, `operation` and `entity_id`, as the API shows them. Not known for what an older server wrote. */
+export type Attribution = Readonly<Record<string, string>>
+
 export interface VersionMetadata {
+  readonly createdBy?: Attribution | undefined
   readonly createdTime: number
   /** Reached: deleted. Ahead: will be. `undefined`: neither. */
   readonly deletionTime: number | undefined
@@ -41,6 +45,7 @@ export interface KeyMetadata extends KeySettings {
   readonly oldestVersion: number
   readonly createdTime: number
   readonly updatedTime: number
+  readonly updatedBy?: Attribution | undefined
   readonly versions: ReadonlyMap<number, VersionMetadata>
 }
 
