@@ -7,7 +7,7 @@
 import type { Json } from '../sensitive/index.ts'
 import type { DocPath, Findings } from './messages.ts'
 import { KNOWN_KEYS, type MappingKind } from './schema.ts'
-import { nearestWord } from './suggest.ts'
+import { nearestWord } from '../airflow/index.ts'
 import { isMapping, valueAt } from './value.ts'
 
 /** Which kind of mapping stands at this path. */

@@ -13,7 +13,7 @@ import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
 import type { Reference } from './hub.ts'
 import type { Complaint, DocPath } from './messages.ts'
 import { ENV_NAME, LENGTH_RANGE, USUAL_LENGTH } from './schema.ts'
-import { nearestWord } from './suggest.ts'
+import { nearestWord } from '../airflow/index.ts'
 
 type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']

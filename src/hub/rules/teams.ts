@@ -3,7 +3,7 @@ import type { Hub } from '../hub.ts'
 import { OBJECT_KINDS, objectFolder, OWN_ROOT, projectFolder, SHARED, teamFolders, vaultNameOf } from '../layout.ts'
 import type { Complaint } from '../messages.ts'
 import { isMeantFor } from '../readers.ts'
-import { nearestWord } from '../suggest.ts'
+import { nearestWord } from '../../airflow/index.ts'
 import { isProjectName, PROJECT_NAME_FORM } from './names.ts'
 import type { RuleContext } from './rule.ts'
 

@@ -1,4 +1,25 @@
-/** "Did you mean": the known word nearest to a misspelt one. */
+/** "Did you mean": the known ids and words that are near to a misspelt one. Pure; this file also runs in the browser. */
+
+export interface NearId {
+  readonly id: string
+  /** `case`: in upper and lower case alone. `dash`: in `-` and `_` too. `letters`: in a letter or two. */
+  readonly differs: 'case' | 'dash' | 'letters'
+}
+
+/** The nearest come first. The id itself is not among them. */
+export function nearIds(id: string, known: Iterable<string>): NearId[] {
+  const wanted = plain(id)
+  const limit = wanted.length < 5 ? 1 : 2
+  return [...new Set(known)]
+    .filter((other) => other !== id)
+    .map((other) => ({
+      other,
+      distance: other.toLowerCase() === id.toLowerCase() ? -1 : editDistance(wanted, plain(other), limit),
+    }))
+    .filter(({ distance }) => distance <= limit)
+    .sort((a, b) => a.distance - b.distance)
+    .map(({ other, distance }) => ({ id: other, differs: distance < 0 ? 'case' : distance === 0 ? 'dash' : 'letters' }))
+}
 
 /** Undefined when none is near enough to be meant. */
 export function nearestWord(word: string, known: Iterable<string>): string | undefined {
