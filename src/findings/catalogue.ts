@@ -8,6 +8,7 @@ import { FILES } from './files.ts'
 import { HUB } from './hub.ts'
 import { IMPORTING } from './importing.ts'
 import { OTHER_VAULT } from './other-vault.ts'
+import { PEOPLE } from './people.ts'
 import { RECORDS } from './records.ts'
 import { REFUSALS } from './refusals.ts'
 import { STORE } from './store.ts'
@@ -41,6 +42,7 @@ export const GROUPS: readonly Group[] = [
   group('plenum.yaml', HUB),
   group('plan, apply and verify', APPLY),
   group('Vault', VAULT),
+  group('The web page and people', PEOPLE),
   group("Airflow's forms", AIRFLOW),
   group('The embedded server: start, store, keys', STORE),
   group('The embedded server: records and policies', RECORDS),
@@ -59,6 +61,7 @@ export type FindingCode =
   | keyof typeof HUB
   | keyof typeof APPLY
   | keyof typeof VAULT
+  | keyof typeof PEOPLE
   | keyof typeof AIRFLOW
   | keyof typeof STORE
   | keyof typeof RECORDS

@@ -123,3 +123,5 @@ export {
   type Right,
   singlePathsOf,
 } from './people-policies.ts'
+export { oidcRole, personPolicy, SESSION } from './sign-in.ts'
+export type { UiHub } from './ui-format.ts'

@@ -32,7 +32,7 @@ import type { CredentialFiles, Credentials } from './credential-files.ts'
 import type { OpenHub } from './open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from './private-files.ts'
 import { prepareRunFolder } from './run-folder.ts'
-import type { Endpoint } from './endpoint.ts'
+import { type Endpoint, isLoopback } from './endpoint.ts'
 
 /** Where Airflow finds its Vault. */
 export interface AirflowEndpoint
@@ -113,10 +113,6 @@ export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoi
 
 function listensForContainers({ target }: OpenHub): boolean {
   return target.kind === 'embedded' && target.listen !== undefined
-}
-
-function isLoopback(address: string): boolean {
-  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(address).hostname)
 }
 
 /** Writes Airflow's keyword arguments with the address for containers. */

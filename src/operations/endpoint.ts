@@ -111,6 +111,10 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = process.
   }
 }
 
+export function isLoopback(address: string): boolean {
+  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(address).hostname)
+}
+
 type RemoteTarget = Extract<VaultTarget, { kind: 'remote' }>
 type Addresses = Pick<RemoteTarget, 'address'> & Partial<Pick<RemoteTarget, 'otherAddresses' | 'airflowAddress'>>
 

@@ -9,6 +9,7 @@
  *   placeToBringUp                     finds the Vault that runs, or the port for an embedded server
  *   bringUpHere, bringUpThere          do the work of `plenum up`: on a new embedded server, or on a Vault that runs
  *   bringDown                          stops the embedded server of another process
+ *   serveUi                            serves the web page, and passes its requests on to Vault
  *   importSource                       brings a source into Vault and plenum.yaml, and proves that all of it arrived
  *   cleanUpSource                      removes from the source what was brought into Vault
  *   listCleanUps, undoCleanUp          list what was removed; put it back
@@ -54,6 +55,8 @@ export {
 } from './syncing/sync.ts'
 export type { SyncOptions } from './syncing/options.ts'
 export { type FoundDeleted, type Undeleted, type UndeleteOptions, undeleteSynced } from './syncing/undelete.ts'
+export type { HandOver } from './ui/hand-over.ts'
+export { type ServedUi, serveUi, type ServeUiOptions } from './ui/serve.ts'
 export { isAllWell, type LeftAlone, type UpReport } from './up-report.ts'
 export { bringUpHere, bringUpThere, placeToBringUp, type StartedHub, type UpOptions, type UpPlace } from './up.ts'
 export { isVerified, type RealReport, type Verified, type VerifyHubOptions, verifyOpenHub } from './verify-hub.ts'

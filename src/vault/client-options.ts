@@ -76,6 +76,8 @@ export interface VaultRequestOptions {
   readonly signal?: AbortSignal | undefined
   /** Default `application/json`, for PATCH `application/merge-patch+json`. */
   readonly contentType?: string | undefined
+  /** Asks for a wrapping token in place of the answer, which is valid for so many seconds. */
+  readonly wrapSeconds?: number | undefined
   /**
    * Whether a write is sent again after a 5xx answer, which does not tell whether the write was done. Default true.
    * - false: never. The `effect` of the error tells whether the write may have been done.

@@ -177,6 +177,7 @@ export class VaultClient implements LoginTransport {
         'user-agent': 'plenum',
         ...(this.#namespace === undefined ? {} : { 'x-vault-namespace': this.#namespace }),
         ...(json === undefined ? {} : { 'content-type': options.contentType ?? defaultType }),
+        ...(options.wrapSeconds === undefined ? {} : { 'x-vault-wrap-ttl': `${options.wrapSeconds}s` }),
       },
       body: json === undefined ? undefined : exactJsonText(json),
       secrets: () => (body instanceof Sensitive ? stringsIn(body.reveal()) : []),

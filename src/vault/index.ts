@@ -98,7 +98,7 @@ export {
   type VaultHealth,
   writePolicy,
 } from './sys.ts'
-export { lookupSelf, revokeSelf, type TokenInfo } from './token.ts'
+export { createChildToken, lookupSelf, revokeSelf, type TokenInfo } from './token.ts'
 export {
   type AppRoleTokenOptions,
   appRoleToken,
@@ -109,3 +109,5 @@ export {
   staticToken,
   type TokenProvider,
 } from './token-providers.ts'
+export { Relay, type Relayed } from './relay.ts'
+export { wrapData, type Wrapped } from './wrapping.ts'

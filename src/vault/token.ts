@@ -1,6 +1,8 @@
 /** The client's own token. */
+import { type Sensitive, sensitive } from '../sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
+import type { JsonRecord } from './decode.ts'
 
 export interface TokenInfo {
   readonly accessor: string
@@ -35,4 +37,14 @@ export async function lookupSelf(client: VaultClient, signal?: AbortSignal): Pro
 /** Revokes the client's token and its children at once. A job that has logged in should do this at its end. */
 export async function revokeSelf(client: VaultClient, signal?: AbortSignal): Promise<void> {
   await ask(client, 'POST', 'auth/token/revoke-self', { signal })
+}
+
+/** Makes a token with the rights of the client's own, which ends with it. `settings` are those of `auth/token/create`. */
+export async function createChildToken(
+  client: VaultClient,
+  settings: JsonRecord,
+  signal?: AbortSignal,
+): Promise<Sensitive<string>> {
+  const { body } = await ask(client, 'POST', 'auth/token/create', { body: settings, signal })
+  return sensitive(body.at('auth').at('client_token').string())
 }

@@ -1,0 +1,117 @@
+/**
+ * Passes somebody else's request on to a Vault, and returns the answer as it came. Unlike `VaultClient` it has no token
+ * and judges no answer.
+ *
+ * Invariants: a request goes to the given addresses alone, even if a node redirects elsewhere. After a failure, another
+ * node gets the request only if it was a read or was never sent.
+ */
+import { parseAddress, parseUrl } from './address.ts'
+import type { VaultClientOptions } from './client-options.ts'
+import { VaultError, type VaultErrorCode, type VaultMethod } from './errors.ts'
+import { explainFailure } from './failures.ts'
+import { Nodes } from './nodes.ts'
+import { CONNECTIONS } from './paces.ts'
+import { isSealed } from './refusals.ts'
+import { type Answered, ExchangeError, Transport } from './transport.ts'
+
+export interface Relayed {
+  readonly method: VaultMethod
+  /** Below `/v1/`, percent-encoded. The caller has made sure that it stays there. */
+  readonly path: string
+  /** With its `?`, or empty. */
+  readonly query: string
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string | undefined
+  readonly signal: AbortSignal
+}
+
+const MOST_ANSWER_BYTES = 32 * 1024 * 1024
+
+export class Relay {
+  readonly #addresses: readonly [string, ...string[]]
+  readonly #options: Omit<VaultClientOptions, 'tokens'>
+  readonly #transport: Transport
+  readonly #nodes = new Nodes()
+
+  constructor(options: Omit<VaultClientOptions, 'tokens'>) {
+    const { address, otherAddresses = [], caCert, clientCert, clientKey, tlsServerName, skipVerify = false } = options
+    this.#addresses = [parseAddress(address), ...otherAddresses.map(parseAddress)]
+    this.#options = options
+    const tls = { caCert, clientCert, clientKey, tlsServerName, skipVerify }
+    const limits = { connections: CONNECTIONS, connectTimeoutMs: 10_000, maxResponseBytes: MOST_ANSWER_BYTES }
+    this.#transport = new Transport({ ...tls, ...limits, now: Date.now })
+  }
+
+  /** @throws {VaultError} if no node answers */
+  async pass(request: Relayed): Promise<Answered> {
+    for (let others = this.#addresses.length - 1; ; others -= 1) {
+      const address = await this.#servingAddress()
+      try {
+        const answered = await this.#follow(address, request)
+        if (answered.status >= 500) this.#nodes.leave(address)
+        if (others === 0 || !isSealed(answered)) return answered
+      } catch (error) {
+        if (!(error instanceof ExchangeError)) throw error
+        this.#nodes.leave(address)
+        const isHarmless = !error.sent || request.method === 'GET'
+        if (others > 0 && isHarmless && error.kind === 'failed') continue
+        const { code, text } = this.#explain(error)
+        const message = `cannot reach Vault at ${address}: ${text}${isHarmless ? '' : '; the write may have been done'}`
+        throw new VaultError(code, message, { ...request, address }, { effect: isHarmless ? 'none' : 'unknown' })
+      }
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#transport.close()
+  }
+
+  async #follow(address: string, request: Relayed): Promise<Answered> {
+    const answered = await this.#send(address, request)
+    if (answered.location === undefined) return answered
+    const origin = parseUrl(answered.location)?.origin
+    const active = this.#addresses.find((one) => one !== address && new URL(one).origin === origin)
+    this.#nodes.leave(address)
+    const second = active === undefined ? answered : await this.#send(active, request)
+    if (second.location === undefined) return second
+    const message = `Vault at ${address} redirects to an address that is not declared as one of its nodes`
+    throw new VaultError('vault-unreachable', message, { ...request, address })
+  }
+
+  #send(address: string, { path, query, headers, ...rest }: Relayed): Promise<Answered> {
+    const { origin, pathname } = new URL(`${address}/v1/`)
+    const { namespace } = this.#options
+    return this.#transport.exchange({
+      ...rest,
+      origin,
+      path: `${pathname}${path}${query}`,
+      headers: {
+        ...headers,
+        'x-vault-request': 'true',
+        ...(namespace === undefined ? {} : { 'x-vault-namespace': namespace }),
+      },
+    })
+  }
+
+  async #servingAddress(): Promise<string> {
+    if (this.#addresses.length === 1) return this.#addresses[0]
+    return this.#nodes.current(this.#addresses, async (address, signal) => {
+      const { origin, pathname: path } = new URL(`${address}/v1/sys/health`)
+      try {
+        return (await this.#transport.exchange({ origin, path, method: 'GET', headers: {}, body: undefined, signal }))
+          .status
+      } catch (error) {
+        // If every node is silent, the request itself fails in the same way and says why.
+        if (error instanceof ExchangeError) return undefined
+        throw error
+      }
+    })
+  }
+
+  #explain({ kind, cause, sent }: ExchangeError): { readonly code: VaultErrorCode; readonly text: string } {
+    if (kind === 'aborted') return { code: 'vault-timeout', text: 'it did not answer in time' }
+    if (kind === 'too-large')
+      return { code: 'vault-too-large', text: `its answer has more than ${MOST_ANSWER_BYTES} bytes` }
+    return explainFailure(cause, sent, this.#options.addressFrom)
+  }
+}

@@ -1,0 +1,23 @@
+/** Response wrapping: Vault keeps data behind a token that can be used once. */
+import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { ask } from './ask.ts'
+import type { VaultClient } from './client.ts'
+
+export interface Wrapped {
+  readonly token: Sensitive<string>
+  /** Unix ms, by the server's clock. */
+  readonly expiresAt: number
+}
+
+/** Vault's `default` policy allows this. The wrapping token outlives the token that made it. */
+export async function wrapData(
+  client: VaultClient,
+  data: Sensitive<Json>,
+  wrapSeconds: number,
+  signal?: AbortSignal,
+): Promise<Wrapped> {
+  const { body } = await ask(client, 'POST', 'sys/wrapping/wrap', { body: data, wrapSeconds, signal })
+  const info = body.at('wrap_info')
+  const expiresAt = info.at('creation_time').time() + info.at('ttl').count() * 1000
+  return { token: sensitive(info.at('token').string()), expiresAt }
+}
