@@ -1,6 +1,7 @@
 /** Reads what Vault has, for the plan, and carries a plan out. */
 export { type ApplyOptions, applyPlan } from './apply.ts'
 export { ApplyError, type ApplyErrorCode } from './errors.ts'
+export { isMarkedPolicy } from './read-access.ts'
 export { readActual, type ReadActualOptions } from './read-actual.ts'
 export type { ApplyReport, ChangeResult } from './report.ts'
 export { readLayout } from './read-layout.ts'

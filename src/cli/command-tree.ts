@@ -6,6 +6,7 @@
 import { Argument, Option } from 'commander'
 import { parseMebibytes, parsePort, several } from './arguments.ts'
 import { IMPORT_COMMAND } from './importing/spec.ts'
+import { PEOPLE_COMMAND, UI_COMMAND } from './people/spec.ts'
 import { SYNC_COMMAND } from './syncing/spec.ts'
 import type { Screen } from './screen.ts'
 
@@ -98,6 +99,8 @@ export const COMMANDS: readonly CommandSpec[] = [
   },
   IMPORT_COMMAND,
   SYNC_COMMAND,
+  UI_COMMAND,
+  PEOPLE_COMMAND,
   {
     name: 'verify',
     summary: 'make every declared look-up as Airflow makes it',

@@ -14,6 +14,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
     ...vaultLines(report),
     ...applyLines(report, paint),
     ...verifyLines(report, paint),
+    ...block('page', ['`plenum ui` shows the hub in your browser']),
     '',
     ...(report.teams === undefined ? airflowLines(report) : teamLines(report.teams)),
   ].join('\n')

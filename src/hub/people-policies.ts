@@ -153,6 +153,16 @@ export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
       capabilities: ['create', 'read', 'update', 'delete', 'list'],
       why: "the hub's people",
     },
+    {
+      path: { startingWith: `sys/leases/lookup/auth/${peopleMount(hub)}/login` },
+      capabilities: ['list', 'sudo'],
+      why: 'who of them is signed in',
+    },
+    {
+      path: { below: `sys/leases/revoke-prefix/auth/${peopleMount(hub)}/login` },
+      capabilities: ['update', 'sudo'],
+      why: "end a person's sessions",
+    },
   ]
 }
 

@@ -10,6 +10,8 @@
  *   bringUpHere, bringUpThere          do the work of `plenum up`: on a new embedded server, or on a Vault that runs
  *   bringDown                          stops the embedded server of another process
  *   serveUi                            serves the web page, and passes its requests on to Vault
+ *   listPeople                         lists who has access
+ *   changePerson, changeGroup          give, change and take the access of a person, or of a group of OIDC
  *   importSource                       brings a source into Vault and plenum.yaml, and proves that all of it arrived
  *   cleanUpSource                      removes from the source what was brought into Vault
  *   listCleanUps, undoCleanUp          list what was removed; put it back
@@ -43,6 +45,11 @@ export {
   planHub,
   type PlanHubOptions,
 } from './plan-and-apply.ts'
+export type { AccessChange } from './people/grants.ts'
+export { changeGroup, type GroupOptions } from './people/group.ts'
+export { type Holder, listPeople, type People } from './people/list.ts'
+export { changePerson, type PersonChange, type PersonChanged, type PersonOptions } from './people/person.ts'
+export type { AccessChanged, AccessOptions, PeopleOptions } from './people/steps.ts'
 export type { Endpoint } from './endpoint.ts'
 export {
   type Following,

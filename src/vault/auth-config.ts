@@ -8,3 +8,14 @@ export async function isAuthConfigured(client: VaultClient, mount: string, signa
   const { status } = await ask(client, 'GET', `auth/${encodeFolder(mount)}/config`, { signal })
   return status !== 404
 }
+
+/** The role that an OIDC method uses for a login that names none. */
+export async function readDefaultRole(
+  client: VaultClient,
+  mount: string,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  const { status, body } = await ask(client, 'GET', `auth/${encodeFolder(mount)}/config`, { signal })
+  const name = status === 404 ? undefined : body.at('data').at('default_role').optional()?.string()
+  return name === '' ? undefined : name
+}

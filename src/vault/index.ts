@@ -25,7 +25,7 @@ export {
   type SecretIdInfo,
   writeRole,
 } from './approle.ts'
-export { isAuthConfigured } from './auth-config.ts'
+export { isAuthConfigured, readDefaultRole } from './auth-config.ts'
 export { type CertificateFiles, type ClientCertificates, readCertificates } from './certificates.ts'
 export { Cluster } from './cluster.ts'
 export type { LocalServer } from './local.ts'
@@ -45,6 +45,15 @@ export {
   type VaultUsageCode,
   VaultUsageError,
 } from './errors.ts'
+export {
+  createGroup,
+  createGroupAlias,
+  deleteGroup,
+  findGroup,
+  type GroupAlias,
+  type IdentityGroup,
+  writeGroupPolicies,
+} from './groups.ts'
 export { listPlainSecrets, readPlainSecret } from './kv1.ts'
 export {
   createMetadata,
@@ -110,4 +119,5 @@ export {
   type TokenProvider,
 } from './token-providers.ts'
 export { Relay, type Relayed } from './relay.ts'
+export { deleteUser, listUsers, readUserPolicies, revokeLogins, type UserPlace, writeUser } from './userpass.ts'
 export { wrapData, type Wrapped } from './wrapping.ts'

@@ -1,0 +1,63 @@
+/** The users of a userpass method at `auth/<mount>`, and the tokens of their logins. */
+import type { Json, Sensitive } from '../sensitive/index.ts'
+import { ask, askForKeys } from './ask.ts'
+import type { VaultClient } from './client.ts'
+import { encodeFolder, encodeName } from './path.ts'
+
+export interface UserPlace {
+  readonly mount: string
+  /** In lower case, as Vault keeps it. */
+  readonly name: string
+}
+
+export async function listUsers(client: VaultClient, mount: string, signal?: AbortSignal): Promise<string[]> {
+  return askForKeys(client, `auth/${encodeFolder(mount)}/users`, signal)
+}
+
+/** Undefined when there is no such user. */
+export async function readUserPolicies(
+  client: VaultClient,
+  user: UserPlace,
+  signal?: AbortSignal,
+): Promise<string[] | undefined> {
+  const { status, body } = await ask(client, 'GET', pathOf(user), { signal })
+  return status === 404 ? undefined : (body.at('data').at('token_policies').optional()?.strings() ?? [])
+}
+
+/** Settings that are not given stay as they are. A new user needs a `password`. */
+export async function writeUser(
+  client: VaultClient,
+  user: UserPlace,
+  settings: Sensitive<Json>,
+  signal?: AbortSignal,
+): Promise<void> {
+  await ask(client, 'POST', pathOf(user), { body: settings, signal })
+}
+
+/** The user's tokens stay valid. */
+export async function deleteUser(client: VaultClient, user: UserPlace, signal?: AbortSignal): Promise<void> {
+  await ask(client, 'DELETE', pathOf(user), { signal })
+}
+
+/**
+ * Revokes the tokens of all of a user's logins; needs `sudo`. Vault takes the name in any case, and files each token under
+ * the spelling that was typed. So the spellings are listed first.
+ */
+export async function revokeLogins(
+  client: VaultClient,
+  { mount, name }: UserPlace,
+  signal?: AbortSignal,
+): Promise<void> {
+  const logins = `auth/${encodeFolder(mount)}/login`
+  for (const folder of await askForKeys(client, `sys/leases/lookup/${logins}`, signal)) {
+    if (folder.toLowerCase() !== `${name}/`) continue
+    await ask(client, 'PUT', `sys/leases/revoke-prefix/${logins}/${encodeFolder(folder)}`, {
+      body: { sync: true },
+      signal,
+    })
+  }
+}
+
+function pathOf({ mount, name }: UserPlace): string {
+  return `auth/${encodeFolder(mount)}/users/${encodeName(name)}`
+}

@@ -1,0 +1,44 @@
+/** What the tests of `plenum people` and `plenum ui` share. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { AccessOptions, Sensitive } from '../../src/index.ts'
+import { field, type RawAnswer } from './target.helper.ts'
+import type { TeamsHub } from './teams.helper.ts'
+
+/** Options that approve every step, and collect the codes of warnings. */
+export function agreeing(warnings: unknown[] = []): AccessOptions {
+  return {
+    observer: { tell: (event) => void (event.kind === 'warning' && warnings.push(event.code)) },
+    signal: AbortSignal.timeout(100_000),
+    approve: async () => true,
+  }
+}
+
+export async function tokenOf({ target }: TeamsHub, ...policies: string[]): Promise<string> {
+  return String(
+    field(await target.request('POST', 'auth/token/create', { body: { policies } }), 'auth', 'client_token'),
+  )
+}
+
+export function unwrap({ target }: TeamsHub, link: Sensitive<string> | undefined): Promise<RawAnswer> {
+  return target.request('POST', 'sys/wrapping/unwrap', { token: link?.reveal().split('#wrap=')[1] ?? '' })
+}
+
+/** The projects of `PROJECTS` in which this token can read a value. */
+export async function readable({ target, name }: TeamsHub, token: string): Promise<string[]> {
+  const projects = []
+  for (const [project, id] of Object.entries({ trading: 'broker', analytics: 'warehouse' })) {
+    const { status } = await target.request('GET', `${name}/data/airflow/connections/${project}/${id}`, { token })
+    if (status === 200) projects.push(project)
+  }
+  return projects
+}
+
+/** Writes a page of two files into a new folder, and returns that. */
+export function smallPage(parent: string): string {
+  const folder = join(parent, 'page')
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(join(folder, 'index.html'), 'the page')
+  writeFileSync(join(folder, 'page.js'), 'the script')
+  return folder
+}
