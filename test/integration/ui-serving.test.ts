@@ -69,11 +69,14 @@ beforeAll(async () => {
     prod: { vault: { address, namespace: 'data', ca_cert: 'tls.pem', client_cert: 'tls.pem', client_key: 'tls.key' } },
     untrusted: { vault: { address } },
     broken: { vault: { address: broken } },
-    cluster: { vault: { address: [broken, await standIn('active')] } },
+    cluster: { vault: { address: broken, other_addresses: [await standIn('active')] } },
     local: { vault: 'embedded' },
   }
   const airflow = { version: '3.3', provider: '4.8' }
-  writeFileSync(join(work, 'plenum.yaml'), stringify({ version: 1, hub: 'demo', airflow, environments }))
+  writeFileSync(
+    join(work, 'plenum.yaml'),
+    stringify({ version: 1, hub: 'demo', airflow, environments, projects: { trading: { variables: { a: 'x' } } } }),
+  )
   served = await serve()
 })
 beforeEach(() => void seen.splice(0))

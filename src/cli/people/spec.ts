@@ -59,14 +59,22 @@ function changing(name: 'add' | 'change' | 'link' | 'remove', options: readonly 
   } satisfies Partial<CommandSpec>
 }
 
-export const PEOPLE_COMMAND: CommandSpec = {
-  name: 'people',
-  summary: 'who has access; give, change and take it',
+const LIST: CommandSpec = {
+  name: 'list',
+  summary: 'who has access; the same as `plenum people` alone',
   description:
     'Lists the people and OIDC groups that were given access to this environment of the hub, with their rights.',
-  examples: ['plenum people', 'plenum people add analyst --right edit --project trading'],
+  examples: ['plenum people list -e prod --json'],
   run: async (options, screen) => (await import('../commands/people.ts')).people(options, screen),
+}
+
+export const PEOPLE_COMMAND: CommandSpec = {
+  ...LIST,
+  name: 'people',
+  summary: 'who has access; give, change and take it',
+  examples: ['plenum people', 'plenum people add analyst --right edit --project trading'],
   commands: [
+    LIST,
     {
       ...changing('add', [...rights(), ...group(), url(), valid()]),
       summary: 'give a person or a group a right',

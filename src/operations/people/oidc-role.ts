@@ -2,8 +2,8 @@
  * The settings of the hub's OIDC role. Pure.
  *
  * The role gives no policy: rights come from groups. It admits only members of the groups that have access, and so is also
- * the list of these groups. A new role knows and restricts people as the method's default role does, so that it opens no
- * second, wider door to the Vault.
+ * the list of these groups. In all else a new role knows and restricts people as the method's default role does, so a
+ * person is the same entity through both.
  */
 import { SESSION } from '../../hub/index.ts'
 import type { Json } from '../../sensitive/index.ts'
