@@ -20,6 +20,7 @@ const ALSO_OPENBAO = [
   'approle',
   'audit',
   'cubbyhole',
+  'entries',
   'hubs-at-once',
   'import-numbers',
   'kv-listing',
@@ -83,6 +84,7 @@ const config: ViteUserConfig = defineConfig({
           name: 'openbao',
           include: [
             'test/openbao/**/*.test.ts',
+            'test/airflow/added.test.ts',
             'test/airflow/team-tasks.test.ts',
             ...ALSO_OPENBAO.map((name) => `test/integration/${name}.test.ts`),
           ],

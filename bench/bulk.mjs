@@ -1,4 +1,4 @@
-/** Measures `plenum plan` and `plenum apply` with many objects, and how long the server takes to its first answer. */
+/** Measures `plenum plan`, `apply` and `list` with many objects, and how long the server takes to its first answer. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -34,6 +34,7 @@ export async function bulk({ quick, print, note }) {
     ['first apply', plenum('apply', '--yes')],
     ['second plan (no changes)', plenum('plan')],
     ['second apply (no changes)', plenum('apply', '--yes')],
+    ['list (median of 3)', await median3(() => plenum('list'))],
   ]
   const full = await median3(() => server.restart())
   const memory = memoryOf(server.pid)

@@ -47,6 +47,8 @@ const NOT_TWICE = [
   'airflow-db-sqlite',
   'names-fuzz',
   'teams-moves',
+  'entries',
+  'entries-files',
   'environments',
   'hints',
   'import-canary',

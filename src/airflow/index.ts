@@ -6,7 +6,9 @@ export {
   CONNECTION_FIELDS,
   type Connection,
   type ConnectionField,
+  isJsonObject,
   type JsonObject,
+  parseJsonText,
   normalizeConnType,
   normalizedTypeText,
 } from './connection.ts'

@@ -69,7 +69,11 @@ function isUnfinished(metadata: Readonly<Record<string, string>>): boolean {
 }
 
 /** The data of the versions before `newest` that can still be read, the oldest first. */
-async function olderVersions(path: string, newest: number, writer: PlaceWriter): Promise<SecretData[]> {
+export async function olderVersions(
+  path: string,
+  newest: number,
+  writer: Omit<PlaceWriter, 'withHistory'>,
+): Promise<SecretData[]> {
   if (newest === 1) return []
   const known = await readSecretVersions(writer.client, writer.hub.vault.mount, path)
   const older: SecretData[] = []
@@ -80,7 +84,7 @@ async function olderVersions(path: string, newest: number, writer: PlaceWriter):
   return older
 }
 
-function read(path: string, { client, hub }: PlaceWriter, version?: number): Promise<SecretRead> {
+function read(path: string, { client, hub }: Omit<PlaceWriter, 'withHistory'>, version?: number): Promise<SecretRead> {
   return readSecret(client, hub.vault.mount, path, { version, exactNumbers: true })
 }
 

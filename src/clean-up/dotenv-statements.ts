@@ -69,6 +69,6 @@ export function statementsOf(text: string): Statement[] {
   }
 }
 
-function valueAt(first: string): RegExp {
+export function valueAt(first: string): RegExp {
   return first === "'" ? SINGLE_QUOTED : first === '"' ? DOUBLE_QUOTED : LINE
 }

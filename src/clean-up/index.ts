@@ -49,3 +49,4 @@ export {
   type UndoState,
   type UndoStore,
 } from './undo-store.ts'
+export { setVariable } from './dotenv-set.ts'

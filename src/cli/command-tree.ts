@@ -5,6 +5,7 @@
  */
 import { Argument, Option } from 'commander'
 import { parseMebibytes, parsePort, several } from './arguments.ts'
+import { ENTRY_COMMANDS } from './entries/spec.ts'
 import { IMPORT_COMMAND } from './importing/spec.ts'
 import { PEOPLE_COMMAND, UI_COMMAND } from './people/spec.ts'
 import { SYNC_COMMAND } from './syncing/spec.ts'
@@ -97,6 +98,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     examples: ['plenum apply', 'plenum apply --yes', 'plenum apply --project trading', 'plenum apply -e prod'],
     run: async (options, screen) => (await import('./commands/apply.ts')).apply(options, screen),
   },
+  ...ENTRY_COMMANDS,
   IMPORT_COMMAND,
   SYNC_COMMAND,
   UI_COMMAND,

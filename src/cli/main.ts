@@ -6,7 +6,7 @@
 import { type Command, CommanderError } from 'commander'
 import { describeFailure } from '../operations/failure.ts'
 import { watchOutput } from './output.ts'
-import { buildProgram } from './program.ts'
+import { buildProgram, refuseStrayFlags } from './program.ts'
 import { createScreen } from './screen.ts'
 import { withDoubleDashes } from './single-dash.ts'
 
@@ -23,7 +23,9 @@ async function main(argv: readonly string[]): Promise<number> {
       program.outputHelp({ error: true })
       return 2
     }
-    await program.parseAsync(withDoubleDashes(withDeepHelp(argv), switchesOf(program, 'server')))
+    const words = withDoubleDashes(withDeepHelp(argv), switchesOf(program, 'server'))
+    refuseStrayFlags(program, words.slice(2))
+    await program.parseAsync(words)
     return status
   } catch (error) {
     // Commander has shown help or the version: either it was asked to, or a subcommand was missing.

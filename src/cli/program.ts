@@ -34,6 +34,34 @@ export async function buildProgram(finish: Finish): Promise<Command> {
   return program
 }
 
+/**
+ * Commander answers `--version` and `--help` with status 0 wherever they stand, so that `plenum restore x --version 1`
+ * would look like a success.
+ * @throws {CommandError}
+ */
+export function refuseStrayFlags(program: Command, args: readonly string[]): void {
+  const hint = '`plenum --help` lists the commands'
+  const probe = new Command().option('-V, --version').option('-h, --help')
+  probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => refuse(error, hint))
+  for (const option of globalOptions()) probe.addOption(option)
+  const { operands, unknown } = probe.parseOptions([...args])
+  const { version = false, help = false } = probe.opts<{ version?: boolean; help?: boolean }>()
+  if ((!version && !help) || operands[0] === 'help') return
+  let [command, words] = [program, 'plenum']
+  for (const word of operands) {
+    if (command.commands.length === 0) break
+    const below = command.commands.find((one) => one.name() === word)
+    if (below === undefined) throw new CommandError('call-wrong', `unknown command '${word}'`, { hint, status: 2 })
+    command = below
+    words += ` ${word}`
+  }
+  if (!version || operands.length + unknown.length === 0) return
+  throw new CommandError('call-wrong', "--version prints Plenum's own version, and stands alone", {
+    hint: `usage: ${words} ${command.usage()}`,
+    status: 2,
+  })
+}
+
 function addCommand(parent: Command, spec: CommandSpec, above: string, finish: Finish): void {
   const words = `${above} ${spec.name}`
   const command = parent.command(spec.name).summary(spec.summary).description(spec.description)
@@ -46,10 +74,10 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, finish: F
   for (const option of [...(spec.options ?? []), ...globalOptions()]) command.addOption(option)
   // Without this, commander answers an unknown subcommand with the misleading message that `server` takes no arguments.
   if (spec.commands !== undefined) command.allowExcessArguments()
-  command.action(async (...received: unknown[]) => {
+  command.action(async () => {
     if (spec.commands !== undefined && command.args.length > 0)
       throw noneOf(spec.commands, command.args[0] ?? '', words)
-    const argument = (spec.arguments?.length ?? 0) === 0 ? undefined : received[0]
+    const argument: unknown = command.processedArgs.length > 1 ? command.processedArgs : command.processedArgs[0]
     finish(await runReported(run, command.optsWithGlobals(), argument as Positional))
   })
 }

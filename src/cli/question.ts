@@ -19,3 +19,15 @@ export async function askSecret(question: string): Promise<Sensitive<string>> {
     throw new CommandError('interrupted', 'interrupted', { hint: 'run it again: it goes on where it stopped' })
   return sensitive(answer)
 }
+
+/** `complaintOf` says what is wrong with an answer, which can then be corrected. @throws {CommandError} if the person cancels. */
+export async function askText(question: string, complaintOf?: (answer: string) => string | undefined): Promise<string> {
+  const { isCancel, text } = await import('@clack/prompts')
+  const answer = await text({
+    message: question,
+    validate: (typed = '') => complaintOf?.(typed),
+    output: process.stderr,
+  })
+  if (isCancel(answer)) throw new CommandError('interrupted', 'interrupted', { hint: 'nothing was changed' })
+  return answer
+}

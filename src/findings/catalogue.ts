@@ -4,6 +4,7 @@ import { APPLY } from './apply.ts'
 import { CLEANING } from './cleaning.ts'
 import { COMMAND } from './command.ts'
 import { DATABASE } from './database.ts'
+import { ENTRIES } from './entries.ts'
 import { FILES } from './files.ts'
 import { HUB } from './hub.ts'
 import { IMPORTING } from './importing.ts'
@@ -41,6 +42,7 @@ export const GROUPS: readonly Group[] = [
   group('The call and the machine', COMMAND),
   group('plenum.yaml', HUB),
   group('plan, apply and verify', APPLY),
+  group('Seeing and changing one entry', ENTRIES),
   group('Vault', VAULT),
   group('The web page and people', PEOPLE),
   group("Airflow's forms", AIRFLOW),
@@ -60,6 +62,7 @@ export type FindingCode =
   | keyof typeof COMMAND
   | keyof typeof HUB
   | keyof typeof APPLY
+  | keyof typeof ENTRIES
   | keyof typeof VAULT
   | keyof typeof PEOPLE
   | keyof typeof AIRFLOW

@@ -119,7 +119,7 @@ function readPlain(text: ParsedText, file: string, project?: string): Mapping {
   return plain
 }
 
-const SECTIONS: Readonly<Record<DeclaredEntry['kind'], string>> = {
+export const SECTIONS: Readonly<Record<DeclaredEntry['kind'], string>> = {
   connection: 'connections',
   variable: 'variables',
   secret: 'secrets',

@@ -9,7 +9,7 @@
  * what was flattened gives the same data again. What others wrote (an `extra` that is a text, unknown keys) is
  * flattened as it is, so that it can be compared.
  */
-import { type Json, Sensitive, sensitive } from '../sensitive/index.ts'
+import { exactNumberText, type Json, Sensitive, sensitive } from '../sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
 import { parsePort } from './port.ts'
@@ -55,7 +55,7 @@ function storedValue(kind: Kind, name: string, value: Json): Json {
 }
 
 function flattenInto(fields: Map<string, Sensitive<Json>>, keys: readonly string[], value: Json): void {
-  if (isMapping(value) && Object.keys(value).length > 0) {
+  if (isMapping(value) && exactNumberText(value) === undefined && Object.keys(value).length > 0) {
     for (const [key, inner] of Object.entries(value)) flattenInto(fields, [...keys, key], inner)
   } else {
     fields.set(joinFieldPath(keys), new Sensitive(value))

@@ -32,6 +32,11 @@ export {
   HubEditError,
   type ProjectText,
 } from './declare.ts'
+export { NO_URI, readUri, URI_FIELD, URI_HINT } from './connection-uri.ts'
+export { declarationPath, valuePath } from './declaration-path.ts'
+export { parsePort, PORT_TEXT } from './port.ts'
+export { renameKey, setValue, writtenAt } from './yaml-edit.ts'
+export { NotEditable } from './yaml-insert.ts'
 export { EXTERNAL_HINT } from './external.ts'
 export { assembleData, flattenData } from './entry-data.ts'
 export { type Dotenv, type DotenvProblem, type DotenvReference, type DotenvValue, parseDotenv } from './dotenv.ts'
@@ -51,7 +56,7 @@ export type {
   VaultAuth,
   VaultTarget,
 } from './hub.ts'
-export type { FileContent } from './file-text.ts'
+export { describeNoText, type FileContent, readFileValue } from './file-text.ts'
 export { type HubText, LARGEST_HUB, readHubText } from './hub-text.ts'
 export { hubJsonSchema, projectJsonSchema } from './json-schema.ts'
 export {
@@ -118,6 +123,7 @@ export {
   grantPolicy,
   grantsOf,
   isGrantPolicy,
+  newIdsOf,
   peopleMount,
   personPolicyPrefix,
   type Right,

@@ -232,7 +232,7 @@ function bracedPair(key: string, value: Branch | string, isJson: boolean): strin
     const inner = [...value].map(([below, one]) => bracedPair(below, one, isJson))
     return `${name}: { ${inner.join(', ')} }`
   }
-  return `${name}: ${isJson ? value.replaceAll(/\b([a-z]+):/g, '"$1":') : value}`
+  return `${name}: ${isJson ? value.replace(/^\{ ([a-z]+):/, '{ "$1":') : value}`
 }
 
 function isBraced(map: YAMLMap): boolean {

@@ -3,7 +3,7 @@
  * so it asks Vault for secret-ids that end after a minute. They stay in memory.
  */
 import { BORROWED_FOR, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../hub/index.ts'
-import { generateSecretId, readRoleId } from '../vault/index.ts'
+import { generateSecretId, readRoleId, type VaultClient } from '../vault/index.ts'
 import { type Credentials, readCredentials } from './credential-files.ts'
 import type { OpenHub } from './open-hub.ts'
 import { openOperator, type Endpoint } from './endpoint.ts'
@@ -29,13 +29,24 @@ export async function borrowCredentials(
   const client = openOperator(hub, endpoint)
   try {
     for (const role of lacking) {
-      const roleId = await readRoleId(client, access.authMount, role.name, signal)
-      if (roleId === undefined) continue
-      const { secretId } = await generateSecretId(client, access.authMount, role.name, { ttl: BORROWED_FOR, signal })
-      borrowed.set(role, { roleId, secretId })
+      const credentials = await borrowOne(client, access, role, signal)
+      if (credentials !== undefined) borrowed.set(role, credentials)
     }
     return borrowed
   } finally {
     await client.close()
   }
+}
+
+/** Undefined when Vault has no such role. @throws {VaultError} */
+export async function borrowOne(
+  client: VaultClient,
+  access: HubAccess,
+  role: HubRole,
+  signal: AbortSignal,
+): Promise<Credentials | undefined> {
+  const roleId = await readRoleId(client, access.authMount, role.name, signal)
+  if (roleId === undefined) return undefined
+  const { secretId } = await generateSecretId(client, access.authMount, role.name, { ttl: BORROWED_FOR, signal })
+  return { roleId, secretId }
 }

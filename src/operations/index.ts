@@ -5,6 +5,11 @@
  *   openHub                            opens plenum.yaml with one of its environments
  *   planHub, applyHub                  show what would change in Vault; change it
  *   verifyOpenHub                      makes every declared look-up as Airflow makes it
+ *   listEntries, showEntry             tell what the hub has, and what one entry has, with its versions
+ *   revealField, explainLookUp         give one value; say why Airflow finds an id or does not
+ *   setField, draftEntry, saveDraft    change fields where they are decided, and in Vault
+ *   addEntry, removeEntry              add or remove one entry with its declaration
+ *   renameEntry, restoreEntry          give it another id; bring a version back
  *   configureAirflow                   gives the settings for a process of Airflow
  *   placeToBringUp                     finds the Vault that runs, or the port for an embedded server
  *   bringUpHere, bringUpThere          do the work of `plenum up`: on a new embedded server, or on a Vault that runs
@@ -22,6 +27,18 @@
 export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from './airflow-config.ts'
 export { type ApplyResult, type Done, type NotDone } from './carry-out.ts'
 export { bringDown, type StoppedServer } from './down.ts'
+export { addEntry, type NewEntry } from './entries/add.ts'
+export { draftEntry, type EntryDraft, saveDraft } from './entries/draft.ts'
+export type { EntryOptions } from './entries/find.ts'
+export { listEntries } from './entries/list.ts'
+export { removeEntry } from './entries/remove.ts'
+export { renameEntry } from './entries/rename.ts'
+export { restoreEntry } from './entries/restore.ts'
+export type { ChangeOptions, EntryChanged, EntryReview } from './entries/review.ts'
+export { setField } from './entries/set.ts'
+export { entryHistory, type EntryVersion, revealField, showEntry, type ShownEntry } from './entries/show.ts'
+export type { EntrySummary } from './entries/summary.ts'
+export { type ExplainedLookUp, explainLookUp } from './entries/why.ts'
 export { CommandError, type Problem, ProblemsError } from './failure.ts'
 export { findingsOfError, findingsOfPlan, findingsOfVerification } from './findings.ts'
 export { type CleanedUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from './importing/clean-up.ts'

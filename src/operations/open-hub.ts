@@ -204,7 +204,7 @@ function readFile(path: string): Buffer | undefined {
   }
 }
 
-function problemOf({ code, at, path, text, hint }: HubMessage): Problem {
+export function problemOf({ code, at, path, text, hint }: HubMessage): Problem {
   const where = `${shown(at.file)}:${at.line}:${at.column}`
   return { code, message: path === '' ? `${where}: ${text}` : `${where}: ${path}: ${text}`, hint, at }
 }

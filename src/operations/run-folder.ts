@@ -10,6 +10,7 @@
  *     server.log                     what `up --detach` prints
  *     port                           where Airflow was told that the embedded server listens
  *     environments/<env>/            the same five, vault/ to port, for every other embedded environment
+ *     removed/                       the files that declared what `plenum remove` took out; no secret in them
  *     airflow.env                    Airflow's settings in environment dev; no secret in it
  *     airflow.<env>.env              the same for every other environment
  *     credentials/<env>/<role>/      role_id, secret_id (0600); for airflow also backend_kwargs.json (0600)

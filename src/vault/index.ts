@@ -72,10 +72,12 @@ export {
   type SecretMetadata,
   type SecretRead,
   type SecretVersion,
+  type SecretVersions,
   undeleteSecretVersion,
   writeCustomMetadata,
   writeSecret,
 } from './kv2.ts'
+export { listSecretVersions, patchSecret, readSubkeys } from './kv2-unread.ts'
 export { againAfterLostAnswer, isLostAnswer } from './lost-answer.ts'
 export {
   type AppRoleCredentials,

@@ -8,7 +8,7 @@
  * When the answer to such a write is lost, it is not simply sent again: it could meet its own version and report a
  * conflict that never was. The secret is read first, to see whether the write was done.
  *
- * Left out: PATCH of data, destroying versions and mount settings.
+ * `kv2-unread.ts` has what needs no right to read values. Left out: destroying versions and mount settings.
  */
 import { type Bound, mapBounded } from '../concurrency/index.ts'
 import { fingerprint, fingerprintKey, type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
@@ -56,6 +56,13 @@ export interface SecretVersion {
   /** Unix ms. May be in the future (`delete_version_after`); until then the version can be read. */
   readonly deletedAt: number | undefined
   readonly destroyed: boolean
+  /** Who wrote it, where the server records that. */
+  readonly createdBy?: string
+}
+
+export interface SecretVersions extends SecretMetadata {
+  /** The oldest first. */
+  readonly versions: readonly SecretVersion[]
 }
 
 export interface ReadSecretOptions {
@@ -273,9 +280,12 @@ export async function readSecretVersions(
   mount: string,
   path: string,
   signal?: AbortSignal,
-): Promise<(SecretMetadata & { readonly versions: readonly SecretVersion[] }) | undefined> {
+): Promise<SecretVersions | undefined> {
   const data = await askForMetadata(client, mount, path, signal)
-  if (data === undefined) return undefined
+  return data === undefined ? undefined : decodeVersions(data)
+}
+
+export function decodeVersions(data: Field): SecretVersions {
   const versions = data.at('versions')
   const decoded = Object.keys(versions.record()).map((name) => decodeVersion(name, versions.at(name)))
   return { ...decodeMetadata(data), versions: decoded.sort((a, b) => a.version - b.version) }
@@ -317,7 +327,11 @@ export async function listAllSecrets(
   return found.sort()
 }
 
-function inMount(mount: string, kind: 'data' | 'metadata' | 'delete' | 'undelete', path: string): string {
+export function inMount(
+  mount: string,
+  kind: 'data' | 'metadata' | 'delete' | 'undelete' | 'subkeys' | 'detailed-metadata',
+  path: string,
+): string {
   const below = kind === 'metadata' ? encodeFolder(path) : encodePath(path)
   return `${encodeFolder(mount)}/${kind}/${below}`
 }
@@ -342,7 +356,9 @@ function decodeMetadata(data: Field): SecretMetadata {
 
 function decodeVersion(name: string, version: Field): SecretVersion {
   const deletion = version.at('deletion_time')
+  const actor = version.at('created_by').optional()?.at('actor').optional()?.string() ?? ''
   return {
+    ...(actor === '' ? {} : { createdBy: actor }),
     version: /^[1-9]\d{0,14}$/.test(name) ? Number(name) : version.refuse('under the number of a version'),
     createdAt: version.at('created_time').time(),
     deletedAt: deletion.string() === '' ? undefined : deletion.time(),

@@ -6,6 +6,7 @@
  *   env NAME=value          for the commands that follow
  *   vault put PATH JSON     somebody writes past Plenum: data of KV version 2, below secret/, as the operator
  *   $ plenum plan           a command. Below it, in order:
+ *   < text                  its standard input
  *   | text                  a line of stdout
  *   2| text                 a line of stderr
  *   exit 1                  its status; 0 when left out
@@ -42,6 +43,7 @@ interface Command {
   readonly files: ReadonlyMap<string, string>
   readonly puts: readonly Put[]
   status: number
+  input?: string
 }
 
 function parse(text: string): Command[] {
@@ -72,6 +74,7 @@ function parse(text: string): Command[] {
       files = new Map()
       puts = []
     } else if (current === undefined) throw new Error(`line ${index + 1}: nothing to check before a command`)
+    else if (word === '<') current.input = `${rest}\n`
     else if (word === '|') current.out.push(rest)
     else if (word === '2|') current.errors.push(rest)
     else if (word === 'exit') current.status = Number(rest)
@@ -95,9 +98,10 @@ function pattern(lines: readonly string[]): RegExp {
 
 const config = (place: string): string => join(place, '.home/config')
 
-function plenum(place: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+function plenum(place: string, args: readonly string[], env: Readonly<Record<string, string>> = {}, input = '') {
   return spawnSync(process.execPath, [main, ...args], {
     cwd: place,
+    input,
     env: {
       PATH: process.env['PATH'] ?? '',
       HOME: join(place, '.home'),
@@ -137,7 +141,7 @@ async function play(command: Command, name: string, place: string): Promise<void
   for (const one of command.puts) await put(place, one)
   const [program = '', ...args] = command.text.match(/"[^"]*"|\S+/g)?.map((word) => word.replace(/^"|"$/g, '')) ?? []
   if (program !== 'plenum') throw new Error(`line ${command.line}: only plenum can be called`)
-  const { status, stdout, stderr } = plenum(place, args, command.env)
+  const { status, stdout, stderr } = plenum(place, args, command.env, command.input)
   const where = `${name}:${command.line}: ${command.text}`
   expect(stdout, `stdout of ${where}\n${stderr}`).toMatch(pattern(command.out))
   expect(stderr, `stderr of ${where}`).toMatch(pattern(command.errors))

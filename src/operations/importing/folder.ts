@@ -43,7 +43,7 @@ export interface PassedOver {
 
 const ENV = /^\.env(?:\.[\w-]+)?$/
 /** Samples are made to be copied, and hold no secrets. */
-const SAMPLE = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
+export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
 const DOCKERFILE = /^Dockerfile(?:\.[\w-]+)?$/
 const EXPORT = /^(?:connections|variables)(?:[-_.]export(?:ed)?)?\.(?:json|ya?ml|env)$/
 const SETTINGS = /^airflow_settings\.ya?ml$/

@@ -1,0 +1,111 @@
+/** Entries, versions, look-ups and reviews as text. Whatever others may have written is made harmless for a terminal. Pure. */
+import type { EntryReview, EntrySummary, EntryVersion, ExplainedLookUp, ShownEntry } from '../../operations/index.ts'
+import type { Paint } from '../../plan/index.ts'
+import { visible } from '../../sensitive/index.ts'
+
+export function listText(entries: readonly EntrySummary[], now: number, paint: Paint): string {
+  const [head = '', ...rows] = table([
+    ['PROJECT', 'KIND', 'ID', 'VERSION', 'AGE', 'FROM'],
+    ...entries.map((one) => [
+      one.project ?? '-',
+      one.kind,
+      one.id,
+      String(one.version ?? '-'),
+      ageOf(one.writtenAt, now),
+      one.sources.join(', '),
+    ]),
+  ])
+  const lines = entries.map(
+    ({ problem }, index) => `${rows[index]}${problem === null ? '' : paint.warn(`  ! ${problem}`)}`,
+  )
+  return [paint.dim(head), ...lines].join('\n')
+}
+
+export function entryText(entry: ShownEntry, now: number, paint: Paint): string {
+  const { kind, id, project, version, writtenAt, writtenBy, fields, problem } = entry
+  return [
+    `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` of project ${project}`}`,
+    paint.dim(
+      `version ${version}, written ${ageOf(writtenAt, now)} ago${writtenBy === null ? '' : ` by ${visible(writtenBy)}`}`,
+    ),
+    ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
+    ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
+  ].join('\n')
+}
+
+export function historyText(versions: readonly EntryVersion[], now: number, paint: Paint): string {
+  const [head = '', ...rows] = table([
+    ['VERSION', 'WRITTEN', 'AGE', 'BY'],
+    ...versions.map(({ version, writtenAt, writtenBy, state }) => [
+      String(version),
+      writtenAt?.replace(/\.\d+/, '') ?? '-',
+      ageOf(writtenAt, now),
+      writtenBy ?? '-',
+      state === 'kept' ? '' : state,
+    ]),
+  ])
+  return [paint.dim(head), ...rows].join('\n')
+}
+
+export function lookUpText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {
+  const gets = `Airflow gets ${kind} ${visible(id)} from Vault`
+  const heads = {
+    found: paint.good(gets),
+    unknown: paint.warn(`it is not known whether ${gets}`),
+    'not-found': paint.bad(visible(message ?? '')),
+  }
+  return [
+    heads[outcome],
+    ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
+    ...(mend === null ? [] : [`mend:   ${mend.split('\n').map(visible).join('\n        ')}`]),
+    '',
+    ...table(steps.map(({ step, status, text }) => ['', status, step, text])),
+  ].join('\n')
+}
+
+/** `change connection warehouse in dev` */
+export function actionText({ action, kind, id, newId, environment }: EntryReview): string {
+  return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${environment}`)
+}
+
+const SIGNS = { added: '+', changed: '~', removed: '-' }
+
+export function reviewText(review: EntryReview, paint: Paint): string {
+  const { follows, fields, files, notes } = review
+  return [
+    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, now at version ${follows}`}`,
+    ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}`, change, place ?? ''])),
+    ...(fields.some(({ place }) => place !== null) ? [] : files.map((file) => `  edits ${file}`)),
+    ...notes.map((note) => paint.warn(`  ! ${visible(note)}`)),
+  ].join('\n')
+}
+
+const UNITS = [
+  ['d', 86_400],
+  ['h', 3600],
+  ['min', 60],
+] as const
+
+function ageOf(time: string | null, now: number): string {
+  if (time === null) return '-'
+  const seconds = Math.max(0, now - Date.parse(time)) / 1000
+  const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? ['s', 1]
+  return `${Math.floor(seconds / size)} ${unit}`
+}
+
+/** A longer cell shifts its own row, and not all of them. */
+const WIDEST = 48
+
+function table(rows: readonly (readonly string[])[]): string[] {
+  const cells = rows.map((row) => row.map(visible))
+  const widths: number[] = []
+  for (const row of cells)
+    for (const [column, { length }] of row.entries())
+      if (length <= WIDEST) widths[column] = Math.max(widths[column] ?? 0, length)
+  return cells.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  )
+}

@@ -1,0 +1,61 @@
+/** Why a command about one entry could not show or change it. */
+export const ENTRIES = {
+  'entry-unknown': {
+    happened: 'the hub has no entry of this id that the token may see',
+    mend: '`plenum list` shows the ids',
+  },
+  'entry-missing': {
+    happened: 'the entry is known, but Vault has no value for it or has deleted it',
+    mend: 'write it with `plenum apply` or `plenum add`, or bring it back with `plenum restore`',
+  },
+  'entry-exists': {
+    happened: 'the new id is taken',
+    mend: 'choose another id, or change that entry with `plenum edit`',
+  },
+  'entry-denied': {
+    happened: 'the token may not see, read or change the entry, or the token has ended',
+    mend: "sign in again, or ask the project's owner for access",
+  },
+  'entry-field': {
+    happened: 'the entry has no such field, or cannot have it',
+    mend: '`plenum show` lists the fields; a key of `extra` is written `extra.KEY`',
+  },
+  'entry-value': {
+    happened: 'what was entered cannot be read, or Airflow could not use it',
+    mend: 'correct it; nothing was written',
+  },
+  'entry-version': {
+    happened: 'Vault does not have this version any more, or never had it',
+    mend: '`plenum history` lists the versions',
+  },
+  'entry-race': {
+    happened:
+      'somebody else changed the entry or its file at the same time; their change stays, and yours was not saved',
+    mend: 'look at it with `plenum show`, and run the command again',
+  },
+  'entry-decided-elsewhere': {
+    happened:
+      "the process environment, a file of its own, another entry, another hub or Airflow's database decides this",
+    mend: 'change it there',
+  },
+  'entry-no-env-file': {
+    happened: 'the value would have to go into a sample, or a secret into a file that git tracks',
+    mend: 'name a file that git ignores first in `env_files`',
+  },
+  'entry-not-editable': {
+    happened: 'the file cannot be changed at this place alone, for example because of a YAML anchor',
+    mend: 'edit the file, and run `plenum apply`',
+  },
+  'entry-in-use': {
+    happened: 'other entries copy a value from the entry, or Airflow reads an option from it',
+    mend: 'change their `vault` references or `airflow.options` first',
+  },
+  'entry-unfinished': {
+    happened: 'the change is saved, but a mark, a copy or the catalog is not up to date',
+    mend: 'run `plenum apply`',
+  },
+  'entry-editor': {
+    happened: 'the editor could not be started, or ended with an error',
+    mend: 'set `VISUAL` or `EDITOR` to a command that waits until the file is closed',
+  },
+}

@@ -1,0 +1,152 @@
+/**
+ * Replaces, adds, removes or renames one key of a YAML text, and leaves every other byte as it is. Pure.
+ *
+ * Invariant: the new text is parsed again, and has to mean the old data with this one change. So a value that an alias
+ * repeats elsewhere is refused, and not changed in two places.
+ */
+import { isCollection, isMap, isPair, isScalar, type Node, type Pair, type YAMLMap } from 'yaml'
+import { canonicalJson, type Json } from '../sensitive/index.ts'
+import { type ParsedText, parseText, readDocument } from './document.ts'
+import { keyText } from './node-index.ts'
+import { isMapping, valueAt } from './value.ts'
+import { type Branch, insertKeys, NotEditable } from './yaml-insert.ts'
+import { quotedKey, quotedText } from './yaml-words.ts'
+
+type Keys = readonly string[]
+type Item = Pair<Node, Node | null>
+
+/** @throws {NotEditable} */
+export function writtenAt(text: string, keys: Keys): Json | undefined {
+  return valueAt(plainOf(parseText(text)), keys)
+}
+
+/** `undefined` removes the key. A mapping that loses its last key becomes `{}`. @throws {NotEditable} */
+export function setValue(text: string, keys: Keys, value: Json | undefined): string {
+  const parsed = parseText(text)
+  const place = find(parsed, keys)
+  const expected = changed(plainOf(parsed), keys, value)
+  if (value === undefined) return checked(place === undefined ? text : removed(text, place), expected)
+  if (place !== undefined) return checked(replaced(text, place.item, value), expected)
+  return checked(insertKeys(text, branchOf(keys, inOneLine(value))), expected)
+}
+
+/** @throws {NotEditable} */
+export function renameKey(text: string, keys: Keys, name: string): string {
+  const parsed = parseText(text)
+  const key = find(parsed, keys)?.item.key
+  if (key === undefined) throw new NotEditable(ALIASED)
+  const plain = plainOf(parsed)
+  const expected = changed(changed(plain, keys, undefined), [...keys.slice(0, -1), name], valueAt(plain, keys))
+  return checked(splice(text, startOf(key), endOf(text, key), quotedLike(key, name) ?? quotedKey(name)), expected)
+}
+
+const ALIASED = 'an anchor, an alias or its layout ties this place to others'
+
+interface Place {
+  readonly map: YAMLMap
+  readonly item: Item
+  readonly above: Item | undefined
+}
+
+function find({ document }: ParsedText, keys: Keys): Place | undefined {
+  let place: Place | undefined
+  for (const name of keys) {
+    const map: unknown = place === undefined ? document.contents : place.item.value
+    if (!isMap(map)) return undefined
+    const item: Item | undefined = (map.items as Item[]).find(({ key }) => keyText(key) === name)
+    if (item === undefined) return undefined
+    place = { map, item, above: place?.item }
+  }
+  return place
+}
+
+function replaced(text: string, { key, value: old }: Item, value: Json): string {
+  const written = quotedLike(old, value) ?? inOneLine(value)
+  const colon = afterColon(text, key)
+  if (old === null || startOf(old) === old.range?.[1]) return splice(text, colon, colon, ` ${written}`)
+  if (!isCollection(old) || old.flow === true) return splice(text, startOf(old), endOf(text, old), written)
+  const rest = splice(text, lineEndBefore(text, startOf(old)), lineEndAfter(text, endOf(text, old)), '')
+  return splice(rest, colon, colon, ` ${written}`)
+}
+
+function removed(text: string, { map, item, above }: Place): string {
+  const [start, end] = [startOf(item.key), endOf(text, item)]
+  const isAlone = map.items.length === 1
+  if (map.flow !== true) {
+    if (isAlone && above !== undefined) return replaced(text, above, {})
+    return splice(text, lineEndBefore(text, start), lineEndAfter(text, end), '')
+  }
+  const comma = /^\s*,[ \t]*/.exec(text.slice(end))?.[0] ?? ''
+  const lineStart = lineEndBefore(text, start)
+  const hasOwnLine = text.slice(lineStart, start).trim() === '' && /^[ \t]*[\r\n]/.test(text.slice(end + comma.length))
+  const before = text.slice(0, start).trimEnd()
+  const previous = map.items[map.items.indexOf(item) - 1]
+  // The last key takes the comma before it along, unless a comment stands between them.
+  if (comma === '' && previous !== undefined && before.slice(endOf(text, previous)).trim() === ',')
+    return splice(text, before.length - 1, end, '')
+  if (isAlone && before.endsWith('{')) return before + text.slice(end + comma.length).replace(/^\s*\}/, '}')
+  return splice(text, hasOwnLine ? lineStart : start, end + comma.length, '')
+}
+
+function quotedLike(old: Node | null, value: Json): string | undefined {
+  if (!isScalar(old) || typeof value !== 'string') return undefined
+  if (old.type === 'QUOTE_SINGLE' && !/\p{C}/u.test(value)) return `'${value.replaceAll("'", "''")}'`
+  if (old.type === 'PLAIN' && /^[a-z]+:\/\/[\w./:-]*[\w/]$/.test(value)) return value
+  return old.type === 'QUOTE_DOUBLE' ? JSON.stringify(value) : undefined
+}
+
+function inOneLine(value: Json): string {
+  if (typeof value === 'string') return quotedText(value)
+  if (!isMapping(value) || Object.keys(value).length === 0) return JSON.stringify(value)
+  const pairs = Object.entries(value).map(([key, one]) => `${quotedKey(key)}: ${inOneLine(one)}`)
+  return `{ ${pairs.join(', ')} }`
+}
+
+function branchOf([key = '', ...rest]: Keys, written: string): Branch {
+  return new Map([[key, rest.length === 0 ? written : branchOf(rest, written)]])
+}
+
+function changed(plain: Json | undefined, [key = '', ...rest]: Keys, value: Json | undefined): Json {
+  const { [key]: old, ...others } = isMapping(plain) ? plain : {}
+  const now = rest.length === 0 ? value : changed(old, rest, value)
+  return now === undefined ? others : { ...others, [key]: now }
+}
+
+function checked(text: string, expected: Json): string {
+  if (canonicalJson(plainOf(parseText(text))) !== canonicalJson(expected)) throw new NotEditable(ALIASED)
+  return text
+}
+
+function plainOf(parsed: ParsedText): Json {
+  const { plain } = readDocument('', parsed)
+  if (plain === undefined) throw new NotEditable(ALIASED)
+  return plain
+}
+
+function startOf(node: Node): number {
+  return node.range?.[0] ?? 0
+}
+
+/** Behind the last character that is no blank. Comments below a block do not belong to it. */
+function endOf(text: string, node: unknown): number {
+  if (isPair(node)) return endOf(text, node.value ?? node.key)
+  if (isCollection(node) && node.flow !== true) return endOf(text, node.items.at(-1))
+  return text.slice(0, (node as Node).range?.[1]).trimEnd().length
+}
+
+function afterColon(text: string, key: Node): number {
+  return text.indexOf(':', endOf(text, key)) + 1
+}
+
+function lineEndBefore(text: string, offset: number): number {
+  const at = text.lastIndexOf('\n', offset)
+  return Math.max(0, text[at - 1] === '\r' ? at - 1 : at)
+}
+
+function lineEndAfter(text: string, offset: number): number {
+  return offset + text.slice(offset).search(/\r?\n|$/)
+}
+
+function splice(text: string, from: number, to: number, added: string): string {
+  return text.slice(0, from) + added + text.slice(to)
+}
