@@ -130,6 +130,8 @@ function accessRules(hub: Hub): PolicyRule[] {
     ...[`${POLICIES}/${namePrefix(hub)}`, `${ROLES}/${namePrefix(hub)}`, `${users}/`].map(
       (startingWith): PolicyRule => ({ path: { startingWith }, capabilities: ['read'], why }),
     ),
+    { path: { exact: 'identity/group/name' }, capabilities: ['list'], why },
+    { path: { startingWith: `identity/group/name/${namePrefix(hub)}` }, capabilities: ['read'], why },
   ]
 }
 
