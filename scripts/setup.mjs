@@ -68,8 +68,11 @@ function filesBelow(folder) {
 export function build() {
   const stampFile = join(cache, 'build.stamp')
   const digest = createHash('sha256')
-  const sources = filesBelow(join(root, 'src')).filter((file) => !file.endsWith('.test.ts'))
-  for (const file of [...sources, join(root, 'tsconfig.json'), join(root, 'tsconfig.build.json')]) {
+  const sources = ['src', 'web']
+    .flatMap((folder) => filesBelow(join(root, folder)))
+    .filter((file) => !file.endsWith('.test.ts'))
+  const settings = ['tsconfig.json', 'tsconfig.build.json', 'package.json', 'scripts/build-web.mjs']
+  for (const file of [...sources, ...settings.map((name) => join(root, name))]) {
     digest.update(file.slice(root.length)).update(readFileSync(file))
   }
   const stamp = digest.digest('hex')
@@ -80,6 +83,7 @@ export function build() {
   const fresh = join(cache, 'dist')
   rmSync(fresh, { recursive: true, force: true })
   run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', 'tsconfig.build.json', '--outDir', fresh])
+  run(process.execPath, [join(root, 'scripts/build-web.mjs'), join(fresh, 'web')])
   rmSync(join(root, 'dist'), { recursive: true, force: true })
   renameSync(fresh, join(root, 'dist'))
   mkdirSync(cache, { recursive: true })

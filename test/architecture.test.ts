@@ -18,7 +18,7 @@ const CONTRACTS = ['server/json', 'server/logical', 'server/storage', 'concurren
 
 /** A file belongs to the row with the longest folder that matches its path. */
 const TABLE: Readonly<Record<string, Row>> = {
-  sensitive: { folders: ['server/json'], modules: ['node:crypto', 'node:util'] },
+  sensitive: { folders: ['server/json'], modules: ['node:crypto'] },
   concurrency: { folders: [], modules: [] },
   findings: { folders: [], modules: [] },
   text: { folders: [], modules: ['node:fs'] },
@@ -160,6 +160,8 @@ const TABLE: Readonly<Record<string, Row>> = {
     ],
     modules: ['*'],
   },
+  // The page. Its build fails if what it takes from these folders needs Node.
+  '../web': { folders: ['airflow', 'hub', 'apply', 'server/policy', 'sensitive', 'concurrency'], modules: ['preact'] },
   // src/index.ts, the package's own entry.
   '': { folders: ['*'], modules: [] },
 }
@@ -214,7 +216,9 @@ function importsOf(file: string): Import[] {
   })
 }
 
-const production = filesBelow(src).filter((file) => file.endsWith('.ts') && !/\.(?:test|case|helper)\.ts$/.test(file))
+const production = [src, resolve(src, '../web')]
+  .flatMap(filesBelow)
+  .filter((file) => /\.tsx?$/.test(file) && !/\.(?:test|case|helper)\.ts$/.test(file))
 const imports = production.flatMap(importsOf)
 
 /** Engines and auth methods must not know each other: inside those families "own folder" means the method's own. */
@@ -246,7 +250,7 @@ describe('the import table', () => {
       production
         .map((file) => relative(src, file))
         .filter((file) => file.includes('/'))
-        .map((file) => file.split('/')[0]),
+        .map((file) => /^(?:\.\.\/)?[^/]+/.exec(file)?.[0]),
     )
     expect([...tops].filter((top) => top !== undefined && TABLE[top] === undefined)).toEqual([])
   })

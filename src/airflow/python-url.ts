@@ -56,9 +56,14 @@ export function splitAuthority(netloc: string): Authority {
   }
 }
 
+/** It keeps a byte order mark, as Python does. */
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true })
+
 /** Percent-decodes UTF-8. Invalid bytes become U+FFFD, and a `%` without two hexadecimal digits stays. */
 export function unquote(text: string): string {
-  return text.replaceAll(/(?:%[0-9A-Fa-f]{2})+/g, (run) => Buffer.from(run.replaceAll('%', ''), 'hex').toString('utf8'))
+  return text.replaceAll(/(?:%[0-9A-Fa-f]{2})+/g, (run) =>
+    UTF8.decode(Uint8Array.from(run.slice(1).split('%'), (hex) => Number.parseInt(hex, 16))),
+  )
 }
 
 /** Percent-encodes all but letters, digits and `_.-~`. The text must be well-formed Unicode. */

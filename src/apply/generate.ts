@@ -13,7 +13,7 @@ interface Recipe {
   readonly alphabet: string
 }
 
-export function generateValue({ length, alphabet }: Recipe, random: (bytes: number) => Buffer): Sensitive<string> {
+export function generateValue({ length, alphabet }: Recipe, random: (bytes: number) => Uint8Array): Sensitive<string> {
   const characters = [...new Set(alphabet)]
   if (characters.length < 2 || characters.length > 256) {
     throw new ApplyError(

@@ -9,11 +9,12 @@
  * what was flattened gives the same data again. What others wrote (an `extra` that is a text, unknown keys) is
  * flattened as it is, so that it can be compared.
  */
+import { isJsonObject } from '../airflow/connection.ts'
 import { exactNumberText, type Json, Sensitive, sensitive } from '../sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
 import { parsePort } from './port.ts'
-import { isMapping, type Mapping } from './value.ts'
+import type { Mapping } from './value.ts'
 
 type Kind = DeclaredEntry['kind']
 
@@ -41,7 +42,7 @@ export function flattenData(kind: Kind, data: Sensitive<Record<string, Json>>): 
 
 /** Empty fields of a connection mean nothing to Airflow and are not stored. Inside of `extra` they are values. */
 export function isEmpty(value: Json): boolean {
-  return value === null || value === '' || (isMapping(value) && Object.keys(value).length === 0)
+  return value === null || value === '' || (isJsonObject(value) && Object.keys(value).length === 0)
 }
 
 /**
@@ -55,7 +56,7 @@ function storedValue(kind: Kind, name: string, value: Json): Json {
 }
 
 function flattenInto(fields: Map<string, Sensitive<Json>>, keys: readonly string[], value: Json): void {
-  if (isMapping(value) && exactNumberText(value) === undefined && Object.keys(value).length > 0) {
+  if (isJsonObject(value) && exactNumberText(value) === undefined && Object.keys(value).length > 0) {
     for (const [key, inner] of Object.entries(value)) flattenInto(fields, [...keys, key], inner)
   } else {
     fields.set(joinFieldPath(keys), new Sensitive(value))

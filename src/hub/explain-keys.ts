@@ -4,6 +4,7 @@
  * Invariant: a message names an unknown key only when it is a misspelling of a known one. Any other key may be a piece
  * of a secret value: in `{ password: first,rest: x }`, YAML takes `rest` for a key.
  */
+import { CONNECTION_SYNONYMS } from '../airflow/field-synonyms.ts'
 import type { Json } from '../sensitive/index.ts'
 import type { DocPath, Findings } from './messages.ts'
 import { KNOWN_KEYS, type MappingKind } from './schema.ts'
@@ -37,19 +38,6 @@ function mappingAt(path: DocPath): MappingKind | undefined {
 function isLoginMethod(key: string | number | undefined): key is 'approle' | 'kubernetes' | 'jwt' {
   return key === 'approle' || key === 'kubernetes' || key === 'jwt'
 }
-
-/** Words that people use for a key of a connection, mostly from Airflow's own forms. */
-const CONNECTION_SYNONYMS: ReadonlyMap<string, string> = new Map([
-  ['type', 'conn_type'],
-  ['user', 'login'],
-  ['username', 'login'],
-  ['pass', 'password'],
-  ['database', 'schema'],
-  ['dbname', 'schema'],
-  ['hostname', 'host'],
-  ['extra_dejson', 'extra'],
-  ['extras', 'extra'],
-])
 
 export function explainUnknown(key: string, path: DocPath, plain: Json, findings: Findings): void {
   const kind = mappingAt(path)

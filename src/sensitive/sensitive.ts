@@ -7,7 +7,6 @@
  * It does not erase memory: JavaScript strings cannot be overwritten. Key bytes are Buffers and belong to
  * `server/seal`, which zeroes them.
  */
-import { inspect } from 'node:util'
 
 const MASK = '[sensitive]'
 
@@ -37,7 +36,7 @@ export class Sensitive<T> {
   }
 }
 
-Object.defineProperty(Sensitive.prototype, inspect.custom, { value: () => MASK })
+Object.defineProperty(Sensitive.prototype, Symbol.for('nodejs.util.inspect.custom'), { value: () => MASK })
 
 /** Wraps a value. Reads better than `new` in literals. */
 export function sensitive<T>(value: T): Sensitive<T> {

@@ -6,6 +6,7 @@
  *
  * A number stays a JavaScript number where its text is the one JavaScript would write, else it is an `ExactNumber`.
  */
+import { byteLength } from './byte-length.ts'
 import {
   DEFAULT_JSON_LIMITS,
   ExactNumber,
@@ -278,7 +279,7 @@ class Reader {
   #measured(value: string): string {
     const limit = this.#limits.stringBytes
     // A UTF-16 unit is at most three bytes of UTF-8.
-    if (value.length * 3 > limit && Buffer.byteLength(value) > limit) throw this.#beyond('stringBytes', 'string length')
+    if (value.length * 3 > limit && byteLength(value) > limit) throw this.#beyond('stringBytes', 'string length')
     return value
   }
 

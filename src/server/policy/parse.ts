@@ -7,6 +7,7 @@
  * Stricter than OpenBao where its HCL1 reader guesses: a key that stands twice in one rule is an error (it would keep
  * only one of the two), and a `path` without a path of its own is an error.
  */
+import { byteLength } from '../json/byte-length.ts'
 import {
   HclSyntaxError,
   parseSyntax,
@@ -49,7 +50,7 @@ export function normalizePolicyName(name: string): string {
 
 function parseDocument(source: string): SyntaxObject {
   const start: Position = { line: 1, column: 1 }
-  if (Buffer.byteLength(source) > MAX_POLICY_BYTES) {
+  if (byteLength(source) > MAX_POLICY_BYTES) {
     throw new PolicySyntaxError(`the policy is larger than ${MAX_POLICY_BYTES} bytes: split it`, start)
   }
   try {

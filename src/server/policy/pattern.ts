@@ -4,6 +4,7 @@
  * `*` counts only as the last character; `+` only as a whole segment. A path with a segment that merely starts with `+`
  * is filed with the wildcards, as Vault does, and still compares literally.
  */
+import { byteLength } from '../json/byte-length.ts'
 export type Segment = { readonly literal: string } | { readonly any: true }
 
 /** `text` is the path as written without leading slash and without the closing `*`. */
@@ -57,7 +58,7 @@ export function comparePrecedence(a: PathPattern, b: PathPattern): number {
     firstWildcard(a) - firstWildcard(b) ||
     Number(isOpen(b)) - Number(isOpen(a)) ||
     plusSigns(b) - plusSigns(a) ||
-    Buffer.byteLength(a.text) - Buffer.byteLength(b.text) ||
+    byteLength(a.text) - byteLength(b.text) ||
     compareText(a.text, b.text)
   )
 }
@@ -98,7 +99,7 @@ function isOpen(pattern: PathPattern): boolean {
 function firstWildcard(pattern: PathPattern): number {
   if (pattern.kind === 'exact') return Number.MAX_SAFE_INTEGER
   const end = pattern.kind === 'prefix' ? pattern.text.length : pattern.text.indexOf('+')
-  return Buffer.byteLength(pattern.text.slice(0, end))
+  return byteLength(pattern.text.slice(0, end))
 }
 
 function plusSigns(pattern: PathPattern): number {

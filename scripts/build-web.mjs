@@ -1,0 +1,60 @@
+/**
+ * Builds the web page into the folder that is given: one script, one style sheet, three fonts, and the licences of what
+ * others wrote. It fails if the page needs Node or another package than Preact, or has grown beyond its limits.
+ */
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { build } from 'rolldown'
+import { root } from './setup.mjs'
+
+/** In bytes, after gzip. */
+const LIMITS = { 'page.js': 60_000, 'page.css': 10_000 }
+const FONTS = [
+  ['sans', 400],
+  ['sans', 600],
+  ['mono', 400],
+]
+const BUNDLED = ['preact', '@fontsource/ibm-plex-sans', '@fontsource/ibm-plex-mono']
+
+const [folder = join(root, 'dist/web')] = process.argv.slice(2)
+const installed = (path) => join(root, 'node_modules', path)
+
+const {
+  output: [script],
+} = await build({
+  input: join(root, 'web/main.tsx'),
+  tsconfig: join(root, 'web/tsconfig.json'),
+  platform: 'browser',
+  // The index files of src also name modules that need Node. Those fall away unless the page uses them.
+  external: (name, _, isResolved) => !isResolved && !/^(?:\.|preact(?:\/|$))/.test(name) && !name.startsWith(root),
+  treeshake: { moduleSideEffects: false },
+  write: false,
+  output: { format: 'esm', minify: true },
+})
+const foreign = [...script.imports, ...(script.code.match(/\b(?:Buffer|process)\.\w+/g) ?? [])]
+if (foreign.length > 0) throw new Error(`the page needs what a browser does not have: ${foreign.join(', ')}`)
+
+mkdirSync(folder, { recursive: true })
+writeFileSync(join(folder, 'page.js'), script.code)
+writeFileSync(
+  join(folder, 'page.css'),
+  ['base.css', 'parts/parts.css', 'pages/pages.css']
+    .map((name) => readFileSync(join(root, 'web', name), 'utf8'))
+    .join('\n'),
+)
+copyFileSync(join(root, 'web/index.html'), join(folder, 'index.html'))
+for (const [family, weight] of FONTS) {
+  const file = `@fontsource/ibm-plex-${family}/files/ibm-plex-${family}-latin-${weight}-normal.woff2`
+  copyFileSync(installed(file), join(folder, `${family}-${weight}.woff2`))
+}
+writeFileSync(
+  join(folder, 'licences.txt'),
+  BUNDLED.map((name) => `${name}\n\n${readFileSync(installed(`${name}/LICENSE`), 'utf8')}`).join('\n\n'),
+)
+
+for (const [name, limit] of Object.entries(LIMITS)) {
+  const { length } = gzipSync(readFileSync(join(folder, name)))
+  if (length > limit) throw new Error(`${name} has ${length} bytes after gzip, and may have ${limit}`)
+  console.log(`${name}: ${length} of ${limit} bytes after gzip`)
+}

@@ -1,0 +1,147 @@
+/** The frame of the page: which screen an address shows, the bar above it, and the end of a sign-in. */
+import { render } from 'preact'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { unquote } from '../src/airflow/python-url.ts'
+import { addressOf, FOLDERS, go, here, parameter, replace } from './address.ts'
+import { KINDS } from './model/entry.ts'
+import { Access } from './pages/access.tsx'
+import { Entries } from './pages/entries.tsx'
+import { EntryPage } from './pages/entry.tsx'
+import { LookUpPage } from './pages/look-up.tsx'
+import { isForSignOn, SignIn, SignInForm } from './pages/sign-in.tsx'
+import { Welcome } from './pages/welcome.tsx'
+import { Button } from './parts/controls.tsx'
+import { Dialog } from './parts/dialog.tsx'
+import { useAction, useNow, useRedraw, useWindowEvent } from './parts/hooks.ts'
+import { Keys } from './parts/keys.tsx'
+import { Notice, Trouble } from './parts/notices.tsx'
+import { forget, joinTabs, renewSessions, sessions, signOut, usualEnvironment } from './vault/session.ts'
+import { ENVIRONMENTS, site } from './vault/site.ts'
+import { MINUTE } from './words.ts'
+
+function screenOf(env: string, [first = '', screen, ...rest]: readonly string[]) {
+  if (first === 'sign-in' && screen === undefined) return <SignIn />
+  if (first === env && screen === 'oidc') return <SignIn returnsTo={env} />
+  if (first === env && screen === 'welcome') return <Welcome env={env} />
+  if (!sessions.has(env)) return <ToSignIn env={env} />
+  if (first === '') return <Entries />
+  if (first === env) {
+    const kind = KINDS.find((one) => FOLDERS[one] === screen)
+    if (kind) return <EntryPage env={env} kind={kind} id={rest.join('/')} project={parameter('project')} />
+    if (screen === 'look-up')
+      return (
+        <LookUpPage env={env} kind={rest[0] === 'variable' ? 'variable' : 'connection'} id={rest.slice(1).join('/')} />
+      )
+    if (screen === 'access') return <Access env={env} />
+  }
+  return (
+    <div class="empty">
+      <h1>There is no such page</h1>
+      <a href="/ui/">Go to the entries</a>
+    </div>
+  )
+}
+
+function ToSignIn({ env }: { env: string }) {
+  useLayoutEffect(() => queueMicrotask(() => replace(addressOf('sign-in', { env, to: here() }))), [])
+  return null
+}
+
+function Page() {
+  const [, redraw] = useRedraw()
+  useWindowEvent('popstate', redraw)
+  useWindowEvent('session', redraw)
+  const leaving = useAction()
+  const parts = location.pathname.split('/').slice(2).map(unquote)
+  const env = ENVIRONMENTS.find((one) => one === parts[0]) ?? usualEnvironment()
+  const tab = parts[1] === 'look-up' || parts[1] === 'access' ? parts[1] : ''
+  const place = tab === 'look-up' ? tab : location.pathname
+  const main = useRef<HTMLElement>(null)
+  useLayoutEffect(
+    () =>
+      (main.current?.querySelector<HTMLElement>('form.first input') ?? main.current)?.focus({ preventScroll: true }),
+    [place],
+  )
+  return (
+    <>
+      <header>
+        <span class="brand">
+          <b>Plenum</b> {site.hub}
+        </span>
+        {sessions.size > 0 && (
+          <>
+            <nav>
+              <a href="/ui/" aria-current={tab === ''}>
+                Entries
+              </a>
+              <a href={addressOf(`${env}/look-up`)} aria-current={tab === 'look-up'} aria-keyshortcuts="l">
+                Look up
+              </a>
+              <a href={addressOf(`${env}/access`)} aria-current={tab === 'access'}>
+                Access
+              </a>
+            </nav>
+            <span class="who">{sessions.get(env)?.name}</span>
+            <Keys />
+            <Button look="link" onClick={() => leaving.run(signOut)}>
+              Sign out
+            </Button>
+          </>
+        )}
+      </header>
+      <main key={place} ref={main} tabIndex={-1}>
+        {sessions.size === 0 && <Trouble error={leaving.error} />}
+        {!isForSignOn() &&
+          Array.from(sessions, ([name, { token, endsAt, hasEnded }]) => (
+            <Ending key={name + token} env={name} endsAt={hasEnded ? 0 : endsAt} />
+          ))}
+        {screenOf(env, parts)}
+      </main>
+    </>
+  )
+}
+
+/** The dialog lies over the screen, so that a form keeps what was typed. */
+function Ending({ env, endsAt }: { env: string; endsAt: number }) {
+  const left = endsAt - useNow(5000)
+  const [isAsked, setAsked] = useState(false)
+  if (left > 5 * MINUTE) return null
+  if (left > 0 && !isAsked) {
+    return (
+      <Notice tone="warn">
+        <span>
+          Your sign-in to {env} ends in {Math.ceil(left / MINUTE)} min.
+        </span>
+        <Button look="link" onClick={() => setAsked(true)}>
+          Sign in again
+        </Button>
+      </Notice>
+    )
+  }
+  return (
+    <Dialog
+      title={`Your sign-in to ${env} ${left > 0 ? 'ends soon' : 'has ended'}`}
+      onClose={left > 0 ? () => setAsked(false) : undefined}
+    >
+      <p>What you typed is still there.</p>
+      <SignInForm env={env} />
+      <Button look="link" onClick={() => (left > 0 ? setAsked(false) : forget(env))}>
+        {left > 0 ? 'Not now' : `Leave ${env}`}
+      </Button>
+    </Dialog>
+  )
+}
+
+// A link must not load the page anew, which would forget the tokens.
+addEventListener('click', (event) => {
+  const link = event.target instanceof Element ? event.target.closest('a') : null
+  if (link === null || link.target !== '' || event.ctrlKey || event.metaKey || event.shiftKey) return
+  event.preventDefault()
+  go(link.href)
+})
+// A one-time link that is pasted into this tab may differ only in its fragment.
+addEventListener('hashchange', () => location.reload())
+for (const use of ['keydown', 'pointerdown']) addEventListener(use, () => void renewSessions())
+
+await joinTabs()
+render(<Page />, document.body)

@@ -1,0 +1,146 @@
+/** An entry as the page knows it without its values: where it lies, who decides its fields, what is wrong with it. Pure. */
+import { checkConnectionId, checkVariableKey } from '../../src/airflow/ids.ts'
+import type { Catalog, CatalogEntry } from '../../src/hub/catalog-format.ts'
+import type { Reference } from '../../src/hub/hub.ts'
+import { objectFolder } from '../../src/hub/layout.ts'
+import { type CustomMetadata, PROJECT, writtenVersion } from '../../src/hub/marks.ts'
+import { applyCommand } from '../words.ts'
+
+export type Kind = CatalogEntry['kind']
+export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
+
+/** Those that the person may read. What holds for the whole hub is taken from the first. */
+export type Catalogs = readonly [Catalog, ...Catalog[]]
+
+export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
+  readonly airflow: Catalog['airflow']
+  /** Of its project, if it has one that the person sees. */
+  readonly catalog: Catalog | undefined
+  readonly declared?: CatalogEntry
+}
+
+export interface Version {
+  readonly number: number
+  readonly at: number
+  readonly by: string | undefined
+  readonly state: 'there' | 'deleted' | 'destroyed'
+}
+
+/** The current version, with all versions from the newest on. */
+export interface History extends Version {
+  readonly versions: readonly Version[]
+  readonly marks: CustomMetadata
+}
+
+export function declaredEntries(catalogs: readonly Catalog[]): Entry[] {
+  return catalogs.flatMap((catalog) =>
+    catalog.entries.map((declared) => ({
+      kind: declared.kind,
+      id: declared.id,
+      path: declared.path,
+      airflow: catalog.airflow,
+      catalog,
+      declared,
+    })),
+  )
+}
+
+export function findDeclared(catalogs: Catalogs, kind: Kind, id: string): Entry | undefined {
+  return declaredEntries(catalogs).find((one) => one.kind === kind && one.id === id)
+}
+
+export function hasOwnFolder({ teams }: Catalog, kind: Kind): boolean {
+  return kind === 'secret' || teams === 'apart'
+}
+
+export function folderOf({ vault, vaultName, teams }: Catalog, kind: Kind): string {
+  return kind === 'secret'
+    ? `${vault.projects}/${vaultName}`
+    : objectFolder(vault, kind, teams === 'apart' ? vaultName : undefined)
+}
+
+/** `name` is what follows the folder: the id, or the name of a secret without its project. */
+export function entryIn(catalog: Catalog, kind: Kind, name: string): Entry {
+  return {
+    kind,
+    id: kind === 'secret' ? `${catalog.project}/${name}` : name,
+    path: `${folderOf(catalog, kind)}/${name}`,
+    airflow: catalog.airflow,
+    catalog,
+  }
+}
+
+export function nameOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
+  return kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
+}
+
+/** The project of an undeclared entry in a common folder: by its mark, else by how its id begins. */
+export function projectOf(catalogs: Catalogs, id: string, history: History | undefined): Catalog | undefined {
+  const marked = history?.marks[PROJECT]
+  return (
+    catalogs.find(({ project, vaultName }) => marked === project || marked === vaultName) ??
+    catalogs.find(({ newIds }) => newIds && id.startsWith(newIds))
+  )
+}
+
+export function nameProblem(kind: Kind, name: string): string | undefined {
+  const finding = kind === 'variable' ? checkVariableKey(name) : checkConnectionId(name)
+  if (finding?.severity !== 'error') return undefined
+  return `This name cannot be used: ${kind === 'secret' ? '' : `${finding.text}; `}${finding.hint}.`
+}
+
+/** Whether plenum.yaml says which fields it has. */
+export function isDecided({ declared }: Entry): boolean {
+  return declared?.external === false
+}
+
+/** A reference also decides all that lies below its field, and one for a URI decides the whole connection. */
+export function sourceOf({ declared, kind }: Entry, field: string): Reference | undefined {
+  const found = Object.entries(declared?.fields ?? {}).find(([name]) => name === field || field.startsWith(`${name}.`))
+  return found?.[1] ?? (kind === 'connection' ? declared?.fields['uri'] : undefined)
+}
+
+export function isEditable(entry: Entry, field: string): boolean {
+  const kind = sourceOf(entry, field)?.kind
+  return !isDecided(entry) || kind === 'generate' || kind === 'prompt'
+}
+
+export function editedIn(entry: Entry): 'here' | 'both' | 'plenum.yaml' {
+  const free = Object.keys(entry.declared?.fields ?? {}).map((field) => isEditable(entry, field))
+  return free.every(Boolean) ? 'here' : free.includes(true) ? 'both' : 'plenum.yaml'
+}
+
+export function declaredType({ kind, declared }: Entry): string | undefined {
+  const source = kind === 'connection' ? declared?.fields['conn_type'] : undefined
+  return source?.kind === 'literal' && typeof source.value === 'string' ? source.value : undefined
+}
+
+export function isWrittenByPlenum({ marks, number }: History): boolean {
+  return writtenVersion(marks) === number
+}
+
+export interface Attention {
+  /** `bad`: Airflow does not get it. */
+  readonly tone: 'warn' | 'bad'
+  readonly text: string
+}
+
+/** `loss` is the reason for which Airflow cannot use it. */
+export function attentionOf(
+  env: string,
+  entry: Entry,
+  history: History | undefined,
+  loss?: string,
+): Attention | undefined {
+  if (history?.state !== 'there') {
+    const mend = isDecided(entry) ? `Run ${applyCommand(env)}.` : 'Open it to add it.'
+    return (
+      entry.declared && { tone: 'warn', text: `It is declared, but ${history?.state ?? 'missing'} in ${env}. ${mend}` }
+    )
+  }
+  if (loss !== undefined)
+    return { tone: 'bad', text: `Airflow cannot use it in ${env}: ${loss.replace(/, which [^"]*$/, '')}.` }
+  return isDecided(entry) && !isWrittenByPlenum(history)
+    ? { tone: 'warn', text: `Somebody changed it in ${env} after the last apply.` }
+    : undefined
+}

@@ -1,0 +1,73 @@
+/** The rows of an entry's form: the fields that it has, and those that its type offers. Pure. */
+import { CONNECTION_FIELDS } from '../../src/airflow/connection.ts'
+import { formOf, isSecretField } from '../../src/airflow/connection-types.ts'
+import { isSensitiveName } from '../../src/airflow/sensitive-names.ts'
+import { joinFieldPath, splitFieldPath } from '../../src/hub/field-path.ts'
+import { type Entry, isDecided } from './entry.ts'
+
+export interface FormRow {
+  readonly name: string
+  readonly label: string
+  readonly isExtra: boolean
+  readonly isSecret: boolean
+  /** Whether the type wants a number or a boolean there. */
+  readonly isJson: boolean
+}
+
+export function rowsOf(entry: Entry, type: string, names: readonly string[]): FormRow[] {
+  const { kind, id } = entry
+  if (kind !== 'connection') {
+    return [...new Set(kind === 'variable' ? ['value', ...names] : names)].map((name) => ({
+      name,
+      label: splitFieldPath(name).join('.'),
+      isExtra: false,
+      isSecret: kind === 'secret' || isSensitiveName(id),
+      isJson: false,
+    }))
+  }
+  const form = formOf(type)
+  const hasKeys = names.some((name) => name.startsWith('extra.'))
+  const known = [
+    { name: 'conn_type', label: 'Connection type', kind: 'text', isUsual: true },
+    { name: 'description', label: 'Description', kind: 'text', isUsual: true },
+    ...form.fields,
+    ...form.hidden,
+    {
+      name: 'extra',
+      label: `${form.extraLabel} as JSON`,
+      kind: 'text',
+      isUsual: !hasKeys && !form.extra.some((one) => one.isUsual),
+    },
+    // A key that is written beside an `extra` in text would replace that whole text.
+    ...form.extra.map((one) => ({
+      ...one,
+      name: joinFieldPath(['extra', one.name]),
+      isUsual: one.isUsual && !names.includes('extra'),
+    })),
+  ]
+  const offersMore = !isDecided(entry) && !isUri(names)
+  const ordered = known
+    .filter(({ name, isUsual }) => names.includes(name) || (offersMore && isUsual))
+    .map(({ name }) => name)
+  return [...new Set([...ordered, ...names])].map((name) => {
+    const field = known.find((one) => one.name === name)
+    const keys = splitFieldPath(name)
+    const isExtra = name.startsWith('extra.')
+    return {
+      name,
+      label: field?.label ?? keys.slice(isExtra ? 1 : 0).join('.'),
+      isExtra,
+      isSecret: isSecretField(type, keys),
+      isJson: (field?.kind ?? 'text') !== 'text',
+    }
+  })
+}
+
+/** A connection that is stored as a URI can have no other field. */
+export function isUri(names: readonly string[]): boolean {
+  return names.includes('uri') || names.includes('conn_uri')
+}
+
+export function isConnectionField(name: string): boolean {
+  return CONNECTION_FIELDS.some((one) => one === splitFieldPath(name)[0])
+}

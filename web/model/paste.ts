@@ -1,0 +1,57 @@
+/** What each line of a pasted `.env` file becomes. Pure. */
+import type { JsonObject } from '../../src/airflow/connection.ts'
+import type { Catalog } from '../../src/hub/catalog-format.ts'
+import { parseDotenv } from '../../src/hub/dotenv.ts'
+import { messageOf } from '../words.ts'
+import { type Catalogs, declaredEntries, type Entry, entryIn, findDeclared, isDecided, nameProblem } from './entry.ts'
+import { connectionFrom, envNameOf } from './texts.ts'
+
+type Outcome = { readonly entry: Entry; readonly data: JsonObject } | { readonly leftOut: string }
+export type PastedLine = { readonly line: number; readonly name: string } & Outcome
+
+/** Lines that are not Airflow's become fields of the project's secret with the name `secret`, unless that is empty. */
+export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, secret: string): PastedLine[] {
+  const declared = declaredEntries(catalogs)
+  const byEnvName = new Map(declared.filter(({ kind }) => kind !== 'secret').map((one) => [envNameOf(one), one]))
+  const referred = new Set(
+    declared.flatMap((one) =>
+      Object.values(one.declared?.fields ?? {}).flatMap((source) => (source.kind === 'env' ? source.name : [])),
+    ),
+  )
+
+  function outcomeOf(name: string, value: string): Outcome {
+    if (referred.has(name)) return { leftOut: 'plenum.yaml reads this line itself.' }
+    if (name.startsWith('AIRFLOW__')) return { leftOut: 'It is an option of Airflow.' }
+    const [, family, rest] = /^AIRFLOW_(CONN|VAR)_(.+)/.exec(name) ?? []
+    const kind = family === undefined ? 'secret' : family === 'CONN' ? 'connection' : 'variable'
+    const id = rest?.toLowerCase() ?? secret
+    const problem = id === '' ? 'It is no connection and no variable. Name a secret to keep it.' : nameProblem(kind, id)
+    if (problem !== undefined) return { leftOut: problem }
+    const fresh = entryIn(catalog, kind, id)
+    const entry =
+      (kind === 'secret' ? findDeclared(catalogs, kind, fresh.id) : byEnvName.get(envNameOf(fresh))) ?? fresh
+    if (isDecided(entry)) return { leftOut: `plenum.yaml decides ${entry.id}.` }
+    if (kind !== 'connection') return { entry, data: { [kind === 'secret' ? name : 'value']: value } }
+    try {
+      return { entry, data: connectionFrom(id, value) }
+    } catch (error) {
+      return { leftOut: messageOf(error) }
+    }
+  }
+
+  const { values, problems, bare } = parseDotenv(text, new Map())
+  return [
+    ...[...values].flatMap(([name, { line, value, references, earlier }]): PastedLine[] => [
+      ...earlier.map((above) => ({ line: above, name, leftOut: `Line ${line} sets it again.` })),
+      references.some(({ from }) => from === 'nowhere')
+        ? { line, name, leftOut: 'It uses a variable that no line above sets.' }
+        : { line, name, ...outcomeOf(name, value.reveal()) },
+    ]),
+    ...problems.map(({ line, text }) => ({
+      line,
+      name: '',
+      leftOut: `${text.replace(/^./, (first) => first.toUpperCase())}.`,
+    })),
+    ...bare.map((line) => ({ line, name: '', leftOut: 'It sets no value.' })),
+  ].sort((a, b) => a.line - b.line)
+}

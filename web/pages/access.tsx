@@ -1,0 +1,220 @@
+/** Access: the strongest right of each role, person and group, on the hub's folders or on one entry. */
+import { useMemo } from 'preact/hooks'
+import { addressOf, go, parameter, setParameter } from '../address.ts'
+import { type Catalogs, folderOf, type Kind } from '../model/entry.ts'
+import { Search, Select } from '../parts/controls.tsx'
+import { useLoad, useTitle } from '../parts/hooks.ts'
+import { Command, Notice, Pending } from '../parts/notices.tsx'
+import { grantedBy, type Holder, readAccess, rightOn, RIGHTS } from '../vault/access.ts'
+import { readCatalogs } from '../vault/catalogs.ts'
+import { kv } from '../vault/kv.ts'
+import { type May, ownRights, sessions } from '../vault/session.ts'
+import { ENVIRONMENTS } from '../vault/site.ts'
+import { ageText } from '../words.ts'
+
+interface Area {
+  readonly title: string
+  readonly paths: readonly string[]
+  /** One entry with its copies: a right on any of these paths is a right on the entry. */
+  readonly isEntry?: true
+}
+
+/** A folder is judged by its declared entries, and by a name that no policy singles out. */
+function areasOf(catalogs: Catalogs): Area[] {
+  const pathsOf = (some: readonly Catalogs[0][], kinds: readonly Kind[]) => [
+    ...some.flatMap((catalog) =>
+      kinds.flatMap((kind) => ['', catalog.newIds ?? ''].map((prefix) => `${folderOf(catalog, kind)}/${prefix}~`)),
+    ),
+    ...some.flatMap(({ entries }) =>
+      entries.flatMap(({ kind, path, copies = [] }) => (kinds.includes(kind) ? [path, ...copies] : [])),
+    ),
+  ]
+  return [
+    { title: 'Connections and variables', paths: pathsOf(catalogs, ['connection', 'variable']) },
+    ...catalogs.map((one) => ({ title: `Secrets of ${one.project}`, paths: pathsOf([one], ['secret']) })),
+  ]
+}
+
+function entryArea(catalogs: Catalogs, find: string): Area | undefined {
+  const entry = catalogs.flatMap(({ entries }) => entries).find(({ id, path }) => id === find || path === find)
+  if (entry) return { title: entry.id, paths: [entry.path, ...(entry.copies ?? [])], isEntry: true }
+  return find.includes('/') ? { title: find, paths: [find], isEntry: true } : undefined
+}
+
+function strongest(may: May, { paths, isEntry }: Area): string {
+  const rights = new Set(paths.map((path) => rightOn(may, path)))
+  const right = RIGHTS.find((one) => rights.has(one))
+  return right === undefined ? '' : rights.size === 1 || isEntry ? right : `${right} some`
+}
+
+export function Access({ env }: { env: string }) {
+  useTitle('Access')
+  const loaded = useLoad(() => Promise.all([readCatalogs(env), readAccess(env)]))
+  const [catalogs, access] = loaded.value ?? []
+  const find = parameter('find')
+  const entry = catalogs && entryArea(catalogs, find.trim())
+  const areas = useMemo(() => (entry ? [entry] : catalogs ? areasOf(catalogs) : []), [catalogs, entry?.paths[0]])
+  return (
+    <>
+      <h1 class="unseen">Access</h1>
+      <div class="tools">
+        <Search
+          label="Who, or the id or path of an entry"
+          value={find}
+          onChange={(text) => setParameter('find', text)}
+        />
+        <Select
+          label="Environment"
+          value={env}
+          options={ENVIRONMENTS}
+          onChange={(one) => go(addressOf(`${one}/access`, { find }))}
+        />
+      </div>
+      <Pending of={loaded} />
+      {catalogs && (
+        <>
+          {access ? (
+            <Holders holders={access.holders} areas={areas} find={find} />
+          ) : (
+            <OwnRights env={env} areas={areas} />
+          )}
+          <p class="quiet">
+            <b>change</b> reads and writes. <b>replace</b> writes without reading. <b>names</b> sees versions and no
+            value. Tokens and entities with policies of their own are not listed.
+          </p>
+          {access && access.closed.length > 0 && (
+            <p class="quiet">The table lacks what you may not read: {access.closed.join(', ')}.</p>
+          )}
+          <p class="quiet">
+            To see who has read, search Vault’s audit log for{' '}
+            {(entry?.paths ?? ['']).map((path) => (
+              <Command key={path} text={kv('data', path)} />
+            ))}
+          </p>
+          {access?.unparsed.map(({ name, text }) => (
+            <details key={name}>
+              <summary class="warn">The page cannot parse the policy {name}.</summary>
+              <pre>{text}</pre>
+            </details>
+          ))}
+        </>
+      )}
+    </>
+  )
+}
+
+function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: readonly Area[]; find: string }) {
+  const entry = areas.find(({ isEntry }) => isEntry)
+  const judged = useMemo(
+    () =>
+      holders.map((holder) => ({
+        ...holder,
+        rights: areas.map((area) => strongest((...request) => grantedBy(holder.acl, ...request).length > 0, area)),
+      })),
+    [holders, areas],
+  )
+  const rows = judged.filter(({ name, kind, rights, isKnown }) =>
+    entry ? rights[0] || !isKnown : `${name} ${kind}`.toLowerCase().includes(find.toLowerCase()),
+  )
+  if (rows.length === 0)
+    return (
+      <div class="empty">
+        <h2>Nobody matches</h2>
+        <p>For an entry, type its whole id, or follow “Who can read it” on its page.</p>
+      </div>
+    )
+  const through = ({ acl }: Holder) =>
+    new Set(
+      entry?.paths.flatMap((path) =>
+        [
+          grantedBy(acl, 'read', kv('data', path)),
+          grantedBy(acl, 'update', kv('data', path)),
+          grantedBy(acl, 'read', kv('metadata', path)),
+        ].flat(),
+      ),
+    )
+  return (
+    <div class="wide" role="region" aria-label="Rights" tabIndex={0}>
+      <table>
+        <thead>
+          <tr>
+            <th>Who</th>
+            <th>Kind</th>
+            {areas.map(({ title }) => (
+              <th key={title}>{title}</th>
+            ))}
+            {entry && <th>Through</th>}
+            <th class="end">Oldest secret_id</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row) => (
+            <tr>
+              <th scope="row">
+                <code>{row.name}</code>
+              </th>
+              <td class="quiet">
+                {row.kind}
+                {!row.isPlenums && ', not by this hub'}
+              </td>
+              {row.rights.map((right, index) => (
+                <td data-title={areas[index]?.title}>
+                  {right}
+                  {!row.isKnown && <span class="warn">{right ? ', perhaps more' : 'unknown'}</span>}
+                </td>
+              ))}
+              {entry && (
+                <td data-title="Through">
+                  <code>{[...through(row)].join(', ')}</code>
+                </td>
+              )}
+              <td class="end quiet" data-title="Oldest secret_id">
+                {row.oldest &&
+                  `${ageText(Date.now() - row.oldest.madeAt)}, ${row.oldest.endsAt > 0 ? `ends in ${ageText(Math.max(60_000, row.oldest.endsAt - Date.now()))}` : 'never ends'}`}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  )
+}
+
+/** Each path is asked for twice, and OpenBao takes 1,000 strings in a request. */
+const MOST_PATHS = 400
+
+function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
+  const loaded = useLoad(
+    () =>
+      Promise.all(
+        areas.map(async (area) => {
+          const paths = area.paths.slice(0, MOST_PATHS)
+          const may = await ownRights(
+            env,
+            paths.flatMap((path) => [kv('data', path), kv('metadata', path)]),
+          )
+          return { title: area.title, right: strongest(may, { ...area, paths }) }
+        }),
+      ),
+    [areas],
+  )
+  return (
+    <>
+      <Notice>
+        These are your own rights, as {sessions.get(env)?.name}. The operator, and people with access to all projects,
+        see everybody’s.
+      </Notice>
+      <Pending of={loaded} />
+      <table>
+        <tbody>
+          {loaded.value?.map(({ title, right }) => (
+            <tr key={title}>
+              <th scope="row">{title}</th>
+              <td>{right || 'none'}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </>
+  )
+}

@@ -1,0 +1,108 @@
+/** A lost race: the other person's changes beside the own, field by field. Only what both have changed needs a choice. */
+import { useState } from 'preact/hooks'
+import { type Changes, changesBetween, type Edits, type Fields, fieldsOf, overlap } from '../model/fields.ts'
+import { Button, Choice } from '../parts/controls.tsx'
+import { Dialog } from '../parts/dialog.tsx'
+import { see, type Seen } from '../vault/catalogs.ts'
+import { readValues } from '../vault/kv.ts'
+import { expecting } from '../vault/request.ts'
+import { timeText } from '../words.ts'
+
+export interface Race {
+  readonly now: Seen
+  /** Undefined if the two versions cannot be read. */
+  readonly theirs: Changes | undefined
+}
+
+export async function readRace(before: Seen, mayRead: boolean): Promise<Race> {
+  const now = await see(before.env, before.entry)
+  if (!mayRead || now.history?.state !== 'there') return { now, theirs: undefined }
+  const read = async ({ env, entry, history }: Seen): Promise<Fields> =>
+    fieldsOf(history?.state === 'there' ? await readValues(env, entry.path, history.number) : {})
+  const both = await Promise.all([read(before), read(now)]).catch(expecting('absent'))
+  return { now, theirs: both && changesBetween(...both) }
+}
+
+export function RaceDialog({
+  race: { now, theirs },
+  edits,
+  onClose,
+  onSettle,
+}: {
+  race: Race
+  edits: Edits
+  onClose: () => void
+  onSettle: (kept: Edits) => void
+}) {
+  const [choices, setChoices] = useState<ReadonlyMap<string, 'theirs' | 'mine'>>(new Map())
+  const { history } = now
+  const changed = [...(theirs?.keys() ?? [])]
+  const contested = [...edits.keys()].filter((name) => changed.some((one) => overlap(one, name)))
+  const isOpen = contested.some((name) => !choices.has(name))
+  const settle = () => isOpen || onSettle(new Map([...edits].filter(([name]) => choices.get(name) !== 'theirs')))
+  if (history?.state !== 'there') {
+    return (
+      <Dialog title="Nothing was saved" onClose={settle}>
+        <p>Somebody deleted the entry meanwhile. Take the deletion back, and review your changes again.</p>
+        <div class="actions">
+          <Button look="main" onClick={settle}>
+            Back to the entry
+          </Button>
+        </div>
+      </Dialog>
+    )
+  }
+  return (
+    <Dialog title="Nothing was saved" onClose={onClose}>
+      <p>
+        {history.by ?? 'Somebody'} wrote version {history.number} at {timeText(history.at)}.{' '}
+        {!theirs && 'You cannot see what changed. Your fields would replace theirs, and all others stay.'}{' '}
+        {contested.length > 0 && 'Choose for each field that you both changed.'}
+      </p>
+      <table>
+        <thead>
+          <tr>
+            <th>Field</th>
+            <th>They</th>
+            <th>You</th>
+            <th>Keep</th>
+          </tr>
+        </thead>
+        <tbody>
+          {[...new Set([...changed, ...edits.keys()])].map((name) => (
+            <tr key={name}>
+              <th scope="row">
+                <code>{name}</code>
+              </th>
+              <td>{theirs ? theirs.get(name) : 'unknown'}</td>
+              <td>{edits.has(name) && (edits.get(name) ? 'changed' : 'removed')}</td>
+              <td>
+                {contested.includes(name) ? (
+                  <Choice<'theirs' | 'mine' | undefined>
+                    label={`Keep of ${name}`}
+                    value={choices.get(name)}
+                    options={[
+                      ['theirs', 'Theirs'],
+                      ['mine', 'Mine'],
+                    ]}
+                    onChange={(one) => one && setChoices(new Map(choices).set(name, one))}
+                  />
+                ) : edits.has(name) ? (
+                  'mine'
+                ) : (
+                  'theirs'
+                )}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <div class="actions">
+        <Button onClick={onClose}>Back</Button>
+        <Button look="main" isBusy={isOpen} onClick={settle}>
+          Go on from version {history.number}
+        </Button>
+      </div>
+    </Dialog>
+  )
+}

@@ -1,0 +1,251 @@
+/**
+ * Entry: one connection, variable or secret in one environment.
+ *
+ * Invariant: what is typed follows the version that the form shows. That version changes only after a write from here,
+ * or when the person has seen a lost race.
+ */
+import { useState } from 'preact/hooks'
+import type { JsonObject } from '../../src/airflow/connection.ts'
+import { exactJsonText } from '../../src/sensitive/index.ts'
+import { addressOf, setParameter } from '../address.ts'
+import { attentionOf, declaredType, isDecided, isEditable, type Kind, nameOf, nameProblem } from '../model/entry.ts'
+import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'
+import { rowsOf } from '../model/form.ts'
+import { asEnvLine, asUri, asYaml } from '../model/texts.ts'
+import { Button } from '../parts/controls.tsx'
+import { Menu } from '../parts/dialog.tsx'
+import { useAction, useLoad, useTitle, useWindowEvent } from '../parts/hooks.ts'
+import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
+import { Review } from '../parts/review.tsx'
+import { Copied, Countdown, useValues } from '../parts/values.tsx'
+import { locate, type Seen } from '../vault/catalogs.ts'
+import { kv, readValues } from '../vault/kv.ts'
+import { type May, ownRights, sessions } from '../vault/session.ts'
+import { deleting, patching, takingBack, type Write } from '../vault/writes.ts'
+import { applyCommand, counted } from '../words.ts'
+import { EntryFields } from './entry-fields.tsx'
+import { type Race, RaceDialog, readRace } from './entry-race.tsx'
+import { EntrySide } from './entry-side.tsx'
+import { takeDraft } from './new-entry.tsx'
+
+export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind; id: string; project: string }) {
+  useTitle(`${id} in ${env}`)
+  const [draft] = useState(takeDraft)
+  const found = useLoad(() => locate(env, kind, id, project))
+  const path = found.value?.entry.path
+  const rights = useLoad(
+    async () =>
+      path === undefined ? undefined : ownRights(env, [kv('data', path), kv('delete', path), kv('undelete', path)]),
+    [path, sessions.get(env)?.token],
+  )
+  return (
+    <>
+      {!rights.value && (
+        <h1>
+          <code>{id}</code> <Tag env={env} />
+        </h1>
+      )}
+      <Pending of={{ value: rights.value, error: found.error ?? rights.error }} />
+      {found.value && rights.value && (
+        <OpenEntry loaded={found.value} may={rights.value} draft={draft} reload={found.reload} />
+      )}
+    </>
+  )
+}
+
+function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; draft: Edits; reload: () => void }) {
+  const [caughtUp, setCaughtUp] = useState<{ from: Seen; to: Seen }>()
+  const seen = caughtUp?.from === loaded ? caughtUp.to : loaded
+  const { env, entry, history, names } = seen
+  const [edits, setEdits] = useState(draft)
+  const [review, setReview] = useState<{ write: Write; isOfForm?: true }>()
+  const [race, setRace] = useState<Race>()
+  const [copied, setCopied] = useState<string>()
+  const [saved, setSaved] = useState<number>()
+  const { shown, show, hide } = useValues(seen)
+  const { run, error } = useAction()
+  useWindowEvent('beforeunload', (event) => edits.size > 0 && event.preventDefault())
+  useWindowEvent(
+    'leave',
+    (event) => edits.size > 0 && !confirm('Leave, and lose what you typed?') && event.preventDefault(),
+  )
+
+  const isThere = history?.state === 'there'
+  const badName = history ? undefined : nameProblem(entry.kind, nameOf(entry))
+  const mayRead = may('read', kv('data', entry.path))
+  const mayWrite =
+    may(isThere ? 'patch' : history ? 'update' : 'create', kv('data', entry.path)) &&
+    (isThere || !isDecided(entry)) &&
+    !badName
+  const type = edits.get('conn_type')?.text ?? declaredType(entry) ?? editOf(shown?.fields.get('conn_type') ?? '').text
+
+  const reviewEdits = (base: Seen, typed: Edits) => {
+    const read = Array.from(typed, ([name, edit]) => ({ name, ...readEdit(entry.kind, name, edit) }))
+    if (read.some((one) => 'problem' in one)) return document.querySelector<HTMLElement>('[aria-invalid=true]')?.focus()
+    const patch = new Map(
+      read.flatMap((one) =>
+        'value' in one && (typed.get(one.name) || base.names.includes(one.name))
+          ? [[one.name, one.value] as const]
+          : [],
+      ),
+    )
+    if (patch.size > 0) setReview({ write: patching(base, patch), isOfForm: true })
+  }
+  const prepare = (make: () => Write | Promise<Write>) => run(async () => setReview({ write: await make() }))
+  const finish = ([written]: readonly Write[]) => {
+    setReview(undefined)
+    if (written) {
+      if (review?.isOfForm) setEdits(new Map())
+      setSaved(written.changes && (written.seen.history?.number ?? 0) + 1)
+      setParameter('version', '')
+    }
+    if (written || edits.size === 0) reload()
+  }
+  const loseRace = async () => {
+    setRace(await readRace(seen, mayRead))
+    setReview(undefined)
+  }
+  const catchUp = (to: Seen, kept: Edits) => {
+    setCaughtUp({ from: loaded, to })
+    setEdits(kept)
+    setRace(undefined)
+    if (to.history?.state === 'there') reviewEdits(to, kept)
+  }
+  const copy = (what: string, textOf: (data: JsonObject) => string, needsValues = true) =>
+    run(async () => {
+      await navigator.clipboard.writeText(textOf(needsValues ? await readValues(env, entry.path, history?.number) : {}))
+      setCopied(what)
+    })
+  const copyYaml = () => {
+    const open = rowsOf(entry, type, names).filter(
+      ({ isSecret, isExtra }) => entry.kind === 'connection' && !isSecret && !isExtra,
+    )
+    const lacksType = !isDecided(entry) && names.includes('conn_type') && type === ''
+    const values = new Map(
+      [...(shown?.fields ?? [['conn_type', type] as const])].filter(([name]) => open.some((row) => row.name === name)),
+    )
+    copy(`the declaration${lacksType ? '. Fill in its conn_type' : ''}`, () => asYaml(entry, names, values), false)
+  }
+  const forms: [string, () => void][] = []
+  if (mayRead && entry.kind === 'connection') forms.push(['URI', () => copy('the URI', (data) => asUri(entry, data))])
+  if (mayRead) forms.push(['JSON', () => copy('the JSON', exactJsonText)])
+  if (mayRead && entry.kind !== 'secret')
+    forms.push(['Environment variable', () => copy('the environment variable', (data) => asEnvLine(entry, data))])
+
+  const drift = isThere ? attentionOf(env, entry, history) : undefined
+  const project = entry.catalog?.project
+  return (
+    <>
+      <div class="tools title">
+        <div>
+          <p class="quiet">
+            <a href="/ui/">Entries</a>
+            {project && (
+              <>
+                {' '}
+                / <a href={addressOf('', { find: project })}>{project}</a>
+              </>
+            )}{' '}
+            / {entry.kind}
+          </p>
+          <h1>
+            <code>{entry.id}</code> <Tag env={env} />
+          </h1>
+        </div>
+        {isThere && (
+          <div class="actions">
+            <Menu label="Copy as" items={[...forms, ['YAML for plenum.yaml', copyYaml]]} />
+            {!isDecided(entry) && may('update', kv('delete', entry.path)) && (
+              <Button onClick={() => prepare(() => deleting(seen))}>Delete</Button>
+            )}
+          </div>
+        )}
+      </div>
+      <div class="entry">
+        <div class="stack">
+          <Trouble error={error} owner={entry.catalog?.owner} />
+          {saved !== undefined && saved === history?.number && <Notice>You saved version {saved}.</Notice>}
+          {copied && <Copied what={copied} onCleared={() => setCopied(undefined)} />}
+          {drift && (
+            <Notice tone="warn">
+              <span>{drift.text}</span>
+              <Command text={`plenum plan -e ${env}`} />
+            </Notice>
+          )}
+          {isThere ? (
+            <Notice>
+              <span>
+                {shown ? (
+                  <>
+                    You have read the values. They leave the page in <Countdown until={shown.until} />.
+                  </>
+                ) : mayRead ? (
+                  'The page has not read the values.'
+                ) : (
+                  `You may not read the values${mayWrite && names.some((name) => isEditable(entry, name)) ? ', but you can replace them' : ''}.`
+                )}
+              </span>
+              {mayRead && (
+                <Button look="link" shortcut="v" onClick={shown ? hide : () => run(show)}>
+                  {shown ? 'Hide values' : 'Show values'}
+                </Button>
+              )}
+            </Notice>
+          ) : (
+            <Notice {...(history || entry.declared ? { tone: 'warn' } : {})}>
+              <span>
+                {history ? `Version ${history.number} is ${history.state}.` : `It is not in ${env} yet.`} {badName}{' '}
+                {mayWrite && 'Fill in the fields to add it.'}
+              </span>
+              {history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (
+                <Button look="link" onClick={() => prepare(() => takingBack(seen))}>
+                  Take back
+                </Button>
+              )}
+            </Notice>
+          )}
+          <EntryFields
+            seen={seen}
+            type={type}
+            shown={shown?.fields}
+            edits={edits}
+            mayWrite={mayWrite}
+            onEdits={setEdits}
+            onReview={() => reviewEdits(seen, edits)}
+            onCopy={
+              mayRead
+                ? (name) => copy(`the field ${name}`, (data) => editOf(fieldsOf(data).get(name) ?? '').text)
+                : undefined
+            }
+          />
+          {isDecided(entry) && (
+            <p class="quiet">
+              Change what plenum.yaml decides at its source. Then run <Command text={applyCommand(env)} />
+            </p>
+          )}
+          {edits.size > 0 && (
+            <div class="tools foot">
+              <span>{counted(edits.size, 'change')}</span>
+              <div class="actions">
+                <Button onClick={() => setEdits(new Map())}>Discard</Button>
+                <Button look="main" shortcut="Control+Enter" onClick={() => reviewEdits(seen, edits)}>
+                  Review changes
+                </Button>
+              </div>
+            </div>
+          )}
+        </div>
+        <EntrySide seen={seen} shown={shown?.fields} mayRead={mayRead} mayWrite={mayWrite} prepare={prepare} />
+      </div>
+      {review && <Review writes={[review.write]} onClose={finish} onRace={review.isOfForm && loseRace} />}
+      {race && (
+        <RaceDialog
+          race={race}
+          edits={edits}
+          onClose={() => setRace(undefined)}
+          onSettle={(kept) => catchUp(race.now, kept)}
+        />
+      )}
+    </>
+  )
+}

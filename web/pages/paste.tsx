@@ -1,0 +1,104 @@
+/** Paste .env: each line says what it becomes, before anything is written. */
+import { useMemo, useState } from 'preact/hooks'
+import { mapBounded } from '../../src/concurrency/index.ts'
+import { fieldsOf } from '../model/fields.ts'
+import { readPasted } from '../model/paste.ts'
+import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
+import { Dialog } from '../parts/dialog.tsx'
+import { useAction } from '../parts/hooks.ts'
+import { Trouble } from '../parts/notices.tsx'
+import { type Places, usePlace } from '../parts/place.tsx'
+import { see } from '../vault/catalogs.ts'
+import { AT_ONCE } from '../vault/kv.ts'
+import { patching, replacing, type Write } from '../vault/writes.ts'
+import { counted } from '../words.ts'
+
+export function Paste({
+  places,
+  onClose,
+  onReview,
+}: {
+  places: Places
+  onClose: () => void
+  onReview: (writes: Write[]) => void
+}) {
+  const { env, catalogs, catalog, controls } = usePlace(places)
+  const [text, setText] = useState('')
+  const [secret, setSecret] = useState('')
+  const { run, error, isBusy } = useAction()
+  const lines = useMemo(() => readPasted(text, catalogs, catalog, secret.trim()), [text, catalog, secret])
+  const taken = lines.filter((line) => 'entry' in line)
+  const targets = [...new Map(taken.map((line) => [line.entry.path, line])).values()]
+  const prepare = async () => {
+    const ofSecret = new Map(taken.flatMap(({ entry, data }) => (entry.kind === 'secret' ? [...fieldsOf(data)] : [])))
+    onReview(
+      await mapBounded(targets, AT_ONCE, async ({ entry, data }) => {
+        const seen = await see(env, entry)
+        return entry.kind === 'secret' ? patching(seen, ofSecret) : replacing(seen, data)
+      }),
+    )
+  }
+  return (
+    <Dialog title="Paste .env" onClose={onClose}>
+      <Form onSubmit={() => targets.length > 0 && run(prepare)}>
+        {controls}
+        <div class="field">
+          <label for="lines">Lines</label>
+          <textarea
+            {...PRIVATE}
+            id="lines"
+            rows={5}
+            wrap="off"
+            placeholder="AIRFLOW_CONN_ORDERS=postgres://…"
+            value={text}
+            onInput={(event) => setText(event.currentTarget.value)}
+          />
+        </div>
+        <Field
+          label="Secret for other lines"
+          isOptional
+          hint="Lines that are not for Airflow become fields of the project’s secret with this name."
+          value={secret}
+          onChange={setSecret}
+        />
+        {lines.length > 0 && (
+          <table class="pasted">
+            <thead>
+              <tr>
+                <th>Line</th>
+                <th>Name</th>
+                <th>Becomes</th>
+              </tr>
+            </thead>
+            <tbody>
+              {lines.map((line) => (
+                <tr key={line.line}>
+                  <td class="quiet">{line.line}</td>
+                  <td>
+                    <code>{line.name}</code>
+                  </td>
+                  {'entry' in line ? (
+                    <td>
+                      {line.entry.kind === 'secret' ? 'a field of' : line.entry.kind} <code>{line.entry.id}</code>
+                    </td>
+                  ) : (
+                    <td class="quiet">Left out. {line.leftOut}</td>
+                  )}
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        )}
+        <Trouble error={error} owner={catalog.owner} />
+        <div class="actions">
+          <Button onClick={onClose}>Cancel</Button>
+          {targets.length > 0 && (
+            <Button look="main" isBusy={isBusy}>
+              Review {counted(targets.length, 'entry', 'entries')}
+            </Button>
+          )}
+        </div>
+      </Form>
+    </Dialog>
+  )
+}

@@ -1,0 +1,136 @@
+/** The browser's own controls, with the attributes that they have everywhere on this page. */
+import type { ComponentChildren } from 'preact'
+import { useId } from 'preact/hooks'
+
+export interface Around {
+  readonly children?: ComponentChildren
+}
+
+/** Services for spelling, translation and filling in would get what is typed. */
+export const PRIVATE = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false, translate: false } as const
+
+interface ButtonProps extends Around {
+  /** Without it, the button submits its form. */
+  readonly onClick?: () => void
+  readonly look?: 'main' | 'link'
+  readonly label?: string
+  /** The key that presses it. */
+  readonly shortcut?: string
+  readonly isBusy?: boolean
+}
+
+export function Button({ onClick, look, label, shortcut, isBusy, children }: ButtonProps) {
+  return (
+    <button
+      type={onClick ? 'button' : 'submit'}
+      class={look}
+      onClick={onClick}
+      aria-label={label}
+      aria-keyshortcuts={shortcut}
+      aria-disabled={isBusy}
+    >
+      {children}
+    </button>
+  )
+}
+
+export function Form({ onSubmit, look = 'stack', children }: Around & { onSubmit: () => void; look?: string }) {
+  return (
+    <form
+      class={look}
+      onSubmit={(event) => {
+        event.preventDefault()
+        onSubmit()
+      }}
+    >
+      {children}
+    </form>
+  )
+}
+
+interface Control<Value> {
+  readonly label: string
+  readonly value: Value
+  readonly onChange: (value: Value) => void
+}
+
+interface FieldProps extends Control<string> {
+  readonly hint?: string | undefined
+  readonly isOptional?: boolean
+  readonly isSecret?: boolean
+  /** What a password manager may fill in. */
+  readonly fill?: 'username' | 'current-password' | 'new-password' | 'off'
+}
+
+export function Field({ label, value, onChange, hint, isOptional, isSecret, fill = 'off' }: FieldProps) {
+  const id = useId()
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <input
+        {...PRIVATE}
+        // The browser would offer to store whatever stands in a field of the type password.
+        {...(fill.endsWith('password') ? { type: 'password' } : { type: 'text' })}
+        class={isSecret ? 'masked' : undefined}
+        id={id}
+        autocomplete={fill}
+        required={!isOptional}
+        value={value}
+        aria-describedby={hint && `${id}-hint`}
+        onInput={(event) => onChange(event.currentTarget.value)}
+      />
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+    </div>
+  )
+}
+
+export function Search({ label, value, onChange }: Control<string>) {
+  return (
+    <input
+      {...PRIVATE}
+      class="search"
+      aria-label={label}
+      placeholder={label}
+      aria-keyshortcuts="/"
+      value={value}
+      onInput={(event) => onChange(event.currentTarget.value)}
+    />
+  )
+}
+
+export function Select<Value extends string>({
+  label,
+  value,
+  onChange,
+  options,
+}: Control<Value> & { options: readonly Value[] }) {
+  const id = useId()
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value as Value)}>
+        {options.map((one) => (
+          <option key={one}>{one}</option>
+        ))}
+      </select>
+    </div>
+  )
+}
+
+/** A row of buttons of which one is pressed. */
+export function Choice<Value>({
+  label,
+  value,
+  onChange,
+  options,
+}: Control<Value> & { options: readonly (readonly [Value, ComponentChildren])[] }) {
+  return (
+    <div class="choice" role="group" aria-label={label}>
+      {options.map(([one, text]) => (
+        <button type="button" aria-pressed={one === value} onClick={() => onChange(one)}>
+          {text}
+        </button>
+      ))}
+    </div>
+  )
+}

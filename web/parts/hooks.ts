@@ -1,0 +1,78 @@
+/** What screens share: loading, acting, listening, and the time. */
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { isRefusal } from '../vault/request.ts'
+
+export const ASK_AGAIN_AFTER = 10_000
+
+export function useRedraw(): [count: number, redraw: () => void] {
+  const [count, setCount] = useState(0)
+  return [count, () => setCount((before) => before + 1)]
+}
+
+export function useWindowEvent(type: string, handle: (event: Event) => void): void {
+  const latest = useRef(handle)
+  latest.current = handle
+  useLayoutEffect(() => {
+    const listener = (event: Event) => latest.current(event)
+    addEventListener(type, listener)
+    return () => removeEventListener(type, listener)
+  }, [type])
+}
+
+export function useNow(every: number): number {
+  const [, redraw] = useRedraw()
+  useEffect(() => {
+    const timer = setInterval(redraw, every)
+    return () => clearInterval(timer)
+  }, [every])
+  return Date.now()
+}
+
+export interface Loaded<Value> {
+  readonly value?: Value
+  readonly error?: unknown
+}
+
+/** Loads again when `inputs` change, while Vault is away, and after a new sign-in. What was loaded stays meanwhile. */
+export function useLoad<Value>(
+  load: () => Promise<Value>,
+  inputs: readonly unknown[] = [],
+): Loaded<Value> & { reload: () => void } {
+  const [state, setState] = useState<Loaded<Value>>({})
+  const [round, reload] = useRedraw()
+  useWindowEvent('session', () => isRefusal(state.error, 'ended') && reload())
+  useLayoutEffect(() => {
+    let isWanted = true
+    load().then(
+      (value) => isWanted && setState({ value }),
+      (error: unknown) => {
+        if (isWanted) setState((before) => ({ ...before, error }))
+        if (isRefusal(error, 'away')) setTimeout(() => isWanted && reload(), ASK_AGAIN_AFTER)
+      },
+    )
+    return () => {
+      isWanted = false
+    }
+  }, [round, ...inputs])
+  return { ...state, reload }
+}
+
+/** Runs what a button asks for, one at a time, and keeps its failure. */
+export function useAction() {
+  const [state, setState] = useState<{ isBusy: boolean; error?: unknown }>({ isBusy: false })
+  const run = (work: () => Promise<unknown>): void => {
+    if (state.isBusy) return
+    setState({ isBusy: true })
+    work().then(
+      () => setState({ isBusy: false }),
+      (error: unknown) => setState({ isBusy: false, error }),
+    )
+  }
+  return { ...state, run }
+}
+
+export function useTitle(title: string): void {
+  useEffect(() => {
+    document.title = `${title} · Plenum`
+  }, [title])
+}

@@ -1,0 +1,94 @@
+/** Small things that tell: an age, an environment, a command, a failure, and that something is on its way. */
+import { useEffect, useState } from 'preact/hooks'
+import type { Version } from '../model/entry.ts'
+import { isRefusal } from '../vault/request.ts'
+import { site } from '../vault/site.ts'
+import { ageText, messageOf, timeText } from '../words.ts'
+import { type Around, Button } from './controls.tsx'
+import { ASK_AGAIN_AFTER, type Loaded } from './hooks.ts'
+
+export function Age({ of: { at, number, by } }: { of: Version }) {
+  return (
+    <span class="age" title={`Version ${number}, ${timeText(at)}${by ? `, by ${by}` : ''}`}>
+      {ageText(Date.now() - at)}
+    </span>
+  )
+}
+
+export function Tag({ env }: { env: string }) {
+  return (
+    <span class={/^prod(?:uction)?$/.test(env) ? 'tag filled' : 'tag'} title={env}>
+      {env}
+    </span>
+  )
+}
+
+export function Notice({ tone, children }: Around & { tone?: 'warn' | 'bad' }) {
+  return (
+    <div class={`notice ${tone ?? ''}`} role={tone === 'bad' ? 'alert' : 'status'}>
+      {children}
+    </div>
+  )
+}
+
+/** For text that is no secret. */
+function Copy({ text, children }: Around & { text: string }) {
+  const [outcome, setOutcome] = useState<string>()
+  const copy = () =>
+    void navigator.clipboard.writeText(text).then(
+      () => setOutcome('Copied'),
+      () => setOutcome('The browser refused to copy'),
+    )
+  return (
+    <Button look="link" onClick={copy}>
+      {outcome ?? children}
+    </Button>
+  )
+}
+
+export function Command({ text }: { text: string }) {
+  return (
+    <span class="command">
+      <code>{text}</code> <Copy text={text}>Copy</Copy>
+    </span>
+  )
+}
+
+export function Trouble({ error, owner, children }: Around & { error: unknown; owner?: string | null | undefined }) {
+  if (error === undefined) return null
+  const isDenied = isRefusal(error, 'denied')
+  return (
+    <Notice tone={isDenied || isRefusal(error, 'absent') ? 'warn' : 'bad'}>
+      <span>
+        {messageOf(error)} {isDenied && owner && `The entry belongs to ${owner}.`} {children}
+      </span>
+      {isDenied && (
+        <Copy text={`Please give me access in the hub ${site.hub}. ${location.href} tells me: ${messageOf(error)}`}>
+          Copy a request for access
+        </Copy>
+      )}
+    </Notice>
+  )
+}
+
+/** Stands where something is loaded. A short wait shows nothing, so that the page does not flicker. */
+export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
+  const [isLate, setLate] = useState(false)
+  useEffect(() => {
+    const timer = setTimeout(() => setLate(true), 150)
+    return () => clearTimeout(timer)
+  }, [])
+  if (error !== undefined)
+    return (
+      <Trouble error={error}>
+        {isRefusal(error, 'away') && `The page asks again every ${ASK_AGAIN_AFTER / 1000} s.`}
+      </Trouble>
+    )
+  return value === undefined && isLate ? (
+    <div class="bars" role="status" aria-label="Loading">
+      <i />
+      <i />
+      <i />
+    </div>
+  ) : null
+}

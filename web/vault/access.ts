@@ -1,0 +1,139 @@
+/** Who holds which policies in a Vault, as far as the person may see it. The server's own code judges the policies. */
+import { mapBounded } from '../../src/concurrency/index.ts'
+import { AUTH_MOUNT, namePrefix, POLICIES } from '../../src/hub/access-policies.ts'
+import { type Acl, compileAcl } from '../../src/server/policy/acl.ts'
+import { parsePolicy } from '../../src/server/policy/parse.ts'
+import type { Policy } from '../../src/server/policy/policy.ts'
+import { PolicySyntaxError } from '../../src/server/policy/syntax-error.ts'
+import { AT_ONCE, kv } from './kv.ts'
+import { expecting } from './request.ts'
+import { ask, list, type May } from './session.ts'
+import { site } from './site.ts'
+
+export const PREFIX = namePrefix({ name: site.hub })
+
+export interface Holder {
+  readonly name: string
+  readonly kind: string
+  readonly isPlenums: boolean
+  readonly acl: Acl
+  /** False if it, or one of its policies, could not be judged. It may then have other rights than `acl` says. */
+  readonly isKnown: boolean
+  readonly oldest: SecretId | undefined
+}
+
+interface SecretId {
+  readonly madeAt: number
+  /** Not above 0 for one that never ends. */
+  readonly endsAt: number
+}
+
+/** Returns the text of a policy that does not parse, and undefined for one that the person may not read. */
+export async function readPolicy(env: string, name: string): Promise<Policy | string | undefined> {
+  const text = await ask<{ policy: string }>(env, 'GET', `${POLICIES}/${name}`)
+    .catch(expecting('absent'))
+    .then((found) => found?.policy ?? '', expecting('denied'))
+  try {
+    return text === undefined ? undefined : parsePolicy(name, text)
+  } catch (error) {
+    if (error instanceof PolicySyntaxError) return text
+    throw error
+  }
+}
+
+export function aclOf(policies: readonly Policy[]): Acl {
+  const root = policies.find(({ name }) => name === 'root')
+  return compileAcl(root ? [root] : policies, undefined, Date.now())
+}
+
+/** The policies that allow it. None if it is denied. */
+export function grantedBy(acl: Acl, ...[operation, path]: Parameters<May>): readonly string[] {
+  const decision = acl.authorize({ operation, path, data: undefined, wrapTtlSeconds: undefined })
+  return decision.allowed ? decision.grantedBy : []
+}
+
+export const RIGHTS = ['change', 'read', 'replace', 'names'] as const
+
+export function rightOn(may: May, path: string): (typeof RIGHTS)[number] | undefined {
+  const data = kv('data', path)
+  const writes = may('update', data) || may('patch', data)
+  if (may('read', data)) return writes ? 'change' : 'read'
+  return writes ? 'replace' : may('read', kv('metadata', path)) ? 'names' : undefined
+}
+
+/** Undefined without the right to list policies. `closed` has the paths that could not be read. */
+export async function readAccess(env: string) {
+  if ((await list(env, POLICIES).catch(expecting('denied'))) === undefined) return undefined
+  const closed: string[] = []
+  const noting = (path: string) => (error: unknown) => {
+    expecting('denied', 'refused', 'absent')(error)
+    closed.push(path)
+    return undefined
+  }
+  const methods = (await ask<Record<string, { type: string }>>(env, 'GET', 'sys/auth').catch(noting('sys/auth'))) ?? {
+    [`${AUTH_MOUNT}/`]: { type: 'approle' },
+  }
+  const folders = Object.entries(methods).flatMap(([mount, { type }]) => {
+    if (type === 'token') return []
+    const people = { folder: `auth/${mount}users`, kind: 'person' }
+    if (type === 'ldap' || type === 'okta') return [people, { folder: `auth/${mount}groups`, kind: 'group' }]
+    return type === 'userpass'
+      ? people
+      : { folder: `auth/${mount}role`, kind: type === 'approle' ? 'AppRole' : `${type} role` }
+  })
+  const named = await mapBounded(
+    [...folders, { folder: 'identity/group/name', kind: 'group' }],
+    AT_ONCE,
+    async ({ folder, kind }) =>
+      ((await list(env, folder).catch(noting(folder))) ?? []).map((name) => ({
+        name,
+        kind,
+        path: `${folder}/${name}`,
+      })),
+  )
+  const found = await mapBounded(named.flat(), AT_ONCE, async (one) => {
+    const data = await ask<{ token_policies?: string[]; policies?: string[] | null }>(env, 'GET', one.path).catch(
+      expecting('denied', 'absent'),
+    )
+    const oldest =
+      data && one.kind === 'AppRole' ? await oldestSecretId(env, one.path).catch(expecting('denied')) : undefined
+    return { ...one, oldest, names: data && (data.token_policies ?? data.policies ?? []) }
+  })
+  const policies = new Map(
+    await mapBounded(
+      [...new Set(['default', ...found.flatMap(({ names = [] }) => names)])],
+      AT_ONCE,
+      async (name) => [name, await readPolicy(env, name)] as const,
+    ),
+  )
+  if (policies.get('default') === undefined) closed.push(`${POLICIES}/default`)
+  const holders = found.map(
+    ({ names, path, ...rest }): Holder => ({
+      ...rest,
+      isPlenums: `${rest.name}-`.startsWith(PREFIX) || path.startsWith(`auth/${site.userpass}/`),
+      acl: aclOf(
+        ['default', ...(names ?? [])].map((name) => policies.get(name)).filter((one) => typeof one === 'object'),
+      ),
+      isKnown: names?.every((name) => name === 'default' || typeof policies.get(name) === 'object') === true,
+    }),
+  )
+  return {
+    holders: holders.sort((a, b) => Number(b.isPlenums) - Number(a.isPlenums)),
+    unparsed: [...policies].flatMap(([name, text]) => (typeof text === 'string' ? { name, text } : [])),
+    closed,
+  }
+}
+
+async function oldestSecretId(env: string, role: string): Promise<SecretId | undefined> {
+  const all = await mapBounded(await list(env, `${role}/secret-id`), AT_ONCE, async (accessor) => {
+    const body = { secret_id_accessor: accessor }
+    const one = await ask<{ creation_time: string; expiration_time: string }>(
+      env,
+      'POST',
+      `${role}/secret-id-accessor/lookup`,
+      { body },
+    ).catch(expecting('absent'))
+    return one ? [{ madeAt: Date.parse(one.creation_time), endsAt: Date.parse(one.expiration_time) }] : []
+  })
+  return all.flat().sort((a, b) => a.madeAt - b.madeAt)[0]
+}

@@ -1,0 +1,116 @@
+/** The ways to a token: password, single sign-on, token, AppRole, and the two links that work once. */
+import { AUTH_MOUNT } from '../../src/hub/access-policies.ts'
+import { addressOf } from '../address.ts'
+import { type Answer, expecting, isRefusal, send } from './request.ts'
+import { beginSession } from './session.ts'
+import { site } from './site.ts'
+
+export interface Way {
+  readonly type: 'userpass' | 'oidc' | 'token' | 'approle'
+  readonly mount: string
+}
+
+export const USUAL_WAYS: readonly [Way, ...Way[]] = [
+  { type: 'userpass', mount: site.userpass },
+  { type: 'oidc', mount: 'oidc' },
+  { type: 'token', mount: 'token' },
+  { type: 'approle', mount: AUTH_MOUNT },
+]
+
+/** Vault lists only the methods that were tuned for it, so one that it does not list is offered at its usual mount. */
+export async function waysOf(env: string): Promise<Way[]> {
+  const answer = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
+    expecting('absent', 'denied'),
+  )
+  const listed = Object.entries(answer?.data.auth ?? {})
+  return USUAL_WAYS.flatMap((usual) => {
+    const mounts = listed.flatMap(([path, { type }]) => (type === usual.type ? path.slice(0, -1) : []))
+    const all = usual.type === 'oidc' && mounts.length > 0 ? mounts : new Set([usual.mount, ...mounts])
+    return Array.from(all, (mount) => ({ ...usual, mount }))
+  })
+}
+
+export function tokenOf({ auth }: Answer<unknown>): string {
+  if (!auth?.client_token)
+    throw new Error('Vault gave no token. If it wants a second factor, sign in with its CLI and use that token.')
+  return auth.client_token
+}
+
+const WRONG = {
+  userpass: 'The name or the password is wrong.',
+  approle: 'The role_id or the secret_id is wrong.',
+  token: 'Vault does not know this token. It may have ended.',
+}
+
+export async function signIn(
+  env: string,
+  type: keyof typeof WRONG,
+  mount: string,
+  name: string,
+  secret: string,
+): Promise<void> {
+  try {
+    if (type === 'token') return await beginSession(env, encodeURI(secret.trim()))
+    const answer = await (type === 'userpass'
+      ? send(env, 'POST', `auth/${mount}/login/${name}`, { body: { password: secret } })
+      : send(env, 'POST', `auth/${mount}/login`, { body: { role_id: name, secret_id: secret.trim() } }))
+    await beginSession(env, tokenOf(answer))
+  } catch (cause) {
+    if (!isRefusal(cause, 'denied', 'refused', 'absent')) throw cause
+    const isLocked = type !== 'token' && isRefusal(cause, 'denied')
+    throw new Error(
+      isLocked
+        ? 'Vault refuses this sign-in. Either it is not set up, or the name is locked after failed tries, usually for 15 minutes.'
+        : WRONG[type],
+      { cause },
+    )
+  }
+}
+
+export async function unwrap<Data>(env: string, token: string): Promise<Answer<Data>> {
+  const answer = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
+  if (answer !== undefined) return answer
+  throw new Error(
+    'This link has ended or was used before. Get a new one. If it was not you who used it, have the operator search the audit log for sys/wrapping/unwrap.',
+  )
+}
+
+export async function takeOver(wrapped: string): Promise<void> {
+  const answer = await unwrap<{ token?: string } | null>(site.environment, wrapped)
+  await beginSession(site.environment, answer.data?.token ?? tokenOf(answer))
+}
+
+const UNDER_WAY = 'plenum-sign-on'
+
+/**
+ * The tab leaves for the issuer and loses its memory. A nonce waits in `sessionStorage` meanwhile, so that only this tab
+ * can finish the sign-on, and no link can sign it in as somebody else.
+ */
+export async function leaveForIssuer(env: string, mount: string, role: string, to: string): Promise<void> {
+  const nonce = crypto.randomUUID()
+  const back = location.origin + addressOf(`${env}/oidc/callback`)
+  const body = { role, redirect_uri: back, client_nonce: nonce }
+  const answer = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
+    expecting('denied', 'absent'),
+  )
+  if (answer === undefined)
+    throw new Error(`The Vault of ${env} has no single sign-on at auth/${mount}. Choose another way.`)
+  if (!/^https?:\/\//.test(answer.data.auth_url))
+    throw new Error(`Ask the operator for a role ${role} that allows the redirect to ${back}.`)
+  sessionStorage.setItem(UNDER_WAY, JSON.stringify({ nonce, mount, to }))
+  location.assign(answer.data.auth_url)
+}
+
+/** Returns the address that the person wanted. */
+export async function returnFromIssuer(env: string, state: string, code: string): Promise<string> {
+  const kept = sessionStorage.getItem(UNDER_WAY)
+  sessionStorage.removeItem(UNDER_WAY)
+  if (kept === null) throw new Error('This sign-on did not begin in this tab. Sign in again.')
+  if (code === '') throw new Error('Your identity provider did not admit you. Sign in again, or ask the operator.')
+  const { nonce, mount, to } = JSON.parse(kept) as Record<'nonce' | 'mount' | 'to', string>
+  await beginSession(
+    env,
+    tokenOf(await send(env, 'GET', `auth/${mount}/oidc/callback`, { query: { state, code, client_nonce: nonce } })),
+  )
+  return to
+}

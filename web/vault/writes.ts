@@ -1,0 +1,203 @@
+/**
+ * Every write of the page, prepared for its review: what changes, without a value, and the requests that do it. The
+ * original comes first, with check-and-set, then its marks, then the copies of other teams.
+ */
+import type { JsonObject } from '../../src/airflow/connection.ts'
+import { copyMarks, isCopy, isMarkedFor, marksOf, SOURCE, WRITTEN_VERSION } from '../../src/hub/marks.ts'
+import { editedIn, type History, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
+import {
+  type Changes,
+  changesBetween,
+  changesOf,
+  dataOf,
+  type Fields,
+  fieldsOf,
+  lossByNames,
+  lossOf,
+} from '../model/fields.ts'
+import { applyCommand } from '../words.ts'
+import { counterpart, type Seen } from './catalogs.ts'
+import { added } from './inventory.ts'
+import { kv, readHistory, readValues } from './kv.ts'
+import { Refusal } from './request.ts'
+import { ask } from './session.ts'
+import { site } from './site.ts'
+
+interface Step {
+  readonly name: string
+  readonly run: () => Promise<unknown>
+  isDone?: boolean
+}
+
+export interface Write {
+  readonly seen: Seen
+  /** What happens, as the words of a button: "Save version 8". */
+  readonly action: string
+  readonly changes?: Changes
+  /** Why Airflow will not be able to use the result. */
+  readonly loss?: string | undefined
+  readonly notes: readonly string[]
+  /** None for an entry that is left out. */
+  readonly steps: readonly Step[]
+}
+
+/** After a failure, a second call goes on where the first one stopped. */
+export async function carryOut({ steps }: Write): Promise<void> {
+  for (const step of steps) {
+    if (!step.isDone) await step.run()
+    step.isDone = true
+  }
+}
+
+function leftOut(seen: Seen, why: string): Write {
+  return { seen, action: 'Left out', notes: [why], steps: [] }
+}
+
+/** Changes these fields alone. The others never pass through the browser. */
+export function patching(seen: Seen, patch: Fields): Write {
+  const { entry, history, names } = seen
+  if (history?.state !== 'there') return replacing(seen, dataOf(patch))
+  if (![...patch.keys()].every((name) => isEditable(entry, name)))
+    return leftOut(seen, 'plenum.yaml decides these fields. Change them there.')
+  return {
+    ...newVersion(seen, 'PATCH', dataOf(patch)),
+    changes: changesOf(names, patch),
+    loss: lossByNames(entry, names, patch),
+  }
+}
+
+export function replacing(seen: Seen, data: JsonObject): Write {
+  const { env, entry, names } = seen
+  if (isDecided(entry)) return leftOut(seen, `plenum.yaml decides it. ${applyCommand(env)} writes it.`)
+  const changes = changesBetween(new Map(names.map((name) => [name, null])), fieldsOf(data))
+  return { ...newVersion(seen, 'POST', data), changes, loss: lossOf(entry, data) }
+}
+
+/** Fields that plenum.yaml decides stay as they are, because their old values would be drift. */
+export async function restoring(seen: Seen, version: number): Promise<Write> {
+  const { env, entry, history } = seen
+  const data = await readValues(env, entry.path, version)
+  if (history?.state !== 'there') return replacing(seen, data)
+  const old = fieldsOf(data)
+  const changes = changesBetween(fieldsOf(await readValues(env, entry.path, history.number)), old)
+  if (changes.size === 0) return leftOut(seen, `Version ${version} has the same values as the current one.`)
+  if (!isDecided(entry)) return { ...replacing(seen, data), changes }
+  const patch = new Map([...old].filter(([name]) => changes.has(name) && isEditable(entry, name)))
+  const kept = [...changes.keys()].filter((name) => !patch.has(name))
+  const note = `What plenum.yaml decides stays as it is: ${kept.join(', ')}.`
+  if (patch.size === 0) return leftOut(seen, note)
+  const write = patching(seen, patch)
+  return kept.length === 0 ? write : { ...write, notes: [...write.notes, note] }
+}
+
+export async function copying({ env, entry, history }: Seen, to: string): Promise<Write> {
+  const target = await counterpart(to, entry)
+  if (history?.state !== 'there') return leftOut(target, `It is not in ${env}.`)
+  // What will be left out is not read.
+  return replacing(target, isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number))
+}
+
+export function deleting(seen: Seen): Write {
+  const { env, entry, history } = seen
+  if (history?.state !== 'there') return leftOut(seen, `It is not in ${env}.`)
+  if (isDecided(entry)) return leftOut(seen, 'plenum.yaml decides it. Delete it there, with plenum remove.')
+  const notes = [
+    'Its readers no longer get it. You can take this back.',
+    ...(entry.declared ? ['plenum.yaml declares it, so plenum verify will miss it.'] : []),
+  ]
+  return { seen, action: `Delete version ${history.number}`, notes, steps: switching(seen, 'delete', history.number) }
+}
+
+export function takingBack(seen: Seen): Write {
+  const number = seen.history?.number ?? 0
+  return { seen, action: `Bring version ${number} back`, notes: [], steps: switching(seen, 'undelete', number) }
+}
+
+function switching(seen: Seen, api: 'delete' | 'undelete', version: number): Step[] {
+  const { env, entry } = seen
+  const post = (path: string, number: number) => ask(env, 'POST', kv(api, path), { body: { versions: [number] } })
+  const original = async () => {
+    // These requests have no check-and-set. They name one version, so a newer one is never touched.
+    if ((await readHistory(env, entry.path))?.number !== version)
+      throw new Refusal('race', 'Somebody else wrote it meanwhile. Look at it again.')
+    await post(entry.path, version)
+  }
+  return [
+    { name: 'the entry', run: original },
+    ...(entry.declared?.copies ?? []).map((path) => ({
+      name: `the copy ${path}`,
+      run: async () => {
+        const copy = await readCopy(env, path)
+        if (copy !== undefined) await post(path, copy.number)
+      },
+    })),
+  ]
+}
+
+async function readCopy(env: string, path: string, mustBeThere = false): Promise<History | undefined> {
+  const copy = await readHistory(env, path)
+  if (copy?.state === 'there' ? isCopy(copy.marks) && isWrittenByPlenum(copy) : !mustBeThere) return copy
+  throw new Error(`It is not as Plenum left it. ${applyCommand(env)} tells more.`)
+}
+
+function newVersion(seen: Seen, method: 'POST' | 'PATCH', data: JsonObject): Write {
+  const { env, entry, history } = seen
+  const cas = history?.number ?? 0
+  const copies = entry.declared?.copies ?? []
+  const write = (path: string, after: number) =>
+    ask(env, method, kv('data', path), { body: { data, options: { cas: after } } })
+  const mark = (path: string, marks: Marks) =>
+    ask(env, 'PATCH', kv('metadata', path), { body: { custom_metadata: marks } })
+  const marks = marksAfter(seen)
+  const steps: Step[] = [
+    { name: 'the entry', run: () => write(entry.path, cas).then(() => cas === 0 && added.push({ env, entry })) },
+    ...(marks ? [{ name: 'its mark', run: () => mark(entry.path, marks) }] : []),
+    ...copies.flatMap((path) => {
+      let before = 0
+      const run = async () => {
+        before = (await readCopy(env, path, method === 'PATCH'))?.number ?? 0
+        await write(path, before)
+      }
+      return [
+        { name: `the copy ${path}`, run },
+        { name: `the mark of ${path}`, run: () => mark(path, copyMarks(site.hub, entry.path, before + 1)) },
+      ]
+    }),
+  ]
+  const notes = [...fieldsOf(data)].flatMap(([name, value]) =>
+    typeof value === 'string' && value !== value.trim() ? `${name} begins or ends with a blank or a line break.` : [],
+  )
+  if (copies.length > 0) notes.push('Its copies in the folders of teams change too.')
+  if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret')
+    notes.push('This hub is moving. Declare the entry as external, so that its team gets it.')
+  return { seen, action: `Save version ${cas + 1}`, notes, steps }
+}
+
+/** `null` removes a mark. */
+type Marks = Readonly<Record<string, string | null>>
+
+/**
+ * Undefined leaves the marks as they are. Only an entry that can drift gets the new version as a mark: sync takes that
+ * mark for what Airflow's database had too, and would write the database's old value over the new one.
+ */
+function marksAfter({ entry, history }: Seen): Marks | undefined {
+  const { catalog } = entry
+  if (history?.state !== 'there') {
+    // A deleted copy may have lain at this path.
+    const noCopy = Object.fromEntries(
+      Object.keys(copyMarks('', '', 1))
+        .filter((key) => history?.marks[key])
+        .map((key) => [key, null]),
+    )
+    return {
+      ...noCopy,
+      ...(catalog && marksOf({ hub: site.hub, project: catalog.project, owner: catalog.owner ?? undefined })),
+      [SOURCE]: 'ui',
+    }
+  }
+  // A new mark would hide an earlier change by hand, which the next apply would then overwrite without asking.
+  const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
+  return isDecided(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
+    ? { [WRITTEN_VERSION]: String(history.number + 1) }
+    : undefined
+}

@@ -1,0 +1,26 @@
+/** How the page words times, amounts and failures. */
+
+export const MINUTE = 60_000
+export const DAY = 24 * 60 * MINUTE
+
+export function ageText(milliseconds: number): string {
+  const minutes = Math.floor(milliseconds / MINUTE)
+  if (minutes < 60) return minutes < 1 ? 'now' : `${minutes} min`
+  return milliseconds < DAY ? `${Math.floor(minutes / 60)} h` : `${Math.floor(milliseconds / DAY)} d`
+}
+
+export function timeText(time: number): string {
+  return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+}
+
+export function counted(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : 'The page failed for an unknown reason.'
+}
+
+export function applyCommand(env: string): string {
+  return `plenum apply -e ${env}`
+}
