@@ -2,8 +2,9 @@ import { availableParallelism } from 'node:os'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 
 /**
- * Five suites. `unit` is pure and shares one process; `integration` starts servers and commands and gets a process
+ * The suites. `unit` is pure and shares one process; `integration` starts servers and commands and gets a process
  * per file; `openbao` asks an OpenBao what `integration` asks Plenum's own server; `interop` runs clients that others wrote; `airflow` needs the Python environments that scripts/test.mjs makes.
+ * `web` and `web-openbao` drive the built page in Chromium.
  *
  * The files of `integration` wait most of the time for what they started, and a start of Airflow fills one core: two at
  * once, also on two cores, where the runner would take one.
@@ -55,6 +56,8 @@ const ALSO_OPENBAO = [
   'wrapping',
 ]
 
+const IN_BROWSER = { pool: 'forks', maxWorkers: 1, testTimeout: 240_000, hookTimeout: 240_000 } as const
+
 const config: ViteUserConfig = defineConfig({
   test: {
     projects: [
@@ -93,6 +96,15 @@ const config: ViteUserConfig = defineConfig({
           maxWorkers: AT_ONCE,
           testTimeout: 120_000,
           hookTimeout: 120_000,
+        },
+      },
+      { test: { name: 'web', include: ['test/web/{journeys,states}.test.ts'], ...IN_BROWSER } },
+      {
+        test: {
+          name: 'web-openbao',
+          include: ['test/web/{journeys,oidc}.test.ts'],
+          setupFiles: ['test/openbao/own-server.helper.ts'],
+          ...IN_BROWSER,
         },
       },
       {

@@ -7,6 +7,7 @@
  *   npm run bench -- --quick    in a fifth of the time
  */
 import { bulk } from './bulk.mjs'
+import { page } from './page.mjs'
 import { project } from './project.mjs'
 import { importing } from './import.mjs'
 import { syncing } from './sync.mjs'
@@ -15,7 +16,7 @@ import { sizes } from './size.mjs'
 import { testing } from './testing.mjs'
 
 /** The parts, in the order in which they run. */
-const PARTS = { serving, bulk, project, size: sizes, import: importing, sync: syncing, testing }
+const PARTS = { serving, bulk, project, size: sizes, import: importing, sync: syncing, testing, page }
 
 const args = process.argv.slice(2)
 const wanted = args.filter((arg) => !arg.startsWith('--'))

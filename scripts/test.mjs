@@ -2,7 +2,7 @@
  * `npm test`: installs and builds what it needs, runs all checks and test suites, and prints how many passed.
  *
  *   npm test                 everything
- *   npm test -- unit         only the named parts (types, lint, format, dead, unit, integration, openbao, interop, airflow, node)
+ *   npm test -- unit         only the named parts (types, lint, format, dead, unit, integration, openbao, interop, airflow, web, node)
  *
  * A check (types, lint, ...) counts as one test. If a part is skipped because a tool is missing, the output names the
  * tool.
@@ -10,6 +10,7 @@
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { findChromium, NO_CHROMIUM } from './chromium.mjs'
 import { installOpenBao, makePythonEnvironments } from './python.mjs'
 import { build, cache, checkNode, installDependencies, root, run } from './setup.mjs'
 
@@ -71,6 +72,7 @@ installDependencies()
 build()
 
 await check('types', 'tsc', ['typescript/bin/tsc', '-p', 'tsconfig.json', '--noEmit'])
+await check('types', 'tsc, web page', ['typescript/bin/tsc', '-p', 'web'])
 await check('lint', 'oxlint', ['oxlint/bin/oxlint', '--type-aware', '--deny-warnings'])
 await check('format', 'biome', ['@biomejs/biome/bin/biome', 'format', '.'])
 await check('dead', 'knip', ['knip/bin/knip.js'])
@@ -85,6 +87,7 @@ if (isWanted('airflow')) {
   if (problem === undefined) await suite('airflow', process.execPath, 'airflow')
   else skip('airflow', problem)
 }
+await webPage()
 await supportedNode()
 
 process.stdout.write(`${sum.passed} passed, ${sum.failed} failed, ${sum.skipped} skipped\n`)
@@ -156,6 +159,21 @@ async function otherServer() {
   const noAirflow = await makePythonEnvironments()
   if (noAirflow !== undefined) skip('Airflow at OpenBao', noAirflow)
   await suite('openbao', process.execPath, 'openbao', noAirflow === undefined ? [] : ['airflow-auth', 'team-tasks'])
+}
+
+/** Runs the web page in Chromium, against the embedded server and against OpenBao. */
+async function webPage() {
+  if (!isWanted('web')) return
+  if (findChromium() === undefined) {
+    skip('web', NO_CHROMIUM)
+    return
+  }
+  const noAirflow = await makePythonEnvironments()
+  if (noAirflow !== undefined) process.stdout.write(`no Airflow reads what the page adds: ${noAirflow}\n`)
+  await suite('web', process.execPath, 'web')
+  const problem = installOpenBao()
+  if (problem === undefined) await suite('web', process.execPath, 'web-openbao')
+  else skip('web at OpenBao', problem)
 }
 
 /**

@@ -1,0 +1,23 @@
+/** Finds and starts the machine's own Chromium, for the tests, the pictures and the benchmark of the web page. */
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+
+export const NO_CHROMIUM = 'there is no chromium on the PATH, and PLENUM_TEST_CHROMIUM names none'
+
+export function findChromium() {
+  const folders = (process.env.PATH ?? '').split(delimiter)
+  const usual = ['chromium', 'chromium-browser', 'google-chrome'].flatMap((name) =>
+    folders.map((one) => join(one, name)),
+  )
+  return process.env.PLENUM_TEST_CHROMIUM ?? usual.find((path) => existsSync(path))
+}
+
+/** The browser asks nothing of the network by itself, and finds no host but this machine. */
+export async function startChromium() {
+  const executablePath = findChromium()
+  if (executablePath === undefined) throw new Error(NO_CHROMIUM)
+  const { chromium } = await import('playwright-core')
+  const off = ['gpu', 'quic', 'background-networking', 'component-update', 'sync'].map((name) => `--disable-${name}`)
+  const hosts = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost'
+  return chromium.launch({ executablePath, args: [...off, hosts, '--no-first-run', '--font-render-hinting=none'] })
+}

@@ -1,0 +1,203 @@
+/** What people come to the web page for, by keyboard alone. Runs against the embedded server or any Vault or OpenBao. */
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { changePerson, type ServedUi } from '../../src/index.ts'
+import { pythonOf } from '../airflow/airflow.helper.ts'
+import { startBackend } from '../airflow/backend.helper.ts'
+import { field } from '../integration/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../integration/teams.helper.ts'
+import { AGREEING, CANARY, serve, useBrowser, visit } from './visitor.helper.ts'
+
+useTeamsTarget()
+useBrowser()
+
+let hub: TeamsHub
+let ui: ServedUi
+
+async function start(teams: string): Promise<void> {
+  hub = new TeamsHub()
+    .declare({ teams })
+    .edit('host: broker, password: { generate: {} }', 'host: broker, password: { env: BROKER_PASSWORD }')
+  writeFileSync(join(hub.folder, '.env'), `BROKER_PASSWORD=${CANARY}-broker\n`)
+  ui = await serve((await hub.up()).open())
+}
+
+async function as(policy: string, path = '') {
+  const body = { policies: [`plenum-${hub.name}-${policy}`], display_name: policy }
+  const token = String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
+  return visit(`${ui.address}/ui/${path}`, { token })
+}
+
+describe('with teams together', () => {
+  beforeAll(() => start('together'))
+
+  it('adds a Postgres connection from a URI, which real Airflow reads', async ({ skip, onTestFinished }) => {
+    const person = await as('edit-trading')
+    await person.inspects('broker')
+    await person.key('n')
+    await person.type('Name', 'broker')
+    await person.enter('URI or JSON', `postgres://app:${CANARY}@db:port`)
+    await person.inspects('Airflow cannot read this URI')
+    await person.enter('URI or JSON', `postgresql://app:${CANARY}%2F%C3%A4@db:5432/orders?sslmode=require`)
+    await person.sees('This name exists')
+    await person.enter('Name', 'project_trading_orders')
+    await person.sees('Database')
+    await person.key('Control+Enter')
+    await person.inspects('new connection')
+    await person.save(1)
+    await person.press('Entries', 'project_trading_orders')
+    expect(await hub.read('connections/project_trading_orders', 'airflow')).toEqual({
+      conn_type: 'postgres',
+      host: 'db',
+      port: 5432,
+      schema: 'orders',
+      login: 'app',
+      password: `${CANARY}/ä`,
+      extra: { sslmode: 'require' },
+    })
+    expect(await hub.plan()).toMatchObject({ changes: [], drifted: [] })
+    expect(person.reads).toEqual([])
+
+    skip(!existsSync(pythonOf('3.3')), 'Airflow is not installed')
+    const airflow = await startBackend('3.3', {
+onTestFinished(() => airflow.stop())
+      home: hub.folder,
+      sourced: join(hub.folder, '.plenum/airflow.env'),
+    })
+    expect(
+      JSON.stringify(await airflow.ask('connection', 'project_trading_orders')),
+    ).toContain(`${CANARY}/ä`)
+  })
+
+  it('tells why a look-up fails, and mends it', async () => {
+    await hub.write('connections/risk_ledger', { conn_type: 'mysql', username: CANARY })
+    const person = await as('operator', 'dev/look-up/connection/risk-ledger')
+    await person.press('Look up risk_ledger')
+    await person.inspects("The conn_id `risk_ledger` isn't defined")
+    expect(person.reads).toEqual([])
+    await person.press('Look up')
+    await person.sees('a secret_id for one use')
+    await person.press('Rename username to login', 'Save version 2')
+    await person.sees('Airflow gets')
+    expect(await hub.read('connections/risk_ledger')).toEqual({ conn_type: 'mysql', login: CANARY })
+  })
+
+  it('changes one password, tells who did, and restores the one before', async () => {
+    const before = await hub.read('connections/warehouse')
+    const person = await as('edit', 'dev/connections/broker')
+    await person.inspects('From BROKER_PASSWORD')
+    await person.sees('plenum apply -e dev')
+    expect(await person.page.getByRole('textbox').count()).toBe(0)
+    await person.press('Entries')
+    await person.sees('warehouse')
+    for (const key of ['/', ...'wareh', 'ArrowDown', 'Enter']) await person.key(key)
+    await person.enter('Password', CANARY)
+    await person.save(2)
+    expect(person.requests.find((one) => one.startsWith('PATCH'))).toContain(
+      ` {"data":{"password":"${CANARY}"},"options":{"cas":1}}`,
+    )
+    expect(person.reads).toEqual([])
+    expect(await hub.plan()).toMatchObject({ changes: [], drifted: [] })
+    await person.sees(hub.target.embedded ? /^2token-edit/ : /^2token-edit|Vault does not say who wrote/)
+    await person.press('Restore version 1')
+    await person.save(3)
+    expect(await hub.read('connections/warehouse')).toEqual(before)
+  })
+
+  it('loses nothing when two people save at once', async () => {
+    await hub.write('connections/lake', { conn_type: 'http', host: 'old', login: 'old', password: CANARY })
+    const [first, second] = [await as('edit', 'dev/connections/lake'), await as('edit', 'dev/connections/lake')]
+    await first.type('Host', 'first')
+    await first.enter('Login', 'first')
+    await second.type('Login', 'second')
+    await second.enter('Password', `${CANARY}-second`)
+    await first.save(2)
+    await second.press('Save version 2')
+    await second.inspects('Nothing was saved')
+    await second.press('Go on from version 2', 'Theirs', 'Go on from version 2')
+    await second.save(3)
+    expect(await hub.read('connections/lake')).toEqual({
+      conn_type: 'http',
+      host: 'first',
+      login: 'first',
+      password: `${CANARY}-second`,
+    })
+  })
+
+  it('signs the operator in by a link that works once, and shows who can read', async () => {
+    const link = (await ui.handOver())?.link.reveal() ?? ''
+    const person = await visit(link)
+    await person.press('Access')
+    await person.inspects('Secrets of trading')
+    await person.sees(/-project-tradingAppRoleread/)
+    await person.type('Who, or the id or path of an entry', 'broker')
+    await person.sees(`-airflowAppRolereadplenum-${hub.name}-airflow`)
+    expect(await person.page.getByText('-project-trading').count()).toBe(0)
+    const late = await visit(link)
+    await late.inspects('was used before')
+    expect(late.page.url()).not.toContain('#')
+  })
+})
+
+describe('with teams apart', () => {
+  beforeAll(() => start('apart'))
+
+  it('lets a new person see one project, and replace a shared password without reading it', async () => {
+    const { link } = await changePerson(
+      hub.open(),
+      'desk',
+      { kind: 'add', right: 'replace', projects: ['trading'] },
+      { ...AGREEING, url: ui.address },
+    )
+    const person = await visit(link?.url.reveal() ?? '')
+    await person.type('New password', `${CANARY}-mine`)
+    await person.enter('The same again', 'another')
+    await person.inspects('passwords differ')
+    await person.enter('The same again', `${CANARY}-mine`)
+    await person.sees('prices')
+    expect(await person.page.locator('[data-row]').allInnerTexts()).toEqual([
+      'broker',
+      'logs',
+      'prices',
+      'region',
+      'symbols',
+      'exchange',
+    ])
+    await person.page.goto(`${ui.address}/ui/dev/projects/analytics/dashboards`)
+    await person.type('Name', 'desk')
+    await person.enter('Password', 'wrong')
+    await person.sees('The name or the password is wrong')
+    await person.enter('Password', `${CANARY}-mine`)
+    await person.sees('No project analytics is open to you')
+    await person.press('Entries', 'prices')
+    await person.sees('You may not read the values, but you can replace them')
+    await person.enter('Password', CANARY)
+    await person.save(2)
+    expect(await hub.read('connections/analytics/prices', 'team-analytics')).toMatchObject({
+      host: 'prices',
+      password: CANARY,
+    })
+    expect(await hub.plan()).toMatchObject({ changes: [], drifted: [] })
+    await person.press('Access')
+    await person.sees('Secrets of tradingreplace')
+  })
+
+  it('looks up as a task of one team, and deletes an entry with its copy', async () => {
+    await hub.write('variables/trading/limit', { value: CANARY })
+    await hub.edit('symbols: AAPL', 'limit: { external: true, share_with: [analytics] }').up()
+    const person = await as('operator', 'dev/look-up/connection/broker?project=analytics')
+    await person.sees('It belongs to trading, which does not share it with analytics')
+    await person.enter('conn_id', 'logs')
+    await person.sees('Airflow gets')
+    await person.press('Entries')
+    await person.sees('limit')
+    expect(await person.page.getByRole('link', { name: 'limit' }).count()).toBe(1)
+    await person.press('limit', 'Delete', 'Delete version 1')
+    await person.sees('Version 1 is deleted')
+    expect(await hub.read('variables/analytics/limit')).toBe(404)
+    await person.press('Take back', 'Bring version 1 back')
+    await person.sees('Show values')
+    expect(await hub.read('variables/analytics/limit')).toEqual({ value: CANARY })
+  })
+})

@@ -1,0 +1,54 @@
+/** Single sign-on in the browser, with a local issuer. It needs OpenBao, because the embedded server has no OIDC. */
+import { expect, it, onTestFinished } from 'vitest'
+import { changeGroup } from '../../src/index.ts'
+import { field } from '../integration/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../integration/teams.helper.ts'
+import { configureOidc, startOidcIssuer } from '../openbao/oidc.helper.ts'
+import { AGREEING, serve, useBrowser, visit } from './visitor.helper.ts'
+
+useTeamsTarget()
+useBrowser()
+
+it('signs a member of a group in, only in the tab that asked, and goes on to the entry', async () => {
+  const issuer = await startOidcIssuer()
+  onTestFinished(() => issuer.close())
+  const hub = await new TeamsHub().declare().up()
+  const { address } = await serve(hub.open())
+  await configureOidc(hub.target, issuer)
+  await changeGroup(
+    hub.open(),
+    'desk',
+    { kind: 'add', right: 'edit', projects: ['trading'] },
+    { ...AGREEING, url: address },
+  )
+
+  const person = await visit(`${address}/ui/dev/oidc/callback?state=a&code=b`, { issuer: issuer.address })
+  await person.sees('did not begin in this tab')
+  await person.press('SSO', 'Sign in')
+  await person.sees('did not admit you')
+  issuer.signInAs('member@example.com', ['desk'])
+  await person.page.goto(`${address}/ui/dev/connections/broker`)
+  await person.press('SSO', 'Sign in')
+  await person.sees('Show values')
+  await person.sees('member@example.com')
+  expect(person.page.url()).toBe(`${address}/ui/dev/connections/broker`)
+
+  // A second sign-on goes through a new tab, so that this one keeps its form.
+  await person.type('Password', 'typed before')
+  await hub.target.request('PUT', 'sys/leases/revoke-prefix/auth/oidc', { body: { sync: true } })
+  await person.press('Show values', 'SSO')
+  const [tab] = await Promise.all([person.page.context().waitForEvent('page'), person.press('Sign in in a new tab')])
+  await tab.getByRole('button', { name: 'Sign in' }).press('Enter')
+  await person.page.getByRole('dialog').waitFor({ state: 'detached' })
+  await person.press('Review changes')
+  await person.save(2)
+  expect(await hub.read('connections/trading/broker')).toMatchObject({ password: 'typed before' })
+
+  const made = await hub.target.request('POST', 'auth/token/create', {
+    body: { policies: [`plenum-${hub.name}-review`] },
+  })
+  const reviewer = await visit(`${address}/ui/dev/access?find=broker`, {
+    token: String(field(made, 'auth', 'client_token')),
+  })
+  await reviewer.sees(`groupchangeplenum-${hub.name}-edit-trading`)
+})

@@ -1,0 +1,216 @@
+/** The web page with two environments: what it does with values, and when input is bad or Vault fails. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { applyHub, openHub, silent } from '../../src/index.ts'
+import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { AGREEING, CANARY, serve, useBrowser, visit } from './visitor.helper.ts'
+
+useBrowser()
+
+const folder = mkdtempSync(join(tmpdir(), 'plenum-page-'))
+const DATA = 'secret/data/airflow/connections'
+let dev: TestServer
+let prod: TestServer
+let address: string
+
+beforeAll(async () => {
+  ;[dev, prod] = await Promise.all([startTestServer(), startTestServer()])
+  writeFileSync(
+    join(folder, '.env'),
+    `DEV_TOKEN=${dev.rootToken.reveal()}\nPROD_TOKEN=${prod.rootToken.reveal()}\nMAIL_LOGIN=${CANARY}\n`,
+  )
+  writeFileSync(
+    join(folder, 'plenum.yaml'),
+    `version: 1
+hub: shop
+airflow: { version: "3.3", provider: "4.8" }
+env_files: [.env]
+environments:
+  dev: { vault: { address: "${dev.address}", auth: { token: { env: DEV_TOKEN } } } }
+  prod: { vault: { address: "${prod.address}", auth: { token: { env: PROD_TOKEN } } } }
+projects:
+  sales:
+    connections:
+      mail: { conn_type: smtp, login: { env: MAIL_LOGIN }, password: { generate: { length: 40, alphabet: hex } } }
+    variables: { ${Array.from({ length: 150 }, (_, index) => `v${100 + index}: x`).join(', ')} }
+`,
+  )
+  const open = (environment: string) => openHub({ hub: folder, environment }, silent)
+  for (const env of ['dev', 'prod']) await applyHub(open(env), AGREEING)
+  ;({ address } = await serve(open('dev')))
+})
+
+afterAll(async () => {
+  const logged = JSON.stringify([dev.auditEntries(), prod.auditEntries()])
+  await Promise.all([dev.close(), prod.close()])
+  rmSync(folder, { recursive: true })
+  expect(logged).toContain('subkeys')
+  expect(logged).not.toContain(CANARY)
+})
+
+async function call(server: TestServer, path: string, body?: object | string): Promise<string> {
+  const sent =
+    body === undefined ? {} : { method: 'POST', body: typeof body === 'string' ? body : JSON.stringify(body) }
+  return (
+    await fetch(`${server.address}/v1/${path}`, { ...sent, headers: { 'X-Vault-Token': server.rootToken.reveal() } })
+  ).text()
+}
+
+async function newToken(server = dev, right = 'edit'): Promise<string> {
+  return JSON.parse(await call(server, 'auth/token/create', { policies: [`plenum-shop-${right}`], ttl: '1h' })).auth
+    .client_token
+}
+
+const at = async (path: string) => visit(`${address}/ui/${path}`, { token: await newToken() })
+
+it('copies values unseen, shows them for a minute, renews the token, and signs all tabs out', async () => {
+  await call(dev, `${DATA}/db`, { data: { conn_type: 'mysql', host: 'db', login: 'app', password: CANARY } })
+  const token = await newToken()
+  const person = await visit(`${address}/ui/dev/connections/db`, { token })
+  const clipboard = () => person.page.evaluate('navigator.clipboard.readText()')
+  await person.press('Copy as', 'URI')
+  await person.sees('The clipboard holds the URI')
+  expect([await clipboard(), await person.holdsValue()]).toEqual([`mysql://app:${CANARY}@db/`, false])
+  await person.key('v')
+  await person.sees('They leave the page')
+  expect(await person.holdsValue()).toBe(true)
+  expect(
+    await person
+      .field('Password')
+      .evaluate((one) => ['autocomplete', 'spellcheck', 'translate'].map((name) => one.getAttribute(name))),
+  ).toEqual(['off', 'false', 'no'])
+  await person.press('Copy as', 'YAML for plenum.yaml')
+  await person.sees('holds the declaration')
+  expect(await clipboard()).toContain('password: {"env":"DB_PASSWORD"}')
+  await person.press('Clear the clipboard')
+  await expect.poll(clipboard, { timeout: 20_000 }).toBe('')
+  await person.page.evaluate(`Date.now = () => ${Date.now() + 61_000}`)
+  await person.sees('Show values')
+  expect(await person.holdsValue()).toBe(false)
+
+  await person.page.evaluate(`Date.now = () => ${Date.now() + 31 * 60_000}`)
+  await Promise.all([person.page.waitForResponse(/renew-self/), person.key('v')])
+  const tab = await person.page.context().newPage()
+  await tab.goto(`${address}/ui/`)
+  await Promise.all([tab.waitForResponse(/revoke-self/), tab.getByText('Sign out').press('Enter')])
+  await person.sees('Sign in to shop')
+  expect(await call(dev, 'auth/token/lookup', { token })).toContain('bad token')
+})
+
+it('keeps what was typed through bad input, a sealed Vault, an ended token and a race without the right to read', async () => {
+  await call(dev, `${DATA}/api`, { data: { conn_type: 'http' } })
+  const token = await newToken()
+  const person = await visit(`${address}/ui/dev/connections/api`, { token })
+  await person.type('Password', `${CANARY}\nsecond line`)
+  await person.enter('Extra as JSON', `["${CANARY}"]`)
+  await person.inspects('Write a JSON object')
+  await person.enter('Extra as JSON', '{"a": 1.0}')
+  await dev.seal()
+  await person.press('Save version 2')
+  await person.sees('The Vault of dev is sealed')
+  await dev.unseal()
+  await call(dev, 'auth/token/revoke', { token })
+  await call(dev, `${DATA}/api`, { data: { conn_type: 'http', host: 'theirs' } })
+  await person.press('Save version 2')
+  await person.inspects('Your sign-in to dev has ended')
+  await person.signIn(await newToken(dev, 'replace'))
+  await person.sees('You may not read')
+  await person.press('Save version 2')
+  await person.sees('You cannot see what changed')
+  await person.press('Go on from version 2')
+  await person.save(3)
+  expect(JSON.parse(await call(dev, `${DATA}/api`)).data.data).toEqual({
+    conn_type: 'http',
+    host: 'theirs',
+    password: `${CANARY}\nsecond line`,
+    extra: '{"a": 1.0}',
+  })
+})
+
+it('pastes a .env file, and tries again only what failed', async () => {
+  const person = await at('?find=pasted')
+  await person.press('Paste .env')
+  await person.type(
+    'Lines',
+    `export AIRFLOW_CONN_PASTED="ftp://a:${CANARY}@b"\nAIRFLOW_VAR_V100=y\nMAIL_LOGIN=x\nKEY='${CANARY}'\n${CANARY} broken\nOTHER=1`,
+  )
+  await person.type('Secret for other lines', 'pasted')
+  await person.inspects('plenum.yaml reads this line itself')
+  await person.sees('plenum.yaml decides v100')
+  await person.press('Review 2 entries')
+  await person.sees('new secret')
+  await person.page.route('**/metadata/airflow/connections/pasted', (route) => route.fulfill({ status: 502 }), {
+    times: 1,
+  })
+  await person.press('Save 2 entries')
+  await person.sees('The entry is written, but not its mark')
+  await person.press('Try the rest again')
+  await person.sees('You saved 2 entries')
+  expect(JSON.parse(await call(dev, `${DATA}/pasted`)).data).toMatchObject({
+    data: { password: CANARY },
+    metadata: { version: 1, custom_metadata: { source: 'ui', project: 'sales' } },
+  })
+  expect(await call(dev, 'secret/data/projects/sales/pasted')).toContain(`{"KEY":"${CANARY}","OTHER":"1"}`)
+})
+
+it('copies to another environment with exact numbers, compares, and goes on when that one fails', async () => {
+  const data = `{"conn_type":"http","extra":{"id":12345678901234567890,"rate":1.0},"password":"${CANARY}"}`
+  await call(dev, `${DATA}/rates`, `{"data":${data}}`)
+  const person = await at('?find=rates')
+  await person.press('Sign in to prod')
+  await person.signIn(await newToken(prod))
+  await person.choose('Select rates')
+  await person.press('Copy to prod', 'Save version 1')
+  await person.sees('You saved 1 entry')
+  expect(await call(prod, `${DATA}/rates`)).toContain(data)
+  await person.press('rates', 'Compare values')
+  await person.inspects('same password as dev')
+  await prod.seal()
+  await person.press('Entries')
+  await person.sees('no answer')
+  await person.sees('The Vault of prod is sealed')
+  await prod.unseal()
+  await person.page.getByText('is sealed').waitFor({ state: 'detached' })
+})
+
+it('asks only for the rows in view where the server has no detailed list, and for all to filter', async () => {
+  await call(dev, 'secret/data/airflow/variables/v249', { data: { '<img src=x>': CANARY } })
+  const person = await at('dev/look-up')
+  await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404 }))
+  await person.press('Entries')
+  await person.page.locator('.age').first().waitFor()
+  expect(person.requests.filter((one) => one.includes('/v2'))).toEqual([])
+  await person.press('To look at 0+')
+  await person.sees('it has no "value"')
+  await person.press('v249')
+  await person.sees('<img src=x>')
+})
+
+it('hides neither a change by hand from apply, nor its own from sync', async () => {
+  await call(dev, `${DATA}/mail`, { data: { conn_type: 'smtp', login: 'by hand', password: CANARY } })
+  await call(dev, `${DATA}/moved`, { data: { conn_type: 'smtp' } })
+  await call(dev, 'secret/metadata/airflow/connections/moved', {
+    custom_metadata: { 'managed-by': 'plenum', hub: 'shop', project: 'sales', source: 'import', 'plenum-version': '1' },
+  })
+  const person = await at('')
+  for (const [id, version, password] of [
+    ['mail', 3, /^[\da-f]{40}$/],
+    ['moved', 2, /^\w{32}$/],
+  ] as const) {
+    await person.press('Entries', id, 'Generate Password', 'Review changes')
+    await person.save(version)
+    const { data, metadata } = JSON.parse(await call(dev, `${DATA}/${id}`)).data
+    expect([data.password, metadata.custom_metadata['plenum-version']]).toEqual([expect.stringMatching(password), '1'])
+  }
+})
+
+it('lets no link lead out of the page, or aim the token at another path', async () => {
+  const person = await at('sign-in?to=/v1/sys/health')
+  await person.sees('mail')
+  expect(person.page.url()).toBe(`${address}/ui/`)
+  const other = await at(`sign-in?to=${encodeURIComponent('/ui/dev/variables/a%2F..%2F..%2Fconnections%2Fmail')}`)
+  await other.sees('A name cannot be')
+  expect(other.requests.filter((one) => one.includes('connections/mail'))).toEqual([])
+})
