@@ -99,6 +99,8 @@ function refuse(error: CommanderError, hint: string): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error
   const [message = '', ...more] = error.message
     .replace(/^error: /, '')
+    // What follows the name of an unknown option may be a secret.
+    .replace(/^(unknown option '[^=]*)=[^]*'/, "$1='")
     .replaceAll(/\. ([A-Z])/g, (_, letter: string) => `; ${letter.toLowerCase()}`)
     .replaceAll(/\.$/gm, '')
     .split('\n')

@@ -123,6 +123,7 @@ it('refuses bad input with a hint, and changes nothing', async () => {
     ['entry-value', () => hub.change('db', (text) => text + CANARY)],
     ['entry-value', () => hub.change('db', (text) => text.replace('"password"', '"login"'))],
     ['entry-value', () => hub.change('db', (text) => text.replace('"host"', '"server"'))],
+    ['entry-value', () => hub.set('db', 'conn_type', null)],
     ['entry-field', () => hub.set('limits', CANARY, 'x')],
     ['entry-exists', () => hub.add('db', 'http://x')],
     ['entry-exists', () => hub.rename('db', 'whole')],

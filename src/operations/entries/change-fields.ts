@@ -152,6 +152,12 @@ function requireUsable({ hub }: Session, entry: Entry, content: Content | undefi
       `${titleOf(entry)} is stored as one URI, beside which Airflow reads no field`,
       'set its field uri to replace the whole',
     )
+  if (
+    entry.kind === 'connection' &&
+    content?.fields.has('conn_type') === true &&
+    !['conn_type', 'conn_uri', URI_FIELD].some((name) => after.has(name))
+  )
+    throw badValue('without a conn_type Airflow finds no hook', 'take generic when no type fits')
   // What is broken already may be mended one field at a time.
   const wasLost = content !== undefined && lossOf(hub, entry, content) !== undefined
   const loss =

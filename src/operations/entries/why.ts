@@ -158,7 +158,7 @@ async function askFolders(session: Session, asker: Asker, asked: Asked, steps: L
   return {
     outcome: 'unknown',
     reason: 'this token may not see every path that Airflow asks',
-    mend: "ask the hub's operator to look it up",
+    mend: `ask the hub's operator to look it up; if it is new, \`plenum add ${kind} ${id}\` adds it`,
   }
 }
 
