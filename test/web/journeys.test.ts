@@ -61,13 +61,11 @@ describe('with teams together', () => {
 
     skip(!existsSync(pythonOf('3.3')), 'Airflow is not installed')
     const airflow = await startBackend('3.3', {
-onTestFinished(() => airflow.stop())
       home: hub.folder,
       sourced: join(hub.folder, '.plenum/airflow.env'),
     })
-    expect(
-      JSON.stringify(await airflow.ask('connection', 'project_trading_orders')),
-    ).toContain(`${CANARY}/ä`)
+    onTestFinished(() => airflow.stop())
+    expect(JSON.stringify(await airflow.ask('connection', 'project_trading_orders'))).toContain(`${CANARY}/ä`)
   })
 
   it('tells why a look-up fails, and mends it', async () => {
