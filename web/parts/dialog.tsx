@@ -1,6 +1,7 @@
 /** What lies over the page: a modal dialog, and a menu. Both give the focus back to where they were opened. */
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
 import type { Around } from './controls.tsx'
+import { useWindowEvent } from './hooks.ts'
 
 /** Without `onClose`, Esc does not close it. */
 export function Dialog({ title, onClose, children }: Around & { title: string; onClose?: (() => void) | undefined }) {
@@ -28,6 +29,7 @@ export function Dialog({ title, onClose, children }: Around & { title: string; o
 export function Menu({ label, items }: { label: string; items: readonly (readonly [string, () => void])[] }) {
   const id = useId()
   const menu = useRef<HTMLDivElement>(null)
+  useWindowEvent('resize', () => menu.current?.togglePopover(false))
   const place = (button: Element) => {
     const { bottom, right } = button.getBoundingClientRect()
     menu.current?.style.setProperty(
