@@ -29,9 +29,11 @@ export function teamProcess(kind: ProcessKind, team: string, airflowVersion: str
         needs: `the team's DAGs need a bundle called ${team}`,
       }
     return {
-      command: [kind, '--subdir', `DAGS_FOLDER/${team}`],
+      // This is the folder of Airflow's image. Unlike other commands, this one does not replace the word DAGS_FOLDER.
+      command: [kind, '--subdir', `/opt/airflow/dags/${team}`],
       settings: [{ section: 'scheduler', key: 'standalone_dag_processor', value: 'True' }],
-      needs: 'the scheduler needs [scheduler] standalone_dag_processor too',
+      needs:
+        "the team's DAGs need to be in that folder, and the scheduler needs [scheduler] standalone_dag_processor too",
     }
   }
   if (!isAtLeast(version, [3, 2, 0])) {

@@ -51,7 +51,10 @@ async function makeAirflow(line: AirflowLine, hub: TeamsHub) {
     existsSync(join(home, name)) ? JSON.parse(readFileSync(join(home, name), 'utf8')) : undefined
   const parseDags = async (project: (typeof TEAMS)[number], env: Record<string, string>) => {
     const { command, environment } = await config({ format: 'compose', project, process: 'dag-processor' })
-    await airflow([...command, '--num-runs', '1'], { ...env, ...environment })
+    await airflow([...command.map((word: string) => word.replace('/opt/airflow', home)), '--num-runs', '1'], {
+      ...env,
+      ...environment,
+    })
     expect(got(`${project}.parsed`)).toMatchObject(GETS[project])
   }
   return { home, base, config, airflow, got, parseDags }
