@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { entryHistory, listEntries } from '../../src/index.ts'
+import { entryHistory, importSource, listEntries } from '../../src/index.ts'
 import { CANARY, EntriesHub } from './entries.helper.ts'
 import { useTeamsTarget } from './teams.helper.ts'
 
@@ -165,3 +165,24 @@ function meeting(): { promise: Promise<unknown>; resolve: () => void } {
   const promise = Promise.all([1, 2].map(() => new Promise((arrive) => arrivals.push(arrive))))
   return { promise, resolve: () => arrivals.pop()?.() }
 }
+
+it('lets no later import bring an old value back over one that a person has set or added', async () => {
+  const old = (ids: string[]) => ids.map((id) => `AIRFLOW_CONN_${id}=http://app:old@host\n`).join('')
+  const hub = await new EntriesHub()
+    .put('old.env', old(['TRADING_A']))
+    .declare({ teams: 'moving' })
+    .up()
+  const call = {
+    source: 'env-file',
+    paths: [join(hub.folder, 'old.env')],
+    options: { hub: hub.folder, environment: 'dev' },
+  } as const
+  const bring = () => hub.run((_, how) => importSource({ ...call, ...how, approve: async () => true }))
+  await bring()
+  await hub.set('trading_a', 'password', CANARY)
+  await hub.add('trading_b', `http://app:${CANARY}@host`)
+  hub.put('old.env', old(['TRADING_A', 'TRADING_B']))
+  expect((await bring()).outcome?.leftAlone).toHaveLength(2)
+  for (const path of ['trading_a', 'trading_b', 'trading/trading_a', 'trading/trading_b'])
+    expect(await hub.read(`connections/${path}`)).toMatchObject({ password: CANARY })
+})

@@ -16,7 +16,6 @@ import {
   declarationPath,
   flattenData,
   type Hub,
-  mergeMarks,
   newIdsOf,
   type ObjectKind,
   pathsOfObject,
@@ -94,10 +93,7 @@ export function addEntry(
         ],
         undo: `plenum remove ${nameOf(session, entry)}`,
         save: () => write(session, entry, how),
-        finish: (version) => [
-          () => mark(session, entry, mergeMarks({}, firstMarks(session, entry), version)),
-          ...copySteps(session, entry, how),
-        ],
+        finish: () => [() => mark(session, entry, firstMarks(session, entry)), ...copySteps(session, entry, how)],
       },
       options,
     )

@@ -6,14 +6,12 @@ import {
   assembleData,
   type DeclaredEntry,
   flattenData,
-  isMarkedFor,
   mergeMarks,
   parsePort,
   PORT_TEXT,
   readEnvLayers,
   resolveEntry,
   URI_FIELD,
-  WRITTEN_VERSION,
 } from '../../hub/index.ts'
 import { exactJsonText, type Sensitive, sensitive } from '../../sensitive/index.ts'
 import type { SecretData } from '../../vault/index.ts'
@@ -73,19 +71,18 @@ export async function changeFields(
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = writeOf(asked, after)
 
-  // A mark on top of somebody else's change would let the next apply overwrite that without a word.
+  // A mark on top of somebody else's change would let the next apply overwrite that without a word. On an entry that
+  // plenum.yaml does not decide, it would let the next import or sync bring the old value back.
   const isOurs =
     content === undefined ||
-    (declared === undefined
-      ? isMarkedFor(entry.stored?.customMetadata ?? {}, session.hub.name)
-      : isInStep(entry.stored) || isAsDeclared(edits.result(), declared, after))
+    (declared !== undefined && (isInStep(entry.stored) || isAsDeclared(edits.result(), declared, after)))
   if (!isOurs && declared !== undefined)
     notes.push('it was changed in Vault since the last apply, which `plenum plan` goes on showing')
   const present = entry.stored?.customMetadata ?? {}
   const marks = (version: number) =>
-    content === undefined || declared !== undefined
-      ? mergeMarks(present, firstMarks(session, entry), version)
-      : { ...present, [WRITTEN_VERSION]: String(version) }
+    declared === undefined
+      ? { ...present, ...firstMarks(session, entry) }
+      : mergeMarks(present, firstMarks(session, entry), version)
   return propose(
     session,
     {
