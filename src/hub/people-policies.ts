@@ -130,6 +130,13 @@ function accessRules(hub: Hub): PolicyRule[] {
     ...[`${POLICIES}/${namePrefix(hub)}`, `${ROLES}/${namePrefix(hub)}`, `${users}/`].map(
       (startingWith): PolicyRule => ({ path: { startingWith }, capabilities: ['read'], why }),
     ),
+    ...groupRules(hub),
+  ]
+}
+
+function groupRules(hub: Hub): PolicyRule[] {
+  const why = 'see which groups have access'
+  return [
     { path: { exact: 'identity/group/name' }, capabilities: ['list'], why },
     { path: { startingWith: `identity/group/name/${namePrefix(hub)}` }, capabilities: ['read'], why },
   ]
@@ -145,6 +152,7 @@ export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   }))
   return [
     ...entryRules(mount, [connections, variables, projects], [...WITHOUT_VALUES, ...patch]),
+    ...groupRules(hub),
     {
       path: { exact: `sys/auth/${peopleMount(hub)}` },
       capabilities: ['create', 'read', 'update', 'sudo'],
