@@ -189,7 +189,10 @@ ${binary === 'bao' ? 'unsafe_allow_api_audit_creation = true' : ''}
 
 /** Turns on one audit file, as in production: hashing and writing its entries is a part of every request. */
 function auditInto(server, folder) {
-  return call(server, 'PUT', 'sys/audit/file', { type: 'file', options: { file_path: join(folder, 'audit.log') } })
+  return call(server, 'PUT', 'sys/audit/file', {
+    type: 'file',
+    options: { file_path: join(folder, 'audit.log'), elide_list_responses: 'true' },
+  })
 }
 
 export function freePort() {

@@ -269,5 +269,8 @@ async function enableAudit(client: VaultClient, file: string): Promise<void> {
   const { body } = await client.request('GET', 'sys/audit')
   const devices = typeof body === 'object' && body !== null && 'data' in body ? body['data'] : null
   if (typeof devices === 'object' && devices !== null && AUDIT_DEVICE in devices) return
-  await client.request('POST', 'sys/audit/file', { body: { type: 'file', options: { file_path: file } } })
+  // The answer to `plenum list` would add more than 1 KB for each entry. The log still says who listed which folder.
+  await client.request('POST', 'sys/audit/file', {
+    body: { type: 'file', options: { file_path: file, elide_list_responses: 'true' } },
+  })
 }
