@@ -1,6 +1,6 @@
 /** Access for groups of OIDC, with sign-ins through a local issuer. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type AccessChange, changeGroup, listPeople } from '../../src/index.ts'
+import { type AccessChange, changeGroup, listEntries, listPeople } from '../../src/index.ts'
 import {
   createGroup,
   createGroupAlias,
@@ -62,6 +62,8 @@ it('admits members alone, and changes and takes their rights while they are sign
   expect([await signIn('sales'), await signIn(name, 'guest@example.org')]).toEqual(['refused', 'refused'])
   const token = await signIn(name)
   expect(await readable(hub, token)).toEqual(['trading'])
+  const listed = await hub.withToken(token, () => listEntries(hub.open(), agreeing()))
+  expect(new Set(listed.map(({ project }) => project))).toEqual(new Set(['trading']))
   await change(name, { ...EDIT, kind: 'change', projects: ['analytics'] })
   expect(await readable(hub, token)).toEqual(['analytics'])
   expect(await readable(hub, await signIn(name, undefined, 'http://localhost:8250/oidc/callback'))).toEqual([

@@ -1,6 +1,6 @@
 /** What people come to the web page for, by keyboard alone. Runs against the embedded server or any Vault or OpenBao. */
-import { existsSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { changePerson, type ServedUi } from '../../src/index.ts'
 import { pythonOf } from '../airflow/airflow.helper.ts'
@@ -198,4 +198,10 @@ describe('with teams apart', () => {
     await person.sees('Show values')
     expect(await hub.read('variables/analytics/limit')).toEqual({ value: CANARY })
   })
+})
+
+it("leaves no value in a file of the hubs or of Plenum's configuration, but for the .env files that had it", () => {
+  const files = readdirSync(dirname(hub.folder), { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
+  const holding = files.filter(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(CANARY))
+  expect(new Set(holding.map(({ name }) => name))).toEqual(new Set(['.env']))
 })
