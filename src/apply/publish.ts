@@ -66,9 +66,16 @@ export async function publishCatalogs(
 }
 
 /** Returns the names that somebody else's policies have, which stay as they are. @throws {VaultError} */
-export async function publishPolicies(client: VaultClient, hub: Hub, signal: AbortSignal): Promise<string[]> {
-  const wanted = grantPolicies(hub)
-  const listed = (await listPolicies(client, signal)).filter((name) => isGrantPolicy(hub, name))
+export async function publishPolicies(
+  client: VaultClient,
+  hub: Hub,
+  project: string | undefined,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const wanted = grantPolicies(hub, project)
+  const listed = (await listPolicies(client, signal)).filter((name) =>
+    project === undefined ? isGrantPolicy(hub, name) : wanted.has(name),
+  )
   const taken = await mapBounded([...new Set([...wanted.keys(), ...listed])], client.pace, async (name) => {
     const text = wanted.get(name)
     const there = listed.includes(name) ? await readPolicy(client, name, signal) : undefined

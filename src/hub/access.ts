@@ -100,14 +100,16 @@ export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
   return { authMount: AUTH_MOUNT, policies, roles }
 }
 
-/** The policies for people, from name to HCL text. No role has them, and no plan compares them. */
-export function grantPolicies(hub: Hub): Map<string, string> {
+/** The policies for the people of one project or all, from name to HCL text. No plan compares them. */
+export function grantPolicies(hub: Hub, project: string | undefined): Map<string, string> {
   const mark = POLICY_MARK(hub).replace(/^# /, '')
   return new Map(
-    grantsOf(hub).map((grant) => [
-      grantPolicy(hub, grant),
-      policyText([mark, `people who may ${grant.right} ${grant.project ?? 'all projects'}`], grantRules(hub, grant)),
-    ]),
+    grantsOf(hub)
+      .filter((grant) => project === undefined || grant.project === project)
+      .map((grant) => [
+        grantPolicy(hub, grant),
+        policyText([mark, `people who may ${grant.right} ${grant.project ?? 'all projects'}`], grantRules(hub, grant)),
+      ]),
   )
 }
 

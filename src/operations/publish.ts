@@ -22,7 +22,9 @@ export async function publishHub(hub: Hub, { client, project, observer, signal }
   const catalogs = await unlessDenied(() => publishCatalogs(client, hub, project, signal))
   // With teams apart, no policy changes with the entries of one project.
   const taken =
-    project !== undefined && hub.teams === 'apart' ? [] : await unlessDenied(() => publishPolicies(client, hub, signal))
+    project !== undefined && hub.teams === 'apart'
+      ? []
+      : await unlessDenied(() => publishPolicies(client, hub, project, signal))
   const left = [
     ...(catalogs === 'hidden' ? ['the catalog for the web page'] : []),
     ...(taken === 'hidden' ? ['the policies for people'] : []),

@@ -125,3 +125,11 @@ it('records who wrote each version', async ({ skip }) => {
     },
   })
 })
+
+it('writes the policies of one project alone when only that is applied', async () => {
+  const hub = await new TeamsHub().declare({ teams: 'together' }).up()
+  await hub.edit('symbols:', 'fresh_one:').edit('day:', 'fresh_two:').apply({ project: 'trading' })
+  const policy = (team: string) => readPolicy(hub.target.client, `plenum-${hub.name}-edit-${team}`)
+  expect(await policy('trading')).toContain('variables/fresh_one')
+  expect(await policy('analytics')).toContain('variables/day')
+})

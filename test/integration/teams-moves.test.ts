@@ -76,7 +76,7 @@ describe('a hub', () => {
         this: VaultClient,
         ...call
       ) {
-        if (call[0] === 'POST' && call[1].startsWith(hub.name)) left -= 1
+        if (call[0] === 'POST' && call[1].includes('/airflow/')) left -= 1
         return left < 0 ? Promise.reject(new Error('cut off')) : request.apply(this, call)
       })
       await hub.declare({ teams: 'apart' }).apply({ atOnce: true })
