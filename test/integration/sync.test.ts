@@ -132,10 +132,11 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
 
   it('a dry run shows what would happen and writes nothing, not even a key', async () => {
     const fresh = await appliedHub()
+    const before = await listAllSecrets(target.client, fresh.mount, '', { concurrency: 4 })
     const foreseen = await fresh.once(airflow, '--dry-run')
     expect([foreseen.status, outcomesIn(foreseen.lines)]).toMatchObject([0, { [X]: 'created' }])
     expect(foreseen.errors).toContain('nothing was written')
-    expect(await listAllSecrets(target.client, fresh.mount, '', { concurrency: 4 })).toEqual([])
+    expect(await listAllSecrets(target.client, fresh.mount, '', { concurrency: 4 })).toEqual(before)
     const plain = await fresh.plenum(['sync', ...airflow.options, '--dry-run'], { VAULT_TOKEN: target.token })
     expect(plain.out).toContain('  + variable    x  created, version 1, project unassigned\n')
   })

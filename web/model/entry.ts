@@ -14,7 +14,7 @@ export type Catalogs = readonly [Catalog, ...Catalog[]]
 
 export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   readonly airflow: Catalog['airflow']
-  /** Of its project, if it has one that the person sees. */
+  /** The catalog of its project, if the person may see that. */
   readonly catalog: Catalog | undefined
   readonly declared?: CatalogEntry
 }
