@@ -13,6 +13,7 @@
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { type Bound, mapBounded } from '../../concurrency/index.ts'
+import { catalogFolder } from '../../hub/index.ts'
 import { type CustomMetadata, isMarked, OWN_KEYS } from '../../hub/index.ts'
 import type { Sensitive } from '../../sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
@@ -63,7 +64,8 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
   const prefix = trimSlashes(options.prefix)
   const listing = await listSource(client, { mount, prefix, version, concurrency, signal })
   // The folder may be a secret itself.
-  const paths = listing.paths.length === 0 && prefix !== '' ? [prefix] : listing.paths
+  const paths =
+    listing.paths.length === 0 && prefix !== '' ? [prefix] : listing.paths.filter((path) => !isCatalog(path))
   let done = 0
   const secrets = await mapBounded(paths, concurrency, async (path) => {
     const raw = await readRawSecret(client, path, { mount, version, withVersions, signal })
@@ -88,6 +90,11 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
     findings: [...empty, ...listing.findings, ...results.flatMap((one) => one.findings)],
     history: new Map(older.map((one) => [one.path, one.older])),
   }
+}
+
+/** The catalog of a hub is no secret: each apply writes it from plenum.yaml. */
+function isCatalog(path: string): boolean {
+  return path.startsWith(`${catalogFolder(path.split('/')[1] ?? '')}/`)
 }
 
 interface Secret {

@@ -218,3 +218,18 @@ describe('nothing can be read', () => {
     expect(reading).toMatchObject({ found: [], findings: [{ code: 'import-vault-empty', severity: 'warning' }] })
   })
 })
+
+it('leaves out the catalog of a hub', async () => {
+  const { client } = server
+  await enableSecretsEngine(client, 'hub', { type: 'kv', options: { version: '2' } })
+  for (const path of ['plenum/old/catalog/trading', 'shop/old/catalog/key'])
+    await writeSecret(client, 'hub', path, sensitive({ json: '{}' }), 0)
+  const { found } = await readVaultSource(client, {
+    mount: 'hub',
+    prefix: '',
+    version: 2,
+    layout: 'secrets',
+    concurrency: 2,
+  })
+  expect(found.map(({ id }) => id)).toEqual(['shop/old/catalog/key'])
+})
