@@ -6,10 +6,10 @@ import { defineConfig, type ViteUserConfig } from 'vitest/config'
  * per file; `openbao` asks an OpenBao what `integration` asks Plenum's own server; `interop` runs clients that others wrote; `airflow` needs the Python environments that scripts/test.mjs makes.
  * `web` and `web-openbao` drive the built page in Chromium.
  *
- * The files of `integration` wait most of the time for what they started, and a start of Airflow fills one core: two at
- * once, also on two cores, where the runner would take one.
+ * The files of `integration` and `openbao` spend much of their time waiting for elections, retries and servers that start.
+ * So three run at once, also on two cores, where the runner would take one.
  */
-const AT_ONCE = Math.max(2, availableParallelism() - 1)
+const AT_ONCE = Math.max(3, availableParallelism() - 1)
 
 /**
  * The integration suites that ask any server. Left out: `plenum-status` and `framing-fuzz`, which ask for what Plenum's own
@@ -17,9 +17,12 @@ const AT_ONCE = Math.max(2, availableParallelism() - 1)
  * A case that another server cannot pass skips itself there and says why.
  */
 const ALSO_OPENBAO = [
+  'services',
+  'agent',
   'apply',
   'approle',
   'audit',
+  'credentials',
   'cubbyhole',
   'entries',
   'hubs-at-once',
@@ -28,10 +31,14 @@ const ALSO_OPENBAO = [
   'kv1',
   'leases',
   'names-fuzz',
+  'access',
   'people',
   'people-policies',
   'projects',
+  'promote',
+  'revoke',
   'rotate',
+  'rotation',
   'security-requests',
   'security-tokens',
   'sync',
@@ -56,7 +63,10 @@ const ALSO_OPENBAO = [
   'wrapping',
 ]
 
-const IN_BROWSER = { pool: 'forks', maxWorkers: 1, testTimeout: 240_000, hookTimeout: 240_000 } as const
+/** The runner gives `expect.poll` one second, which a busy machine can spend on other processes. */
+const PATIENT = { expect: { poll: { timeout: 15_000 } } } as const
+
+const IN_BROWSER = { ...PATIENT, pool: 'forks', maxWorkers: 1, testTimeout: 240_000, hookTimeout: 240_000 } as const
 
 const config: ViteUserConfig = defineConfig({
   test: {
@@ -64,7 +74,9 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'unit',
+          ...PATIENT,
           include: ['src/**/*.test.ts', 'test/*.test.ts'],
+          setupFiles: ['test/seed.helper.ts'],
           pool: 'threads',
           isolate: false,
           // Searches with many examples, and stores with many entries, take seconds on a busy machine.
@@ -75,6 +87,7 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'integration',
+          ...PATIENT,
           include: ['test/integration/**/*.test.ts'],
           pool: 'forks',
           maxWorkers: AT_ONCE,
@@ -85,9 +98,11 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'openbao',
+          ...PATIENT,
           include: [
             'test/openbao/**/*.test.ts',
             'test/airflow/added.test.ts',
+            'test/airflow/credentials.test.ts',
             'test/airflow/team-tasks.test.ts',
             ...ALSO_OPENBAO.map((name) => `test/integration/${name}.test.ts`),
           ],
@@ -110,6 +125,7 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'interop',
+          ...PATIENT,
           include: ['test/interop/**/*.test.ts'],
           pool: 'forks',
           maxWorkers: 1,
@@ -121,6 +137,7 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'airflow',
+          ...PATIENT,
           include: ['test/airflow/**/*.test.ts'],
           pool: 'forks',
           maxWorkers: 2,

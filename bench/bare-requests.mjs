@@ -5,7 +5,7 @@
  */
 import { Pool } from 'undici'
 
-const { address, token, objects, connections } = JSON.parse(process.argv[2])
+const { address, token, objects, connections, folder = 'bare' } = JSON.parse(process.argv[2])
 const pool = new Pool(address, { connections, pipelining: 1 })
 const headers = { 'x-vault-token': token, 'content-type': 'application/json' }
 const DATA = JSON.stringify({
@@ -50,9 +50,9 @@ async function all(requestsOf) {
 }
 
 const writes = await all((index) => [
-  { method: 'POST', path: `data/bare/o${index}`, body: DATA },
-  { method: 'POST', path: `metadata/bare/o${index}`, body: METADATA },
+  { method: 'POST', path: `data/${folder}/o${index}`, body: DATA },
+  { method: 'POST', path: `metadata/${folder}/o${index}`, body: METADATA },
 ])
-const reads = await all((index) => [{ method: 'GET', path: `data/bare/o${index}` }])
+const reads = await all((index) => [{ method: 'GET', path: `data/${folder}/o${index}` }])
 await pool.close()
 process.stdout.write(JSON.stringify({ writes, reads }))

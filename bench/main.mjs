@@ -6,9 +6,16 @@
  *   npm run bench -- import     one part
  *   npm run bench -- --quick    in a fifth of the time
  */
+import { access } from './access.mjs'
+import { agent } from './agent.mjs'
+import { backup } from './backup.mjs'
 import { bulk } from './bulk.mjs'
+import { doctor } from './doctor.mjs'
+import { exec } from './exec.mjs'
 import { page } from './page.mjs'
 import { project } from './project.mjs'
+import { promoting } from './promote.mjs'
+import { revoking } from './revoke.mjs'
 import { importing } from './import.mjs'
 import { syncing } from './sync.mjs'
 import { serving } from './serving.mjs'
@@ -16,7 +23,23 @@ import { sizes } from './size.mjs'
 import { testing } from './testing.mjs'
 
 /** The parts, in the order in which they run. */
-const PARTS = { serving, bulk, project, size: sizes, import: importing, sync: syncing, testing, page }
+const PARTS = {
+  serving,
+  bulk,
+  project,
+  size: sizes,
+  import: importing,
+  sync: syncing,
+  promote: promoting,
+  revoke: revoking,
+  backup,
+  access,
+  doctor,
+  exec,
+  agent,
+  testing,
+  page,
+}
 
 const args = process.argv.slice(2)
 const wanted = args.filter((arg) => !arg.startsWith('--'))

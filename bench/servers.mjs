@@ -178,6 +178,7 @@ ${binary === 'bao' ? 'unsafe_allow_api_audit_creation = true' : ''}
   const { keys, root_token: token } = await call(server, 'PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 })
   await call(server, 'PUT', 'sys/unseal', { key: keys[0] })
   server.token = token
+  server.share = keys[0]
   await until(
     `${binary} as active node`,
     async () => ((await fetch(`${address}/v1/sys/health`)).status === 200 ? true : undefined),

@@ -1,4 +1,4 @@
-/** Writes the tables in `docs/errors.md`, from the catalogue of error codes in `src/findings`. */
+/** Writes the tables in `docs/errors.md` and `docs/doctor-rules.md`, from the catalogue of codes in `src/findings`. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -8,3 +8,5 @@ build()
 const { withTables } = await import(pathToFileURL(join(root, 'dist/findings/tables.js')).href)
 const page = join(root, 'docs/errors.md')
 writeFileSync(page, withTables(readFileSync(page, 'utf8')))
+const { rulesPage } = await import(pathToFileURL(join(root, 'dist/doctor/rules-page.js')).href)
+writeFileSync(join(root, 'docs/doctor-rules.md'), rulesPage())

@@ -5,7 +5,16 @@
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -71,7 +80,13 @@ export function build() {
   const sources = ['src', 'web']
     .flatMap((folder) => filesBelow(join(root, folder)))
     .filter((file) => !file.endsWith('.test.ts'))
-  const settings = ['tsconfig.json', 'tsconfig.build.json', 'package.json', 'scripts/build-web.mjs']
+  const settings = [
+    'tsconfig.json',
+    'tsconfig.build.json',
+    'package.json',
+    'scripts/build-web.mjs',
+    'scripts/build-command.mjs',
+  ]
   for (const file of [...sources, ...settings.map((name) => join(root, name))]) {
     digest.update(file.slice(root.length)).update(readFileSync(file))
   }
@@ -84,6 +99,11 @@ export function build() {
   rmSync(fresh, { recursive: true, force: true })
   run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', 'tsconfig.build.json', '--outDir', fresh])
   run(process.execPath, [join(root, 'scripts/build-web.mjs'), join(fresh, 'web')])
+  run(process.execPath, [join(root, 'scripts/build-command.mjs'), fresh])
+  // The grammar's package has native code and an install script, so users only get these two files of it.
+  const grammar = join(root, 'node_modules/tree-sitter-python')
+  copyFileSync(join(grammar, 'tree-sitter-python.wasm'), join(fresh, 'dags/tree-sitter-python.wasm'))
+  copyFileSync(join(grammar, 'LICENSE'), join(fresh, 'dags/tree-sitter-python.LICENSE'))
   rmSync(join(root, 'dist'), { recursive: true, force: true })
   renameSync(fresh, join(root, 'dist'))
   mkdirSync(cache, { recursive: true })

@@ -31,8 +31,17 @@ const SUPPORTED_NODE = '24'
  * Everything else runs on both: servers, TLS, commands with all their output, the published package.
  */
 const NOT_TWICE = [
+  'adopt',
+  'agent',
   'apply-kill',
+  'backup',
+  'credentials',
+  'emergency',
+  'monitor',
+  'doctor',
+  'rotation',
   'server-kill',
+  'services',
   'snapshot-kill',
   'soak',
   'store-damage',
@@ -40,6 +49,9 @@ const NOT_TWICE = [
   'sync-kill',
   'sync-outages',
   'import-vault',
+  'promote',
+  'revoke',
+  'overrides',
   'import-finish',
   'machine-limits',
   'store-limits',
@@ -158,7 +170,12 @@ async function otherServer() {
   }
   const noAirflow = await makePythonEnvironments()
   if (noAirflow !== undefined) skip('Airflow at OpenBao', noAirflow)
-  await suite('openbao', process.execPath, 'openbao', noAirflow === undefined ? [] : ['airflow-auth', 'team-tasks'])
+  await suite(
+    'openbao',
+    process.execPath,
+    'openbao',
+    noAirflow === undefined ? [] : ['airflow-auth', 'team-tasks', 'airflow/added', 'airflow/credentials'],
+  )
 }
 
 /** Runs the web page in Chromium, against the embedded server and against OpenBao. */

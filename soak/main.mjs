@@ -13,9 +13,10 @@ import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
 import { tokens } from './tokens.mjs'
+import { agent, rotation } from './with-airflow.mjs'
 
 /** The parts, in the order in which they run. */
-const PARTS = { kill, moments, full, clock, load, tokens }
+const PARTS = { kill, moments, full, clock, load, tokens, rotation, agent }
 
 const args = process.argv.slice(2)
 const wanted = args.filter((arg) => !arg.startsWith('--'))
@@ -31,6 +32,7 @@ const tools = {
   kills: numberOf('kills', 1000),
   seed: numberOf('seed', randomInt(1e9)),
   rounds: numberOf('rounds', 20),
+  rotations: numberOf('rotations', 200),
   minutes: numberOf('minutes', 10),
   jumps: numberOf('jumps', 2000),
   tokens: numberOf('tokens', 100_000),

@@ -37,23 +37,64 @@ const TABLE: Readonly<Record<string, Row>> = {
       'node:child_process',
     ],
   },
+  access: { folders: ['audit-log', 'server/policy', 'sensitive'], modules: [] },
+  'audit-log': { folders: [], modules: ['node:crypto', 'node:fs', 'node:fs/promises', 'node:path', 'node:zlib'] },
+  agent: { folders: ['audit-log', 'vault', 'sensitive', 'concurrency'], modules: ['zod', 'node:crypto'] },
+  rotation: {
+    folders: ['airflow-db', 'audit-log', 'sensitive'],
+    modules: ['zod', 'node:child_process', 'node:crypto'],
+  },
+  monitoring: { folders: ['audit-log', 'hub', 'verify'], modules: ['yaml', 'node:crypto'] },
+  schedule: { folders: ['airflow'], modules: ['yaml'] },
   detect: { folders: ['airflow', 'sensitive', 'text'], modules: [] },
+  adopt: {
+    folders: ['airflow', 'clean-up', 'dags', 'detect', 'doctor', 'findings', 'hub', 'importers', 'sensitive'],
+    modules: ['diff', 'yaml'],
+  },
+  doctor: {
+    folders: ['airflow', 'airflow-db', 'dags', 'detect', 'findings', 'importers'],
+    modules: ['zod', 'node:path'],
+  },
+  dags: {
+    folders: ['detect'],
+    modules: [
+      'web-tree-sitter',
+      'yaml',
+      'lru-cache',
+      'node:fs',
+      'node:module',
+      'node:path',
+      'node:events',
+      'node:os',
+      'node:worker_threads',
+    ],
+  },
   vault: {
     folders: ['sensitive', 'concurrency', 'text'],
     modules: ['undici', 'node:events', 'node:fs/promises', 'node:path', 'node:timers/promises'],
   },
   hub: { folders: ['airflow', 'detect', 'findings', 'sensitive', 'text'], modules: ['yaml', 'zod', 'node:path'] },
   plan: { folders: ['hub', 'airflow', 'sensitive'], modules: [] },
+  pipelines: { folders: ['hub', 'plan', 'sensitive'], modules: ['yaml'] },
   apply: { folders: ['plan', 'hub', 'vault', 'sensitive', 'concurrency'], modules: [] },
   verify: { folders: ['airflow', 'hub', 'vault', 'sensitive', 'concurrency'], modules: [] },
-  importers: { folders: ['airflow', 'detect', 'findings', 'hub', 'sensitive', 'text'], modules: ['yaml', 'node:path'] },
+  recipients: { folders: ['sensitive', 'text'], modules: ['age-encryption', 'openpgp'] },
+  backup: {
+    folders: ['findings', 'hub', 'vault', 'sensitive', 'concurrency', 'text'],
+    modules: ['zod', 'aws4fetch', 'node:crypto', 'node:timers/promises', 'node:zlib'],
+  },
+  importers: {
+    folders: ['dags', 'airflow', 'detect', 'findings', 'hub', 'sensitive', 'text'],
+    modules: ['yaml', 'node:path'],
+  },
   'importers/airflow-db': { folders: ['importers', 'airflow-db', 'airflow', 'sensitive', 'text'], modules: [] },
   'importers/vault': { folders: ['importers', 'airflow', 'hub', 'vault', 'sensitive', 'concurrency'], modules: [] },
   sync: {
-    folders: ['importers', 'airflow-db', 'airflow', 'hub', 'vault', 'sensitive', 'concurrency'],
+    folders: ['monitoring', 'importers', 'airflow-db', 'airflow', 'hub', 'vault', 'sensitive', 'concurrency'],
     modules: ['node:crypto'],
   },
   'clean-up': { folders: ['importers', 'airflow-db', 'hub', 'vault', 'sensitive', 'concurrency'], modules: ['yaml'] },
+  cluster: { folders: ['findings', 'server/hcl', 'server/logical', 'text'], modules: ['yaml', 'zod'] },
   'server/json': { folders: [], modules: [] },
   'server/storage': {
     folders: [],
@@ -107,10 +148,23 @@ const TABLE: Readonly<Record<string, Row>> = {
   },
   operations: {
     folders: [
+      'access',
+      'pipelines',
+      'audit-log',
+      'adopt',
+      'dags',
+      'doctor',
+      'backup',
+      'recipients',
+      'schedule',
+      'monitoring',
+      'rotation',
+      'agent',
       'importers',
       'findings',
       'airflow-db',
       'detect',
+      'cluster',
       'clean-up',
       'sync',
       'server',
@@ -127,6 +181,7 @@ const TABLE: Readonly<Record<string, Row>> = {
     modules: [
       '@peculiar/x509',
       'reflect-metadata',
+      'zod',
       'node:buffer',
       'node:child_process',
       'node:crypto',
@@ -139,10 +194,18 @@ const TABLE: Readonly<Record<string, Row>> = {
       'node:os',
       'node:path',
       'node:timers/promises',
+      'node:tls',
+      'node:worker_threads',
     ],
   },
   cli: {
     folders: [
+      'access',
+      'pipelines',
+      'doctor',
+      'recipients',
+      'schedule',
+      'monitoring',
       'operations',
       'findings',
       'importers',
@@ -161,7 +224,10 @@ const TABLE: Readonly<Record<string, Row>> = {
     modules: ['*'],
   },
   // The page. Its build fails if what it takes from these folders needs Node.
-  '../web': { folders: ['airflow', 'hub', 'apply', 'server/policy', 'sensitive', 'concurrency'], modules: ['preact'] },
+  '../web': {
+    folders: ['access', 'airflow', 'hub', 'apply', 'server/policy', 'sensitive', 'concurrency'],
+    modules: ['preact'],
+  },
   // src/index.ts, the package's own entry.
   '': { folders: ['*'], modules: [] },
 }
@@ -325,7 +391,19 @@ describe('the source code', () => {
       for (const [, name = ''] of readFileSync(file, 'utf8').matchAll(eagerImport))
         loaded.add(resolve(dirname(file), name))
     const folders = new Set([...loaded].map((file) => unitOf(dirname(relative(src, file)))))
-    expect(folders).toEqual(new Set(['cli', 'operations', 'findings', 'airflow', 'sensitive', 'server/json']))
+    expect(folders).toEqual(
+      new Set([
+        'cli',
+        'operations',
+        'findings',
+        'airflow',
+        'schedule',
+        'monitoring',
+        'sensitive',
+        'server/json',
+        'text',
+      ]),
+    )
   })
 
   it('has no file or folder for odds and ends, such as utils or helpers', () => {

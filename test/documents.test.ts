@@ -63,12 +63,15 @@ function codesIn(source: string): string[] {
 const familyOf = (code: string): string => code.replace(/-.*/, '')
 
 /** First words that other names begin with as well: sources (`airflow-db`), settings of roles, kinds of mounts. */
-const OPEN_FAMILIES: ReadonlySet<string> = new Set(['airflow', 'token', 'kv'])
+const OPEN_FAMILIES: ReadonlySet<string> = new Set(['airflow', 'token', 'kv', 'dag', 'secret'])
 
-/** Verdicts of sync, its keys in custom_metadata, and modes of TLS, which are no errors. */
+/** Verdicts of sync, its keys in custom_metadata, modes of TLS and a header, which are no errors. */
 const NO_CODES: ReadonlySet<string> = new Set([
   'vault-ahead',
   'vault-wins',
+  'access-control-request-method',
+  'cluster-admin',
+  'role-id',
   'sync-digest',
   'sync-held',
   'sync-version',
@@ -230,7 +233,8 @@ describe('commands', async () => {
   /** What is wrong with a call of `plenum`; undefined when it could be made. */
   function complaint([, ...words]: readonly string[]): string | undefined {
     let command: Command = program
-    const rest = [...words]
+    // What follows `--` belongs to another program.
+    const rest = words.slice(0, words.includes('--') ? words.indexOf('--') : undefined)
     for (;;) {
       const child = command.commands.find((one) => one.name() === rest[0])
       if (child === undefined) break

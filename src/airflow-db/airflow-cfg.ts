@@ -21,7 +21,7 @@ const DEFAULTS = 'DEFAULT'
 export function parseAirflowCfg(text: string, path: string): AirflowCfg {
   const sections = readSections(text)
   const raw = (section: string, option: string): string | undefined =>
-    sections.get(section)?.get(option) ?? sections.get(DEFAULTS)?.get(option)
+    sections.get(section)?.get(option)?.value ?? sections.get(DEFAULTS)?.get(option)?.value
   const get = (section: string, option: string, depth = 0): string | undefined => {
     const value = raw(section, option)
     if (value === undefined) return undefined
@@ -39,30 +39,42 @@ export function parseAirflowCfg(text: string, path: string): AirflowCfg {
 /** How deep `%(name)s` may be nested: the limit of ConfigParser itself. */
 const DEEPEST = 10
 
-function readSections(text: string): ReadonlyMap<string, ReadonlyMap<string, string>> {
-  const sections = new Map<string, Map<string, string>>()
-  let options: Map<string, string> | undefined
-  let last: string | undefined
+interface CfgOption {
+  /** As it is written: `%%` is not replaced. */
+  value: string
+  readonly line: number
+  /** A line follows that is not indented and no option. ConfigParser refuses such a file. */
+  isCutOff: boolean
+}
+
+export function readSections(text: string): ReadonlyMap<string, ReadonlyMap<string, CfgOption>> {
+  const sections = new Map<string, Map<string, CfgOption>>()
+  let options: Map<string, CfgOption> | undefined
+  let last: CfgOption | undefined
   let lastIndent = 0
-  for (const line of text.replace(/^\uFEFF/, '').split(/\r\n?|\n/)) {
+  for (const [index, line] of text
+    .replace(/^\uFEFF/, '')
+    .split(/\r\n?|\n/)
+    .entries()) {
     const indent = line.search(/\S/)
     if (indent === -1 || /^\s*[#;]/.test(line)) continue
     // A line continues an option only if it is indented further than that option.
     if (options !== undefined && last !== undefined && indent > lastIndent) {
-      options.set(last, `${options.get(last) ?? ''}\n${line.trim()}`)
+      last.value += `\n${line.trim()}`
       continue
     }
     lastIndent = indent
     const section = /^\s*\[(?<name>[^\]]+)\]/.exec(line)?.groups?.['name']
     if (section !== undefined) {
-      options = sections.get(section) ?? new Map<string, string>()
+      options = sections.get(section) ?? new Map<string, CfgOption>()
       sections.set(section, options)
       last = undefined
     } else if (options !== undefined) {
       const { name = '', value = '' } = /^(?<name>[^=:]+?)\s*[=:]\s*(?<value>.*)$/.exec(line)?.groups ?? {}
-      last = name.trim().toLowerCase()
-      if (last === '') last = undefined
-      else options.set(last, value.trim())
+      const option = name.trim().toLowerCase()
+      if (option === '' && last !== undefined) last.isCutOff = true
+      last = option === '' ? undefined : { value: value.trim(), line: index + 1, isCutOff: false }
+      if (last !== undefined) options.set(option, last)
     }
   }
   return sections

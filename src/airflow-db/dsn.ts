@@ -166,7 +166,7 @@ function sqliteDsn(parts: Parts, query: URLSearchParams): SqliteDsn {
   return { kind: 'sqlite', path: resolve(path) }
 }
 
-function labelOf(dsn: Dsn): string {
+export function labelOf(dsn: Dsn): string {
   if (dsn.kind === 'sqlite') return `SQLite file ${dsn.path}`
   const product = dsn.kind === 'postgres' ? 'PostgreSQL' : 'MySQL'
   const [first] = dsn.endpoints

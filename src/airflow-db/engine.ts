@@ -40,3 +40,8 @@ export interface Engine {
   listen?(onNotify: () => void): Promise<void>
   close(): Promise<void>
 }
+
+export interface ServerEngine extends Engine {
+  /** Runs `work` in one transaction that may change anything. */
+  write<T>(work: (session: Session) => Promise<T>): Promise<T>
+}

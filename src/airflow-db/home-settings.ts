@@ -22,8 +22,8 @@ export interface AirflowHomeOptions {
   /** Absolute; `$AIRFLOW_HOME`. */
   readonly home: string
   readonly env: EnvLike
-  /** Runs a `_CMD` setting without a shell, as Airflow does, and gives its standard output. */
-  readonly runCommand: (command: string) => Promise<Sensitive<string>>
+  /** Runs a `_CMD` setting without a shell, as Airflow does, and gives its standard output. `where` names the setting. */
+  readonly runCommand: (command: string, where: string) => Promise<Sensitive<string>>
   /** Undefined when it cannot be read. */
   readonly readFile: (path: string) => string | undefined
 }
@@ -162,7 +162,7 @@ class Lookup {
   }
 
   async #run(command: string, where: string): Promise<Setting> {
-    const output = await this.#runCommand(command)
+    const output = await this.#runCommand(command, where)
     // Airflow keeps the line break at the end; no database and no key has one.
     return { kind: 'value', value: output.map((text) => text.replace(/\s+$/, '')), where }
   }

@@ -17,7 +17,9 @@ export type {
   RowChange,
   TableName,
 } from './database.ts'
-export { type DatabaseKind, type DatabaseTarget, parseDsn } from './dsn.ts'
+export { type DatabaseKind, type DatabaseTarget, parseDsn, type ServerDsn } from './dsn.ts'
+export { mysqlTls, postgresTls } from './dsn-tls.ts'
+export type { Session } from './engine.ts'
 export { AirflowDatabaseError } from './errors.ts'
 export {
   type AirflowHomeOptions,
@@ -27,3 +29,4 @@ export {
 } from './home-settings.ts'
 export { NOTIFY_CHANNEL, NOTIFY_SQL } from './notify.ts'
 export { openAirflowDatabase } from './open.ts'
+export { onServer } from './statements.ts'

@@ -11,19 +11,19 @@ import { changeRowsIn } from './change-rows.ts'
 import type { RowChange } from './database.ts'
 import type { ServerDsn } from './dsn.ts'
 import { readTlsFiles, type TlsMode } from './dsn-tls.ts'
-import type { Engine, Reader, Session, SqlRow, SqlValue } from './engine.ts'
+import type { Reader, ServerEngine, Session, SqlRow, SqlValue } from './engine.ts'
 import { type Attempt, codeOf, failureOf, inTime } from './failures.ts'
 import { MYSQL } from './sql.ts'
 import type { Catalogue, Shape } from './tables.ts'
 
-export function mysqlEngine(dsn: ServerDsn, attempt: Attempt, timeoutMs: number): Engine {
+export function mysqlEngine(dsn: ServerDsn, attempt: Attempt, timeoutMs: number): ServerEngine {
   return new MysqlEngine(dsn, { ...attempt, schema: attempt.schema ?? dsn.database }, timeoutMs)
 }
 
 const BEGIN_READ = ['SET TRANSACTION ISOLATION LEVEL REPEATABLE READ', 'START TRANSACTION READ ONLY']
 const BEGIN_WRITE = ['START TRANSACTION']
 
-class MysqlEngine implements Engine {
+class MysqlEngine implements ServerEngine {
   readonly #dsn: ServerDsn
   readonly #attempt: Attempt
   readonly #timeoutMs: number
@@ -41,8 +41,12 @@ class MysqlEngine implements Engine {
     )
   }
 
+  write<T>(work: (session: Session) => Promise<T>): Promise<T> {
+    return this.#inTransaction(BEGIN_WRITE, work)
+  }
+
   change(changes: readonly RowChange[], shape: Shape): Promise<void> {
-    return this.#inTransaction(BEGIN_WRITE, (session) => changeRowsIn(this.#reader(session), changes, shape))
+    return this.write((session) => changeRowsIn(this.#reader(session), changes, shape))
   }
 
   async close(): Promise<void> {

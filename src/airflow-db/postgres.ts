@@ -12,20 +12,20 @@ import { changeRowsIn } from './change-rows.ts'
 import type { RowChange } from './database.ts'
 import { type Endpoint, nameOf, type ServerDsn } from './dsn.ts'
 import { readTlsFiles, type TlsMode } from './dsn-tls.ts'
-import type { Engine, Reader, Session, SqlRow, SqlValue } from './engine.ts'
+import type { Reader, ServerEngine, Session, SqlRow, SqlValue } from './engine.ts'
 import { type Attempt, codeOf, failed, failureOf, inTime } from './failures.ts'
 import { NOTIFY_CHANNEL } from './notify.ts'
 import { postgresCatalogue, postgresIdentity } from './postgres-catalogue.ts'
 import { POSTGRES, POSTGRES_BYTES } from './sql.ts'
 import type { Shape } from './tables.ts'
 
-export function postgresEngine(dsn: ServerDsn, attempt: Attempt, timeoutMs: number): Engine {
+export function postgresEngine(dsn: ServerDsn, attempt: Attempt, timeoutMs: number): ServerEngine {
   return new PostgresEngine(dsn, attempt, timeoutMs)
 }
 
 const READ_ONLY = 'BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY'
 
-class PostgresEngine implements Engine {
+class PostgresEngine implements ServerEngine {
   readonly #dsn: ServerDsn
   readonly #attempt: Attempt
   readonly #timeoutMs: number
@@ -44,8 +44,12 @@ class PostgresEngine implements Engine {
     return this.#inTransaction(READ_ONLY, async (session) => work(await this.#reader(session)))
   }
 
+  write<T>(work: (session: Session) => Promise<T>): Promise<T> {
+    return this.#inTransaction('BEGIN', work)
+  }
+
   change(changes: readonly RowChange[], shape: Shape): Promise<void> {
-    return this.#inTransaction('BEGIN', async (session) => changeRowsIn(await this.#reader(session), changes, shape))
+    return this.write(async (session) => changeRowsIn(await this.#reader(session), changes, shape))
   }
 
   async listen(onNotify: () => void): Promise<void> {

@@ -32,11 +32,12 @@ export {
   renderSettings,
   type SettingsFormat,
 } from './render.ts'
-export { isSensitiveName } from './sensitive-names.ts'
+export { isMaskedBy, isSensitiveName } from './sensitive-names.ts'
 export {
   type AirflowSetting,
   type AirflowSettings,
   AirflowSettingsError,
+  AGENT_TOKEN,
   BACKEND,
   backendKwargs,
   type KwargsOptions,

@@ -48,5 +48,5 @@ it('writes the lines for a Compose service, with $$ for $', () => {
     volumes: [{ ...mount, bind: { create_host_path: false } }],
   })
   const shared = { settings, user: undefined, mounts: [], host: undefined, sharesNetwork: true }
-  expect(parse(renderComposeService(shared))).toEqual({ network_mode: 'host', environment, volumes: null })
+  expect(parse(renderComposeService(shared))).toEqual({ network_mode: 'host', environment })
 })

@@ -60,7 +60,7 @@ export function renderComposeService(service: ComposeService): string {
     ...(host === undefined ? [] : ['extra_hosts:', `  - ${text(`${host}:host-gateway`)}`]),
     'environment:',
     ...settings.settings.map((one) => `  ${environmentName(one)}: ${text(one.value)}`),
-    'volumes:',
+    ...(mounts.length === 0 ? [] : ['volumes:']),
     ...mounts.flatMap((path) => [
       '  - type: bind',
       `    source: ${text(path)}`,

@@ -29,11 +29,33 @@ const PARTS = [
   'webhook_url',
 ] as const
 
+/** The minor release of Airflow 3 that added a part. */
+const ADDED: Readonly<Record<string, number>> = {
+  access_key: 2,
+  connection_string: 2,
+  auth_header: 3,
+  bearer: 3,
+  dsn: 3,
+  service_key: 3,
+  webhook_url: 3,
+}
+
+/** Whether this release masks the name. `added` are the words of `[core] sensitive_var_conn_names`. */
+export function isMaskedBy(release: string, name: string, added: readonly string[]): boolean {
+  const [major = 0, minor = 0] = release.split('.').map(Number)
+  const parts = PARTS.filter((part) => major > 3 || (ADDED[part] ?? 0) <= (major === 3 ? minor : 0))
+  return hasPart(name, [...parts, ...added])
+}
+
 /** Case does not matter, and any punctuation counts as `_`: `X-API-Key` contains `api_key`. */
 export function isSensitiveName(name: string): boolean {
+  return hasPart(name, PARTS)
+}
+
+function hasPart(name: string, parts: readonly string[]): boolean {
   const normal = name
     .trim()
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}_]+/gu, '_')
-  return PARTS.some((part) => normal.includes(part))
+  return parts.some((part) => normal.includes(part))
 }

@@ -72,6 +72,8 @@ export interface SettingsOptions extends BackendOptions {
   readonly kwargsFile: string
   /** Also sets the backend of tasks on Airflow 3, so that none from a common airflow.cfg counts. Default false. */
   readonly isWorkerLocal?: boolean | undefined
+  /** The port of `plenum agent` on 127.0.0.1. Airflow then reads there, with no credential and no file. */
+  readonly agentPort?: number | undefined
 }
 
 export interface KwargsOptions extends BackendOptions {
@@ -108,13 +110,15 @@ export const BACKEND = 'airflow.providers.hashicorp.secrets.vault.VaultBackend'
 /** @throws {AirflowSettingsError} or AirflowVersionError. */
 export function secretsSettings(options: SettingsOptions): AirflowSettings {
   checkOptions(options)
-  const { airflowVersion, providerVersion, address, kwargsFile, platform } = options
+  const { airflowVersion, providerVersion, address, kwargsFile, platform, agentPort } = options
   checkFile('kwargsFile', kwargsFile)
+  const inline =
+    agentPort === undefined ? platform && platformKwargs(options, platform) : agentKwargs(options, agentPort)
   const backend = [
     { key: 'backend', value: BACKEND },
-    platform === undefined
+    inline === undefined
       ? { key: 'backend_kwargs_cmd', value: `cat ${shellQuote(kwargsFile)}` }
-      : { key: 'backend_kwargs', value: inOneLine(platformKwargs(options, platform)) },
+      : { key: 'backend_kwargs', value: inOneLine(inline) },
   ]
   const hasWorkers = options.isWorkerLocal === true && isAtLeast(parseVersion(airflowVersion, 'airflow'), [3, 0, 0])
   return {
@@ -129,7 +133,7 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
     warnings: [
       ...versionWarnings(airflowVersion, providerVersion),
       ...transportWarnings(address),
-      ...ignoredWarnings(options),
+      ...(agentPort === undefined ? ignoredWarnings(options) : []),
     ],
   }
 }
@@ -159,6 +163,17 @@ function platformKwargs(options: BackendOptions, { kind, role, tokenFile }: Plat
       ? { auth_type: kind, kubernetes_role: role, kubernetes_jwt_path: tokenFile }
       : { auth_type: kind, jwt_role: role, jwt_token_path: tokenFile },
     options,
+  )
+}
+
+/** The provider insists on a token, which the agent ignores. */
+export const AGENT_TOKEN = 'ignored-by-plenum-agent'
+
+function agentKwargs(options: BackendOptions, port: number): Kwargs {
+  const plain = { namespace: undefined, caCert: undefined, clientCert: undefined, skipVerify: false }
+  return kwargsWith(
+    { auth_type: 'token', token: AGENT_TOKEN },
+    { ...options, ...plain, address: `http://127.0.0.1:${port}`, authMount: 'token' },
   )
 }
 

@@ -7,8 +7,8 @@
  * waits for those under way.
  */
 import { type Bound, mapBounded } from '../concurrency/index.ts'
-import type { Hub, HubAccess, ResolvedEntry } from '../hub/index.ts'
-import { type Address, addressOf, type Change, entryMarks, type Plan, type ResourceKind } from '../plan/index.ts'
+import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, rolePlaceOf } from '../hub/index.ts'
+import { type Address, addressOf, type Change, entryMarks, idOf, type Plan, type ResourceKind } from '../plan/index.ts'
 import type { VaultClient } from '../vault/index.ts'
 import { deleteObject } from './delete.ts'
 import { Gate } from './gate.ts'
@@ -49,7 +49,7 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
   const gate = new Gate({ access: options.access, hub: options.hub, sources, plan, signal })
   const answers = await askForAnswers(plan.changes, resolved, prompt, signal)
   const carryOut = executor(options, resolved, answers)
-  for (const stage of stagesOf(plan.changes, sources)) {
+  for (const stage of stagesOf(options.hub, plan.changes, sources)) {
     await mapBounded(stage, concurrency, async (change) => {
       const closed = gate.reasonToSkip(change)
       const outcome: Outcome = closed === undefined ? await carryOut(change) : { status: 'skipped', reason: closed }
@@ -68,13 +68,17 @@ const ENTRIES: readonly ResourceKind[] = ['connection', 'variable', 'secret']
 /** A role is deleted before its policies, because they show that the role is Plenum's. */
 const LAST_STAGES: readonly (readonly ResourceKind[])[] = [ENTRIES, ['role'], ['policy']]
 
-function stagesOf(changes: readonly Change[], sources: Sources): Change[][] {
+function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Change[][] {
   const writes = changes.filter(({ action }) => action !== 'delete')
-  const deletions = changes.filter(({ action }) => action === 'delete')
+  // A pipeline's roles go first, because the operator's policy loses the right to them together with the pipeline.
+  const isEarly = ({ action, kind, address }: Change): boolean =>
+    action === 'delete' && kind === 'role' && isPipelineRole(hub, rolePlaceOf(idOf(address)).name)
+  const deletions = changes.filter((change) => change.action === 'delete' && !isEarly(change))
   const of = (all: readonly Change[], kinds: readonly ResourceKind[]): Change[] =>
     all.filter(({ kind }) => kinds.includes(kind))
   const at = (kind: 'move' | 'copy' | undefined): Change[] => writes.filter(({ place }) => place?.kind === kind)
   return [
+    changes.filter(isEarly),
     ...FIRST_STAGES.map((kinds) => of(writes, kinds)),
     at('move'),
     ...inWaves(of(at(undefined), ENTRIES), sources),

@@ -3,7 +3,7 @@
  * metadata and the older versions stay, and `undelete` brings the version back. Policies and roles have no versions, so
  * it is checked once more that they are still Plenum's.
  */
-import { type Hub, namePrefix, rolePlaceOf } from '../hub/index.ts'
+import { hasDenial, type Hub, namePrefix, rolePlaceOf } from '../hub/index.ts'
 import { type Change, idOf, type ResourceKind } from '../plan/index.ts'
 import {
   againAfterLostAnswer,
@@ -37,7 +37,7 @@ async function deleteMarkedPolicy({ address }: Change, { client, hub }: Deleter)
   const name = idOf(address)
   const text = await readPolicy(client, name)
   if (text === undefined) return { status: 'applied' }
-  if (!isMarkedPolicy(hub, text)) return DRIFTED_MEANWHILE
+  if (!isMarkedPolicy(hub, text) || hasDenial(text)) return DRIFTED_MEANWHILE
   await deletePolicy(client, name)
   return { status: 'applied' }
 }

@@ -11,6 +11,7 @@ import {
   placeOfRole,
   POLICY_MARK,
   roleIdOf,
+  vaultRoles,
 } from '../hub/index.ts'
 import { type ActualSettings, addressOf, idOf } from '../plan/index.ts'
 import type { Json } from '../sensitive/index.ts'
@@ -27,8 +28,9 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
   return Array.isArray(policies) ? (policies as readonly Json[]).filter((name) => typeof name === 'string') : []
 }
 
-/** What people have is no part of a plan: `publish.ts` and `plenum people` write it. */
+/** What people and timers have is no part of a plan: `publish.ts`, `plenum people` and `cluster harden` write it. */
 function isOfHub(hub: Hub, name: string): boolean {
+  if (['backup', 'renew', 'monitor'].some((timer) => name === `${namePrefix(hub)}${timer}`)) return false
   return name.startsWith(namePrefix(hub)) && !isGrantPolicy(hub, name) && !name.startsWith(personPolicyPrefix(hub))
 }
 
@@ -60,7 +62,9 @@ export async function readRoles(
   const marked = new Set(policies.filter(({ managed }) => managed).map(({ address }) => idOf(address)))
   const listed =
     typeof undeclared === 'object' ? 'unlisted' : await unlessDenied(() => listRoles(client, mount, signal))
-  const declared = access.roles.map(placeOfRole).filter((place) => place.mount === mount)
+  const declared = vaultRoles(access)
+    .map(placeOfRole)
+    .filter((place) => place.mount === mount)
   const names =
     typeof listed === 'string' ? declared.map(({ name }) => name) : listed.filter((name) => isOfHub(hub, name))
   const read = await mapBounded(names, concurrency, async (name): Promise<ActualSettings[]> => {

@@ -9,7 +9,7 @@
  * entries below the hub's three folders, and those that `vault` references name.
  */
 import { type Bound, mapBounded } from '../concurrency/index.ts'
-import { folderOfPolicy, type Hub, type HubAccess, teamFolders } from '../hub/index.ts'
+import { folderOfPolicy, type Hub, type HubAccess, mountOfBranchPolicy, teamFolders } from '../hub/index.ts'
 import { type Actual, type ActualSettings, addressOf, type Desired, idOf } from '../plan/index.ts'
 import type { FingerprintKey } from '../sensitive/index.ts'
 import { type AuthMountInfo, type MountInfo, readMount, readMounts, type VaultClient } from '../vault/index.ts'
@@ -57,7 +57,10 @@ export async function readActual(client: VaultClient, options: ReadActualOptions
   const foreign = await readForeignMethods(client, hidden, options)
   const policies = await readPolicies(client, hidden, options)
   const mayHaveRoles = auth === 'hidden' || auth?.type === 'approle'
-  const mounts = [...(mayHaveRoles ? [access.authMount] : []), ...foreign.mounts]
+  const ofPipelines = policies.flatMap(({ managed, settings: { rules } }) =>
+    managed && typeof rules === 'string' ? (mountOfBranchPolicy(rules) ?? []) : [],
+  )
+  const mounts = [...new Set([...(mayHaveRoles ? [access.authMount] : []), ...foreign.mounts, ...ofPipelines])]
   const roles = await mapBounded(mounts, 1, (at) => readRoles(client, at, policies, hidden, options))
   const mayHaveEntries = mount === 'hidden' || (mount?.type === 'kv' && mount.version === '2')
   // The policy of a team that plenum.yaml no longer has shows that its folders are still to be emptied.

@@ -11,6 +11,7 @@ import {
   againAfterLostAnswer,
   readSecret,
   readSecretVersions,
+  readVersions,
   type SecretData,
   type SecretRead,
   type VaultClient,
@@ -76,16 +77,12 @@ export async function olderVersions(
 ): Promise<SecretData[]> {
   if (newest === 1) return []
   const known = await readSecretVersions(writer.client, writer.hub.vault.mount, path)
-  const older: SecretData[] = []
-  for (const { version } of known?.versions ?? []) {
-    const one = version < newest ? await read(path, writer, version) : undefined
-    if (one?.kind === 'found') older.push(one.data)
-  }
-  return older
+  const before = known?.versions.filter(({ version }) => version < newest) ?? []
+  return (await readVersions(writer.client, writer.hub.vault.mount, path, before)).found.map(({ data }) => data)
 }
 
-function read(path: string, { client, hub }: Omit<PlaceWriter, 'withHistory'>, version?: number): Promise<SecretRead> {
-  return readSecret(client, hub.vault.mount, path, { version, exactNumbers: true })
+function read(path: string, { client, hub }: Omit<PlaceWriter, 'withHistory'>): Promise<SecretRead> {
+  return readSecret(client, hub.vault.mount, path, { exactNumbers: true })
 }
 
 function isSame(a: SecretData, b: SecretData): boolean {

@@ -3,7 +3,7 @@
  * does no harm. So what is there is read before something is created, and again when an answer was lost or another hub
  * was first.
  */
-import { type Hub, type HubAccess, placeOfRole } from '../hub/index.ts'
+import { hasDenial, type Hub, type HubAccess, placeOfRole } from '../hub/index.ts'
 import { type Change, idOf, type Settings, type SettingsKind, sameSettings } from '../plan/index.ts'
 import {
   againAfterLostAnswer,
@@ -44,6 +44,9 @@ export async function writeSettings(kind: SettingsKind, change: Change, writer: 
     if (change.action === 'create') {
       const there = await target.read()
       if (there !== undefined) return sameSettings(target.declared, there) ? { status: 'applied' } : DRIFTED_MEANWHILE
+    } else if (kind === 'policy' && hasDenial(await readPolicy(writer.client, idOf(change.address)))) {
+      // It was revoked after the plan was made.
+      return DRIFTED_MEANWHILE
     }
     return await write(target)
   } catch (error) {
@@ -109,7 +112,7 @@ function authTarget({ client, access }: SettingsWriter): Target {
         description: 'roles of Airflow hubs',
         // A secret_id expires at the mount's limit, whatever its role says, and that is 32 days unless somebody sets
         // another.
-        maxLeaseTtl: Math.max(...access.roles.map(({ settings }) => Number(settings['secret_id_ttl']))),
+        maxLeaseTtl: Math.max(...access.roles.map(({ settings }) => Number(settings['secret_id_ttl'] ?? 0))),
       }),
   }
 }

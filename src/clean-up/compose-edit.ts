@@ -13,7 +13,7 @@ import type { Sensitive } from '../sensitive/index.ts'
 import { type ComposeItems, composeItems, type Item } from './compose-items.ts'
 import { edited, type FileEdits, type Kept, type Target } from './dotenv-edit.ts'
 import { flowEdits } from './flow-edit.ts'
-import { movedComment, onOneLine, type TextEdit, type TextMode } from './text-edit.ts'
+import { lastAtMost, movedComment, onOneLine, type TextEdit, type TextMode } from './text-edit.ts'
 
 export interface PlacedTarget extends Target {
   /** From 1, both included. */
@@ -194,14 +194,5 @@ function valuesOf(items: Iterable<Item>): Map<string, Sensitive<string>> {
 /** Returns a function that finds the line (from 1) of an offset in the text. */
 export function lineCounter(text: string): (at: number) => number {
   const starts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)]
-  return (at) => {
-    let low = 0
-    let high = starts.length - 1
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2)
-      if ((starts[middle] ?? 0) <= at) low = middle
-      else high = middle - 1
-    }
-    return low + 1
-  }
+  return (at) => lastAtMost(starts, at) + 1
 }

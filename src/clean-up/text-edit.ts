@@ -153,7 +153,7 @@ function byteOffsets(file: TextFile): (at: number) => number {
   }
 }
 
-function lastAtMost(sorted: readonly number[], value: number): number {
+export function lastAtMost(sorted: readonly number[], value: number): number {
   let low = 0
   let high = sorted.length - 1
   while (low < high) {

@@ -13,11 +13,11 @@ describe('parseDuration', () => {
     expect(parseDuration(text)).toBe(ms)
   })
 
-  it.each(['', '2', 's', '0s', '99ms', '0.5s', '-1s', '2 s', ' 2s', '2S', '1d', '1e3s', '2s5', '1234567s', '٢s'])(
+  it.each(['', '2', 's', '0s', '99ms', '0.5s', '-1s', '2 s', ' 2s', '2S', '1w', '1e3s', '2s5', '1234567s', '٢s'])(
     '%s is none',
     (text) => {
       expect(() => parseDuration(text)).toThrow(
-        'A duration is a number with its unit (500ms, 2s, 1m, 1h), 100ms or more.',
+        'A duration is a number with its unit (500ms, 2s, 1m, 1h, 30d), 100ms or more.',
       )
     },
   )

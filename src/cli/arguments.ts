@@ -1,5 +1,6 @@
 /** Parses and checks the values of options, so that a wrong value is refused before anything begins. */
 import { InvalidArgumentError, Option } from 'commander'
+import { durationMs } from '../text/duration.ts'
 
 export function parsePort(text: string): number {
   const value = Number(text)
@@ -24,23 +25,18 @@ export function several(flags: string, description: string): Option {
   return new Option(flags, `${description}; may be given more than once`).argParser(collect)
 }
 
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
-
-/** `500ms`, `2s`, `1m`, `1h` -> milliseconds; at least 100. */
+/** `500ms`, `2s`, `1m`, `1h`, `30d` -> milliseconds; at least 100. */
 export function parseDuration(text: string): number {
-  const [, digits = '', unit = ''] = /^(\d{1,6})(ms|s|m|h)$/.exec(text) ?? []
-  const duration = Number(digits) * (UNITS[unit] ?? 0)
-  if (digits !== '' && duration >= 100) return duration
-  throw new InvalidArgumentError('A duration is a number with its unit (500ms, 2s, 1m, 1h), 100ms or more.')
+  const duration = durationMs(text) ?? 0
+  if (duration >= 100) return duration
+  throw new InvalidArgumentError('A duration is a number with its unit (500ms, 2s, 1m, 1h, 30d), 100ms or more.')
 }
-
-const AGO: Readonly<Record<string, number>> = { ...UNITS, d: 86_400_000 }
 
 /** `2h` (two hours ago) or a time such as `2026-01-31T12:00Z` -> Unix ms. */
 export function parseMoment(text: string): number {
-  const [, digits = '', unit = ''] = /^(\d{1,6})(s|m|h|d)$/.exec(text) ?? []
-  const time = digits === '' ? Date.parse(text) : Date.now() - Number(digits) * (AGO[unit] ?? 0)
-  if (!Number.isNaN(time) && (digits !== '' || /^\d{4}-\d\d-\d\d/.test(text))) return time
+  const ago = text.endsWith('ms') ? undefined : durationMs(text)
+  const time = ago === undefined ? Date.parse(text) : Date.now() - ago
+  if (!Number.isNaN(time) && (ago !== undefined || /^\d{4}-\d\d-\d\d/.test(text))) return time
   throw new InvalidArgumentError('A time is how long ago (30m, 2h, 3d), or a date as in 2026-01-31T12:00Z.')
 }
 

@@ -24,8 +24,7 @@ export async function reportingToCi(
 ): Promise<number> {
   const found: Finding[] = []
   const write = async (findings: readonly Finding[]): Promise<void> => {
-    if (file === undefined) return
-    writePublicFile(file, `${JSON.stringify(sarifLog(findings, await readVersion(), uriOf), undefined, 2)}\n`)
+    if (file !== undefined) await writeSarif(file, findings)
   }
   const { status, findings } = await check({
     tell(event) {
@@ -41,6 +40,10 @@ export async function reportingToCi(
   for (const { severity, code, text, at } of findings) screen.annotate(severity, code, text, at)
   await write([...found, ...findings])
   return status
+}
+
+export async function writeSarif(file: string, findings: Parameters<typeof sarifLog>[0]): Promise<void> {
+  writePublicFile(file, `${JSON.stringify(sarifLog(findings, await readVersion(), uriOf), undefined, 2)}\n`)
 }
 
 /** Returns a relative URI for a file below the current folder, which in CI is the root of the repository. */

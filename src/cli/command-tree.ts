@@ -4,11 +4,25 @@
  * this.
  */
 import { Argument, Option } from 'commander'
+import { ACCESS_COMMAND } from './access/spec.ts'
+import { ADOPT_COMMAND } from './adopt/spec.ts'
 import { parseMebibytes, parsePort, several } from './arguments.ts'
+import { BACKUP_COMMAND } from './backup/spec.ts'
+import { MONITOR_COMMAND } from './monitoring/spec.ts'
+import { CREDENTIALS_COMMAND } from './credentials/spec.ts'
+import { CLUSTER_COMMAND } from './cluster/spec.ts'
+import { DOCTOR_COMMAND } from './doctor/spec.ts'
 import { ENTRY_COMMANDS } from './entries/spec.ts'
+import { ENVIRONMENT_COMMANDS } from './environments/spec.ts'
 import { IMPORT_COMMAND } from './importing/spec.ts'
 import { PEOPLE_COMMAND, UI_COMMAND } from './people/spec.ts'
+import { ROTATE_COMMAND } from './rotation/spec.ts'
+import { AGENT_COMMAND } from './agent/spec.ts'
+import { SERVICE_COMMANDS } from './services/spec.ts'
+import { REVOKE_COMMAND } from './revoking/spec.ts'
 import { SYNC_COMMAND } from './syncing/spec.ts'
+import { CI_COMMAND } from './pipelines/spec.ts'
+import { USES_COMMAND } from './uses/spec.ts'
 import type { Screen } from './screen.ts'
 
 /** The positional argument. A list for a command that takes several (`<file...>`). */
@@ -99,10 +113,24 @@ export const COMMANDS: readonly CommandSpec[] = [
     run: async (options, screen) => (await import('./commands/apply.ts')).apply(options, screen),
   },
   ...ENTRY_COMMANDS,
+  DOCTOR_COMMAND,
+  ADOPT_COMMAND,
   IMPORT_COMMAND,
   SYNC_COMMAND,
+  ...ENVIRONMENT_COMMANDS,
+  CI_COMMAND,
+  ...SERVICE_COMMANDS,
+  AGENT_COMMAND,
+  ROTATE_COMMAND,
+  USES_COMMAND,
   UI_COMMAND,
   PEOPLE_COMMAND,
+  CREDENTIALS_COMMAND,
+  MONITOR_COMMAND,
+  ACCESS_COMMAND,
+  REVOKE_COMMAND,
+  CLUSTER_COMMAND,
+  BACKUP_COMMAND,
   {
     name: 'verify',
     summary: 'make every declared look-up as Airflow makes it',

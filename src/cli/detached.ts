@@ -1,18 +1,20 @@
 /**
  * `up --detach`: starts the same command again as a process in a session of its own. That child tells its parent over
- * the IPC channel what it did, or why it failed. The parent waits for this message, or for the child's end.
+ * the IPC channel its warnings, and then what it did or why it failed. The parent waits for that, or for the child's end.
  */
 import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { CommandError, describeFailure, type Problem, ProblemsError } from '../operations/failure.ts'
+import type { Observer, OperationEvent } from '../operations/observer.ts'
 import { type OpenHub, shown } from '../operations/open-hub.ts'
 import { interruptible } from './interrupt.ts'
 import { prepareHome } from '../operations/run-folder.ts'
 import type { UpReport } from '../operations/up-report.ts'
 
-/** What the child sends, once. */
+/** What the child sends: any warnings, then one of the others. */
 type UpMessage =
+  | { readonly plenum: 'warning'; readonly event: OperationEvent }
   | { readonly plenum: 'up'; readonly report: UpReport }
   | { readonly plenum: 'failed'; readonly problems: readonly Problem[] }
 
@@ -25,7 +27,7 @@ export interface Detached {
 const MAIN = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? 'main.ts' : 'main.js', import.meta.url))
 
 /** @throws {CommandError} when the child ended before it was ready. */
-export async function startDetached(hub: OpenHub, options: readonly string[]): Promise<Detached> {
+export async function startDetached(hub: OpenHub, observer: Observer, options: readonly string[]): Promise<Detached> {
   prepareHome(hub.run)
   const log = openSync(hub.run.serverLog, 'w', 0o600)
   const args = ['up', '--hub', hub.hub.folder, '-e', hub.environment, '--no-color', '--report-to-parent', ...options]
@@ -44,6 +46,7 @@ export async function startDetached(hub: OpenHub, options: readonly string[]): P
         child.on('error', reject)
         child.on('message', (message) => {
           if (!isUpMessage(message) || child.pid === undefined) return
+          if (message.plenum === 'warning') return observer.tell(message.event)
           child.removeAllListeners()
           child.disconnect()
           child.unref()
@@ -53,6 +56,18 @@ export async function startDetached(hub: OpenHub, options: readonly string[]): P
         child.on('exit', (status, signalName) => reject(failed(hub, status ?? signalName)))
       }),
   )
+}
+
+/** The child's observer. Its own output goes to a log, so the parent shows the warnings while it waits. */
+export function warningParent(own: Observer): Observer {
+  return {
+    tell(event) {
+      own.tell(event)
+      // The callback takes the error if the parent has just ended. The warning is in the log then.
+      if (event.kind === 'warning' && process.connected)
+        process.send?.({ plenum: 'warning', event } satisfies UpMessage, undefined, undefined, () => undefined)
+    },
+  }
 }
 
 /** Called by the child when it is ready. Does nothing if the parent has ended. */

@@ -7,6 +7,7 @@ import { Command, type CommanderError, Option } from 'commander'
 import { COMMANDS, type CommandSpec, type Positional } from './command-tree.ts'
 import { CommandError, describeFailure } from '../operations/failure.ts'
 import { type GlobalOptions, screenOf } from './globals.ts'
+import { grouped, OTHER_COMMANDS } from './help-groups.ts'
 import { readVersion } from '../operations/version.ts'
 
 /** Called with the exit status of a command that ran to its end. */
@@ -25,11 +26,16 @@ export async function buildProgram(finish: Finish): Promise<Command> {
     .exitOverride((error) => refuse(error, '`plenum --help` lists the commands'))
     .addHelpText(
       'after',
-      '\nStart with `plenum up` in a folder with a plenum.yaml.\nExit status: 0 done, 1 failed or found a problem, 2 wrong call, 3 changes (plan --exit-code).',
+      '\nStart with `plenum doctor` in an Airflow project, or `plenum up` in a folder with a plenum.yaml.\nExit status: 0 done, 1 failed or found a problem, 2 wrong call, 3 changes (plan --exit-code).',
     )
   // The global options are added here for `plenum --hub DIR plan`, and to each command for its help and for completion.
   for (const option of globalOptions()) program.addOption(option)
-  for (const spec of COMMANDS) addCommand(program, spec, 'plenum', finish)
+  for (const [heading, spec] of grouped(COMMANDS)) addCommand(program.commandsGroup(heading), spec, 'plenum', finish)
+  // With their arguments, the names would leave half a line for the summaries.
+  program
+    .commandsGroup(OTHER_COMMANDS)
+    .helpCommand(true)
+    .configureHelp({ subcommandTerm: (command) => command.name() })
   tab(program, { completionCommandName: 'completion' })
   return program
 }
@@ -72,11 +78,11 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, finish: F
   const { run } = spec
   if (run === undefined) return
   for (const option of [...(spec.options ?? []), ...globalOptions()]) command.addOption(option)
+  const only = spec.arguments === undefined ? spec.commands : undefined
   // Without this, commander answers an unknown subcommand with the misleading message that `server` takes no arguments.
-  if (spec.commands !== undefined) command.allowExcessArguments()
+  if (only !== undefined) command.allowExcessArguments()
   command.action(async () => {
-    if (spec.commands !== undefined && command.args.length > 0)
-      throw noneOf(spec.commands, command.args[0] ?? '', words)
+    if (only !== undefined && command.args.length > 0) throw noneOf(only, command.args[0] ?? '', words)
     const argument: unknown = command.processedArgs.length > 1 ? command.processedArgs : command.processedArgs[0]
     finish(await runReported(run, command.optsWithGlobals(), argument as Positional))
   })

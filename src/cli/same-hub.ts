@@ -6,7 +6,7 @@ import { shellQuote } from '../airflow/index.ts'
 import type { GlobalOptions } from './globals.ts'
 
 const CALL =
-  /`(plenum (?:up|down|list|show|why|set|add|edit|history|restore|remove|rename|plan|apply|verify|sync|ui|people|import|airflow config)\b[^`]*)`/g
+  /`(plenum (?:up|down|list|show|why|set|add|edit|history|restore|remove|rename|rotate|plan|apply|verify|sync|ui|people|revoke|access|ci|cluster|backup|uses|credentials|monitor|import|adopt|agent|exec|env|airflow config)\b[^`]*)`/g
 
 export function callsOfHub({ hub, environment }: Pick<GlobalOptions, 'hub' | 'environment'>): (text: string) => string {
   const ofEnvironment = environment === 'dev' ? '' : ` -e ${shellQuote(environment)}`

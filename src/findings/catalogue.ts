@@ -1,17 +1,31 @@
 /** Every stable code of Plenum, by group. A code that was released stays, and keeps its meaning. */
+import { ACCESS } from './access.ts'
+import { ADOPTING } from './adopting.ts'
+import { AGENT } from './agent.ts'
 import { AIRFLOW } from './airflow.ts'
 import { APPLY } from './apply.ts'
+import { BACKUP } from './backup.ts'
 import { CLEANING } from './cleaning.ts'
+import { CLUSTER_KEYS } from './cluster-keys.ts'
 import { COMMAND } from './command.ts'
+import { CREDENTIALS } from './credentials.ts'
+import { DAG_CODE } from './dag-code.ts'
 import { DATABASE } from './database.ts'
+import { DOCTOR } from './doctor.ts'
 import { ENTRIES } from './entries.ts'
+import { ENVIRONMENTS } from './environments.ts'
 import { FILES } from './files.ts'
 import { HUB } from './hub.ts'
 import { IMPORTING } from './importing.ts'
+import { NODES } from './nodes.ts'
 import { OTHER_VAULT } from './other-vault.ts'
 import { PEOPLE } from './people.ts'
+import { PIPELINES } from './pipelines.ts'
 import { RECORDS } from './records.ts'
 import { REFUSALS } from './refusals.ts'
+import { ROTATION } from './rotation.ts'
+import { SERVICES } from './services.ts'
+import { REVOKING } from './revoking.ts'
 import { STORE } from './store.ts'
 import { SYNCING } from './syncing.ts'
 import { TESTING } from './testing.ts'
@@ -43,8 +57,21 @@ export const GROUPS: readonly Group[] = [
   group('plenum.yaml', HUB),
   group('plan, apply and verify', APPLY),
   group('Seeing and changing one entry', ENTRIES),
+  group('Adopting a project', ADOPTING),
+  group('Pipelines', PIPELINES),
+  group('Promoting and comparing environments', ENVIRONMENTS),
+  group('Doctor: DAG code', DAG_CODE),
+  group('Rotation', ROTATION),
+  group('Services', SERVICES),
+  group('The agent', AGENT),
   group('Vault', VAULT),
+  group('Access and its review', ACCESS),
   group('The web page and people', PEOPLE),
+  group('A cluster: files and nodes', NODES),
+  group('A running cluster and its keys', CLUSTER_KEYS),
+  group('Credentials of roles', CREDENTIALS),
+  group('Emergencies', REVOKING),
+  group('Backups and their keys', BACKUP),
   group("Airflow's forms", AIRFLOW),
   group('The embedded server: start, store, keys', STORE),
   group('The embedded server: records and policies', RECORDS),
@@ -56,15 +83,29 @@ export const GROUPS: readonly Group[] = [
   group('Importing: another Vault', OTHER_VAULT),
   group('Staying in step', SYNCING),
   group('Cleaning up and bringing back', CLEANING),
+  group('Doctor: settings and containers', DOCTOR),
 ]
 
 export type FindingCode =
   | keyof typeof COMMAND
   | keyof typeof HUB
+  | keyof typeof DAG_CODE
   | keyof typeof APPLY
   | keyof typeof ENTRIES
+  | keyof typeof ADOPTING
+  | keyof typeof PIPELINES
+  | keyof typeof ENVIRONMENTS
+  | keyof typeof SERVICES
+  | keyof typeof AGENT
+  | keyof typeof ROTATION
   | keyof typeof VAULT
+  | keyof typeof ACCESS
   | keyof typeof PEOPLE
+  | keyof typeof NODES
+  | keyof typeof CLUSTER_KEYS
+  | keyof typeof CREDENTIALS
+  | keyof typeof REVOKING
+  | keyof typeof BACKUP
   | keyof typeof AIRFLOW
   | keyof typeof STORE
   | keyof typeof RECORDS
@@ -76,6 +117,7 @@ export type FindingCode =
   | keyof typeof OTHER_VAULT
   | keyof typeof SYNCING
   | keyof typeof CLEANING
+  | keyof typeof DOCTOR
 
 const ALL: ReadonlyMap<string, Explanation> = new Map(GROUPS.flatMap(({ codes }) => [...codes]))
 

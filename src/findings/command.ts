@@ -46,7 +46,7 @@ export const COMMAND = {
   },
   'token-missing': {
     happened: 'Plenum has no token for this Vault',
-    mend: 'set `VAULT_TOKEN`, log in with `vault login`, or declare `auth` for the environment',
+    mend: 'set `VAULT_TOKEN`, log in with `vault login` or `plenum cluster login`, or declare `auth` for the environment',
   },
   'operator-credentials-missing': {
     happened:

@@ -13,7 +13,7 @@ export const DATABASE = {
     mend: 'name the database with `--dsn`, and the Fernet keys with `--fernet-key-file`',
   },
   'import-command': {
-    happened: "a command that Airflow's settings name (`…_CMD`) failed",
+    happened: "a command that Airflow's settings name (`…_CMD`) failed, or `plenum adopt` was not allowed to run it",
     mend: 'run the command yourself, as the user who runs Plenum, and correct what it complains about',
   },
   'import-fernet-key': {

@@ -5,6 +5,10 @@ export const HUB = {
       'the address of a Vault is not an http or https URL; or `listen` is not an IPv4 address with a port, or is given for a server that Plenum does not run',
     mend: 'write the address as `https://host:8200`, without `/v1`, query and fragment; write `listen` as `172.17.0.1:8200`',
   },
+  'hub-agent': {
+    happened: '`agent` has a time that cannot be used, a port twice, or a port for something that is no reading role',
+    mend: 'write it as [agent.md](agent.md) shows',
+  },
   'hub-airflow-auth': {
     happened:
       '`airflow_auth` or an entry of `team_auth` has neither `kubernetes` nor `jwt`, or has both; or it would admit everybody, nobody, or another team; or the declared provider cannot log in that way',
@@ -105,9 +109,24 @@ export const HUB = {
       'warning: the connection to a Vault on another machine has no TLS, so that others on the network can read the secrets',
     mend: 'use an https address',
   },
+  'hub-pipeline': {
+    happened:
+      'a pipeline does not name one repository, branch and JWT method, or is for a team that is unknown or not apart',
+    mend: 'write it as [pipelines.md](pipelines.md#who-is-admitted) shows',
+  },
+  'hub-rotate': {
+    happened:
+      "a rule for rotation is incomplete, is on a value that something else decides, or names a command or an admin in a project's own file",
+    mend: 'do what its hint says',
+  },
   'hub-port': {
     happened: 'a port is not a whole number from 1 to 65535',
     mend: 'write the number of the port, for example `port: 5432`',
+  },
+  'hub-override': {
+    happened:
+      'the overrides of an environment name no project of the hub, have another key than `connections`, `variables` and `secrets`, or their file cannot be read; as a warning: `null` takes away what is not declared',
+    mend: 'write them as [environments.md](environments.md#overrides) shows',
   },
   'hub-project-file': {
     happened:

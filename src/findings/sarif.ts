@@ -5,8 +5,14 @@
 import { explain } from './catalogue.ts'
 import type { Finding } from './finding.ts'
 
+/** Doctor also has notes, and codes of other tools. */
+type Result = Pick<Finding, 'text' | 'hint' | 'at'> & {
+  readonly code: string
+  readonly severity: Finding['severity'] | 'note'
+}
+
 /** `version` is Plenum's own. `uriOf` turns the path of a file into the URI by which the log's reader finds it. */
-export function sarifLog(findings: readonly Finding[], version: string, uriOf: (file: string) => string): object {
+export function sarifLog(findings: readonly Result[], version: string, uriOf: (file: string) => string): object {
   const rules = [...new Set(findings.map(({ code }) => code))].map(ruleOf)
   const results = findings.map(({ code, severity, text, hint, at }) => {
     const physicalLocation = at && {

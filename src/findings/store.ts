@@ -48,7 +48,7 @@ export const STORE = {
   'snapshot-damaged': {
     happened:
       'the snapshot is incomplete or was altered, or the file is not a snapshot. Clients get 400; nothing was changed',
-    mend: 'use another copy; [backup.md](backup.md#check) says how to check one',
+    mend: 'use another copy; [snapshots.md](snapshots.md#check) says how to check one',
   },
   'snapshot-foreign': {
     happened: 'the file is a snapshot of a Vault or OpenBao cluster, or of a store without a seal; nothing was changed',

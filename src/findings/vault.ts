@@ -66,7 +66,7 @@ export const VAULT = {
     happened:
       'Vault has a problem: it answers with 5xx, also after retries; or its cluster had no active node for 30 s; or a node is behind its cluster',
     mend: 'read the reason in the log of the server; in a cluster, most of the nodes have to run',
-    hint: 'the embedded server says why in .plenum/server.log, or in the terminal where `plenum up` runs',
+    hint: 'the embedded server says why in .plenum/server.log, or in the terminal where `plenum up` runs; for a cluster, run `plenum cluster status`, and see whether a disk is full',
   },
   'vault-malformed-answer': {
     happened: 'the server at this address does not answer like a Vault',

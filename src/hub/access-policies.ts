@@ -195,6 +195,16 @@ function stateRules(hub: Hub): PolicyRule[] {
   ]
 }
 
+/** Vault cannot limit these to the tokens of one hub. */
+export const REVOKING_RULES: readonly PolicyRule[] = [
+  {
+    path: { startingWith: 'auth/token/accessors' },
+    capabilities: ['list', 'sudo'],
+    why: "find a revoked role's tokens",
+  },
+  { path: { exact: 'auth/token/revoke-accessor' }, capabilities: ['update'], why: 'and end them' },
+]
+
 export const MOUNT_RULES: readonly PolicyRule[] = [
   mayRead('sys/mounts', 'see which engines are mounted'),
   mayRead('sys/auth', 'see which auth methods are enabled'),

@@ -27,6 +27,7 @@ import {
   platformRoleRules,
   POLICIES,
   projectRules,
+  REVOKING_RULES,
   syncRules,
 } from './access-policies.ts'
 import type { Hub, PlatformLogin, VaultTarget } from './hub.ts'
@@ -40,6 +41,7 @@ import {
   grantsOf,
   operatorRulesForPeople,
 } from './people-policies.ts'
+import { branchHeading, branchRules, pipelineRole, pipelinesOf } from './pipeline-roles.ts'
 import { admissionSettings } from './platform-login.ts'
 import { policyText, type PolicyRule } from './policy-text.ts'
 import { roleSettings, SETTING_NAMES, tokenSettings } from './role-settings.ts'
@@ -71,11 +73,22 @@ export interface HubRole {
   readonly login?: PlatformLogin | undefined
 }
 
+/** As much of a role as it takes to compare and write it. */
+export interface VaultRole extends Pick<HubRole, 'name' | 'policies' | 'settings'> {
+  readonly login?: Pick<PlatformLogin, 'kind' | 'mount'> | undefined
+}
+
 export interface HubAccess {
   readonly authMount: 'approle'
   /** Name to HCL text. */
   readonly policies: ReadonlyMap<string, string>
   readonly roles: readonly HubRole[]
+  /** Only a job in CI can log in as one of these, so they get no files and are not verified. Default: none. */
+  readonly pipelineRoles?: readonly VaultRole[]
+}
+
+export function vaultRoles({ roles, pipelineRoles = [] }: Pick<HubAccess, 'roles' | 'pipelineRoles'>): VaultRole[] {
+  return [...roles, ...pipelineRoles]
 }
 
 /**
@@ -96,8 +109,17 @@ export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
     return { ...role, login, settings: { ...admissionSettings(login), ...tokenSettings(purpose.kind, [name]) } }
   })
   const mounts = platformMethods({ roles }).map(({ mount }) => mount)
-  const policies = new Map(roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts)] as const))
-  return { authMount: AUTH_MOUNT, policies, roles }
+  const pipelines = pipelinesOf(target)
+  const pipelineRoles = pipelines.flatMap((one) => [pipelineRole(hub, one, 'plan'), pipelineRole(hub, one, 'apply')])
+  const further = platformMethods({ roles, pipelineRoles }).flatMap(({ mount }) =>
+    mounts.includes(mount) ? [] : mount,
+  )
+  const policies = new Map(roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts, further)] as const))
+  for (const one of pipelines) {
+    const header = [POLICY_MARK(hub).replace(/^# /, ''), branchHeading(one)]
+    policies.set(pipelineRole(hub, one, 'plan').name, policyText(header, branchRules(hub, one.project)))
+  }
+  return { authMount: AUTH_MOUNT, policies, roles, pipelineRoles }
 }
 
 /** The policies for the people of one project or all, from name to HCL text. No plan compares them. */
@@ -134,8 +156,12 @@ function loginOf(purpose: RolePurpose, target: VaultTarget | undefined): Platfor
 }
 
 /** The auth methods, besides AppRole, that have roles of this hub. Plenum does not make them. */
-export function platformMethods({ roles }: Pick<HubAccess, 'roles'>): Pick<PlatformLogin, 'kind' | 'mount'>[] {
-  const methods = roles.flatMap(({ login }) => (login === undefined ? [] : [[login.mount, login.kind] as const]))
+export function platformMethods(
+  access: Pick<HubAccess, 'roles' | 'pipelineRoles'>,
+): Pick<PlatformLogin, 'kind' | 'mount'>[] {
+  const methods = vaultRoles(access).flatMap(({ login }) =>
+    login === undefined ? [] : [[login.mount, login.kind] as const],
+  )
   return [...new Map(methods)].map(([mount, kind]) => ({ mount, kind }))
 }
 
@@ -179,9 +205,12 @@ export function layoutPolicies(hub: Hub): readonly [common: string, shared: stri
   return [roleName(hub, { kind: 'airflow' }), roleName(hub, { kind: 'shared' })]
 }
 
-/** `mounts` are those of the auth methods, besides AppRole, that have roles of this hub. */
-function textOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): string {
+/** `mounts` are those of the auth methods, besides AppRole, that have roles of readers; `further` only of pipelines. */
+function textOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[], further: readonly string[]): string {
   const [readers, rules] = contentOf(hub, purpose, mounts)
+  if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, further, 'read'))
+  if (purpose.kind === 'operator') rules.push(...platformRoleRules(hub, further, 'write'))
+  if (purpose.kind === 'operator') rules.push(...REVOKING_RULES)
   return policyText([POLICY_MARK(hub).replace(/^# /, ''), readers], rules)
 }
 
@@ -212,7 +241,12 @@ function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [
     case 'operator':
       return [
         'a person who runs the hub',
-        [...operatorRules(hub), ...platformRoleRules(hub, mounts, 'write'), ...operatorRulesForPeople(hub)],
+        [
+          ...operatorRules(hub),
+          ...platformRoleRules(hub, mounts, 'write'),
+          ...operatorRulesForPeople(hub),
+          mayRead(`${POLICIES}/default`, 'plenum access: what every token may do'),
+        ],
       ]
   }
 }

@@ -25,3 +25,9 @@ export function alphabetOf(text: string): string | undefined {
   const characters = [...new Set(text)].join('')
   return characters.length >= FEWEST_CHARACTERS && /^[!-~]+$/.test(characters) ? characters : undefined
 }
+
+/** What `generate: {}` makes. */
+export const USUAL_RECIPE: { readonly length: number; readonly alphabet: string } = {
+  length: 32,
+  alphabet: ALPHANUMERIC,
+}

@@ -37,7 +37,10 @@ export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project):
   return parts.map((entries) => ({ format: 1, ...head, parts: parts.length, entries }))
 }
 
-function entryOf({ folder }: Hub, { project: _project, at: _at, fields, ...rest }: DeclaredEntry): CatalogEntry {
+function entryOf(
+  { folder }: Hub,
+  { project: _project, at: _at, override: _override, fields, ...rest }: DeclaredEntry,
+): CatalogEntry {
   const named = [...fields].map(([name, one]) => [
     name,
     one.kind === 'file' ? { ...one, path: relative(folder, one.path) } : one,

@@ -2,16 +2,33 @@
 import type { Json } from '../sensitive/index.ts'
 import { SECTIONS } from './declare.ts'
 import { splitFieldPath } from './field-path.ts'
-import type { DeclaredEntry, Hub } from './hub.ts'
+import type { DeclaredEntry, Hub, WrittenPlace } from './hub.ts'
+import { isOverridden } from './override-merge.ts'
 import { isMapping, valueAt } from './value.ts'
 
-export function declarationPath(
-  hub: Hub,
-  { kind, id, project }: Pick<DeclaredEntry, 'kind' | 'id' | 'project'>,
-): { readonly file: string; readonly keys: readonly string[] } {
-  const own = hub.projects.find(({ name }) => name === project)?.file
-  const keys = [SECTIONS[kind], kind === 'secret' ? id.slice(project.length + 1) : id]
-  return own === undefined ? { file: hub.file, keys: ['projects', project, ...keys] } : { file: own, keys }
+type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
+
+/** Where the project declares the entry, or would. */
+export function declarationPath(hub: Hub, entry: Named): WrittenPlace {
+  const own = hub.projects.find(({ name }) => name === entry.project)?.file
+  const keys = keysInProject(entry)
+  return own === undefined ? { file: hub.file, keys: ['projects', entry.project, ...keys] } : { file: own, keys }
+}
+
+/** Where each environment overrides the entry, or would. */
+export function overridePaths({ overrides }: Hub, entry: Named): Map<string, WrittenPlace> {
+  const below = [entry.project, ...keysInProject(entry)]
+  return new Map([...(overrides ?? [])].map(([name, { file, keys }]) => [name, { file, keys: [...keys, ...below] }]))
+}
+
+/** The declaration or the override of the entry, whichever decides this field. */
+export function decidingPath(hub: Hub, entry: DeclaredEntry, field: string): WrittenPlace {
+  const override = isOverridden(entry, field) ? entry.override : undefined
+  return (override && overridePaths(hub, entry).get(override.environment)) ?? declarationPath(hub, entry)
+}
+
+function keysInProject({ kind, id, project }: Named): string[] {
+  return [SECTIONS[kind], kind === 'secret' ? id.slice(project.length + 1) : id]
 }
 
 /** The keys from an entry as it is `written` to the value of a field, through `{ literal: … }` and the form that shares a variable. */

@@ -21,7 +21,7 @@ import {
 } from 'yaml'
 import type { Json } from '../sensitive/index.ts'
 import { DEEPEST, oddBlank } from '../text/index.ts'
-import type { Position } from './hub.ts'
+import type { Override, Position } from './hub.ts'
 import { type Complaint, type DocPath, Findings, type Spot } from './messages.ts'
 import { hasAnchor, keyText, NodeIndex } from './node-index.ts'
 import { describeSyntaxError } from './syntax-errors.ts'
@@ -38,8 +38,12 @@ export interface HubDocument {
   has(path: DocPath): boolean
   /** The projects that have a file of their own, with its absolute path. */
   readonly projectFiles: ReadonlyMap<string, string>
-  /** Whether the files of some projects were left out. Default false. */
-  readonly isPartial?: boolean
+  /** The projects whose files were left out. Undefined when all were read. */
+  readonly unread?: ReadonlySet<string> | undefined
+  /** As in `Hub`. */
+  readonly leftOut?: ReadonlySet<string>
+  /** The override that was laid over the entry at this path. */
+  readonly overrideAt?: (path: DocPath) => Override | undefined
 }
 
 const NO_FILES: ReadonlyMap<string, string> = new Map()

@@ -16,6 +16,8 @@ function mappingAt(path: DocPath): MappingKind | undefined {
   const [top, , section, key, inner] = path
   if (top === 'environments' && key === 'team_auth' && path.length > 4)
     return mappingAt(path.toSpliced(3, 2, 'airflow_auth'))
+  if (top === 'environments' && (key === 'pipeline' || key === 'team_pipelines')) return 'pipeline'
+  if (top === 'environments' && section === 'agent') return 'agent'
   switch (path.length) {
     case 0:
       return 'hub'

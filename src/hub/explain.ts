@@ -10,6 +10,7 @@ import { clearSecret } from './clear-secret.ts'
 import { explainMissing, explainUnknown } from './explain-keys.ts'
 import type { Complaint, DocPath, Findings } from './messages.ts'
 import { PORT_TEXT } from './port.ts'
+import { isRotationRule } from './rotation-rule.ts'
 import { VAULT_TARGET } from './schema.ts'
 import { isMapping, readValue, type ValuePlace, valueAt } from './value.ts'
 
@@ -150,7 +151,8 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
     )
   }
   if (raw['external'] === true) return findings.error({ path, on: 'key' }, EXTERNAL_WITH_FIELDS)
-  for (const [field, value] of Object.entries(raw)) explainValue(value, [...path, field], 'text', findings)
+  for (const [field, value] of Object.entries(raw))
+    if (field !== 'rotate' || !isRotationRule(value)) explainValue(value, [...path, field], 'text', findings)
 }
 
 /** Explains a value in a place that takes only references, or only texts and references. */

@@ -2,8 +2,10 @@
  * The types of a hub as the program uses it after `loadHub`: defaults are filled in, paths are absolute. The form in
  * which people write it is `WrittenHub` (`written.ts`); nothing after `loadHub` looks at that again.
  */
+import type { AgentRule } from './agent-schema.ts'
 import type { Json, Sensitive } from '../sensitive/index.ts'
 import type { FileForm } from './file-text.ts'
+import type { RotationRule } from './rotation-rule.ts'
 
 /** Where a value comes from. A literal is not secret: rules refuse literals where a secret belongs. */
 export type Reference =
@@ -49,7 +51,29 @@ export interface DeclaredEntry {
   /** `external`: someone else writes it. It must exist; Plenum never touches it and `fields` is empty. */
   readonly external: boolean
   readonly fields: Fields
+  /** How its value is replaced. Default: it is not. */
+  readonly rotate?: RotationRule
   readonly at: Position
+  /** What the overrides of the hub's environment say about it. `fields` has the result. Default: nothing. */
+  readonly override?: Override
+}
+
+export interface Override {
+  readonly environment: string
+  readonly at: Position
+  /**
+   * The fields and keys of `extra` that it sets or takes away, each with whether the project declares it too. Undefined:
+   * it is the whole entry.
+   */
+  readonly parts?: ReadonlyMap<string, boolean> | undefined
+  /** The project does not declare the entry. */
+  readonly isOnlyHere: boolean
+}
+
+/** The absolute path of a file, and the keys from its top to a value. */
+export interface WrittenPlace {
+  readonly file: string
+  readonly keys: readonly string[]
 }
 
 export type SharedWith = 'all' | readonly string[]
@@ -67,11 +91,13 @@ export interface Project {
 export type VaultTarget =
   | {
       readonly kind: 'embedded'
+      readonly agent?: AgentRule | undefined
       /** A second address, beside loopback, at which containers reach the server: `172.17.0.1:8200`. */
       readonly listen?: string | undefined
     }
   | {
       readonly kind: 'remote'
+      readonly agent?: AgentRule | undefined
       readonly address: string
       /** Addresses of further nodes of its cluster. */
       readonly otherAddresses: readonly string[]
@@ -86,7 +112,27 @@ export type VaultTarget =
       readonly airflowAuth?: PlatformLogin | undefined
       /** How the workers of each project log in where teams are apart. Those not named use AppRole. */
       readonly teamAuth?: ReadonlyMap<string, PlatformLogin> | undefined
+      /** The pipelines that sign in with their own token: that of the whole hub, and those of teams. */
+      readonly pipelines?: readonly DeclaredPipeline[] | undefined
     }
+
+/** The repository and the branch that may change a Vault through CI. */
+export interface Pipeline {
+  readonly system: 'github' | 'gitlab'
+  readonly repository: string
+  readonly branch: string
+  /** The JWT method, below `auth/`. Default: `system`. */
+  readonly mount?: string | undefined
+  readonly claims?: Readonly<Record<string, string>> | undefined
+}
+
+/** What one pipeline applies. Without a project it is the whole hub. */
+export interface PipelineScope {
+  readonly environment: string
+  readonly project?: string | undefined
+}
+
+export type DeclaredPipeline = Pipeline & PipelineScope
 
 export type VaultAuth =
   /** VAULT_TOKEN, else `~/.vault-token`, as the Vault CLI does. */
@@ -144,8 +190,12 @@ export interface Hub {
   /** Absolute paths. */
   readonly envFiles: readonly string[]
   readonly environments: ReadonlyMap<string, VaultTarget>
+  /** Where the overrides stand, for each environment that has some or has its own `env_files`. Default: none has. */
+  readonly overrides?: ReadonlyMap<string, WrittenPlace>
   readonly projects: readonly Project[]
   readonly entries: readonly DeclaredEntry[]
+  /** The entries that the overrides of its environment take away, as `kind:id`. Default: none. */
+  readonly leftOut?: ReadonlySet<string>
   /** The hub was loaded for this project `alone`, and lacks entries of others. Default: it has all. */
   readonly onlyFor?: string | undefined
 }

@@ -23,6 +23,8 @@ export {
   roleOf,
   type RolePurpose,
   shortRoleName,
+  type VaultRole,
+  vaultRoles,
 } from './access.ts'
 export {
   type Declaration,
@@ -33,7 +35,8 @@ export {
   type ProjectText,
 } from './declare.ts'
 export { NO_URI, readUri, URI_FIELD, URI_HINT } from './connection-uri.ts'
-export { declarationPath, valuePath } from './declaration-path.ts'
+export { isOverridden } from './override-merge.ts'
+export { decidingPath, declarationPath, overridePaths, valuePath } from './declaration-path.ts'
 export { parsePort, PORT_TEXT } from './port.ts'
 export { renameKey, setValue, writtenAt } from './yaml-edit.ts'
 export { NotEditable } from './yaml-insert.ts'
@@ -44,10 +47,13 @@ export { type EnvSource, type FileSource, type HubFiles, readEnvLayers } from '.
 export { joinFieldPath, splitFieldPath } from './field-path.ts'
 export type {
   DeclaredEntry,
+  DeclaredPipeline,
   Fields,
   Hub,
   HubMessage,
   HubResult,
+  Pipeline,
+  PipelineScope,
   PlatformLogin,
   Position,
   Project,
@@ -55,6 +61,7 @@ export type {
   ResolvedField,
   VaultAuth,
   VaultTarget,
+  WrittenPlace,
 } from './hub.ts'
 export { describeNoText, type FileContent, readFileValue } from './file-text.ts'
 export { type HubText, LARGEST_HUB, readHubText } from './hub-text.ts'
@@ -99,7 +106,7 @@ export {
   WRITTEN_VERSION,
   writtenVersion,
 } from './marks.ts'
-export { formatHubMessage, unsetVariable } from './messages.ts'
+export { describeReference, formatHubMessage, formatPosition, unsetVariable } from './messages.ts'
 export {
   HubReferenceError,
   type MissingReference,
@@ -131,3 +138,19 @@ export {
 } from './people-policies.ts'
 export { oidcRole, personPolicy, SESSION } from './sign-in.ts'
 export type { UiHub } from './ui-format.ts'
+export { AUTH_MOUNT } from './access-policies.ts'
+export { type PolicyRule, policyText } from './policy-text.ts'
+export { roleSettings } from './role-settings.ts'
+export {
+  isPipelineRole,
+  mountOfBranchPolicy,
+  pipelineFile,
+  type PipelineJob,
+  pipelineName,
+  pipelineRole,
+  pipelinesOf,
+} from './pipeline-roles.ts'
+export { isPlainName, pipelineKeys } from './rules/pipelines.ts'
+export type { RotationRule } from './rotation-rule.ts'
+export { USUAL_RECIPE } from './alphabets.ts'
+export { type Denial, denialsIn, hasDenial, withDenial, withoutDenials } from './denials.ts'

@@ -1,6 +1,7 @@
 /**
  * Turns the text of plenum.yaml into a `Hub` in four steps: parse the YAML, with the files of projects that have their
- * own; check the structure; normalise; check the rules. Pure: environment variables and files are passed in.
+ * own and the overrides of one environment; check the structure;
+ * normalise; check the rules. Pure: environment variables and files are passed in.
  *
  * All mistakes are reported together: a part that does not fit is taken out, and the rest is checked further. Only text
  * that is not YAML ends the check early.
@@ -11,7 +12,8 @@ import { type EnvSource, type HubFiles, readEnvLayers } from './env-layers.ts'
 import { docPath, explainIssues } from './explain.ts'
 import type { HubResult } from './hub.ts'
 import type { Complaint, DocPath } from './messages.ts'
-import { normalise } from './normalise.ts'
+import { type DraftEntry, normalise } from './normalise.ts'
+import { withOverrides } from './overrides.ts'
 import { withProjectFiles } from './project-files.ts'
 import { checkRules } from './rules/index.ts'
 import { WRITTEN_HUB } from './schema.ts'
@@ -27,6 +29,8 @@ export interface LoadOptions {
   /** Files of projects that are not written yet, by absolute path. */
   readonly projectTexts?: ReadonlyMap<string, ParsedText>
   readonly references?: ReferenceCheck
+  /** The environment whose overrides and `env_files` count. Default: `dev`. */
+  readonly environment?: string
 }
 
 /**
@@ -38,14 +42,18 @@ export interface LoadOptions {
 export type ReferenceCheck = 'required' | 'unchecked' | { readonly project: string; readonly alone?: boolean }
 
 export function loadHub(options: LoadOptions): HubResult {
-  const { file, text, env, files, projectTexts, references = 'required' } = options
+  const { file, text, env, files, projectTexts, references = 'required', environment = 'dev' } = options
   const own = readDocument(file, typeof text === 'string' ? parseText(text) : text)
   const alone = typeof references === 'object' && references.alone === true ? references.project : undefined
-  const document = withProjectFiles(own, { file, files, texts: projectTexts, alone })
+  const base = withProjectFiles(own, { file, files, texts: projectTexts, alone })
+  const document = withOverrides(base, { file, files, environment })
   const { findings, plain } = document
   const written = plain === undefined ? undefined : readStructure(plain, document)
   if (written === undefined) return { kind: 'errors', errors: findings.errors, warnings: findings.warnings }
   const draft = normalise(written, document, file)
+  // Only the files of other teams tell where the entry lies from which an override copies a value.
+  if (alone !== undefined && document.unread !== undefined && draft.entries.some(copiesValue))
+    return loadHub({ ...options, references: { project: alone } })
   const layers = references === 'unchecked' ? undefined : readEnvLayers(draft.hub.envFiles, env, files)
   const project = typeof references === 'string' ? undefined : references.project
   checkRules({ draft, document, findings, files, layers, project })
@@ -53,8 +61,12 @@ export function loadHub(options: LoadOptions): HubResult {
   // A team is not told what another one could do better in its own file.
   const others = new Set([...document.projectFiles].flatMap(([name, path]) => (name === project ? [] : path)))
   const warnings = findings.warnings.filter(({ at }) => project === undefined || !others.has(at.file))
-  const hub = document.isPartial === true ? { ...draft.hub, onlyFor: alone } : draft.hub
+  const hub = document.unread === undefined ? draft.hub : { ...draft.hub, onlyFor: alone }
   return errors.length > 0 ? { kind: 'errors', errors, warnings } : { kind: 'hub', hub, warnings }
+}
+
+function copiesValue({ fields }: DraftEntry): boolean {
+  return fields.some(({ reference }) => reference.kind === 'vault')
 }
 
 /** Stand-ins for what is missing or wrong at the top, so that the rest can be checked. Never part of a result. */

@@ -6,7 +6,7 @@
  */
 import { relative } from 'node:path'
 import type { HubMessageCode } from '../findings/index.ts'
-import type { HubMessage, Position } from './hub.ts'
+import type { Hub, HubMessage, Position, Reference } from './hub.ts'
 
 /** Keys and list indexes from the root of plenum.yaml to a value, also where that stands in a project's own file. */
 export type DocPath = readonly (string | number)[]
@@ -124,4 +124,23 @@ export function formatHubMessage(message: HubMessage, relativeTo?: string): stri
 export function formatPosition(at: Position, relativeTo?: string): string {
   const file = relativeTo === undefined ? at.file : relative(relativeTo, at.file)
   return `${file === '' ? at.file : file}:${at.line}:${at.column}`
+}
+
+/** Says where a reference takes its value from. */
+export function describeReference(
+  reference: Exclude<Reference, { kind: 'literal' }>,
+  hub: Pick<Hub, 'folder'>,
+): string {
+  switch (reference.kind) {
+    case 'env':
+      return `$${reference.name}`
+    case 'file':
+      return `file ${relative(hub.folder, reference.path)}`
+    case 'generate':
+      return 'generated'
+    case 'prompt':
+      return 'entered'
+    case 'vault':
+      return `${reference.field} of ${reference.path}`
+  }
 }

@@ -14,8 +14,10 @@ import { joinFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Hub, Project, Reference, VaultAuth, VaultTarget } from './hub.ts'
 import { type Layout, objectPath, pathsOfObject, projectFolder, vaultNameOf } from './layout.ts'
 import type { Complaint, DocPath } from './messages.ts'
+import { overridesPlace } from './overrides.ts'
 import { platformLogin, teamLogins } from './platform-login.ts'
 import { parsePort } from './port.ts'
+import { isRotationRule, readRotationRule } from './rotation-rule.ts'
 import { readSharedVariable, sharingOf } from './sharing.ts'
 import { findReference, isFileInShort, isMapping, type Mapping, readValue, type ValuePlace } from './value.ts'
 import type {
@@ -54,9 +56,18 @@ const TEXT_FIELDS = ['description', 'host', 'login', 'password', 'schema'] as co
 export function normalise(written: WrittenHub, document: HubDocument, file: string): Draft {
   const folder = dirname(file)
   const environments = Object.entries(written.environments).map(
-    ([name, { vault, listen }]) =>
-      [name, vault === 'embedded' ? ({ kind: 'embedded', listen } as const) : remote(vault, folder)] as const,
+    ([name, { vault, listen, agent }]) =>
+      [
+        name,
+        {
+          ...(vault === 'embedded' ? ({ kind: 'embedded', listen } as const) : remote(name, vault, folder)),
+          ...(agent && { agent }),
+        },
+      ] as const,
   )
+  const overrides = Object.entries(written.environments)
+    .filter(([, one]) => one.overrides !== undefined || one.env_files !== undefined)
+    .map(([name, one]) => [name, overridesPlace(file, name, one.overrides)] as const)
   const hub: Omit<Hub, 'entries'> = {
     name: written.hub,
     file,
@@ -66,6 +77,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
     ...(written.teams === undefined || written.teams === 'together' ? {} : { teams: written.teams }),
     envFiles: written.env_files.map((path) => resolve(folder, path)),
     environments: new Map(environments),
+    ...(overrides.length === 0 ? {} : { overrides: new Map(overrides), leftOut: document.leftOut ?? new Set() }),
     projects: Object.entries(written.projects).map(([name, { owner, vault_name: vaultName }]): Project => {
       const own = document.projectFiles.get(name)
       return {
@@ -139,22 +151,27 @@ class EntryReader {
       written.external === true,
       fields,
       path,
+      written.rotate,
     )
   }
 
   #variable(project: string, key: string, raw: Json, path: DocPath, hasTeams: boolean): void {
-    const { value: written, at, sharing } = readSharedVariable(raw, path, hasTeams, this.#document.findings)
+    const outer = withoutRule(raw)
+    const { value, at, sharing } = readSharedVariable(outer.value, path, hasTeams, this.#document.findings)
+    const { value: written, rule = outer.rule } = withoutRule(value)
     const external = isMapping(written) && Object.keys(written).length === 1 && written['external'] === true
     const field = external ? undefined : this.#variableValue(written, at)
     const fields = field === undefined ? [] : [field]
     const declared = { kind: 'variable', id: key, project, ...sharing } as const
-    this.#add({ ...declared, ...pathsOfObject(this.#hub, 'variable', declared) }, external, fields, path)
+    this.#add({ ...declared, ...pathsOfObject(this.#hub, 'variable', declared) }, external, fields, path, rule)
   }
 
   #secret(project: string, name: string, written: WrittenSecret, path: DocPath): void {
     const external = written['external'] === true
     const fields: DraftField[] = []
+    const rule = isRotationRule(written['rotate']) ? written['rotate'] : undefined
     for (const [field, value] of Object.entries(external ? {} : written)) {
+      if (field === 'rotate' && rule !== undefined) continue
       this.#field(joinFieldPath([field]), value, 'text', [...path, field], fields)
     }
     if (!external && fields.length === 0)
@@ -165,7 +182,7 @@ class EntryReader {
       project,
       path: `${projectFolder(this.#hub, project)}/${name}`,
     } as const
-    this.#add(declared, external, fields, path)
+    this.#add(declared, external, fields, path, rule)
   }
 
   #add(
@@ -173,10 +190,17 @@ class EntryReader {
     external: boolean,
     fields: readonly DraftField[],
     path: DocPath,
+    rule: Json | undefined,
   ): void {
+    const usual = (fields.length === 1 ? fields[0]?.name : undefined) ?? 'password'
+    const rotate =
+      rule === undefined ? undefined : readRotationRule(rule, usual, [...path, 'rotate'], this.#document.findings)
     const known = new Map(external ? [] : fields.map(({ name, reference }) => [name, reference] as const))
+    const override = this.#document.overrideAt?.(path)
     const entry: DeclaredEntry = {
       ...declared,
+      ...(override === undefined ? {} : { override }),
+      ...(rotate === undefined ? {} : { rotate }),
       external,
       fields: known,
       at: this.#document.locate({ path, on: 'key' }),
@@ -257,6 +281,14 @@ class EntryReader {
   }
 }
 
+/** Takes the rule for its rotation off a variable. */
+function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | undefined } {
+  if (!isMapping(raw) || !isRotationRule(raw['rotate'])) return { value: raw }
+  const { rotate: rule, ...value } = raw
+  const { shared: _all, share_with: _some, ...source } = value
+  return source['external'] === true || findReference(source) !== undefined ? { value, rule } : { value: raw }
+}
+
 /** A mapping with several keys is a value in these places. This one looks as if it was meant as a reference. */
 const FILE_IN_SHORT: Complaint = {
   code: 'hub-reference',
@@ -283,7 +315,11 @@ function variableField(literal: Json, path: DocPath): DraftField {
   return { name: 'value', reference: { kind: 'literal', value }, path, literal }
 }
 
-function remote(written: WrittenVaultTarget, folder: string): VaultTarget {
+function remote(environment: string, written: WrittenVaultTarget, folder: string): VaultTarget {
+  const pipelines = [
+    ...(written.pipeline === undefined ? [] : [{ ...written.pipeline, environment }]),
+    ...Object.entries(written.team_pipelines ?? {}).map(([project, one]) => ({ ...one, environment, project })),
+  ]
   const inFolder = (path: string | undefined): string | undefined =>
     path === undefined ? undefined : resolve(folder, path)
   return {
@@ -298,6 +334,7 @@ function remote(written: WrittenVaultTarget, folder: string): VaultTarget {
     auth: authOf(written.auth, folder),
     airflowAuth: written.airflow_auth && platformLogin(written.airflow_auth),
     teamAuth: written.team_auth && teamLogins(written.team_auth),
+    ...(pipelines.length === 0 ? {} : { pipelines }),
   }
 }
 

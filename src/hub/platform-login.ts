@@ -56,8 +56,10 @@ function listOf(written: WrittenTexts): readonly string[] {
   return typeof written === 'string' ? [written] : written
 }
 
+type Admission = PlatformLogin | Omit<Extract<PlatformLogin, { kind: 'jwt' }>, 'mount' | 'tokenFile'>
+
 /** Which tokens the role admits. The settings of the tokens that it gives are not here. */
-export function admissionSettings(login: PlatformLogin): Readonly<Record<string, Json>> {
+export function admissionSettings(login: Admission): Readonly<Record<string, Json>> {
   if (login.kind === 'kubernetes') {
     return {
       bound_service_account_names: login.serviceAccounts,

@@ -38,7 +38,10 @@ export function withProjectFiles(document: HubDocument, sources: ProjectFileSour
   if (!isPartial) for (const name of unread.keys()) whole[name] = reader.read(name, projects[name] ?? null, true)
   return reader.found.size === 0
     ? document
-    : { ...joined(document, { ...plain, projects: whole }, reader.found), isPartial }
+    : {
+        ...joined(document, { ...plain, projects: whole }, reader.found),
+        unread: isPartial ? new Set(unread.keys()) : undefined,
+      }
 }
 
 /** This key stays in plenum.yaml, because it decides which folders of Vault the project gets. */

@@ -3,7 +3,7 @@
  * method.
  */
 import { AUTH_MOUNT } from './access-policies.ts'
-import type { HubRole } from './access.ts'
+import type { VaultRole } from './access.ts'
 
 export interface RolePlace {
   /** Below `auth/`. */
@@ -11,7 +11,7 @@ export interface RolePlace {
   readonly name: string
 }
 
-export function placeOfRole({ name, login }: Pick<HubRole, 'name' | 'login'>): RolePlace {
+export function placeOfRole({ name, login }: Pick<VaultRole, 'name' | 'login'>): RolePlace {
   return { mount: login?.mount ?? AUTH_MOUNT, name }
 }
 

@@ -7,16 +7,20 @@
  */
 import { z } from 'zod'
 import type { Json } from '../sensitive/index.ts'
-import { FEWEST_CHARACTERS, alphabetOf } from './alphabets.ts'
+import { AGENT, AGENT_KEYS } from './agent-schema.ts'
+import { FEWEST_CHARACTERS, alphabetOf, USUAL_RECIPE } from './alphabets.ts'
+import { DIFFERENCES } from './differences-schema.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
+import { PIPELINE, PIPELINE_KEYS } from './pipeline-schema.ts'
 import { PLATFORM_LOGIN, PLATFORM_LOGIN_KEYS } from './platform-login-schema.ts'
 import { parsePort, PORT_RANGE } from './port.ts'
+import { isRotationRule, ROTATE } from './rotation-rule.ts'
 import { SHARING, TEAMS, VAULT_NAME } from './teams-schema.ts'
 import type { WrittenHub, WrittenVaultTarget } from './written.ts'
 
 /** How long a generated value may be, both ends included. */
 export const LENGTH_RANGE = { least: 8, most: 1024 } as const
-export const USUAL_LENGTH: number = 32
+export const USUAL_LENGTH: number = USUAL_RECIPE.length
 const VAULT_DEFAULTS: WrittenHub['vault'] = {
   mount: 'secret',
   connections: 'airflow/connections',
@@ -170,6 +174,7 @@ const connection = z
       description:
         'Everything else the connection type knows. Values keep their types. A mapping with one key that is env, file, generate, prompt or vault is a reference, also further down; write { literal: { env: prod } } for an object that has such a key itself. Secrets have to be references; { literal: … } also says that a value is not a secret.',
     }),
+    rotate: ROTATE.optional(),
     ...SHARING,
   })
   .meta({
@@ -182,7 +187,8 @@ const variable = z.union([z.strictObject({ external }), ...anyValue.options]).me
     'An Airflow variable. A text is stored as it is; numbers, true, false, lists and mappings are stored as JSON text, as `deserialize_json=True` reads them. References as everywhere; { literal: … } for a mapping that looks like one. A secret needs a reference; { literal: … } also says that a value is not a secret. With teams apart, { value: …, shared: true } or share_with shares it.',
 })
 
-const secret = z.union([z.strictObject({ external }), z.record(z.string(), z.union(references))]).meta({
+const rotatedSecret = z.object({ rotate: ROTATE.refine(isRotationRule) }).catchall(z.union(references))
+const secret = z.union([z.strictObject({ external }), z.record(z.string(), z.union(references)), rotatedSecret]).meta({
   description: "A secret of the project's own services, which Airflow does not read. Every field is a reference.",
 })
 
@@ -255,6 +261,13 @@ const vaultTarget = z
     team_auth: z.record(z.string(), PLATFORM_LOGIN).optional().meta({
       description: 'With teams apart: how the workers of each project log in, written as airflow_auth is.',
     }),
+    pipeline: PIPELINE.optional().meta({
+      description: 'The pipeline that signs in with its own token and applies the hub. `plenum ci` writes this.',
+    }),
+    team_pipelines: z
+      .record(z.string(), PIPELINE)
+      .optional()
+      .meta({ description: 'With teams apart: the pipeline of each project, written as pipeline is.' }),
   })
   .meta({ description: 'A Vault or OpenBao that is already there.' })
 
@@ -268,6 +281,10 @@ const environment = z
         "Where the embedded server listens for containers as well, with TLS: the address of Docker's bridge, and a port.",
       examples: ['172.17.0.1:8200'],
     }),
+    agent: AGENT.optional().meta({
+      description: 'Airflow reads through `plenum agent`, which outlasts an outage of Vault.',
+    }),
+    ...DIFFERENCES,
   })
   .meta({ description: 'One place where this hub lives. Chosen with -e.' })
 
@@ -373,12 +390,14 @@ export type MappingKind =
   | 'airflow'
   | 'vault'
   | 'environment'
+  | 'agent'
   | 'target'
   | 'auth'
   | 'approle'
   | 'airflow_auth'
   | 'kubernetes'
   | 'jwt'
+  | 'pipeline'
   | 'project'
   | 'connection'
 export const KNOWN_KEYS: Readonly<Record<MappingKind, readonly string[]>> = {
@@ -386,10 +405,12 @@ export const KNOWN_KEYS: Readonly<Record<MappingKind, readonly string[]>> = {
   airflow: Object.keys(hub.shape.airflow.shape),
   vault: Object.keys(VAULT_DEFAULTS),
   environment: Object.keys(environment.shape),
+  agent: AGENT_KEYS,
   target: Object.keys(vaultTarget.shape),
   auth: Object.keys(auth.shape),
   approle: ['mount', 'role_id', 'secret_id'],
   ...PLATFORM_LOGIN_KEYS,
+  pipeline: PIPELINE_KEYS,
   project: Object.keys(project.shape),
   connection: Object.keys(connection.shape),
 }

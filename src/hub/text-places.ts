@@ -10,6 +10,7 @@ const PLACES: readonly (readonly [above: readonly string[], keys: ReadonlySet<st
 ]
 
 export function isTextPlace(path: DocPath): boolean {
+  if (path[0] === 'environments' && path[2] === 'overrides') return isTextPlace(['projects', ...path.slice(3)])
   const last = path.at(-1) ?? ''
   return PLACES.some(
     ([above, keys]) =>

@@ -2,6 +2,8 @@
  * The types of plenum.yaml as people write it, for data whose structure `schema.ts` has checked. `normalise.ts` turns
  * them into a `Hub`; nothing after it reads them.
  */
+import type { AgentRule } from './agent-schema.ts'
+import type { Pipeline } from './hub.ts'
 import type { Json } from '../sensitive/index.ts'
 import type { FileEncoding, LastNewline } from './file-text.ts'
 
@@ -30,6 +32,7 @@ export interface WrittenSharing {
 
 export interface WrittenConnection extends WrittenSharing {
   readonly external?: true | undefined
+  readonly rotate?: WrittenJson | undefined
   readonly uri?: WrittenCredential | undefined
   readonly conn_type?: string | undefined
   readonly description?: WrittenText | undefined
@@ -41,7 +44,8 @@ export interface WrittenConnection extends WrittenSharing {
   readonly extra?: Readonly<Record<string, WrittenJson>> | undefined
 }
 
-export type WrittenSecret = { readonly external: true } | Readonly<Record<string, WrittenReference>>
+/** References by field, and perhaps `rotate`; or `external` alone. */
+export type WrittenSecret = Readonly<Record<string, WrittenJson>>
 
 export interface WrittenProject {
   readonly owner?: string | undefined
@@ -96,11 +100,17 @@ export interface WrittenVaultTarget {
   readonly auth?: WrittenAuth | undefined
   readonly airflow_auth?: WrittenPlatformLogin | undefined
   readonly team_auth?: Readonly<Record<string, WrittenPlatformLogin>> | undefined
+  readonly pipeline?: Pipeline | undefined
+  readonly team_pipelines?: Readonly<Record<string, Pipeline>> | undefined
 }
 
 export interface WrittenEnvironment {
   readonly vault: 'embedded' | WrittenVaultTarget
   readonly listen?: string | undefined
+  readonly agent?: AgentRule | undefined
+  readonly env_files?: readonly string[] | undefined
+  /** `overrides.ts` checks them. */
+  readonly overrides?: unknown
 }
 
 export interface WrittenHub {

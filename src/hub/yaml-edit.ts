@@ -23,11 +23,17 @@ export function writtenAt(text: string, keys: Keys): Json | undefined {
 /** `undefined` removes the key. A mapping that loses its last key becomes `{}`. @throws {NotEditable} */
 export function setValue(text: string, keys: Keys, value: Json | undefined): string {
   const parsed = parseText(text)
-  const place = find(parsed, keys)
   const expected = changed(plainOf(parsed), keys, value)
-  if (value === undefined) return checked(place === undefined ? text : removed(text, place), expected)
-  if (place !== undefined) return checked(replaced(text, place.item, value), expected)
-  return checked(insertKeys(text, branchOf(keys, inOneLine(value))), expected)
+  return checked(setUnchecked(parsed, keys, value), expected)
+}
+
+/** For a value that aliases are meant to repeat. The caller checks what the new text means. @throws {NotEditable} */
+export function setUnchecked(parsed: ParsedText, keys: Keys, value: Json | undefined): string {
+  const { text } = parsed
+  const place = find(parsed, keys)
+  if (value === undefined) return place === undefined ? text : removed(text, place)
+  if (place !== undefined) return replaced(text, place.item, value)
+  return insertKeys(text, branchOf(keys, inOneLine(value)))
 }
 
 /** @throws {NotEditable} */
@@ -95,7 +101,7 @@ function quotedLike(old: Node | null, value: Json): string | undefined {
   return old.type === 'QUOTE_DOUBLE' ? JSON.stringify(value) : undefined
 }
 
-function inOneLine(value: Json): string {
+export function inOneLine(value: Json): string {
   if (typeof value === 'string') return quotedText(value)
   if (!isMapping(value) || Object.keys(value).length === 0) return JSON.stringify(value)
   const pairs = Object.entries(value).map(([key, one]) => `${quotedKey(key)}: ${inOneLine(one)}`)
@@ -123,12 +129,12 @@ function plainOf(parsed: ParsedText): Json {
   return plain
 }
 
-function startOf(node: Node): number {
+export function startOf(node: Node): number {
   return node.range?.[0] ?? 0
 }
 
 /** Behind the last character that is no blank. Comments below a block do not belong to it. */
-function endOf(text: string, node: unknown): number {
+export function endOf(text: string, node: unknown): number {
   if (isPair(node)) return endOf(text, node.value ?? node.key)
   if (isCollection(node) && node.flow !== true) return endOf(text, node.items.at(-1))
   return text.slice(0, (node as Node).range?.[1]).trimEnd().length
@@ -138,15 +144,15 @@ function afterColon(text: string, key: Node): number {
   return text.indexOf(':', endOf(text, key)) + 1
 }
 
-function lineEndBefore(text: string, offset: number): number {
+export function lineEndBefore(text: string, offset: number): number {
   const at = text.lastIndexOf('\n', offset)
   return Math.max(0, text[at - 1] === '\r' ? at - 1 : at)
 }
 
-function lineEndAfter(text: string, offset: number): number {
+export function lineEndAfter(text: string, offset: number): number {
   return offset + text.slice(offset).search(/\r?\n|$/)
 }
 
-function splice(text: string, from: number, to: number, added: string): string {
+export function splice(text: string, from: number, to: number, added: string): string {
   return text.slice(0, from) + added + text.slice(to)
 }

@@ -9,6 +9,7 @@
  *
  * Invariant: in doubt a spelling counts. One too many is only an entry that nobody reads; one too few breaks a DAG.
  */
+import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'
 
 /** By id in capitals, as in the name of its environment variable: its spellings, and the first file that has each. */
@@ -41,11 +42,7 @@ function* askedIn(path: string, text: string): Generator<Asked> {
   // In SQL a quoted text is a value and asks for nothing.
   if (!/\.sql$/i.test(path)) yield* quotedIn(text)
   if (/\.ya?ml$/i.test(path)) yield* scalarsIn(text)
-  for (const [template] of text.matchAll(TEMPLATE)) {
-    for (const { groups } of template.matchAll(REFERENCE)) {
-      yield { id: groups?.['quoted'] ?? groups?.['named'] ?? '', isKey: false }
-    }
-  }
+  for (const { id } of mentionsInJinja(text)) yield { id, isKey: false }
 }
 
 /** First what is skipped (comments, the process environment, texts of several lines), then a quoted text. */
@@ -78,12 +75,3 @@ function* scalarsIn(text: string): Generator<Asked> {
     yield { id: (parts[at] ?? '').trim().replace(/^(?:[-&!]\S*\s+)+/, ''), isKey: parts[at + 1] === ':' }
   }
 }
-
-/**
- * A template. It never reaches beyond the beginning of the next one, so that braces which are never closed cost
- * nothing.
- */
-const TEMPLATE = /\{[{%](?:(?!\{[{%])[\s\S])*?[%}]\}/g
-
-/** A reference in a template. Inside of a Python or YAML string its quotes may be escaped. */
-const REFERENCE = /\b(?:var\.(?:value|json)|conn)(?:(?:\.get\(|\[)\s*\\?["'](?<quoted>[^"'\\]+)|\.(?<named>\w+))/g

@@ -28,7 +28,7 @@ export function splitPattern(pattern: string): { readonly only: FoundKind | unde
 }
 
 /** On a mismatch the last star takes one character more: earlier stars never have to be tried again. */
-function matchesText(pattern: string, text: string): boolean {
+export function matchesText(pattern: string, text: string): boolean {
   let at = 0
   let patternAt = 0
   let star: { readonly afterStar: number; readonly textAt: number } | undefined

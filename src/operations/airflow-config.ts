@@ -11,7 +11,15 @@ import {
   type TeamProcess,
   teamProcess,
 } from '../airflow/index.ts'
-import { accessOf, centralReader, type Hub, roleOf, type RolePurpose, vaultNameOf } from '../hub/index.ts'
+import {
+  accessOf,
+  centralReader,
+  type Hub,
+  roleOf,
+  type RolePurpose,
+  shortRoleName,
+  vaultNameOf,
+} from '../hub/index.ts'
 import {
   type AirflowEndpoint,
   airflowCredentialFiles,
@@ -49,7 +57,9 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const role = roleOf(accessOf(hub.hub, hub.target), purpose)
   const endpoint = await whereAirflowLooks(hub, observer)
   const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
-  if (service?.sharesNetwork === true && hub.target.kind === 'embedded') warn(observer, LOOPBACK_ALONE, LISTEN_HINT)
+  const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
+  if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
+    warn(observer, LOOPBACK_ALONE, LISTEN_HINT)
   if (format === 'pod' && hub.target.kind === 'embedded')
     warn(observer, 'no pod reaches the embedded server', 'choose an environment with the address of a Vault: -e')
   const common = airflowSettings(hub, role, endpoint)

@@ -3,7 +3,7 @@
  * with the backend's keyword arguments that the settings point to. That one has mode 0600, because it holds
  * credentials.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, lchownSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import {
   type AirflowSettings,
@@ -57,9 +57,16 @@ export function settingsFile(hub: OpenHub, role: HubRole): string {
 }
 
 export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
-  const { settings, warnings } = secretsSettings(settingsOptions(hub, role, endpoint))
+  const options = settingsOptions(hub, role, endpoint)
+  const { settings, warnings } = secretsSettings(options)
+  const reach =
+    options.agentPort === undefined
+      ? oneNodeWarnings(endpoint)
+      : [
+          `Airflow reads at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each of its machines`,
+        ]
   const lost = lostOptionWarnings(Object.keys(process.env), hub.hub.airflow.options)
-  return { settings, warnings: [...warnings, ...oneNodeWarnings(endpoint), ...lost] }
+  return { settings, warnings: [...warnings, ...reach, ...lost] }
 }
 
 /**
@@ -69,6 +76,8 @@ export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
 export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): ComposeService {
   const files = airflowCredentialFiles(hub, role)
   const options = settingsOptions(hub, role, endpoint)
+  if (options.agentPort !== undefined)
+    return { settings: secretsSettings(options), user: undefined, mounts: [], host: undefined, sharesNetwork: true }
   const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
   // Without a credential the folder is only needed for the certificates that Plenum has put there.
@@ -102,7 +111,7 @@ export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoi
     role: role.name,
     settings: secretsSettings(options),
     files: [login === undefined ? options.kwargsFile : undefined, options.caCert, options.clientCert].filter(
-      (file) => file !== undefined,
+      (file): file is string => file !== undefined && options.agentPort === undefined,
     ),
     serviceAccount: accounts?.find((name) => !name.includes('*')),
     token: isProjected
@@ -150,6 +159,16 @@ export function writtenKwargs(hub: OpenHub, role: HubRole): Sensitive<Readonly<R
   return sensitive(JSON.parse(readFileSync(kwargs, 'utf8')) as Readonly<Record<string, Json>>)
 }
 
+/** The keyword arguments that Airflow has with these settings: their own, or else those of the file. */
+export function expectedKwargs(
+  hub: OpenHub,
+  role: HubRole,
+  { settings }: AirflowSettings,
+): ReturnType<typeof writtenKwargs> {
+  const inline = settings.find(({ key }) => key === 'backend_kwargs')
+  return inline === undefined ? writtenKwargs(hub, role) : sensitive(JSON.parse(inline.value) as Record<string, Json>)
+}
+
 /**
  * Warns if Airflow gets the address of only one node of a cluster. Whoever sets `airflow_address` chose it on purpose
  * and gets no warning.
@@ -175,10 +194,9 @@ export function writeAirflowFiles(
 ): AirflowSettings {
   const files = airflowCredentialFiles(hub, role)
   makePrivateFolder(files.folder)
-  const { caCert, clientCert, clientKey } = endpoint.connection
+  const { caCert } = endpoint.connection
   if (caCert !== undefined && endpoint.caCertFile === undefined) writePrivateFile(files.authority, caCert)
-  if (clientCert !== undefined && clientKey !== undefined)
-    writePrivateFile(files.certificate, `${clientCert.trimEnd()}\n${clientKey.trimEnd()}\n`)
+  writeClientCertificate(files, endpoint)
   const options = settingsOptions(hub, role, endpoint)
   if (credentials !== undefined) {
     writePrivateFile(files.kwargs, backendKwargs({ ...options, ...credentials }).reveal())
@@ -194,7 +212,23 @@ export function writeAirflowFiles(
   const central = role.purpose.kind === centralReader(hub.hub).kind ? [hub.run.airflowEnv(hub.environment)] : []
   for (const file of new Set([settingsFile(hub, role), ...central]))
     writePrivateFile(file, renderSettings(settings, 'env'))
+  giveToOwner(files)
   return settings
+}
+
+/** Returns whether there is one. */
+export function writeClientCertificate(files: CredentialFiles, { connection }: AirflowEndpoint): boolean {
+  const { clientCert, clientKey } = connection
+  if (clientCert === undefined || clientKey === undefined) return false
+  writePrivateFile(files.certificate, `${clientCert.trimEnd()}\n${clientKey.trimEnd()}\n`)
+  return true
+}
+
+/** Where root has given the folder to the user of Airflow's containers, what Airflow reads in it is that user's too. */
+function giveToOwner({ folder, kwargs, containerKwargs, authority, certificate }: CredentialFiles): void {
+  const { uid, gid } = statSync(folder)
+  if (process.getuid?.() !== 0 || uid === 0) return
+  for (const file of [kwargs, containerKwargs, authority, certificate]) if (existsSync(file)) lchownSync(file, uid, gid)
 }
 
 function settingsOptions(
@@ -217,6 +251,7 @@ function settingsOptions(
     isWorkerLocal: role.purpose.kind === 'team',
     authMount: placeOfRole(role).mount,
     kwargsFile: files.kwargs,
+    agentPort: hub.target.agent?.ports[shortRoleName(role)],
     options: [...airflow.options].map(([option, secret]) => ({ option, key: optionKey(hub.hub, secret) })),
     ...(airflow.options.size === 0 ? {} : { configPath: vault.projects }),
     ...(role.login === undefined

@@ -4,12 +4,13 @@
  */
 import { readActual } from '../apply/index.ts'
 import { type HubAccess, hubOfProject, type ResolvedEntry } from '../hub/index.ts'
-import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers } from '../plan/index.ts'
+import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers, withOrigins } from '../plan/index.ts'
 import { fingerprintKey } from '../sensitive/index.ts'
 import type { VaultClient } from '../vault/index.ts'
 import { type OpenHub, openHub } from './open-hub.ts'
 import { beginStep, type Observer, silent } from './observer.ts'
 import { withoutOperatorsPart } from './publish.ts'
+import { withoutRevoked } from './revoking/guards.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameWalls } from './team-guards.ts'
 
 export interface ComparisonOptions {
@@ -29,6 +30,14 @@ export interface ComparisonOptions {
 }
 
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
+  const plan = await compareSafely(hub, options)
+  return options.partial !== true && hub.hub.overrides?.has(hub.environment) === true
+    ? withOrigins(plan, hub.hub)
+    : plan
+}
+
+/** Deletes nothing because the files of other teams were left out. */
+async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const { onlyFor, file } = hub.hub
   if (onlyFor !== undefined && onlyFor !== options.project)
     throw new RangeError(`this hub was opened for project ${onlyFor} alone, and a plan would delete what others have`)
@@ -59,12 +68,13 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     })
     if (project !== undefined) {
       const shadowing = shadowsOf(hubOfProject(hub.hub, project), hub.env, hub.files)
-      return makePlan(desired, actual, { overwrite, shadowing, usedByOthers: usedByOthers(hub.hub, project) })
+      const plan = makePlan(desired, actual, { overwrite, shadowing, usedByOthers: usedByOthers(hub.hub, project) })
+      return withoutRevoked(plan, actual, observer)
     }
     if (!partial) {
       const plan = makePlan(desired, actual, { overwrite, shadowing: shadowsOf(hub.hub, hub.env, hub.files) })
       if (options.atOnce !== true) requireNoInterruption(hub.hub, plan)
-      return await withoutOperatorsPart(hub.hub, plan, actual, options)
+      return await withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
     }
     const wanted = new Set<string>(desired.map(({ address }) => address))
     const plan = makePlan(
@@ -72,7 +82,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       actual.filter(({ address }) => wanted.has(address)),
       { overwrite, shadowing: [] },
     )
-    return await withoutOperatorsPart(hub.hub, plan, actual, options)
+    return await withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
   } finally {
     progress.end()
   }

@@ -5,6 +5,8 @@
  *   $XDG_CONFIG_HOME/plenum, else ~/.config/plenum
  *     unseal/<storeId>.json                        the embedded store's key (0600)
  *     credentials/<storeId>/operator/              role_id, secret_id of the operator (0600)
+ *     agent/<digest of role and address>.key       the key of an agent's store (0600)
+ *     sessions/<digest of addresses>.json          the token of `plenum cluster login` (0600), see saved-session.ts
  *
  * Somebody who has only `.plenum` cannot decrypt the store in it. Somebody who has only this folder has keys, but no
  * store.

@@ -2,10 +2,11 @@
  * Issues the credentials of each AppRole role and writes them to files. The role-id comes from Vault; a new secret-id
  * is made only if the one in the file is unknown to Vault, has expired or is about to expire.
  *
- * A replaced secret-id is not destroyed: whoever still has it may use it until it expires.
+ * A replaced secret-id is not destroyed here, because running readers keep theirs. See renewal/retire.ts.
  */
+import { randomBytes } from 'node:crypto'
 import { type Bound, mapBounded } from '../concurrency/index.ts'
-import { type HubAccess, type HubRole, placeOfRole, shortRoleName } from '../hub/index.ts'
+import { AUTH_MOUNT, type HubAccess, type HubRole, placeOfRole, shortRoleName } from '../hub/index.ts'
 import {
   againAfterLostAnswer,
   generateSecretId,
@@ -18,10 +19,18 @@ import {
 import { type CredentialFiles, type Credentials, readCredentials, writeCredentials } from './credential-files.ts'
 import { CommandError } from './failure.ts'
 import { type OpenHub, shown } from './open-hub.ts'
+import { changeRecord } from './renewal/record.ts'
+import { isRoleRevoked } from './revoking/guards.ts'
 import { roleFiles } from './roles.ts'
 
 /** The key in a secret-id's metadata that marks it as issued by Plenum. Its value is `plenum`. */
 export const ISSUED_BY = 'issued-by'
+
+/** The key in a secret-id's metadata that tells it from the role's others in an audit log. */
+export const SERIAL = 'serial'
+
+/** Commands warn of what ends within this time. */
+export const SOON_MS: number = 14 * 86_400_000
 
 /**
  * A secret-id in the last fifth of its lifetime is replaced early, because nobody may run Plenum again before it
@@ -29,11 +38,16 @@ export const ISSUED_BY = 'issued-by'
  */
 const LAST_PART = 0.2
 
-/** Whether a secret-id can be kept. Pure. */
-export function stillServes(info: SecretIdInfo | undefined, now: number): boolean {
+/**
+ * Whether a secret-id can be kept. One that ends within `due` cannot, once half of its life is over: else a short-lived
+ * one would be replaced at every run. Pure.
+ */
+export function stillServes(info: SecretIdInfo | undefined, now: number, due = 0): boolean {
   if (info === undefined) return false
   if (info.expiresAt === undefined) return true
-  return info.expiresAt - now > (info.expiresAt - info.createdAt) * LAST_PART
+  const life = info.expiresAt - info.createdAt
+  const soon = life > 2 * SOON_MS ? SOON_MS : 0
+  return info.expiresAt - now > Math.max(life * LAST_PART, soon, Math.min(due, life / 2))
 }
 
 export interface IssuedCredentials {
@@ -101,32 +115,43 @@ async function requireRole(role: HubRole, { client, signal }: IssueOptions): Pro
     throw roleMissing(role, `\`plenum plan\` says what auth/${mount} lacks`)
 }
 
-function roleMissing({ name }: HubRole, hint: string): CommandError {
+function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandError {
   return new CommandError('role-missing', `Vault has no role ${name}`, { hint })
 }
 
-/** Returns true if a new secret-id was made. */
-async function issueOne(
-  role: HubRole,
+/** Returns true if a new secret-id was made. `unwanted` is the accessor of one to replace although it still serves. */
+export async function issueOne(
+  role: Pick<HubRole, 'name'>,
   files: CredentialFiles,
-  { client, access, hub, now, signal }: IssueOptions,
+  { client, hub, now, signal }: Pick<IssueOptions, 'client' | 'hub' | 'now' | 'signal'>,
+  unwanted?: string,
 ): Promise<boolean> {
-  const mount = access.authMount
+  const mount = AUTH_MOUNT
   const roleId = await readRoleId(client, mount, role.name, signal)
   if (roleId === undefined) throw roleMissing(role, '`plenum apply` makes it')
   const held = readCredentials(files)
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
-  if (held !== undefined && stillServes(info, now)) {
+  if (held !== undefined && stillServes(info, now) && info?.accessor !== unwanted) {
     writeCredentials(files, { roleId, secretId: held.secretId })
+    changeRecord(files, () => ({ expiresAt: info?.expiresAt }))
     return false
   }
+  if (await isRoleRevoked(client, role.name, signal)) return false
   // Trying again is safe: nobody knows a secret-id whose answer was lost, and it expires.
-  const { secretId } = await againAfterLostAnswer(() =>
+  const { secretId, ttlSeconds } = await againAfterLostAnswer(() =>
     generateSecretId(client, mount, role.name, {
-      metadata: { hub: hub.hub.name, [ISSUED_BY]: 'plenum' },
+      metadata: { hub: hub.hub.name, [ISSUED_BY]: 'plenum', [SERIAL]: randomBytes(4).toString('hex') },
       ...(signal === undefined ? {} : { signal }),
     }),
   )
+  // The record comes first, so that no crash makes Plenum forget the old one.
+  if (info !== undefined) {
+    const { accessor, expiresAt } = info
+    changeRecord(files, ({ replaced }) => ({
+      replaced: [...replaced.filter((one) => one.accessor !== accessor), { accessor, expiresAt }],
+    }))
+  }
   writeCredentials(files, { roleId, secretId })
+  changeRecord(files, () => ({ expiresAt: ttlSeconds === 0 ? undefined : Date.now() + ttlSeconds * 1000 }))
   return true
 }

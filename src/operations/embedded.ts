@@ -20,7 +20,7 @@ import {
   startServer,
   writeKeyFile,
 } from '../server/index.ts'
-import { revokeSelf, staticToken, VaultClient } from '../vault/index.ts'
+import { createChildToken, revokeSelf, saveSnapshot, staticToken, VaultClient } from '../vault/index.ts'
 import { listenForContainers } from './container-listener.ts'
 import type { OpenHub } from './open-hub.ts'
 import { dropOtherCredentials } from './other-credentials.ts'
@@ -116,6 +116,25 @@ export async function lookInto(
   return openInMemory(hub, { content: await readStored(first.vault), audit: first, observer })
 }
 
+/**
+ * A snapshot of the environment's store, also while its server runs. A copy in memory serves it to a token that is good
+ * for that one request, so that no valid root token is in the snapshot.
+ */
+export async function snapshotOfStore(hub: OpenHub, observer: Observer): Promise<Buffer> {
+  const copy = await openInMemory(hub, { content: await readStored(hub.run.vault), audit: hub.run, observer, port: 0 })
+  try {
+    const token = await copy.asRoot((root) => createChildToken(root, { no_parent: true, num_uses: 1, ttl: '10m' }))
+    const client = new VaultClient({ address: copy.address, tokens: staticToken(token), maxRetries: 0 })
+    try {
+      return await saveSnapshot(client)
+    } finally {
+      await client.close()
+    }
+  } finally {
+    await copy.close()
+  }
+}
+
 function sharesFirst({ stores, environment }: OpenHub): boolean {
   return stores.copies.includes(environment)
 }
@@ -133,9 +152,11 @@ interface InMemoryOptions {
   /** The folder whose audit log gets the entries. */
   readonly audit: RunFolder
   readonly observer: Observer
+  /** Default: it listens nowhere. */
+  readonly port?: number
 }
 
-async function openInMemory(hub: OpenHub, { content, audit, observer }: InMemoryOptions) {
+async function openInMemory(hub: OpenHub, { content, audit, observer, port }: InMemoryOptions) {
   const troubles = watchTroubles(observer)
   /** The key of a store that was initialised here, in memory. Undefined if the content came from a store on disk. */
   let ownKey: Buffer | undefined
@@ -144,6 +165,7 @@ async function openInMemory(hub: OpenHub, { content, audit, observer }: InMemory
   const server = await startServer({
     ...(await settingsOf(audit, troubles)),
     storage: { kind: 'memory', content },
+    port,
     async beforeListen(core) {
       if (!core.initialized) [ownKey] = (await core.initialize({ shares: 1, threshold: 1 })).keys
       await useKey(core.storeId, (key) => unseal(hub, core, key))
@@ -157,6 +179,7 @@ async function openInMemory(hub: OpenHub, { content, audit, observer }: InMemory
       auditLog: ownKey === undefined ? audit.auditLog : undefined,
       newToken: () => useKey(core.storeId, (key) => core.generateRootToken(key)),
     }),
+    address: server.address,
     content: () => core.content(),
     close: () => server.close(),
   }
@@ -243,7 +266,7 @@ async function withKey<T>(hub: OpenHub, storeId: string, use: (key: Buffer) => P
  */
 const AT_ONCE = 128
 
-function openLocally(local: EmbeddedServer, token: Sensitive<string>): VaultClient {
+export function openLocally(local: EmbeddedServer, token: Sensitive<string>): VaultClient {
   const address = local.address === '' ? NOWHERE : local.address
   return new VaultClient({ address, local, tokens: staticToken(token), maxRetries: 0, connections: AT_ONCE })
 }

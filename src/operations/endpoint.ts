@@ -2,8 +2,8 @@
  * Finds the Vault of an environment, and the token with which this command logs in there.
  *
  * The address is VAULT_ADDR, else that of the running embedded server, else the one in plenum.yaml. The token is
- * VAULT_TOKEN, else the one of the operator's AppRole for the embedded server, else the one that the environment's
- * `auth` gives.
+ * VAULT_TOKEN, else the one of the operator's AppRole for the embedded server, else that of `plenum cluster login`,
+ * else the one that the environment's `auth` gives.
  *
  * Invariant: credentials go only to the server that they belong to. If VAULT_ADDR is set in an embedded environment,
  * the operator's credentials are not used, and a token has to be given.
@@ -20,7 +20,8 @@ import {
   type VaultAuth,
   type VaultTarget,
 } from '../hub/index.ts'
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Sensitive } from '../sensitive/index.ts'
+import { isLoopbackHost } from '../text/index.ts'
 import {
   appRoleToken,
   Cluster,
@@ -39,7 +40,9 @@ import type { ContainerEndpoint } from './container-listener.ts'
 import { readCredentials } from './credential-files.ts'
 import { CommandError } from './failure.ts'
 import { callFor, type OpenHub, shown } from './open-hub.ts'
+import { tokensOf } from './role-login.ts'
 import { findRunning } from './running.ts'
+import { readSession } from './saved-session.ts'
 import type { RunningServer } from './server-file.ts'
 
 /** How to reach a Vault, without a token. */
@@ -111,8 +114,14 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = process.
   }
 }
 
+/** False if VAULT_ADDR leads to another Vault than the environment's own. */
+export function isDeclared({ target }: Pick<OpenHub, 'target'>, { kind, address }: Endpoint): boolean {
+  if (target.kind === 'embedded') return kind === 'embedded'
+  return [target.address, target.airflowAddress, ...target.otherAddresses].includes(address)
+}
+
 export function isLoopback(address: string): boolean {
-  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(address).hostname)
+  return isLoopbackHost(new URL(address).hostname)
 }
 
 type RemoteTarget = Extract<VaultTarget, { kind: 'remote' }>
@@ -188,7 +197,7 @@ export function ambientTokens(env: NodeJS.ProcessEnv = process.env, where = ''):
   const file = join(homedir(), '.vault-token')
   if (existsSync(file)) return fileToken(file)
   throw new CommandError('token-missing', `no token${where}`, {
-    hint: 'set VAULT_TOKEN, log in with `vault login`, or declare `auth` for the environment in plenum.yaml',
+    hint: 'set VAULT_TOKEN, log in with `vault login` or `plenum cluster login`, or declare `auth` for the environment in plenum.yaml',
   })
 }
 
@@ -197,6 +206,8 @@ export function operatorTokens(hub: OpenHub, endpoint: Endpoint, env: NodeJS.Pro
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return staticToken(token)
   if (endpoint.storeId !== undefined) return embeddedTokens(hub, endpoint.storeId)
+  const session = readSession(hub, endpoint)
+  if (session !== undefined) return staticToken(session)
   return declaredTokens(hub, hub.target.kind === 'remote' ? hub.target.auth : { kind: 'ambient' })
 }
 
@@ -208,12 +219,7 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
       hint: '`plenum down`, then `plenum up` issues new ones; or give a token with VAULT_TOKEN',
     })
   }
-  return appRoleToken({
-    mount: 'approle',
-    roleId: sensitive(credentials.roleId),
-    secretId: credentials.secretId,
-    now: Date.now,
-  })
+  return tokensOf(credentials)
 }
 
 function declaredTokens(hub: OpenHub, auth: VaultAuth): TokenProvider {

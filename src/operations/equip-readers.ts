@@ -3,22 +3,16 @@
  * and Airflow's settings.
  */
 import type { AirflowSettings } from '../airflow/index.ts'
-import {
-  centralReader,
-  type HubAccess,
-  type HubRole,
-  isReader,
-  readersOf,
-  roleOf,
-  shortRoleName,
-} from '../hub/index.ts'
+import { centralReader, type HubAccess, type HubRole, readersOf, roleOf, shortRoleName } from '../hub/index.ts'
 import { nodeAddresses, type VaultClient } from '../vault/index.ts'
+import { writeAgentFiles } from './agent/agent-files.ts'
 import { writeAirflowFiles } from './airflow-files.ts'
 import { type IssuedCredentials, issueCredentials, requireCredentials } from './credentials.ts'
 import type { OpenHub } from './open-hub.ts'
 import { rememberPort } from './ports.ts'
 import { makePrivateFolder, writePrivateFile } from './private-files.ts'
 import { prepareRunFolder } from './run-folder.ts'
+import { writeServiceFiles } from './services/service-file.ts'
 import type { Endpoint } from './endpoint.ts'
 
 export interface EquippedReaders {
@@ -42,6 +36,8 @@ export async function equipReaders(
   if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
   const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
   if (endpoint.containers !== undefined) writeAuthority(hub, access, endpoint.containers.authority)
+  writeServiceFiles(hub, endpoint)
+  writeAgentFiles(hub, access, endpoint)
   const equip = (role: HubRole): AirflowSettings => {
     const own = role.login === undefined ? requireCredentials(hub, role, storeId) : undefined
     return writeAirflowFiles(hub, role, { ...endpoint, nodes }, own)
@@ -51,10 +47,9 @@ export async function equipReaders(
   return { credentials, settings: equip(central) }
 }
 
-/** Gives Airflow and each project's services the certificate with which a container checks the embedded server. */
+/** Gives Airflow the certificate with which a container checks the embedded server. */
 function writeAuthority(hub: OpenHub, access: HubAccess, authority: string): void {
-  for (const role of access.roles) {
-    if (!isReader(role.purpose) && role.purpose.kind !== 'project') continue
+  for (const role of readersOf(access)) {
     const files = hub.run.credentials(hub.environment, shortRoleName(role))
     makePrivateFolder(files.folder)
     writePrivateFile(files.authority, authority)

@@ -63,7 +63,10 @@ export function systemHint(error: unknown): string | undefined {
 
 export function describeFailure(error: unknown): Failure {
   if (error instanceof CommandError) {
-    return { problems: [{ code: error.code, message: error.message, hint: error.hint }], status: error.status }
+    return {
+      problems: [{ code: error.code, message: error.message, hint: error.hint ?? explain(error.code)?.hint }],
+      status: error.status,
+    }
   }
   if (error instanceof ProblemsError) return { problems: error.problems, status: 1 }
   return { problems: [describeOne(error)], status: 1 }

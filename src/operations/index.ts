@@ -10,13 +10,20 @@
  *   setField, draftEntry, saveDraft    change fields where they are decided, and in Vault
  *   addEntry, removeEntry              add or remove one entry with its declaration
  *   renameEntry, restoreEntry          give it another id; bring a version back
+ *   listUses                           tells which DAG needs which entry, and what is missing or unused
  *   configureAirflow                   gives the settings for a process of Airflow
  *   placeToBringUp                     finds the Vault that runs, or the port for an embedded server
  *   bringUpHere, bringUpThere          do the work of `plenum up`: on a new embedded server, or on a Vault that runs
  *   bringDown                          stops the embedded server of another process
  *   serveUi                            serves the web page, and passes its requests on to Vault
+ *   promote, compareEnvironments       copy entries between environments; compare them
  *   listPeople                         lists who has access
  *   changePerson, changeGroup          give, change and take the access of a person, or of a group of OIDC
+ *   showAccess, reviewAccess           who can reach what; the grants that the audit logs show to be unused
+ *   revoke                             shuts out a project, role or person, or closes an entry
+ *   listRevocations, liftRevocation    list what is revoked; take one denial back
+ *   takeBackup, listBackups            store an encrypted snapshot; list those that are stored
+ *   proveBackup, restoreBackup         try one in a scratch server; bring back everything, or one entry
  *   importSource                       brings a source into Vault and plenum.yaml, and proves that all of it arrived
  *   cleanUpSource                      removes from the source what was brought into Vault
  *   listCleanUps, undoCleanUp          list what was removed; put it back
@@ -25,6 +32,13 @@
  *   undeleteSynced                     restores what sync deleted in Vault
  */
 export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from './airflow-config.ts'
+export { type LastReview, readLastReview } from './access/last-review.ts'
+export { requireRecentReview, reviewAccess, type ReviewOptions } from './access/review.ts'
+export { type AccessShown, showAccess } from './access/show.ts'
+export { type BackupPlaceOptions, listBackups, type StoredBackupOptions } from './backup/find.ts'
+export { proveBackup } from './backup/prove.ts'
+export { type BackupRestored, restoreBackup, type RestoreBackupOptions } from './backup/restore.ts'
+export { type BackupOptions, type BackupTaken, takeBackup } from './backup/take.ts'
 export { type ApplyResult, type Done, type NotDone } from './carry-out.ts'
 export { bringDown, type StoppedServer } from './down.ts'
 export { addEntry, type NewEntry } from './entries/add.ts'
@@ -62,11 +76,33 @@ export {
   planHub,
   type PlanHubOptions,
 } from './plan-and-apply.ts'
+export { compareEnvironments, type CompareEnvironmentsOptions } from './environments/compare.ts'
+export type { EnvironmentComparison } from './environments/matrix.ts'
+export type { PromotionStep } from './environments/plan-entry.ts'
+export { promote, type PromoteOptions, type Promotion, type PromotionPlan } from './environments/promote.ts'
 export type { AccessChange } from './people/grants.ts'
 export { changeGroup, type GroupOptions } from './people/group.ts'
 export { type Holder, listPeople, type People } from './people/list.ts'
 export { changePerson, type PersonChange, type PersonChanged, type PersonOptions } from './people/person.ts'
 export type { AccessChanged, AccessOptions, PeopleOptions } from './people/steps.ts'
+export { type CheckedFiles, checkClusterFiles } from './cluster/check-files.ts'
+export {
+  type ClusterFiles,
+  type ConfigOptions,
+  planClusterFiles,
+  planComposeService,
+  writeClusterFiles,
+} from './cluster/configure.ts'
+export { startRehearsal, stopRehearsal } from './cluster/rehearsal.ts'
+export { type Renewal, renewCluster, type RenewOptions } from './cluster/renew.ts'
+export { hardenCluster, type Hardened, type HardenOptions } from './cluster-keys/harden.ts'
+export { initCluster, type Initialised, type InitOptions } from './cluster-keys/init.ts'
+export { type ClusterStatus, clusterStatus } from './cluster-keys/status.ts'
+export { type ShareOptions, unsealCluster, type Unsealed } from './cluster-keys/unseal.ts'
+export { type CredentialList, listCredentials, type ListedCredential } from './renewal/inventory.ts'
+export type { CredentialOptions, HeldCredential } from './renewal/list.ts'
+export { retireCredentials } from './renewal/retire.ts'
+export { renewCredentials, type RenewedCredentials } from './renewal/renew.ts'
 export type { Endpoint } from './endpoint.ts'
 export {
   type Following,
@@ -83,4 +119,14 @@ export type { HandOver } from './ui/hand-over.ts'
 export { type ServedUi, serveUi, type ServeUiOptions } from './ui/serve.ts'
 export { isAllWell, type LeftAlone, type UpReport } from './up-report.ts'
 export { bringUpHere, bringUpThere, placeToBringUp, type StartedHub, type UpOptions, type UpPlace } from './up.ts'
+export type { Needed } from './uses/join.ts'
+export { listUses, type UsesOptions, type UsesReport } from './uses/list.ts'
 export { isVerified, type RealReport, type Verified, type VerifyHubOptions, verifyOpenHub } from './verify-hub.ts'
+export type { Firing } from '../monitoring/alerts.ts'
+export { Monitor, type MonitorOptions } from './monitoring/monitor.ts'
+export { type MonitoringFilesOptions, setUpMonitor, writeMonitoringFiles } from './monitoring/setup.ts'
+export { listRotations } from './rotation/list.ts'
+export type { Rotated, RotateOptions, Rotation } from './rotation/outcome.ts'
+export { abandonRotation, type RotatedDue, rotateDue, rotateEntry } from './rotation/rotate.ts'
+export { type Lifted, type LiftOptions, liftRevocation, listRevocations, type Revocation } from './revoking/lift.ts'
+export { revoke, type Revoked, type RevokeOptions } from './revoking/revoke.ts'

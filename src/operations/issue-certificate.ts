@@ -1,24 +1,22 @@
 /**
- * Makes a certificate authority and a server certificate signed by it, in memory: for `plenum server --dev-tls`, and
- * for the listener that containers use. A library does the X.509 part.
- *
- * Invariant: the authority's private key is never returned, so that it signs nothing else.
+ * Makes certificate authorities and the server certificates that they sign, in memory: for `plenum server --dev-tls`,
+ * the listener that containers use, and the nodes of a cluster. A library does the X.509 part.
  */
 import 'reflect-metadata'
-import { webcrypto } from 'node:crypto'
+import { createPublicKey, generateKeyPairSync, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
 import {
   AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
-  type Extension,
   KeyUsageFlags,
   KeyUsagesExtension,
   Name,
   PemConverter,
   SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
+  X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509'
 
@@ -42,46 +40,69 @@ export interface DevPairOptions {
 
 const EC = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 const MINUTE_MS = 60_000
-/** One year. Each start of a server makes a new pair, long before this one expires. */
-const VALID_MS = 365 * 24 * 60 * MINUTE_MS
-const AUTHORITY = named('Plenum dev CA')
+const DAY_MS = 24 * 60 * MINUTE_MS
 
-export async function issueDevPair({ names, commonName, now, random }: DevPairOptions): Promise<DevPair> {
-  const [authority, server] = await Promise.all([newKeys(), newKeys()])
-  const span = { notBefore: new Date(now - MINUTE_MS), notAfter: new Date(now + VALID_MS) }
-  const generate = (subject: Name, of: webcrypto.CryptoKeyPair, extensions: Extension[]) =>
-    X509CertificateGenerator.create(
-      {
-        ...span,
-        serialNumber: serial(random),
-        subject,
-        issuer: AUTHORITY,
-        publicKey: of.publicKey,
-        signingKey: authority.privateKey,
-        signingAlgorithm: EC,
-        extensions,
-      },
-      webcrypto,
-    )
-  const ca = await generate(AUTHORITY, authority, [
+export interface CertificateOrder extends DevPairOptions {
+  /** The private key that the certificate is for, from `newKey`. */
+  readonly key: string
+  readonly days: number
+}
+
+export type Authority = Pick<DevPair, 'certificate' | 'key'>
+
+/**
+ * The authority's private key is not returned, so that it signs nothing else. Each start of a server makes a new pair,
+ * long before this one expires.
+ */
+export async function issueDevPair(options: DevPairOptions): Promise<DevPair> {
+  const order = { ...options, days: 365, key: newKey() }
+  const authority = await issueAuthority({ ...order, commonName: 'Plenum dev CA', key: newKey() })
+  return { authority: authority.certificate, certificate: await issueCertificate(authority, order), key: order.key }
+}
+
+/** PKCS #8 in PEM. */
+export function newKey(): string {
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: EC.namedCurve })
+  return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
+}
+
+export async function issueAuthority(order: Omit<CertificateOrder, 'names'>): Promise<Authority> {
+  const fields = await fieldsOf(order, order.key)
+  const extensions = [
     new BasicConstraintsExtension(true, 0, true),
     new KeyUsagesExtension(KeyUsageFlags.keyCertSign, true),
-    await SubjectKeyIdentifierExtension.create(authority.publicKey, false, webcrypto),
-  ])
-  const own = await generate(named(commonName), server, [
+    await SubjectKeyIdentifierExtension.create(fields.publicKey, false, webcrypto),
+  ]
+  const made = await X509CertificateGenerator.create({ ...fields, issuer: fields.subject, extensions }, webcrypto)
+  return { certificate: `${made.toString('pem')}\n`, key: order.key }
+}
+
+export async function issueCertificate(authority: Authority, order: CertificateOrder): Promise<string> {
+  const fields = await fieldsOf(order, authority.key)
+  const extensions = [
     new BasicConstraintsExtension(false, undefined, true),
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
     new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth]),
     new SubjectAlternativeNameExtension(
-      names.map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value })),
+      order.names.map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value })),
     ),
-    await AuthorityKeyIdentifierExtension.create(authority.publicKey, false, webcrypto),
-    await SubjectKeyIdentifierExtension.create(server.publicKey, false, webcrypto),
-  ])
+    await AuthorityKeyIdentifierExtension.create(await publicKeyOf(authority.key), false, webcrypto),
+    await SubjectKeyIdentifierExtension.create(fields.publicKey, false, webcrypto),
+  ]
+  const issuer = new X509Certificate(authority.certificate).subjectName
+  const made = await X509CertificateGenerator.create({ ...fields, issuer, extensions }, webcrypto)
+  return `${made.toString('pem')}\n`
+}
+
+async function fieldsOf({ commonName, key, now, days, random }: Omit<CertificateOrder, 'names'>, signer: string) {
   return {
-    authority: `${ca.toString('pem')}\n`,
-    certificate: `${own.toString('pem')}\n`,
-    key: `${PemConverter.encode(await webcrypto.subtle.exportKey('pkcs8', server.privateKey), 'PRIVATE KEY')}\n`,
+    notBefore: new Date(now - MINUTE_MS),
+    notAfter: new Date(now + days * DAY_MS),
+    serialNumber: serial(random),
+    subject: named(commonName),
+    publicKey: await publicKeyOf(key),
+    signingKey: await webcrypto.subtle.importKey('pkcs8', PemConverter.decodeFirst(signer), EC, false, ['sign']),
+    signingAlgorithm: EC,
   }
 }
 
@@ -89,8 +110,9 @@ function named(commonName: string): Name {
   return new Name([{ CN: [commonName] }])
 }
 
-function newKeys(): Promise<webcrypto.CryptoKeyPair> {
-  return webcrypto.subtle.generateKey(EC, true, ['sign', 'verify'])
+function publicKeyOf(key: string): Promise<webcrypto.CryptoKey> {
+  const spki = createPublicKey(key).export({ type: 'spki', format: 'der' })
+  return webcrypto.subtle.importKey('spki', spki, EC, true, ['verify'])
 }
 
 /** A serial number that is always positive and 16 bytes long, because its first byte is 1. */

@@ -13,6 +13,7 @@ import { type OpenHub, shown } from './open-hub.ts'
 import { equipReaders } from './equip-readers.ts'
 import type { Endpoint } from './endpoint.ts'
 import { publishAfter } from './publish.ts'
+import { warnOfEndings } from './renewal/warnings.ts'
 import { leftAloneOf, type UpReport } from './up-report.ts'
 import { verifyWithCredentials } from './verify-roles.ts'
 import { type Approve, type Observer, warn } from './observer.ts'
@@ -42,6 +43,7 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
 
   const { credentials, settings } = await equipReaders(hub, access, { endpoint, client, signal })
   for (const warning of settings.warnings) warn(observer, warning)
+  await warnOfEndings(hub, access, endpoint.storeId, observer)
   const verify = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
 
   return {

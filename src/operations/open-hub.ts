@@ -3,7 +3,7 @@
  * reports every mistake in it. The only place where `hub/` gets access to the environment variables and the disk.
  */
 import { existsSync, statSync } from 'node:fs'
-import { basename, dirname, join, relative, resolve } from 'node:path'
+import { relative } from 'node:path'
 import {
   type Declaration,
   type EnvSource,
@@ -19,23 +19,18 @@ import {
 import { readBytes, textWithGaps } from '../text/index.ts'
 import { type ConfigFolder, configFolder } from './config-folder.ts'
 import { CommandError, type Problem, ProblemsError, systemHint } from './failure.ts'
+import { findHub, type FoundHub } from './find-hub.ts'
 import { type RunFolder, runFolder, runPath } from './run-folder.ts'
 import { findStores, type Stores } from './stores.ts'
 import type { Observer } from './observer.ts'
 
-export const HUB_FILE = 'plenum.yaml'
+export * from './find-hub.ts'
 
 /** Which hub, and which of its environments. */
 export interface HubOptions {
   /** The folder of plenum.yaml, or the file. Default: the nearest one upwards. */
   readonly hub?: string | undefined
   readonly environment: string
-}
-
-export interface FoundHub {
-  /** Absolute. */
-  readonly folder: string
-  readonly file: string
 }
 
 /** A hub with the environment that the command asked for, and the folders that go with it. */
@@ -58,31 +53,6 @@ const PROCESS_ENV: EnvSource = { get: (name) => process.env[name] }
 const DISK: HubFiles = {
   read: readFile,
   isFolder: (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true,
-}
-
-/**
- * `--hub` names the folder (or the file itself). Without it, the nearest plenum.yaml in this folder or above it counts.
- * @throws {CommandError} if there is none.
- */
-export function findHub(given: string | undefined, from: string = process.cwd()): FoundHub {
-  if (given !== undefined) return givenHub(resolve(from, given))
-  const found = nearestHub(from)
-  if (found === undefined) throw noHub(noneFrom(from))
-  return found
-}
-
-/** The nearest plenum.yaml in this folder or above it. */
-export function nearestHub(from: string = process.cwd()): FoundHub | undefined {
-  for (let folder = resolve(from); ; folder = dirname(folder)) {
-    const file = join(folder, HUB_FILE)
-    if (existsSync(file)) return { folder, file }
-    if (dirname(folder) === folder) return undefined
-  }
-}
-
-/** The message for the case that there is none. */
-export function noneFrom(from: string = process.cwd()): string {
-  return `no ${HUB_FILE} in ${resolve(from)} or any folder above it`
 }
 
 /**
@@ -109,13 +79,13 @@ export function openHubText(
   references: ReferenceCheck,
 ): OpenHub {
   const texts = typeof text === 'string' ? { text } : { text: text.parsed, projectTexts: text.projectTexts }
-  const result = loadHub({ file, ...texts, env: PROCESS_ENV, files: DISK, references })
+  const { environment } = options
+  const result = loadHub({ file, ...texts, env: PROCESS_ENV, files: DISK, references, environment })
   for (const { message: text, ...problem } of result.warnings.map(problemOf))
     observer.tell({ kind: 'warning', text, ...problem })
   if (result.kind === 'errors') throw new ProblemsError(result.errors.map(problemOf))
   const { hub } = result
   if (typeof references === 'object') requireProject(hub, references.project)
-  const { environment } = options
   const target = hub.environments.get(environment)
   if (target === undefined) throw unknownEnvironment(hub, environment)
   const stores = findStores(runPath(folder), embeddedOf(hub))
@@ -132,7 +102,7 @@ export function openHubText(
 export function findRun({ hub: given, environment }: HubOptions): RunFolder {
   const { file, folder } = findHub(given)
   const text = textWithGaps({ bytes: readFile(file) ?? Buffer.alloc(0) })
-  const result = loadHub({ file, text, env: PROCESS_ENV, files: DISK, references: 'unchecked' })
+  const result = loadHub({ file, text, env: PROCESS_ENV, files: DISK, references: 'unchecked', environment })
   const hub = result.kind === 'errors' ? undefined : result.hub
   const { first } = findStores(runPath(folder), hub === undefined ? [] : embeddedOf(hub))
   const run = runFolder(folder, environment, first)
@@ -156,23 +126,6 @@ export function callFor(command: 'up' | 'down', { environment }: Pick<OpenHub, '
 export function shown(path: string, from: string = process.cwd()): string {
   const way = relative(from, path)
   return way === '' ? '.' : way.length < path.length ? way : path
-}
-
-function givenHub(path: string): FoundHub {
-  if (existsSync(path) && statSync(path).isFile()) {
-    if (basename(path) !== HUB_FILE) throw noHub(`${path} is not a ${HUB_FILE}`)
-    return { folder: dirname(path), file: path }
-  }
-  const file = join(path, HUB_FILE)
-  if (!existsSync(path)) throw noHub(`there is no folder ${path}`)
-  if (!existsSync(file)) throw noHub(`no ${HUB_FILE} in ${path}`)
-  return { folder: path, file }
-}
-
-function noHub(message: string): CommandError {
-  return new CommandError('hub-not-found', message, {
-    hint: `go to your hub's folder, name it with --hub DIR, or begin a ${HUB_FILE} with these lines:\n  version: 1\n  hub: my-hub\n  airflow: { version: "3.3", provider: "4.8" }`,
-  })
 }
 
 /** @throws {ProblemsError | CommandError} */

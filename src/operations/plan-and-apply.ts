@@ -15,7 +15,8 @@ import { compareWithVault } from './compare.ts'
 import type { Approve, Observer } from './observer.ts'
 import { type OpenHub, requireProject } from './open-hub.ts'
 import { publishAfter } from './publish.ts'
-import { withVault } from './with-vault.ts'
+import { warnOfEndings } from './renewal/warnings.ts'
+import { type VaultWork, withVault } from './with-vault.ts'
 
 export interface PlanHubOptions {
   /**
@@ -42,7 +43,10 @@ export async function planHub(hub: OpenHub, options: PlanHubOptions): Promise<Pl
     observer,
     isLook: true,
     needsFirst: true,
-    work: (_, client) => compareWithVault(hub, { ...wanted, client, overwrite, atOnce, observer, signal }),
+    async work({ storeId }, client) {
+      await warnOfEndings(hub, wanted.access, storeId, observer)
+      return compareWithVault(hub, { ...wanted, client, overwrite, atOnce, observer, signal })
+    },
   })
 }
 
@@ -62,6 +66,8 @@ function wantedOf(hub: OpenHub, project: string | undefined): Wanted {
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
+  /** Makes the client. Default: the operator's. */
+  readonly enter?: VaultWork<Applied>['enter']
 }
 
 export interface Applied {
@@ -78,6 +84,7 @@ export async function applyHub(hub: OpenHub, options: ApplyHubOptions): Promise<
     hub,
     observer,
     needsFirst: true,
+    enter: options.enter,
     async work(endpoint, client) {
       const plan = await compareWithVault(hub, { ...wanted, client, overwrite, atOnce })
       observer.tell({ kind: 'planned', plan })

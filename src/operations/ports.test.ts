@@ -45,8 +45,14 @@ it('the port is the one that Airflow knows, even if another program uses it, unl
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve))
   const { port } = other.address() as AddressInfo
   rememberPort(dev.run, `http://127.0.0.1:${port}`)
-  expect([await portFor(dev), await portFor(dev, 21_000), await portFor(dev, 0)]).toEqual([port, 21_000, 0])
+  expect([await portFor(dev), await portFor(dev, 21_000)]).toEqual([port, 21_000])
   await new Promise((resolve) => other.close(resolve))
+})
+
+it('port 0 becomes one that no outgoing connection gets while the server is down', async () => {
+  const port = await portFor(open('dev'), 0)
+  expect(port).toBeGreaterThanOrEqual(14_000)
+  expect(port).toBeLessThan(32_768)
 })
 
 it.each(['', 'x', '0', '70000', '82 00'])('a port file that holds %j is ignored', async (text) => {

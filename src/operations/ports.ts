@@ -5,8 +5,10 @@
  * Invariant: an address that Airflow knows does not change unasked. If another program uses that port, the server does
  * not start.
  */
+import { randomInt } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { isMainThread } from 'node:worker_threads'
 import { embeddedOf, type OpenHub } from './open-hub.ts'
 import { writePrivateFile } from './private-files.ts'
 import { type RunFolder, runFolder } from './run-folder.ts'
@@ -14,6 +16,12 @@ import { type Observer, warn } from './observer.ts'
 
 const DEFAULT_PORT = 8200
 const LAST_PORT = 65_535
+
+/** Linux gives outgoing connections ports from 32768, macOS from 49152, and Kubernetes has its node ports from 30000. */
+const LASTING = { first: 14_000, count: 16_000 } as const
+
+/** The process id keeps commands that start at the same moment from choosing the same port. */
+let offset = isMainThread ? process.pid % LASTING.count : randomInt(LASTING.count)
 
 /**
  * The port for a server that is about to start. Warns if the environment shared another one's server until now, because
@@ -35,8 +43,9 @@ export function addressAt(port: number): string {
   return `http://127.0.0.1:${port}`
 }
 
-/** `named` is the port that the caller wants, if any. */
+/** `named` is the port that the caller wants, if any; 0 stands for any free one. */
 export async function portFor(hub: OpenHub, named?: number): Promise<number> {
+  if (named === 0) return lastingPorts(1)
   const known = named ?? readPort(hub.run)
   if (known !== undefined) return known
   const { first } = hub.stores
@@ -60,6 +69,22 @@ function readPort({ portFile }: RunFolder): number | undefined {
   if (!existsSync(portFile)) return undefined
   const text = readFileSync(portFile, 'utf8').trim()
   return /^[1-9]\d{0,4}$/.test(text) && Number(text) <= LAST_PORT ? Number(text) : undefined
+}
+
+/**
+ * The first of `count` free ports in a row, for a server that starts later or again. The system's own choice would not
+ * do: any outgoing connection may get that port while the server is down.
+ */
+export function lastingPorts(count: number): Promise<number> {
+  const from = LASTING.first + offset
+  offset = randomInt(LASTING.count)
+  return freePorts(count, from)
+}
+
+/** The first of `count` free ports in a row, at `from` or above. */
+export async function freePorts(count: number, from: number): Promise<number> {
+  const free = await Promise.all(Array.from({ length: count }, (_, index) => isFree(from + index)))
+  return free.every(Boolean) ? from : freePorts(count, from + count)
 }
 
 function isFree(port: number): Promise<boolean> {

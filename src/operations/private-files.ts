@@ -1,5 +1,16 @@
 /** Makes folders with mode 0700 and files with mode 0600, whatever the umask is. */
-import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname } from 'node:path'
 import { writeWhole } from './whole-files.ts'
 
 export function makePrivateFolder(path: string): void {
@@ -20,4 +31,19 @@ export function writePrivateFile(path: string, text: string): void {
     chmodSync(beside, 0o600)
     renameSync(beside, path)
   })
+}
+
+/** Writes the file whole and waits for the disk, so that a power cut cannot undo it. @throws {CommandError} */
+export function writeDurably(path: string, content: Buffer | string): void {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+  writeWhole(path, (beside) => {
+    writeFileSync(beside, content, { mode: 0o600, flush: true })
+    renameSync(beside, path)
+  })
+  const folder = openSync(dirname(path), 'r')
+  try {
+    fsyncSync(folder)
+  } finally {
+    closeSync(folder)
+  }
 }

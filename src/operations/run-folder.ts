@@ -13,7 +13,7 @@
  *     removed/                       the files that declared what `plenum remove` took out; no secret in them
  *     airflow.env                    Airflow's settings in environment dev; no secret in it
  *     airflow.<env>.env              the same for every other environment
- *     credentials/<env>/<role>/      role_id, secret_id (0600); for airflow also backend_kwargs.json (0600)
+ *     credentials/<env>/<role>/      role_id, secret_id (0600); for airflow also backend_kwargs.json, for a project service.json
  *
  * Folders are 0700 and files 0600, whatever the umask says.
  */

@@ -13,10 +13,11 @@ import {
   type RealFinding,
   type VerifyReport,
 } from '../verify/index.ts'
-import { airflowSettings, settingsFile, writtenKwargs } from './airflow-files.ts'
+import { airflowSettings, settingsFile, expectedKwargs } from './airflow-files.ts'
 import { type Observer, warn } from './observer.ts'
 import { type OpenHub, requireProject, shown } from './open-hub.ts'
 import { openClient, type Endpoint } from './endpoint.ts'
+import { warnOfEndings } from './renewal/warnings.ts'
 import { verifyWithCredentials } from './verify-roles.ts'
 import { withVault } from './with-vault.ts'
 
@@ -59,6 +60,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),
     async work(endpoint) {
+      await warnOfEndings(hub, access, endpoint.storeId, observer)
       const report = await verifyWithCredentials(hub, { access, endpoint, observer, key, project, signal })
       const real =
         python === undefined ? undefined : await compareWithReal(hub, { access, endpoint, python, report, key, signal })
@@ -110,7 +112,7 @@ async function compareOneRole(
   const { airflow, provider, asked, outcomes } = await askRealBackend({
     python,
     settings,
-    kwargs: writtenKwargs(hub, role),
+    kwargs: expectedKwargs(hub, role, settings),
     lookups,
     key,
     signal,

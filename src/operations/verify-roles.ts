@@ -1,9 +1,8 @@
 /** Verifies a hub with the credentials on this machine: each look-up is made as the role that makes it in practice. */
 import { accessSync, constants } from 'node:fs'
 import { type HubAccess, type HubRole, platformMethods, type PlatformLogin } from '../hub/index.ts'
-import { type FingerprintKey, sensitive } from '../sensitive/index.ts'
+import type { FingerprintKey } from '../sensitive/index.ts'
 import {
-  appRoleToken,
   health,
   lookupSecretId,
   noToken,
@@ -21,6 +20,8 @@ import { CommandError } from './failure.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 import { openClient, openOperator, type Endpoint } from './endpoint.ts'
 import { beginStep, type Observer } from './observer.ts'
+import { isRoleRevoked } from './revoking/guards.ts'
+import { tokensOf } from './role-login.ts'
 import { roleFiles } from './roles.ts'
 
 export interface VerificationOptions {
@@ -99,6 +100,7 @@ async function factsOf(
       settings,
       isItsRoleId: (await readRoleId(operator, access.authMount, role.name, signal)) === roleId,
       secretId: await lookupSecretId(operator, access.authMount, role.name, secretId, signal),
+      isRevoked: await isRoleRevoked(operator, role.name, signal),
     }
   } catch (error) {
     // Then only the answer to the role's login says whether its credentials work.
@@ -113,7 +115,7 @@ async function factsOf(
  * Says where a role can log in, if this machine has not what it logs in with. Only in an environment whose Airflow logs
  * in with the identity that its platform gives it: there no single machine has to have everything.
  */
-function elsewhereOf(
+export function elsewhereOf(
   hub: OpenHub,
   role: HubRole,
   { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
@@ -165,9 +167,8 @@ export function openAsRole(
       )
     return openClient(endpoint, platformToken({ mount, role: role.name, tokenFile, now: Date.now }))
   }
-  const { roleId, secretId } = credentials ?? requireCredentials(hub, role, endpoint.storeId)
   return openClient(
     endpoint,
-    appRoleToken({ mount: access.authMount, roleId: sensitive(roleId), secretId, now: Date.now }),
+    tokensOf(credentials ?? requireCredentials(hub, role, endpoint.storeId), access.authMount),
   )
 }

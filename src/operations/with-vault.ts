@@ -25,12 +25,14 @@ export interface VaultWork<T> {
   /**
    * Makes the client for a server that runs already. Default: the operator's client. May return one with fewer rights.
    */
-  readonly enter?: (endpoint: Endpoint) => VaultClient | undefined
+  readonly enter?: ((endpoint: Endpoint) => VaultClient | undefined) | undefined
+  /** Has the `VAULT_*` variables that count. Default: those of the process. */
+  readonly env?: NodeJS.ProcessEnv
   readonly work: (endpoint: Endpoint, client: VaultClient) => Promise<T>
 }
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, enter, work } = options
+  const { hub, enter, work, env } = options
   if (await mustStart(options)) {
     const embedded = await start(options)
     try {
@@ -39,8 +41,8 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
       await embedded.close()
     }
   }
-  const endpoint = await endpointOf(hub)
-  const client = enter?.(endpoint) ?? openOperator(hub, endpoint)
+  const endpoint = await endpointOf(hub, env)
+  const client = enter?.(endpoint) ?? openOperator(hub, endpoint, env)
   try {
     return await work(endpoint, client)
   } finally {
@@ -57,8 +59,12 @@ async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unk
 }
 
 /** Not if VAULT_ADDR is set, because then every command but `up` uses that Vault. */
-async function mustStart({ hub, needsFirst = false }: Omit<VaultWork<unknown>, 'work'>): Promise<boolean> {
-  const { VAULT_ADDR } = process.env
+async function mustStart({
+  hub,
+  needsFirst = false,
+  env = process.env,
+}: Omit<VaultWork<unknown>, 'work'>): Promise<boolean> {
+  const { VAULT_ADDR } = env
   if (hub.target.kind !== 'embedded' || (VAULT_ADDR !== undefined && VAULT_ADDR !== '')) return false
   if (needsFirst && hub.environment === hub.stores.first) return false
   return (await findRunning(hub.run)) === undefined

@@ -18,6 +18,7 @@ import {
   type ResolvedField,
   roleIdOf,
   SOURCE,
+  vaultRoles,
 } from '../hub/index.ts'
 import { type FingerprintKey, fingerprint, type Json, type Sensitive } from '../sensitive/index.ts'
 import { addressOf } from './address.ts'
@@ -38,7 +39,7 @@ export function desiredState(
     ...[...access.policies].map(([name, text]): Desired => {
       return { kind: 'policy', address: addressOf('policy', name), settings: { rules: text } }
     }),
-    ...access.roles.map((role): Desired => {
+    ...vaultRoles(access).map((role): Desired => {
       return { kind: 'role', address: addressOf('role', roleIdOf(placeOfRole(role))), settings: role.settings }
     }),
     ...resolved.map((one) => desiredEntry(hub, one, key)),

@@ -21,7 +21,7 @@
  * `version` is the newest version that Vault had; 0 when there was none, and for things without versions. `changes` are
  * in the order of the plan. New members may come; what is here keeps its meaning as long as `formatVersion` is 1. The
  * document holds no value and no fingerprint. Where teams have folders, a change may have a `place` (`ChangePlace`), and
- * a copy that has drifted has its `path`.
+ * a copy that has drifted has its `path`. In an environment with overrides, a change may have `origins` (`Origin`).
  */
 import type { Json } from '../sensitive/index.ts'
 import { idOf } from './address.ts'
@@ -40,6 +40,7 @@ export function planDocument(plan: Plan): Json {
       version: change.cas,
       fields: fieldList(change.fields),
       ...(change.place === undefined ? {} : { place: change.place }),
+      ...(change.origins === undefined ? {} : { origins: change.origins }),
     })),
     drifted: plan.drifted.map((drift) => ({
       ...thing(drift),

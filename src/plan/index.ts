@@ -37,8 +37,10 @@ export type {
   SettingsKind,
   Shadow,
 } from './plan.ts'
-export { type Paint, renderPlan, type RenderPlanOptions } from './render.ts'
+export { type Paint, renderPlan, renderRows, type RenderPlanOptions } from './render.ts'
 export { sameSettings } from './settings.ts'
 export { shadowsOf } from './shadow.ts'
 export { usedByOthers } from './used-by-others.ts'
 export { blockedRow, driftRow, missingRow, shadowRow } from './wording.ts'
+export { withOrigins } from './origins.ts'
+export { changeRow, type Row } from './wording.ts'

@@ -124,6 +124,17 @@ export type ChangePlace =
   | { readonly kind: 'copy'; readonly path: string; readonly from: string }
   | { readonly kind: 'surplus' | 'original'; readonly path: string }
 
+/** Where the value of a field is declared. */
+export type Origin = {
+  readonly field: string
+  /** The position of the entry or of its override: `plenum.yaml:12:7`. */
+  readonly at: string
+  /** The environment whose overrides these are. */
+  readonly overrides: string | null
+  /** `$NAME`, `generated` and so on. Null for a value that is written out. */
+  readonly reference: string | null
+}
+
 interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   readonly action: Action
   readonly kind: Kind
@@ -132,6 +143,8 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   readonly cas: number
   /** Default: the change is made to the original, at the path that its address stands for. */
   readonly place?: ChangePlace
+  /** Only in an environment with overrides. */
+  readonly origins?: readonly Origin[]
   readonly fields: readonly FieldChange[]
 }
 

@@ -35,7 +35,17 @@ const KIND_WIDTH = 'connection'.length
 /** Without a line break at the end. */
 export function renderPlan(plan: Plan, options: RenderPlanOptions): string {
   const { paint, all, now } = options
-  const groups = groupsOf(plan, now, all).filter(({ length }) => length > 0)
+  const last = isEmptyPlan(plan) ? nothingToDo(plan, paint) : paint.bold(summaryText(plan))
+  return renderRows(groupsOf(plan, now, all), last, options)
+}
+
+/** Aligned rows, and the `last` line below them. */
+export function renderRows(
+  rowGroups: readonly (readonly Row[])[],
+  last: string,
+  { paint, all }: Omit<RenderPlanOptions, 'now'>,
+): string {
+  const groups = rowGroups.filter(({ length }) => length > 0)
   const shown = groups.map((rows) => (all ? rows : rows.slice(0, MOST_LINES)))
   const width = shown.flat().reduce((most, { id }) => Math.min(WIDEST_ID, Math.max(most, visible(id).length)), 0)
   const blocks = shown.map((rows, index) => {
@@ -43,7 +53,6 @@ export function renderPlan(plan: Plan, options: RenderPlanOptions): string {
     const lines = rows.map((row, at) => rowText(row, width, paint, row.hint !== rows[at + 1]?.hint))
     return hidden === 0 ? lines : [...lines, paint.dim(`    … and ${hidden} more (--all shows them)`)]
   })
-  const last = isEmptyPlan(plan) ? nothingToDo(plan, paint) : paint.bold(summaryText(plan))
   return [...(blocks.length === 0 ? [] : [blocks.flat().join('\n'), '']), last].join('\n')
 }
 

@@ -7,9 +7,7 @@ import {
   type Blocked,
   type Change,
   type Drift,
-  type EntryKind,
   type FieldChange,
-  type ResourceKind,
   type Shadow,
 } from './plan.ts'
 
@@ -29,7 +27,7 @@ export interface Row {
 const MOST_FIELDS = 6
 
 export function changeRow(change: Change, all: boolean): Row {
-  const row = { ...named(change.address), hint: '', ...CHANGE_ROWS[change.action](change, all) }
+  const row = { ...named(change.address), hint: originsText(change), ...CHANGE_ROWS[change.action](change, all) }
   const { place } = change
   if (place === undefined || place.kind === 'original') return row
   if (place.kind === 'move')
@@ -38,17 +36,32 @@ export function changeRow(change: Change, all: boolean): Row {
   return { ...row, text, note: place.kind === 'copy' ? '' : row.note }
 }
 
+/** A line for each place: `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD)`. */
+function originsText({ origins = [] }: Change): string {
+  const lines = new Map<string, string[]>()
+  for (const { field, at, overrides, reference } of origins) {
+    const place = overrides === null ? at : `the overrides of ${overrides}, ${at}`
+    lines.set(place, [...(lines.get(place) ?? []), reference === null ? field : `${field} (${reference})`])
+  }
+  return [...lines].map(([place, fields]) => visible(`from ${place}: ${fields.join(', ')}`)).join('\n')
+}
+
 type ChangeRow = Omit<Row, 'kind' | 'id' | 'hint'>
 
 const CHANGE_ROWS: Readonly<Record<Change['action'], (change: Change, all: boolean) => ChangeRow>> = {
   create: ({ cas }) => ({ sign: '+', tone: 'good', text: '', note: cas > 0 ? `(version ${cas} was deleted)` : '' }),
-  update: ({ kind, cas, fields }, all) => {
-    const note = isVersioned(kind) ? `(version ${cas} -> ${cas + 1})` : ''
+  update: ({ cas, fields }, all) => {
+    const note = cas > 0 ? `(version ${cas} -> ${cas + 1})` : ''
     return { sign: '~', tone: 'warn', text: fieldsText(fields, all), note }
   },
-  mark: ({ cas, fields }) => ({ sign: '=', tone: 'dim', text: markText(fields), note: `(version ${cas})` }),
-  delete: ({ kind, cas }) => {
-    const note = isVersioned(kind) ? `(version ${cas}, can be undeleted)` : ''
+  mark: ({ cas, fields }) => ({
+    sign: '=',
+    tone: 'dim',
+    text: markText(fields),
+    note: cas > 0 ? `(version ${cas})` : '',
+  }),
+  delete: ({ cas }) => {
+    const note = cas > 0 ? `(version ${cas}, can be undeleted)` : ''
     return { sign: '-', tone: 'bad', text: 'no longer declared', note }
   },
 }
@@ -101,10 +114,6 @@ export function hiddenRow(address: ActualHidden['address']): Row {
 function named(address: ActualHidden['address']): { readonly kind: string; readonly id: string } {
   const colon = address.indexOf(':')
   return { kind: address.slice(0, colon), id: address.slice(colon + 1) }
-}
-
-function isVersioned(kind: ResourceKind): kind is EntryKind {
-  return kind === 'connection' || kind === 'variable' || kind === 'secret'
 }
 
 /** `password changed; extra.read_only added` */

@@ -156,8 +156,10 @@ class Driver {
   }
 
   async #quiet(): Promise<void> {
-    for (let n = 0; n < 2_000 && this.world.waiting.length > 0; n += 1) await this.#serve(0)
-    if (this.world.waiting.length > 0) this.world.violations.push('the requests never end')
+    // A pass can be between two requests, or behind its last one, when none waits.
+    const isAtWork = () => this.world.waiting.length > 0 || this.#busy.includes(true)
+    for (let n = 0; n < 2_000 && isAtWork(); n += 1) await this.#serve(0)
+    if (isAtWork()) this.world.violations.push('the requests never end')
   }
 }
 

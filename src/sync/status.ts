@@ -2,6 +2,7 @@
  * The state of a running sync, as a health answer and as Prometheus metrics: what was done, what waits for somebody,
  * the last success and the present trouble. It holds no names of objects and no values.
  */
+import { metricText as metric, type Series } from '../monitoring/exposition.ts'
 import { type Outcome, OUTCOME_KINDS, type OutcomeKind, isChange } from './outcome.ts'
 import type { SyncEvent } from './run.ts'
 import type { Trouble } from './trouble.ts'
@@ -86,25 +87,25 @@ export class SyncStatus {
     const counts = this.#counts()
     const success = this.#lastSuccess
     return [
-      metric('plenum_sync_up', 'gauge', '1 while both sides are reachable', [['', status === 'failing' ? 0 : 1]]),
+      metric('plenum_sync_up', 'gauge', '1 while both sides are reachable', [[{}, status === 'failing' ? 0 : 1]]),
       metric('plenum_sync_last_success_timestamp_seconds', 'gauge', 'start of the last complete pass', [
-        ['', success === undefined ? 0 : success / 1000],
+        [{}, success === undefined ? 0 : success / 1000],
       ]),
-      metric('plenum_sync_lag_seconds', 'gauge', 'age of the last complete pass', [['', lagSeconds ?? Number.NaN]]),
-      metric('plenum_sync_last_pass_seconds', 'gauge', 'duration of the last pass', [['', this.#lastPassMs / 1000]]),
+      metric('plenum_sync_lag_seconds', 'gauge', 'age of the last complete pass', [[{}, lagSeconds ?? Number.NaN]]),
+      metric('plenum_sync_last_pass_seconds', 'gauge', 'duration of the last pass', [[{}, this.#lastPassMs / 1000]]),
       metric(
         'plenum_sync_objects',
         'gauge',
         'objects by their last outcome',
-        OUTCOME_KINDS.map((kind) => [`outcome="${kind}"`, counts[kind]]),
+        OUTCOME_KINDS.map((kind) => [{ outcome: kind }, counts[kind]]),
       ),
       metric('plenum_sync_conflicts', 'gauge', 'objects that differ on both sides and wait for a decision', [
-        ['', counts.conflict],
+        [{}, counts.conflict],
       ]),
-      metric('plenum_sync_findings', 'gauge', 'rows that cannot be read or synced', [['', this.#findings]]),
+      metric('plenum_sync_findings', 'gauge', 'rows that cannot be read or synced', [[{}, this.#findings]]),
       metric('plenum_sync_passes_total', 'counter', 'complete passes', [
-        ['kind="changes"', this.#passes.changes],
-        ['kind="full"', this.#passes.full],
+        [{ kind: 'changes' }, this.#passes.changes],
+        [{ kind: 'full' }, this.#passes.full],
       ]),
       metric('plenum_sync_changes_total', 'counter', 'what was written', labelled('kind', this.#done)),
       metric('plenum_sync_errors_total', 'counter', 'failures by their code', labelled('code', this.#errors)),
@@ -122,13 +123,6 @@ function add<K>(counts: Map<K, number>, key: K): void {
   counts.set(key, (counts.get(key) ?? 0) + 1)
 }
 
-type Sample = readonly [labels: string, value: number]
-
-function labelled(name: string, counts: ReadonlyMap<string, number>): Sample[] {
-  return [...counts].map(([value, count]) => [`${name}="${value}"`, count])
-}
-
-function metric(name: string, type: 'gauge' | 'counter', help: string, samples: readonly Sample[]): string {
-  const lines = samples.map(([labels, value]) => `${name}${labels === '' ? '' : `{${labels}}`} ${value}\n`)
-  return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join('')}`
+function labelled(name: string, counts: ReadonlyMap<string, number>): Series[] {
+  return [...counts].map(([value, count]) => [{ [name]: value }, count])
 }

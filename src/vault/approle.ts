@@ -12,6 +12,8 @@ import { encodeFolder, encodeName } from './path.ts'
 export interface NewSecretId {
   readonly secretId: Sensitive<string>
   readonly accessor: string
+  /** 0: for ever. */
+  readonly ttlSeconds: number
 }
 
 export interface SecretIdInfo {
@@ -71,6 +73,17 @@ export async function readRoleId(
   return reply.status === 404 ? undefined : reply.body.at('data').at('role_id').string()
 }
 
+/** Logins with the old role-id fail from now on. */
+export async function writeRoleId(
+  client: VaultClient,
+  mount: string,
+  name: string,
+  roleId: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  await ask(client, 'POST', `${rolePath(mount, name)}/role-id`, { body: { role_id: roleId }, signal })
+}
+
 /**
  * After a lost answer this is not sent again, which could leave an unused secret-id behind, unless the cluster had no
  * active node. Throws 'vault-not-found' when there is no such role.
@@ -83,17 +96,24 @@ export async function generateSecretId(
     readonly metadata?: Readonly<Record<string, string>> | undefined
     /** A shorter life than the role gives it: `60s`. */
     readonly ttl?: string | undefined
+    /** The only addresses that may log in with it. */
+    readonly cidr?: string | undefined
     readonly signal?: AbortSignal | undefined
   } = {},
 ): Promise<NewSecretId> {
-  const { metadata, ttl, signal } = options
+  const { metadata, ttl, cidr, signal } = options
   const body = {
     ...(metadata === undefined ? {} : { metadata: JSON.stringify(metadata) }),
     ...(ttl === undefined ? {} : { ttl }),
+    ...(cidr === undefined ? {} : { cidr_list: cidr }),
   }
   const reply = await ask(client, 'POST', `${rolePath(mount, name)}/secret-id`, { body, signal, retry: 'checked' })
   const data = reply.body.at('data')
-  return { secretId: sensitive(data.at('secret_id').string()), accessor: data.at('secret_id_accessor').string() }
+  return {
+    secretId: sensitive(data.at('secret_id').string()),
+    accessor: data.at('secret_id_accessor').string(),
+    ttlSeconds: data.at('secret_id_ttl').optional()?.count() ?? 0,
+  }
 }
 
 /** Undefined when the role has no such secret-id (any more). A missing role is an error. */

@@ -1,4 +1,5 @@
 /** The configuration of an auth method such as Kubernetes or JWT. */
+import type { Json, Sensitive } from '../sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { encodeFolder } from './path.ts'
@@ -7,6 +8,16 @@ import { encodeFolder } from './path.ts'
 export async function isAuthConfigured(client: VaultClient, mount: string, signal?: AbortSignal): Promise<boolean> {
   const { status } = await ask(client, 'GET', `auth/${encodeFolder(mount)}/config`, { signal })
   return status !== 404
+}
+
+/** Replaces the whole configuration. */
+export async function writeAuthConfig(
+  client: VaultClient,
+  mount: string,
+  body: Sensitive<Json>,
+  signal?: AbortSignal,
+): Promise<void> {
+  await ask(client, 'POST', `auth/${encodeFolder(mount)}/config`, { body, signal })
 }
 
 /** The role that an OIDC method uses for a login that names none. */

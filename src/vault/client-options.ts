@@ -20,6 +20,8 @@ export interface VaultClientOptions {
   readonly tokens: TokenProvider
   /** Sent as X-Vault-Namespace. Default: none. */
   readonly namespace?: string | undefined
+  /** A parameter that goes with each read and login. Vault ignores it, and its audit log shows it. Default: none. */
+  readonly mark?: string | undefined
   /** PEM text of the CA or CAs that sign the server's certificate. They replace the built-in ones. */
   readonly caCert?: string | undefined
   /** PEM text; goes with `clientKey`. */
@@ -71,6 +73,11 @@ export type PlainVaultClientOptions = Omit<VaultClientOptions, 'address' | 'toke
 export interface VaultRequestOptions {
   /** The JSON body. A `Sensitive` one is also removed from the server's error texts. */
   readonly body?: Json | Sensitive<Json> | undefined
+  /**
+   * For a snapshot, which is no JSON: the bytes to send, or 'wanted' to get up to 1 GiB as `archive` of the answer. Such
+   * a request may take ten minutes, has no namespace, and needs a connection.
+   */
+  readonly archive?: Uint8Array | 'wanted' | undefined
   readonly query?: Readonly<Record<string, string>> | undefined
   /** When it aborts, the call rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined

@@ -385,6 +385,14 @@ describe('redirects', () => {
     await active.close()
   })
 
+  it('blames the node that it was sent to, not the one that answered', async () => {
+    const active = await startFakeVault(() => ({ status: 204 }))
+    const { connect } = await fake(() => ({ status: 307, headers: { location: active.address } }))
+    await active.close()
+    const { message } = await failure(connect({ maxRetries: 0 }).request('GET', 'a'))
+    expect(message).toMatch(/cannot reach the node that \S+ redirects to: .*api_addr/)
+  })
+
   it('does not follow a second one or one to another protocol', async () => {
     const { asked, connect } = await fake((one) => ({ status: 307, headers: { location: one.url } }))
     expect((await failure(connect().request('GET', 'a'))).message).toContain('redirects to')

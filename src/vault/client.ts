@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - The token and the body of a request go only to the server, never into an error or a log.
- * - An answer is JSON of at most `maxResponseBytes`; anything else is an error.
+ * - An answer is JSON of at most `maxResponseBytes`, or a snapshot that was asked for; anything else is an error.
  * - A write is sent again only when the first attempt is known to have changed nothing, or was answered with a 5xx. The
  *   Go client retries those too; `retry: false` turns that off.
  *
@@ -15,7 +15,7 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Pace } from '../concurrency/index.ts'
-import { exactJsonText, type Json, redactor, Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
 import { badSetting, parseAddress, parseUrl } from './address.ts'
 import type { PlainVaultClientOptions, VaultClientOptions, VaultRequestOptions } from './client-options.ts'
 import { Cluster } from './cluster.ts'
@@ -25,23 +25,11 @@ import { type VaultCall, type VaultEffect, VaultError, type VaultMethod } from '
 import { explainFailure } from './failures.ts'
 import { LocalCarrier } from './local.ts'
 import { CONNECTIONS, fixedPace } from './paces.ts'
-import { checkEncoded } from './path.ts'
+import { prepare, type Prepared, redactorFor, type Sender } from './prepared.ts'
 import { isSealed, isTooLarge, judgeAnswer, type Redact, type VaultAnswer } from './refusals.ts'
 import { isBeforeEffect, isLeaderless, isRetryable, isSettingUp, Patience, retryDelay } from './retry.ts'
 import { type LoginTransport, NO_TOKEN, type TokenProvider } from './token-providers.ts'
 import { type Answered, type Carrier, ExchangeError, Transport } from './transport.ts'
-
-/** A request, encoded once for all of its attempts. */
-interface Prepared extends Omit<VaultCall, 'address'> {
-  readonly verb: string
-  /** `?list=true`, or nothing. */
-  readonly query: string
-  readonly headers: Readonly<Record<string, string>>
-  readonly body: string | undefined
-  readonly secrets: () => Sensitive<string>[]
-  readonly retry: boolean | 'checked'
-  readonly exactNumbers: boolean
-}
 
 /** A request with the address of the node that it goes to. */
 type Addressed = Prepared & VaultCall
@@ -55,6 +43,7 @@ interface Attempted {
 const CONNECT_TIMEOUT_MS = 10_000
 /** How long to wait for one node when there are others to ask: a frozen node accepts requests and never answers. */
 const TURN_MS = 15_000
+const ARCHIVE_MS = 600_000
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 307, 308])
 
 export class VaultClient implements LoginTransport {
@@ -67,7 +56,7 @@ export class VaultClient implements LoginTransport {
   readonly #addressFrom: string | undefined
   readonly #addresses: readonly string[]
   readonly #tokens: TokenProvider
-  readonly #namespace: string | undefined
+  readonly #sender: Sender
   readonly #timeoutMs: number
   readonly #maxRetries: number
   readonly #maxResponseBytes: number
@@ -95,7 +84,10 @@ export class VaultClient implements LoginTransport {
       throw badSetting('clientCert', 'a client certificate and its key go together: give both or neither')
     }
     this.pace = options.pace ?? fixedPace(atLeast('connections', options.connections ?? CONNECTIONS, 1))
-    this.#namespace = options.namespace === '' ? undefined : options.namespace
+    this.#sender = {
+      namespace: options.namespace === '' ? undefined : options.namespace,
+      mark: options.mark === undefined ? {} : { [options.mark]: '' },
+    }
     this.#timeoutMs = atLeast('timeoutMs', options.timeoutMs ?? 60_000, 0)
     this.#maxRetries = atLeast('maxRetries', options.maxRetries ?? 2, 0)
     this.#maxResponseBytes = atLeast('maxResponseBytes', options.maxResponseBytes ?? 32 * 1024 * 1024, 1)
@@ -130,8 +122,8 @@ export class VaultClient implements LoginTransport {
    * every proxy lets through.
    */
   async request(method: VaultMethod, path: string, options: VaultRequestOptions = {}): Promise<VaultAnswer> {
-    const prepared = this.#prepare(method, path, options)
-    const deadline = new Deadline(this.#timeoutMs, options.signal, this.#now())
+    const prepared = prepare(this.#sender, method, path, options)
+    const deadline = new Deadline(this.#timeFor(prepared), options.signal, this.#now())
     try {
       const token = await this.#currentToken(prepared, deadline)
       const first = await this.#attempt(prepared, token, deadline)
@@ -147,7 +139,9 @@ export class VaultClient implements LoginTransport {
    * Sends a POST without a token, to log in. No caller can abort it, because several callers may wait for one login.
    */
   async login(path: string, body: Sensitive<Json>): Promise<VaultAnswer> {
-    const prepared = this.#prepare('POST', path, { body })
+    const prepared = prepare(this.#sender, 'POST', path, {
+      body: sensitive<Json>(Object.assign({}, body.reveal(), this.#sender.mark)),
+    })
     const deadline = new Deadline(this.#timeoutMs, undefined, this.#now())
     try {
       return judge(prepared, NO_TOKEN, await this.#attempt(prepared, NO_TOKEN, deadline))
@@ -161,29 +155,8 @@ export class VaultClient implements LoginTransport {
     await this.#carrier.close()
   }
 
-  #prepare(method: VaultMethod, path: string, options: VaultRequestOptions): Prepared {
-    checkEncoded(path)
-    const query = new URLSearchParams({ ...options.query, ...(method === 'LIST' ? { list: 'true' } : {}) })
-    const { body } = options
-    const json = body instanceof Sensitive ? body.reveal() : body
-    const defaultType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json'
-    return {
-      method,
-      path,
-      verb: method === 'LIST' ? 'GET' : method,
-      query: query.size === 0 ? '' : `?${query.toString()}`,
-      headers: {
-        'x-vault-request': 'true',
-        'user-agent': 'plenum',
-        ...(this.#namespace === undefined ? {} : { 'x-vault-namespace': this.#namespace }),
-        ...(json === undefined ? {} : { 'content-type': options.contentType ?? defaultType }),
-        ...(options.wrapSeconds === undefined ? {} : { 'x-vault-wrap-ttl': `${options.wrapSeconds}s` }),
-      },
-      body: json === undefined ? undefined : exactJsonText(json),
-      secrets: () => (body instanceof Sensitive ? stringsIn(body.reveal()) : []),
-      retry: options.retry ?? true,
-      exactNumbers: options.exactNumbers ?? false,
-    }
+  #timeFor({ archive }: Partial<Prepared>): number {
+    return archive === undefined ? this.#timeoutMs : Math.max(this.#timeoutMs, ARCHIVE_MS)
   }
 
   async #currentToken(prepared: Prepared, deadline: Deadline): Promise<Sensitive<string>> {
@@ -211,7 +184,10 @@ export class VaultClient implements LoginTransport {
       const call = { ...prepared, address }
       const arrivesIn = this.#sharesCluster ? this.#cluster.arrivesIn(call, this.#now()) : 0
       if (arrivesIn > 0 && (await this.#isBehind(call, deadline))) await this.#wait(arrivesIn, call, deadline, effect)
-      const turn = this.#addresses.length === 1 ? deadline : new Deadline(TURN_MS, deadline.signal, this.#now())
+      const turn =
+        this.#addresses.length === 1 || call.archive !== undefined
+          ? deadline
+          : new Deadline(TURN_MS, deadline.signal, this.#now())
       let delay: number | undefined
       let isRedirected = false
       try {
@@ -244,7 +220,7 @@ export class VaultClient implements LoginTransport {
         // A standby that redirects to the active node may already have passed the request on to it.
         const harmless = reads || (!isRedirected && isHarmless(error))
         if (!harmless) effect = 'unknown'
-        const failure = this.#failed(call, deadline, error, effect, redactorFor(prepared, token))
+        const failure = this.#failed(call, deadline, error, { effect, isRedirected }, redactorFor(prepared, token))
         const again = harmless || (isHarmless(error) && prepared.retry !== false)
         if (failure.elsewhere && again && others > 0) {
           others -= 1
@@ -332,12 +308,13 @@ export class VaultClient implements LoginTransport {
       path: `${url.pathname}${url.search}`,
       headers: { ...prepared.headers, ...this.#cluster.headers, ...(clear === '' ? {} : { 'x-vault-token': clear }) },
       body: prepared.body,
+      archive: prepared.archive,
       signal,
     })
     this.#cluster.saw(answered.index)
     if (answered.status < 300) this.#cluster.wrote(prepared, this.#now())
     if (answered.status === 429) this.pace.refused()
-    else this.pace.answered(answered.ms)
+    else if (prepared.archive === undefined) this.pace.answered(answered.ms)
     return answered
   }
 
@@ -346,7 +323,7 @@ export class VaultClient implements LoginTransport {
     call: Addressed,
     deadline: Deadline,
     error: ExchangeError,
-    effect: VaultEffect,
+    { effect, isRedirected }: { readonly effect: VaultEffect; readonly isRedirected: boolean },
     redact: Redact,
   ): { error: unknown; retryable: boolean; elsewhere: boolean } {
     const where = `${call.method} ${call.path}`
@@ -357,11 +334,15 @@ export class VaultClient implements LoginTransport {
     if (error.kind === 'aborted')
       return { error: this.#ended(call, deadline, effect, error.cause), retryable: false, elsewhere: false }
     if (error.kind === 'too-large') {
-      const text = `${where}: the answer is larger than ${this.#maxResponseBytes} bytes and was dropped; raise maxResponseBytes if it should be`
+      const text =
+        call.archive === 'wanted'
+          ? `${where}: the snapshot is larger than 1 GiB`
+          : `${where}: the answer is larger than ${this.#maxResponseBytes} bytes and was dropped; raise maxResponseBytes if it should be`
       return { error: new VaultError('vault-too-large', text, call, { effect }), retryable: false, elsewhere: false }
     }
-    const failure = explainFailure(error.cause, error.sent, this.#addressFrom)
-    const text = redact(`${where}: cannot reach Vault at ${call.address}: ${failure.text}`)
+    const failure = explainFailure(error.cause, error.sent, isRedirected ? "that node's api_addr" : this.#addressFrom)
+    const node = isRedirected ? `the node that ${call.address} redirects to` : `Vault at ${call.address}`
+    const text = redact(`${where}: cannot reach ${node}: ${failure.text}`)
     const { code, retryable } = failure
     const told = new VaultError(code, text, call, { effect, cause: error.cause })
     // The refused certificate belongs to one node; another may have a good one.
@@ -376,32 +357,19 @@ export class VaultClient implements LoginTransport {
       effect === 'unknown'
         ? 'it may have been done: read before writing again'
         : 'raise VAULT_CLIENT_TIMEOUT or try again'
-    const text = `${call.method} ${call.path}: no answer from ${call.address} within ${this.#timeoutMs} ms; ${advice}`
+    const text = `${call.method} ${call.path}: no answer from ${call.address} within ${this.#timeFor(call)} ms; ${advice}`
     return new VaultError('vault-timeout', text, call, { effect })
   }
 }
 
 function judge(prepared: Prepared, token: Sensitive<string>, attempted: Attempted): VaultAnswer {
   const { call, answered, effect } = attempted
+  if (answered.archive !== undefined) return { status: answered.status, body: null, archive: answered.archive }
   return judgeAnswer(answered, call, effect, redactorFor(prepared, token), prepared.exactNumbers)
-}
-
-/** Builds the redactor only when there is a text to redact: most answers have none. */
-function redactorFor(prepared: Prepared, token: Sensitive<string>): Redact {
-  let redact: Redact | undefined
-  return (text, longest) => {
-    redact ??= redactor([token, ...prepared.secrets()])
-    return redact(text, longest)
-  }
 }
 
 function isHarmless(error: ExchangeError): boolean {
   return error.kind === 'failed' ? explainFailure(error.cause, error.sent).beforeEffect : !error.sent
-}
-
-function stringsIn(value: Json): Sensitive<string>[] {
-  if (typeof value === 'string') return [sensitive(value)]
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : []
 }
 
 function atLeast(setting: string, value: number, least: number): number {

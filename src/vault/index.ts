@@ -24,8 +24,9 @@ export {
   readRoleId,
   type SecretIdInfo,
   writeRole,
+  writeRoleId,
 } from './approle.ts'
-export { isAuthConfigured, readDefaultRole } from './auth-config.ts'
+export { isAuthConfigured, readDefaultRole, writeAuthConfig } from './auth-config.ts'
 export { type CertificateFiles, type ClientCertificates, readCertificates } from './certificates.ts'
 export { Cluster } from './cluster.ts'
 export type { LocalServer } from './local.ts'
@@ -71,12 +72,14 @@ export {
   type SecretData,
   type SecretMetadata,
   type SecretRead,
+  type SecretSettings,
   type SecretVersion,
   type SecretVersions,
   undeleteSecretVersion,
   writeCustomMetadata,
   writeSecret,
 } from './kv2.ts'
+export { readVersions, writeSecretSettings } from './kv2-history.ts'
 export { listSecretVersions, patchSecret, readSubkeys } from './kv2-unread.ts'
 export { againAfterLostAnswer, isLostAnswer } from './lost-answer.ts'
 export {
@@ -84,11 +87,25 @@ export {
   type LoginResult,
   type LoginTransport,
   loginAppRole,
+  loginUser,
   type PlatformCredentials,
 } from './login.ts'
 export { encodePath } from './path.ts'
 export type { VaultAnswer } from './refusals.ts'
-export { type InitialKeys, initialize, type SealStatus, sealStatus, unseal } from './seal.ts'
+export { joinRaft, type RaftMember, readLeader, readRaftMembers } from './raft.ts'
+export { generateRoot, listRootTokens } from './root-token.ts'
+export { enableAuditDevice, listAuditDevices, type RateLimit, readRateLimit, writeRateLimit } from './safeguards.ts'
+export {
+  type InitialKeys,
+  initialize,
+  type KeySplit,
+  makeRecoveryKeys,
+  type SealStatus,
+  sealStatus,
+  unseal,
+} from './seal.ts'
+export { openSecrets, type ServiceField, type ServiceOptions, type ServiceSecrets } from './service.ts'
+export { restoreSnapshot, saveSnapshot } from './snapshot.ts'
 export { type AuditDeviceHealth, type ServerStatus, serverStatus } from './server-status.ts'
 export {
   type AuthMountInfo,
@@ -107,6 +124,7 @@ export {
   readMounts,
   readPolicy,
   type VaultHealth,
+  serverTime,
   writePolicy,
 } from './sys.ts'
 export { createChildToken, lookupSelf, revokeSelf, type TokenInfo } from './token.ts'
@@ -123,3 +141,4 @@ export {
 export { Relay, type Relayed } from './relay.ts'
 export { deleteUser, listUsers, readUserPolicies, revokeLogins, type UserPlace, writeUser } from './userpass.ts'
 export { wrapData, type Wrapped } from './wrapping.ts'
+export { listAccessors, policiesOfAccessor, revokeAccessor } from './accessors.ts'

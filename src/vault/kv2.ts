@@ -63,6 +63,15 @@ export interface SecretVersion {
 export interface SecretVersions extends SecretMetadata {
   /** The oldest first. */
   readonly versions: readonly SecretVersion[]
+  /** Those that the secret has of its own. Not there when its mount decides all. */
+  readonly settings?: SecretSettings
+}
+
+export interface SecretSettings {
+  readonly maxVersions?: number
+  readonly casRequired?: boolean
+  /** A duration: `720h0m0s`. */
+  readonly deleteVersionAfter?: string
 }
 
 export interface ReadSecretOptions {
@@ -288,7 +297,7 @@ export async function readSecretVersions(
 export function decodeVersions(data: Field): SecretVersions {
   const versions = data.at('versions')
   const decoded = Object.keys(versions.record()).map((name) => decodeVersion(name, versions.at(name)))
-  return { ...decodeMetadata(data), versions: decoded.sort((a, b) => a.version - b.version) }
+  return { ...decodeMetadata(data), ...decodeSettings(data), versions: decoded.sort((a, b) => a.version - b.version) }
 }
 
 /** Returns the direct children of a folder (`''`: of the mount). Names of folders end with `/`. */
@@ -352,6 +361,17 @@ function decodeMetadata(data: Field): SecretMetadata {
     updatedAt: data.at('updated_time').time(),
     customMetadata: data.at('custom_metadata').stringMap(),
   }
+}
+
+function decodeSettings(data: Field): Pick<SecretVersions, 'settings'> {
+  const maxVersions = data.at('max_versions').optional()?.count() ?? 0
+  const deleteVersionAfter = data.at('delete_version_after').optional()?.string() ?? '0s'
+  const settings = {
+    ...(maxVersions === 0 ? {} : { maxVersions }),
+    ...(data.at('cas_required').optional()?.boolean() === true ? { casRequired: true } : {}),
+    ...(deleteVersionAfter === '0s' ? {} : { deleteVersionAfter }),
+  }
+  return Object.keys(settings).length === 0 ? {} : { settings }
 }
 
 function decodeVersion(name: string, version: Field): SecretVersion {

@@ -4,7 +4,7 @@
  */
 import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
 import { Field } from './decode.ts'
-import { encodeFolder } from './path.ts'
+import { encodeFolder, encodeName } from './path.ts'
 import type { VaultAnswer } from './refusals.ts'
 
 /** All that a token provider needs to log in: a POST without a token. `VaultClient` implements it. */
@@ -55,8 +55,22 @@ export async function loginPlatform(
   return logIn(transport, mount, sensitive<Json>({ role, jwt: jwt.reveal() }))
 }
 
-async function logIn(transport: LoginTransport, mount: string, body: Sensitive<Json>): Promise<LoginResult> {
-  const path = `auth/${encodeFolder(mount)}/login`
+/** A wrong name or password is a VaultError 'vault-bad-request'; a user who is locked out gets 'vault-denied'. */
+export async function loginUser(
+  transport: LoginTransport,
+  { mount, name }: { readonly mount: string; readonly name: string },
+  password: Sensitive<string>,
+): Promise<LoginResult> {
+  return logIn(transport, mount, sensitive<Json>({ password: password.reveal() }), `login/${encodeName(name)}`)
+}
+
+async function logIn(
+  transport: LoginTransport,
+  mount: string,
+  body: Sensitive<Json>,
+  below = 'login',
+): Promise<LoginResult> {
+  const path = `auth/${encodeFolder(mount)}/${below}`
   const answer = await transport.login(path, body)
   const auth = new Field(answer.body, { method: 'POST', path, address: transport.address }).at('auth')
   const token = auth.at('client_token').string()

@@ -7,6 +7,8 @@ import { type Json, parseExactJson } from '../sensitive/index.ts'
 import { type VaultCall, type VaultEffect, VaultError, type VaultErrorCode } from './errors.ts'
 
 export interface VaultAnswer {
+  /** Only if the request wanted one. */
+  readonly archive?: Buffer
   readonly status: number
   /** The whole body as JSON, mostly Vault's envelope (`{ data, … }`). Null for an empty body. */
   readonly body: Json

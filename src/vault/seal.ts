@@ -1,4 +1,4 @@
-/** Initialises and unseals a Vault. These requests need no token, and work while the Vault is sealed. */
+/** Initialises and unseals a Vault. All requests but one need no token, and work while the Vault is sealed. */
 import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
@@ -16,6 +16,13 @@ export interface SealStatus {
   readonly progress: number
   readonly version: string
   readonly storageType: string | undefined
+  /** Undefined while sealed. A restored snapshot brings its own. */
+  readonly clusterId?: string | undefined
+}
+
+export interface KeySplit {
+  readonly shares: number
+  readonly threshold: number
 }
 
 export interface InitialKeys {
@@ -31,19 +38,34 @@ export async function sealStatus(client: VaultClient, signal?: AbortSignal): Pro
 
 /**
  * Works once in the life of a Vault; later calls throw 'vault-bad-request'. So it is not sent again when the answer is
- * lost: the keys are lost with it.
+ * lost: the keys are lost with it. A Vault that unseals itself needs `recovery`, and gives recovery keys.
  */
 export async function initialize(
   client: VaultClient,
-  options: { readonly shares: number; readonly threshold: number },
+  { shares, threshold, recovery = false }: KeySplit & { readonly recovery?: boolean },
   signal?: AbortSignal,
 ): Promise<InitialKeys> {
-  const body = { secret_shares: options.shares, secret_threshold: options.threshold }
+  const body = recovery
+    ? { recovery_shares: shares, recovery_threshold: threshold }
+    : { secret_shares: shares, secret_threshold: threshold }
   const reply = await ask(client, 'POST', 'sys/init', { body, signal, retry: false })
   return {
-    keys: reply.body.at('keys').strings().map(sensitive),
+    keys: reply.body
+      .at(recovery ? 'recovery_keys' : 'keys')
+      .strings()
+      .map(sensitive),
     rootToken: sensitive(reply.body.at('root_token').string()),
   }
+}
+
+/** For an OpenBao that initialised itself, and so has none. Needs an administrator's token. */
+export async function makeRecoveryKeys(
+  client: VaultClient,
+  { shares, threshold }: KeySplit,
+): Promise<Sensitive<string>[]> {
+  const body = { secret_shares: shares, secret_threshold: threshold }
+  const reply = await ask(client, 'POST', 'sys/rotate/recovery/init', { body, retry: false })
+  return reply.body.at('data').at('keys').strings().map(sensitive)
 }
 
 /** Gives one key share (hexadecimal or base64). Below the threshold the status comes back still sealed. */
@@ -62,6 +84,7 @@ function decodeStatus(body: Field): SealStatus {
     shares: body.at('n').count(),
     progress: body.at('progress').count(),
     version: body.at('version').string(),
+    clusterId: body.at('cluster_id').optional()?.string(),
     storageType: body.at('storage_type').optional()?.string(),
   }
 }

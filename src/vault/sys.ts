@@ -4,7 +4,7 @@
  * Paths of mounts are given without the slash at the end or with it; the tables that come back have it, as Vault
  * writes them.
  *
- * Left out: tuning, remounting, disabling, audit devices, quotas.
+ * Left out: tuning, remounting, disabling. Audit devices and quotas are in `safeguards.ts`.
  */
 import type { Json } from '../sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
@@ -38,6 +38,8 @@ export interface EnableOptions {
   readonly description?: string | undefined
   /** `2160h`, or seconds. Longer times that its roles ask for are cut to this. */
   readonly maxLeaseTtl?: string | number | undefined
+  /** Whether pages for signing in may see the auth method without a token. Default false. */
+  readonly isListed?: boolean | undefined
 }
 
 export interface EnableEngineOptions extends EnableOptions {
@@ -67,6 +69,15 @@ export async function health(client: VaultClient, signal?: AbortSignal): Promise
     standby: body.at('standby').boolean(),
     version: body.at('version').string(),
   }
+}
+
+/** The server's own clock in Unix ms, exact to a second. */
+export async function serverTime(client: VaultClient, signal?: AbortSignal): Promise<number> {
+  const { body } = await ask(client, 'GET', 'sys/health', {
+    query: { standbyok: 'true', perfstandbyok: 'true' },
+    signal,
+  })
+  return body.at('server_time_utc').count() * 1000
 }
 
 /**
@@ -143,9 +154,12 @@ export async function enableAuth(
   options: EnableOptions,
   signal?: AbortSignal,
 ): Promise<void> {
-  const { type, description = '', maxLeaseTtl } = options
-  const config = maxLeaseTtl === undefined ? {} : { config: { max_lease_ttl: maxLeaseTtl } }
-  const body = { type, description, ...config }
+  const { type, description = '', maxLeaseTtl, isListed = false } = options
+  const config = {
+    ...(maxLeaseTtl === undefined ? {} : { max_lease_ttl: maxLeaseTtl }),
+    ...(isListed ? { listing_visibility: 'unauth' } : {}),
+  }
+  const body = { type, description, ...(Object.keys(config).length === 0 ? {} : { config }) }
   await ask(client, 'POST', `sys/auth/${encodeFolder(path)}`, { body, signal, retry: 'checked' })
 }
 
@@ -213,4 +227,14 @@ function description(mount: Field): string {
 
 function decodeTable<T>(data: Field, decode: (mount: Field) => T): Map<string, T> {
   return new Map(Object.keys(data.record()).map((path) => [path, decode(data.at(path))]))
+}
+
+/** The accessors of all engines and auth methods. Another Vault has others, unless it is a restored copy. */
+export async function readMountAccessors(client: VaultClient, signal?: AbortSignal): Promise<Set<string>> {
+  const accessors = new Set<string>()
+  for (const path of ['sys/mounts', 'sys/auth']) {
+    const mounts = (await ask(client, 'GET', path, { signal })).body.at('data')
+    for (const name of Object.keys(mounts.record())) accessors.add(mounts.at(name).at('accessor').string())
+  }
+  return accessors
 }

@@ -7,6 +7,7 @@ import type { JsonRecord } from './decode.ts'
 export interface TokenInfo {
   readonly accessor: string
   readonly displayName: string
+  /** With those of its entity and groups. */
   readonly policies: readonly string[]
   /** `service` or `batch`. */
   readonly type: string
@@ -25,7 +26,7 @@ export async function lookupSelf(client: VaultClient, signal?: AbortSignal): Pro
   return {
     accessor: data.at('accessor').string(),
     displayName: data.at('display_name').string(),
-    policies: data.at('policies').strings(),
+    policies: [...data.at('policies').strings(), ...(data.at('identity_policies').optional()?.strings() ?? [])],
     type: data.at('type').string(),
     ttlSeconds: data.at('ttl').count(),
     expiresAt: data.at('expire_time').optional()?.time(),

@@ -9,6 +9,9 @@
  */
 import type { Agent, Dispatcher } from 'undici'
 
+/** Takes the place of `maxResponseBytes` for a snapshot. */
+const LARGEST_ARCHIVE = 1024 ** 3
+
 export interface TransportOptions {
   readonly connections: number
   /** Longest wait for a connection including its TLS handshake, in ms. */
@@ -31,6 +34,8 @@ export interface Exchange {
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | undefined
+  /** As in `VaultRequestOptions`. */
+  readonly archive?: Uint8Array | 'wanted' | undefined
   readonly signal: AbortSignal
 }
 
@@ -47,6 +52,8 @@ export interface Answered {
   /** `X-Vault-Index`. */
   readonly index: string | undefined
   readonly text: string
+  /** In place of the text, when an archive was wanted and the status is 200. */
+  readonly archive?: Buffer
   /** Time from sending on an open connection to the whole answer. */
   readonly ms: number
 }
@@ -76,10 +83,13 @@ export class Transport implements Carrier {
     this.#agent ??= openAgent(this.#options)
     const agent = await this.#agent
     return new Promise((resolve, reject) => {
-      const handler = new ExchangeHandler(exchange.signal, this.#options, resolve, reject)
+      const handler = new ExchangeHandler(exchange, this.#options, resolve, reject)
       if (handler.settled) return
-      const { origin, path, method, headers } = exchange
-      agent.dispatch({ origin, path, method, headers, body: exchange.body ?? null }, handler)
+      const { origin, path, method, headers, archive } = exchange
+      agent.dispatch(
+        { origin, path, method, headers, body: archive instanceof Uint8Array ? archive : (exchange.body ?? null) },
+        handler,
+      )
     })
   }
 
@@ -115,6 +125,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
   settled = false
   readonly #signal: AbortSignal
   readonly #maxBytes: number
+  readonly #wantsArchive: boolean
   readonly #now: () => number
   readonly #resolve: (answered: Answered) => void
   readonly #reject: (error: ExchangeError) => void
@@ -127,13 +138,14 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
   #bytes = 0
 
   constructor(
-    signal: AbortSignal,
+    { signal, archive }: Exchange,
     { maxResponseBytes, now }: Pick<TransportOptions, 'maxResponseBytes' | 'now'>,
     resolve: (answered: Answered) => void,
     reject: (error: ExchangeError) => void,
   ) {
     this.#signal = signal
-    this.#maxBytes = maxResponseBytes
+    this.#wantsArchive = archive === 'wanted'
+    this.#maxBytes = this.#wantsArchive ? LARGEST_ARCHIVE : maxResponseBytes
     this.#now = now
     this.#resolve = resolve
     this.#reject = reject
@@ -166,12 +178,13 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
 
   onResponseEnd(): void {
     if (!this.#settle()) return
+    const bytes = Buffer.concat(this.#chunks, this.#bytes)
     this.#resolve({
       status: this.#status,
       retryAfter: first(this.#headers['retry-after']),
       location: first(this.#headers['location']),
       index: first(this.#headers['x-vault-index']),
-      text: Buffer.concat(this.#chunks, this.#bytes).toString('utf8'),
+      ...(this.#wantsArchive && this.#status === 200 ? { text: '', archive: bytes } : { text: bytes.toString('utf8') }),
       ms: this.#now() - this.#sentAt,
     })
   }

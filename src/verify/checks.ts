@@ -29,7 +29,7 @@ import { deniedHint, missingHint } from './hints.ts'
  * A name that nobody declares. Vault must answer it with a 404. After a 403 Airflow's backend raises an error instead,
  * and Airflow does not get secrets that it would find elsewhere.
  */
-const NO_SUCH = 'plenum-verify-no-such-entry'
+export const NO_SUCH = 'plenum-verify-no-such-entry'
 
 export interface Check {
   readonly role: HubRole

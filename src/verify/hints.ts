@@ -13,5 +13,5 @@ export function missingHint(external: boolean): string {
  * `--overwrite`.
  */
 export function deniedHint(role: string): string {
-  return `policy or role ${role} is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed`
+  return `policy or role ${role} is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed; a revocation stays until it is lifted`
 }

@@ -14,6 +14,8 @@ export interface RoleFacts {
   readonly isItsRoleId: boolean
   /** Undefined: Vault does not have it any more. */
   readonly secretId: SecretIdInfo | undefined
+  /** By `plenum revoke`. Default false. */
+  readonly isRevoked?: boolean
 }
 
 export interface RefusedLogin {
@@ -29,6 +31,7 @@ export function explainRefusedLogin(
   { code, errors }: Pick<VaultError, 'code' | 'errors'>,
   facts: RoleFacts | undefined,
 ): RefusedLogin | undefined {
+  if (facts?.isRevoked === true) return { text: 'it is revoked, see `plenum revoke`', wantsNewCredentials: false }
   if (code === 'vault-denied') return { text: explainDenial(facts), wantsNewCredentials: false }
   if (code !== 'vault-bad-request') return undefined
   if (errors.some((text) => text.includes('source address')))

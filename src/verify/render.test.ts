@@ -39,7 +39,7 @@ describe('a report', () => {
   it('says what was asked, what came and what to do', () => {
     expect(renderVerify(report([lookup({ kind: 'denied' }), lookup(resolved, 'b')]), paint).split('\n')).toEqual([
       `x connection  project_trading_ibkr  403 on ${request} as role plenum-h-airflow`,
-      `${' '.repeat(36)}policy or role plenum-h-airflow is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed`,
+      `${' '.repeat(36)}policy or role plenum-h-airflow is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed; a revocation stays until it is lifted`,
       '1 of 2 look-ups resolve as Airflow makes them (provider 4.8, role airflow)',
     ])
   })

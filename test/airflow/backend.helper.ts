@@ -9,6 +9,7 @@ import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
 import { startChild } from './child.helper.ts'
 
 export interface Backend {
+  readonly pid: number
   /** Returns the value in the form of found.py, `null` for none. Ask one question at a time. */
   ask(kind: 'connection' | 'variable', id: string): Promise<Json>
   stop(): Promise<void>
@@ -34,6 +35,7 @@ export async function startBackend(
   const { backend } = (await next()) as { readonly backend: string }
   if (backend !== 'VaultBackend') throw new Error(`the first secrets backend of Airflow ${line} is ${backend}`)
   return {
+    pid: Number(child.process.pid),
     ask(kind, id) {
       child.process.stdin.write(`${JSON.stringify({ kind, id })}\n`)
       return next()

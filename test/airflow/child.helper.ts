@@ -3,7 +3,6 @@
  * also when the test's own process ends early.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
-import { createServer } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 
@@ -67,19 +66,6 @@ export function startChild(command: string, args: readonly string[], options: Ch
       return status
     },
   }
-}
-
-/** A port that was free a moment ago. */
-export async function freePort(): Promise<number> {
-  const server = createServer()
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject)
-    server.listen(0, '127.0.0.1', resolve)
-  })
-  const address = server.address()
-  await new Promise((resolve) => server.close(resolve))
-  if (address === null || typeof address === 'string') throw new Error('no port')
-  return address.port
 }
 
 /** Asks again until there is an answer. `undefined` when `timeoutMs` have passed without. */

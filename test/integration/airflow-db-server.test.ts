@@ -83,14 +83,14 @@ describe('a server', () => {
     for (const [engine, at] of servers()) {
       const dsn = await at.make(createTables(engine, '3.3') + ordinaryRows(engine))
       const target = parseDsn(sensitive(dsn))
-      const database = await openAirflowDatabase({ target, access: 'read', timeoutMs: 400 })
+      const database = await openAirflowDatabase({ target, access: 'read', timeoutMs: 1500 })
       const lock =
         engine === 'postgres'
-          ? 'BEGIN; LOCK TABLE connection IN ACCESS EXCLUSIVE MODE; SELECT pg_sleep(1.5)'
-          : 'LOCK TABLES connection WRITE; SELECT SLEEP(1.5)'
+          ? 'BEGIN; LOCK TABLE connection IN ACCESS EXCLUSIVE MODE; SELECT pg_sleep(4)'
+          : 'LOCK TABLES connection WRITE; SELECT SLEEP(4)'
       const held = at.query(dsn, lock)
-      await new Promise((resolve) => setTimeout(resolve, 200))
-      await expect(rowsOf(database)).rejects.toMatchObject({ code: 'import-database-timeout' })
+      // A read still succeeds until the other connection has its lock.
+      await expect.poll(() => rowsOf(database).catch((error) => error.code)).toBe('import-database-timeout')
       await held
       expect(await rowsOf(database)).toHaveLength(6)
       await database.close()
@@ -206,7 +206,7 @@ describe('PostgreSQL alone', () => {
       told += 1
     })
     const isTold = async (count: number): Promise<void> => {
-      await expect.poll(() => told, { timeout: 5000 }).toBe(count)
+      await expect.poll(() => told).toBe(count)
     }
     await at.query(dsn, "UPDATE connection SET login = 'x'")
     await isTold(1)
@@ -217,7 +217,7 @@ describe('PostgreSQL alone', () => {
       'postgres',
       `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '${name}' AND query LIKE 'LISTEN%'`,
     )
-    await expect.poll(() => told, { timeout: 5000 }).toBeGreaterThan(2)
+    await expect.poll(() => told).toBeGreaterThan(2)
     await rowsOf(database)
     const before = told
     await at.query(dsn, "UPDATE variable SET val = 'y'")

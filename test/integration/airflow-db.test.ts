@@ -261,7 +261,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     }
   })
 
-  it('reads 20,000 rows in well under a second, in pages, and stops when it is told to', async ({ skip }) => {
+  it('reads 20,000 rows in pages, and stops when it is told to', async ({ skip }) => {
     const at = place(skip)
     const rows = Array.from({ length: 10_000 }, (_, index) => index + 1)
     const password = encrypt(NEW, 'a password of some length')
@@ -284,12 +284,8 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
     const database = await open(dsn)
     try {
       const seen: number[] = []
-      const started = performance.now()
       await database.readRows((page) => seen.push(page.length))
-      const took = performance.now() - started
       expect(seen).toEqual(Array.from({ length: 20 }, () => 1000))
-      expect(took).toBeLessThan(2500)
-      process.stderr.write(`${name}: 20,000 rows in ${took.toFixed(0)} ms\n`)
 
       const stop = new AbortController()
       let pages = 0

@@ -7,6 +7,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { freePort } from '../ports.helper.ts'
 import { openTarget, type Target } from './target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-audit-wire-'))
@@ -204,7 +205,7 @@ describe('several devices', () => {
   })
 
   it('S44: one that fails is tolerated while another one writes; when all fail nothing is done', async () => {
-    const there = await collector()
+    const there = await collector(await freePort())
     const [kept, lost] = [target.unique('kept'), target.unique('lost')]
     const { path, body } = file()
     await enable(kept, body)

@@ -4,11 +4,10 @@
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
-import { createServer } from 'node:net'
-import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
+import { freePort } from '../ports.helper.ts'
 import { newPlace, type Place, plenum, work } from './hub-place.helper.ts'
 
 let place: Place
@@ -30,17 +29,6 @@ afterAll(async () => {
   await plenum(place, ['down'])
   rmSync(work, { recursive: true, force: true })
 })
-
-function freePort(): Promise<number> {
-  const probe = createServer()
-  return new Promise((resolve, reject) => {
-    probe.once('error', reject)
-    probe.listen(0, '127.0.0.2', () => {
-      const { port: free } = probe.address() as AddressInfo
-      probe.close(() => resolve(free))
-    })
-  })
-}
 
 interface Asked {
   readonly ca: string

@@ -7,10 +7,10 @@
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { freePort } from '../ports.helper.ts'
 
 export interface RunningDatabase {
   readonly host: string
@@ -103,10 +103,6 @@ export interface ServerCommand {
 
 const PATIENCE_MS = 30_000
 
-/**
- * Another program could take the port before the server does, but that is rare: the system gives each who asks another
- * one.
- */
 export async function startServer(
   folder: ServerFolder,
   server: ServerCommand,
@@ -143,17 +139,5 @@ function ended(guard: ChildProcess): Promise<void> {
     if (guard.exitCode !== null) return resolve()
     guard.once('exit', () => resolve())
     guard.stdin?.end()
-  })
-}
-
-export function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer()
-    server.once('error', reject)
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      const port = address !== null && typeof address === 'object' ? address.port : 0
-      server.close(() => resolve(port))
-    })
   })
 }

@@ -101,7 +101,7 @@ export class EntriesHub extends TeamsHub {
   }
 }
 
-function clean<T>(told: T): T {
+export function clean<T>(told: T): T {
   assert(!inspect(told, { depth: null, maxStringLength: null }).includes(CANARY), 'a secret has leaked')
   return told
 }

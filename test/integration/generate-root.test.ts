@@ -44,6 +44,13 @@ function file(name: string, lines: readonly string[]): string {
   return path
 }
 
+/** The last byte of a share is its position, which is random. This makes a wrong share at the position of a right one. */
+function foreignShareAt(index: number): string {
+  return Buffer.from(shares[index] ?? '', 'base64')
+    .fill(7, 0, 32)
+    .toString('base64')
+}
+
 /** Looks a token up, on a server that is started for this question. */
 async function lookUp(token: string): Promise<unknown> {
   const server = await open()
@@ -178,11 +185,8 @@ describe('plenum server generate-root', () => {
   it.each([
     ['too few', () => [shares[0] ?? ''], /2 different unseal shares are needed, and 1 were given/],
     ['the same twice', () => [shares[0] ?? '', shares[0] ?? ''], /2 different unseal shares are needed/],
-    [
-      'of another store',
-      () => [shares[0] ?? '', Buffer.alloc(33, 7).toString('base64')],
-      /this store does not open with these unseal shares/,
-    ],
+    ['of another store', () => [shares[0] ?? '', foreignShareAt(1)], /does not open with these unseal shares/],
+    ['of another store, at a position that is taken', () => [shares[0] ?? '', foreignShareAt(0)], /do not belong/],
     ['of other lengths', () => [shares[0] ?? '', Buffer.alloc(20, 7).toString('hex')], /do not belong together/],
     ['none at all', () => ['hvs.thisIsNoShareAtAll'], /bad\.txt, line 1: this is no unseal share/],
   ])('refuses shares that are %s, and repeats none', (_, given, message) => {

@@ -4,6 +4,7 @@
  */
 import { type ChildProcess } from 'node:child_process'
 import { describe, expect, it, vi } from 'vitest'
+import { freePort } from '../ports.helper.ts'
 import { plain } from './before-plenum-canaries.helper.ts'
 import {
   type Answer,
@@ -27,6 +28,10 @@ usePlantedPlace()
 // A test runs up to ten commands, and the machine may be busy.
 vi.setConfig({ testTimeout: 240_000 })
 
+const CLOSED_PORT = await freePort()
+/** Otherwise each write that is sent to the closed port waits for an election. */
+const NO_RETRIES = { VAULT_MAX_RETRIES: '0' }
+
 /** Answers of a false Vault. They repeat what it was sent, or have a form that no Vault's answer has. */
 const ECHOES: Readonly<Record<string, Answer>> = {
   'in a refusal': (body) => errorsOf(400, body),
@@ -35,7 +40,7 @@ const ECHOES: Readonly<Record<string, Answer>> = {
   'as the place to go to': (body) => ({
     status: 307,
     text: '',
-    location: `https://x.invalid/?${encodeURIComponent(body)}`,
+    location: `https://127.0.0.1:${CLOSED_PORT}/?${encodeURIComponent(body)}`,
   }),
   'as a text': (body) => ({ status: 200, text: `<html>${body}` }),
   'as data of another shape': (body) => ({ status: 200, text: JSON.stringify({ data: [body, { version: body }] }) }),
@@ -47,14 +52,14 @@ describe.concurrent('a server that is no real Vault', () => {
     const vault = await newVault()
     const address = await startFront(vault, echo(answer, isObjectWritten))
     const words = ['import', 'airflow-db', '--airflow-home', 'airflow', '--yes', '--debug', '--name', 'echoed']
-    const ran = await plenum({ hub, env: inVault(vault, address) }, ...words)
+    const ran = await plenum({ hub, env: { ...inVault(vault, address), ...NO_RETRIES } }, ...words)
     expectDone(ran, [1])
     expect(ran.errors).toMatch(/^x connection +db_clear /m)
     const all = await startFront(
       vault,
       echo(answer, () => true),
     )
-    expectDone(await plenum({ hub, env: inVault(vault, all) }, ...words, '--json'), [1])
+    expectDone(await plenum({ hub, env: { ...inVault(vault, all), ...NO_RETRIES } }, ...words, '--json'), [1])
   })
 
   it.concurrent('answers reads with values in places where none belong', async () => {

@@ -18,6 +18,8 @@ afterAll(() => rmSync(work, { recursive: true, force: true }))
 beforeAll(() => {
   mkdirSync(home)
   cpSync(join(root, 'examples/before-plenum'), hub, { recursive: true })
+  // Without a secrets backend, of which the clean-up has to warn.
+  writeFileSync(join(hub, 'docker-compose.yml'), file('docker-compose.yml').replaceAll(/.*AIRFLOW__SECRETS__.*\n/g, ''))
 })
 
 /** Every value of the example that is secret. */
@@ -106,7 +108,7 @@ describe('a hub before Plenum', () => {
     expect(ran.status, ran.errors).toBe(0)
     const document = JSON.parse(ran.out) as { outcome: { application: { done: unknown[] }; proof: unknown[] } }
     expect(document.outcome.application.done).toEqual([])
-    expect(document.outcome.proof).toHaveLength(13)
+    expect(document.outcome.proof).toHaveLength(20)
     expect(file('plenum.yaml')).toBe(before)
   })
 
@@ -156,7 +158,7 @@ describe('a hub before Plenum', () => {
     const before = file('plenum.yaml')
     writeFileSync(join(hub, 'plenum.yaml'), Buffer.from(`\uFEFF${before}`, 'utf16le'))
     writeFileSync(join(hub, 'more.env'), 'LATE_API_TOKEN=late-example-1\n')
-    const ran = await plenum('import', 'env-file', 'more.env', '--project', 'trading', '--port', '0', '--yes')
+    const ran = await plenum('import', 'env-file', 'more.env', '--project', 'research', '--port', '0', '--yes')
     expect(ran.status, ran.errors).toBe(0)
     const after = readFileSync(join(hub, 'plenum.yaml')).toString('utf16le')
     expect([after.slice(0, 20), after.length > before.length + 1]).toEqual([`\uFEFF${before}`.slice(0, 20), true])

@@ -5,6 +5,7 @@
  */
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import '../seed.helper.ts'
 import { openTarget, type Target } from './target.helper.ts'
 import { ask, exchange, message, type WireAnswer } from './wire.helper.ts'
 

@@ -145,7 +145,7 @@ describe('SIGHUP', () => {
     const { child, address, log } = await start(['-config=tls.hcl'])
     const told = async (text: RegExp): Promise<void> => {
       child.kill('SIGHUP')
-      await expect.poll(log, { timeout: 10_000 }).toMatch(text)
+      await expect.poll(log).toMatch(text)
     }
     expect(await nameServed(address)).toBe('first')
 
@@ -237,7 +237,7 @@ describe('the reserve for audit logs', () => {
       expect(log()).toMatch(/"@level":"error".*the audit device file\/ cannot write entries.*ENOSPC/)
 
       rmSync(join(disk, 'others'))
-      await expect.poll(held, { timeout: 10_000, interval: 300 }).toBe(MIB)
+      await expect.poll(held, { interval: 300 }).toBe(MIB)
       expect(log()).toMatch(/"@level":"warn".*the audit device file\/ writes entries again/)
       expect(log()).toMatch(/"@level":"info".*is held again/)
       await call('DELETE', 'sys/audit/file')

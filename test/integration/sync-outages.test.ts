@@ -9,12 +9,12 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { freePort } from '../ports.helper.ts'
 import { AirflowTables, endWriters, postgresTables, sqliteTables } from './airflow-edits.helper.ts'
 import type { RunningDatabase } from './database-process.helper.ts'
 import { startPostgres } from './postgres.helper.ts'
 import {
   endAll,
-  freePort,
   type HubOptions,
   isAbout,
   outcomesIn,
@@ -151,6 +151,7 @@ class Cable {
   }
 
   async open(): Promise<void> {
+    this.port ||= await freePort()
     const server = createServer((inner) => {
       const outer = connect(this.#to, '127.0.0.1')
       for (const [one, other] of [
@@ -170,8 +171,6 @@ class Cable {
       server.once('error', reject)
       server.listen(this.port, '127.0.0.1', resolve)
     })
-    const address = server.address()
-    this.port = typeof address === 'object' && address !== null ? address.port : 0
     this.#server = server
   }
 

@@ -45,8 +45,8 @@ let hubs = 0
 /** Call it at the top of a file. */
 export function useTeamsTarget(): void {
   beforeAll(async () => {
-    target = await openTarget()
     work = mkdtempSync(join(tmpdir(), 'plenum-teams-'))
+    target = await openTarget({ auditFolder: work })
     vi.stubEnv('VAULT_TOKEN', target.token)
     vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config'))
   })

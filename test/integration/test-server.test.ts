@@ -3,15 +3,14 @@
  * move, outages on purpose, and a record of who read what.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { once } from 'node:events'
 import { request } from 'node:http'
-import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
 import { type FailureOptions, sensitive, startTestServer, type TestServer } from '../../src/testing/index.ts'
 import { readMetadata, readSecret, type VaultClient, VaultError, writeSecret } from '../../src/vault/index.ts'
+import { freePort } from '../ports.helper.ts'
 
 const example = join(import.meta.dirname, '../../examples/hub')
 const scratch = mkdtempSync(join(tmpdir(), 'plenum-test-server-'))
@@ -433,10 +432,7 @@ describe('test servers', () => {
   })
 
   it('that cannot be set up leave nothing that listens', async () => {
-    const free = createServer().listen(0, '127.0.0.1')
-    await once(free, 'listening')
-    const { port } = free.address() as AddressInfo
-    await new Promise((resolve) => free.close(resolve))
+    const port = await freePort()
     await expect(startTestServer({ port, secrets: { connections: { broken: 'no uri' } } })).rejects.toThrow('broken')
     await using server = await startTestServer({ port })
     expect(await statusOf(server, 'sys/health')).toBe(200)

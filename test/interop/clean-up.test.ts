@@ -38,7 +38,8 @@ async function plenum(folder: string, ...args: readonly string[]): Promise<strin
   return out
 }
 
-const isForAirflow = (name: string): boolean => /^AIRFLOW_(?:CONN|VAR)_/.test(name)
+/** A DAG of the example reads AIRFLOW_CONN_QUOTES from its environment, so that one stays. */
+const isForAirflow = (name: string): boolean => /^AIRFLOW_(?:CONN|VAR)_(?!QUOTES$)/.test(name)
 
 /** The environment of each service without connections and variables, which Airflow asks Vault for. */
 function withoutObjects(services: Services): Services {

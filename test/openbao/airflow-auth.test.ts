@@ -95,6 +95,8 @@ it('logs in with a JWT: only the declared subject, and without a stored credenti
   const up = await run(place, ['up', '--yes'])
   expect(up.said).toContain('1 of 1 look-ups resolve')
   expect(up.status, up.said).toBe(0)
+  // Airflow's role has no secret_id here, and that of CI still has to last its 90 days.
+  expect(field(await vault.request('GET', 'sys/auth/approle/tune'), 'data', 'max_lease_ttl')).toBe(90 * 86_400)
 
   const credentials = join(place.run, 'credentials/prod/airflow')
   expect(['role_id', 'secret_id'].filter((name) => existsSync(join(credentials, name)))).toEqual([])

@@ -1,11 +1,14 @@
 /**
  * Starts three OpenBao nodes on raft, on loopback, which unseal themselves, and a balancer in front of them that gives
  * each connection to the next node that accepts it, so that most clients reach a standby. All of it ends with the
- * process that started it.
+ * process that started it. The nodes speak plain HTTP, unlike those of `nodes.helper.ts`, so that a balancer can change
+ * their answers.
  */
 import { randomBytes } from 'node:crypto'
 import { connect, createServer, type Socket } from 'node:net'
-import { freePort, makeServerFolder, startServer } from '../integration/database-process.helper.ts'
+import { startNode } from '../../src/operations/cluster/node-process.ts'
+import { makeServerFolder } from '../integration/database-process.helper.ts'
+import { freePort } from '../ports.helper.ts'
 import { program } from './node.helper.ts'
 
 export interface Cluster {
@@ -30,7 +33,7 @@ export interface Cluster {
 
 interface Node {
   readonly port: number
-  readonly config: string
+  readonly folder: string
   /** Ends the node. Undefined while it does not run. */
   end: (() => Promise<void>) | undefined
 }
@@ -49,9 +52,11 @@ export async function startCluster(): Promise<Cluster> {
 api_addr = "http://127.0.0.1:${port}"
 cluster_addr = "https://127.0.0.1:${clusterPort}"
 storage "raft" {
-  path = "${folder.folder(`data-${id}`)}"
+  path = "data"
   node_id = "${id}"
   performance_multiplier = 1
+  autopilot_reconcile_interval = "500ms"
+  autopilot_update_interval = "500ms"
   ${joins.join('\n  ')}
 }
 listener "tcp" {
@@ -64,7 +69,9 @@ seal "static" {
   current_key = "file://${key}"
 }
 `
-    return { port, config: folder.write(`${id}.hcl`, config), end: undefined }
+    const home = folder.folder(String(id))
+    folder.write(`${id}/server.hcl`, config)
+    return { port, folder: home, end: undefined }
   })
   const balancers = await Promise.all(
     [false, true].map((older) =>
@@ -111,15 +118,8 @@ seal "static" {
 }
 
 async function run(node: Node): Promise<void> {
-  const folder = makeServerFolder('openbao-node', {})
-  const { stop } = await startServer(folder, {
-    command: program,
-    args: () => ['server', `-config=${node.config}`],
-    env: { HOME: folder.path },
-    signal: 'KILL',
-    probe: async () => void (await ask(node.port, 'GET', 'sys/seal-status')),
-  })
-  node.end = stop
+  const started = await startNode({ program, folder: node.folder })
+  node.end = () => started.kill()
 }
 
 /** Throws unless all nodes vote and the cluster can lose one. */

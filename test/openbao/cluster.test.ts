@@ -108,15 +108,18 @@ it('says that Airflow would be given the address of one node', async () => {
 })
 
 it('reads what it has just written from standbys that are behind and do not say so', async () => {
-  for (const hub of ['older-a', 'older-b']) {
-    declare(20, { address: cluster.olderAddress })
-    const file = join(place.hub, 'plenum.yaml')
-    const mount = `vault: { mount: ${hub} }`
-    writeFileSync(file, readFileSync(file, 'utf8').replace('hub: balanced', `hub: ${hub}\n${mount}`))
-    await run('up', '--yes')
-    await sync()
-    expect(await run('plan')).toMatch(/no changes|nothing/i)
-  }
+  declare(20, { address: cluster.olderAddress })
+  const text = readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')
+  // Both at once, because these commands mostly wait.
+  await Promise.all(
+    ['older-a', 'older-b'].map(async (hub) => {
+      const own = newPlace().hub
+      writeFileSync(join(own, 'plenum.yaml'), text.replace('hub: balanced', `hub: ${hub}\nvault: { mount: ${hub} }`))
+      await run('up', '--yes', '--hub', own)
+      await run('sync', ...airflow.options, '--once', '--hub', own)
+      expect(await run('plan', '--hub', own)).toMatch(/no changes|nothing/i)
+    }),
+  )
 })
 
 it('verify gives up on a cluster that is gone, in seconds and by one message', async () => {

@@ -16,11 +16,12 @@ export interface OpenBao {
   stop(): Promise<void>
 }
 
-export async function startOpenBao(): Promise<OpenBao> {
+/** `more` is added to its configuration. */
+export async function startOpenBao(more = ''): Promise<OpenBao> {
   const folder = makeServerFolder('openbao', {})
   const token = randomBytes(12).toString('hex')
   // The suites about audit devices create them over the API. OpenBao allows that only with this setting.
-  const config = folder.write('config.hcl', 'unsafe_allow_api_audit_creation = true\n')
+  const config = folder.write('config.hcl', `unsafe_allow_api_audit_creation = true\n${more}`)
   const { port, stop } = await startServer(folder, {
     command: program,
     args: (free) => ['server', '-dev', `-dev-listen-address=127.0.0.1:${free}`, `-config=${config}`],

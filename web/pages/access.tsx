@@ -1,15 +1,16 @@
 /** Access: the strongest right of each role, person and group, on the hub's folders or on one entry. */
 import { useMemo } from 'preact/hooks'
+import { grantedBy, rightOn, RIGHTS } from '../../src/access/rights.ts'
 import { addressOf, go, parameter, setParameter } from '../address.ts'
 import { type Catalogs, folderOf, type Kind } from '../model/entry.ts'
 import { Search, Select } from '../parts/controls.tsx'
 import { useLoad, useTitle } from '../parts/hooks.ts'
 import { Command, Notice, Pending } from '../parts/notices.tsx'
-import { grantedBy, type Holder, readAccess, rightOn, RIGHTS } from '../vault/access.ts'
+import { type Holder, readAccess } from '../vault/access.ts'
 import { readCatalogs } from '../vault/catalogs.ts'
 import { kv } from '../vault/kv.ts'
 import { type May, ownRights, sessions } from '../vault/session.ts'
-import { ENVIRONMENTS } from '../vault/site.ts'
+import { ENVIRONMENTS, site } from '../vault/site.ts'
 import { ageText } from '../words.ts'
 
 interface Area {
@@ -42,7 +43,7 @@ function entryArea(catalogs: Catalogs, find: string): Area | undefined {
 }
 
 function strongest(may: May, { paths, isEntry }: Area): string {
-  const rights = new Set(paths.map((path) => rightOn(may, path)))
+  const rights = new Set(paths.map((path) => rightOn(may, site.mount, path)))
   const right = RIGHTS.find((one) => rights.has(one))
   return right === undefined ? '' : rights.size === 1 || isEntry ? right : `${right} some`
 }

@@ -1,13 +1,14 @@
 /** Who holds which policies in a Vault, as far as the person may see it. The server's own code judges the policies. */
+import { aclOf, holderFolders } from '../../src/access/rights.ts'
 import { mapBounded } from '../../src/concurrency/index.ts'
 import { AUTH_MOUNT, namePrefix, POLICIES } from '../../src/hub/access-policies.ts'
-import { type Acl, compileAcl } from '../../src/server/policy/acl.ts'
+import type { Acl } from '../../src/server/policy/acl.ts'
 import { parsePolicy } from '../../src/server/policy/parse.ts'
 import type { Policy } from '../../src/server/policy/policy.ts'
 import { PolicySyntaxError } from '../../src/server/policy/syntax-error.ts'
-import { AT_ONCE, kv } from './kv.ts'
+import { AT_ONCE } from './kv.ts'
 import { expecting } from './request.ts'
-import { ask, list, type May } from './session.ts'
+import { ask, list } from './session.ts'
 import { site } from './site.ts'
 
 export const PREFIX = namePrefix({ name: site.hub })
@@ -41,26 +42,6 @@ export async function readPolicy(env: string, name: string): Promise<Policy | st
   }
 }
 
-export function aclOf(policies: readonly Policy[]): Acl {
-  const root = policies.find(({ name }) => name === 'root')
-  return compileAcl(root ? [root] : policies, undefined, Date.now())
-}
-
-/** The policies that allow it. None if it is denied. */
-export function grantedBy(acl: Acl, ...[operation, path]: Parameters<May>): readonly string[] {
-  const decision = acl.authorize({ operation, path, data: undefined, wrapTtlSeconds: undefined })
-  return decision.allowed ? decision.grantedBy : []
-}
-
-export const RIGHTS = ['change', 'read', 'replace', 'names'] as const
-
-export function rightOn(may: May, path: string): (typeof RIGHTS)[number] | undefined {
-  const data = kv('data', path)
-  const writes = may('update', data) || may('patch', data)
-  if (may('read', data)) return writes ? 'change' : 'read'
-  return writes ? 'replace' : may('read', kv('metadata', path)) ? 'names' : undefined
-}
-
 /** Undefined without the right to list policies. `closed` has the paths that could not be read. */
 export async function readAccess(env: string) {
   if ((await list(env, POLICIES).catch(expecting('denied'))) === undefined) return undefined
@@ -73,23 +54,12 @@ export async function readAccess(env: string) {
   const methods = (await ask<Record<string, { type: string }>>(env, 'GET', 'sys/auth').catch(noting('sys/auth'))) ?? {
     [`${AUTH_MOUNT}/`]: { type: 'approle' },
   }
-  const folders = Object.entries(methods).flatMap(([mount, { type }]) => {
-    if (type === 'token') return []
-    const people = { folder: `auth/${mount}users`, kind: 'person' }
-    if (type === 'ldap' || type === 'okta') return [people, { folder: `auth/${mount}groups`, kind: 'group' }]
-    return type === 'userpass'
-      ? people
-      : { folder: `auth/${mount}role`, kind: type === 'approle' ? 'AppRole' : `${type} role` }
-  })
-  const named = await mapBounded(
-    [...folders, { folder: 'identity/group/name', kind: 'group' }],
-    AT_ONCE,
-    async ({ folder, kind }) =>
-      ((await list(env, folder).catch(noting(folder))) ?? []).map((name) => ({
-        name,
-        kind,
-        path: `${folder}/${name}`,
-      })),
+  const named = await mapBounded(holderFolders(Object.entries(methods)), AT_ONCE, async ({ folder, kind }) =>
+    ((await list(env, folder).catch(noting(folder))) ?? []).map((name) => ({
+      name,
+      kind,
+      path: `${folder}/${name}`,
+    })),
   )
   const found = await mapBounded(named.flat(), AT_ONCE, async (one) => {
     const data = await ask<{ token_policies?: string[]; policies?: string[] | null }>(env, 'GET', one.path).catch(

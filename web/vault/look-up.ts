@@ -2,6 +2,7 @@
  * Airflow's look-up, step by step. Who may make a secret_id of Airflow's role makes Airflow's very requests. For
  * everybody else, the role's policy and the names of the fields are judged.
  */
+import { aclOf, grantedBy } from '../../src/access/rights.ts'
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { takesPathLists } from '../../src/airflow/versions.ts'
 import { AUTH_MOUNT, ROLES } from '../../src/hub/access-policies.ts'
@@ -10,7 +11,7 @@ import { objectFolder, type ObjectKind, SHARED } from '../../src/hub/layout.ts'
 import { BORROWED_FOR } from '../../src/hub/team-ci-policy.ts'
 import { type Entry, entryIn, findDeclared, folderOf } from '../model/entry.ts'
 import { lossByNames, lossOf } from '../model/fields.ts'
-import { aclOf, grantedBy, PREFIX, readPolicy } from './access.ts'
+import { PREFIX, readPolicy } from './access.ts'
 import { locate, readCatalogs, type Seen } from './catalogs.ts'
 import { kv, readHistory, readNames } from './kv.ts'
 import { expecting, isRefusal, send } from './request.ts'

@@ -115,12 +115,12 @@ export function takingBack(seen: Seen): Write {
 
 function switching(seen: Seen, api: 'delete' | 'undelete', version: number): Step[] {
   const { env, entry } = seen
-  const post = (path: string, number: number) => ask(env, 'POST', kv(api, path), { body: { versions: [number] } })
+  const post = (path: string, versions: number[]) => ask(env, 'POST', kv(api, path), { body: { versions } })
   const original = async () => {
     // These requests have no check-and-set. They name one version, so a newer one is never touched.
     if ((await readHistory(env, entry.path))?.number !== version)
       throw new Refusal('race', 'Somebody else wrote it meanwhile. Look at it again.')
-    await post(entry.path, version)
+    await post(entry.path, [version])
   }
   return [
     { name: 'the entry', run: original },
@@ -128,7 +128,9 @@ function switching(seen: Seen, api: 'delete' | 'undelete', version: number): Ste
       name: `the copy ${path}`,
       run: async () => {
         const copy = await readCopy(env, path)
-        if (copy !== undefined) await post(path, copy.number)
+        if (copy === undefined) return
+        // A team can ask for the older versions of its copy, which often have the same password.
+        await post(path, api === 'delete' ? copy.versions.map(({ number }) => number) : [copy.number])
       },
     })),
   ]

@@ -2,7 +2,7 @@
 import type { ApplyResult } from '../../operations/carry-out.ts'
 import { CommandError } from '../../operations/failure.ts'
 import { type OpenHub, openHub, referencesOf } from '../../operations/open-hub.ts'
-import { applyHub, isApplied, leavesAlone } from '../../operations/plan-and-apply.ts'
+import { type Applied, applyHub, isApplied, leavesAlone } from '../../operations/plan-and-apply.ts'
 import type { Endpoint } from '../../operations/endpoint.ts'
 import { type Plan, planDocument } from '../../plan/index.ts'
 import { applySummary, notDoneLines } from '../apply-words.ts'
@@ -23,7 +23,7 @@ export interface ApplyCommandOptions extends GlobalOptions {
 export async function apply(options: ApplyCommandOptions, screen: Screen): Promise<number> {
   const { all = false, overwrite, atOnce, project, yes = false } = options
   const hub = openHub(options, screen, referencesOf(project))
-  const { plan, applied } = await interruptible((signal) =>
+  const result = await interruptible((signal) =>
     applyHub(hub, {
       overwrite,
       atOnce,
@@ -33,6 +33,11 @@ export async function apply(options: ApplyCommandOptions, screen: Screen): Promi
       signal,
     }),
   )
+  return reportApplied(result, screen)
+}
+
+/** Returns the exit status. */
+export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
   if (applied !== undefined) return finish(plan, applied, screen)
   screen.say('nothing was changed')
   screen.document({ plan: planDocument(plan), applied: null })

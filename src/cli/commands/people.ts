@@ -69,7 +69,10 @@ export async function changeAccess(
   return changed.outcome === 'declined' || changed.sessions === 'left' ? 1 : 0
 }
 
-function approving({ yes = false, environment }: AccessCommandOptions, screen: Screen): AccessOptions['approve'] {
+export function approving(
+  { yes = false, environment }: Pick<AccessCommandOptions, 'yes' | 'environment'>,
+  screen: Screen,
+): AccessOptions['approve'] {
   return async (steps, address) => {
     const text = [`in environment ${environment} at ${address}:`, ...steps].join('\n  ')
     if (yes) {

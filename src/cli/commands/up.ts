@@ -8,7 +8,7 @@ import type { Endpoint } from '../../operations/endpoint.ts'
 import { isAllWell, type UpReport } from '../../operations/up-report.ts'
 import { bringUpHere, bringUpThere, placeToBringUp, type StartedHub } from '../../operations/up.ts'
 import { renderPlan } from '../../plan/index.ts'
-import { reportFailureToParent, reportToParent, startDetached } from '../detached.ts'
+import { reportFailureToParent, reportToParent, startDetached, warningParent } from '../detached.ts'
 import type { GlobalOptions } from '../globals.ts'
 import { keepHeapModest } from '../heap.ts'
 import { interruptible, watchInterruption } from '../interrupt.ts'
@@ -63,8 +63,9 @@ async function upHere(
   const onHangup = options.reportToParent === true ? () => started?.reopenAudit() : undefined
   const interruption = watchInterruption(process, onHangup)
   const { overwrite, atOnce, port } = options
+  const observer = options.reportToParent === true ? warningParent(screen) : screen
   try {
-    started = await bringUpHere(hub, port, { overwrite, atOnce, observer: screen, signal: interruption.signal })
+    started = await bringUpHere(hub, port, { overwrite, atOnce, observer, signal: interruption.signal })
     tell(started.report, screen)
     await ready(started.report)
     screen.say(`\n${DEV_WARNING}\nCtrl-C stops it, the data stays.`)
@@ -82,7 +83,7 @@ async function upDetached(
   { port, overwrite, atOnce, debug }: UpHereOptions,
   screen: Screen,
 ): Promise<number> {
-  const { pid, report } = await startDetached(hub, [
+  const { pid, report } = await startDetached(hub, screen, [
     '--port',
     String(port),
     ...(overwrite === true ? ['--overwrite'] : []),

@@ -9,6 +9,7 @@ import { describeNoText, readFileValue } from '../../hub/index.ts'
 import { badValue } from '../../operations/entries/change-fields.ts'
 import { CommandError } from '../../operations/failure.ts'
 import { type Sensitive, sensitive } from '../../sensitive/index.ts'
+import { readBytes } from '../../text/index.ts'
 import { askSecret, askText } from '../question.ts'
 
 /** An empty value is refused, because it mostly comes from a command before the pipe that failed. @throws {CommandError} */
@@ -19,6 +20,11 @@ export async function enterValue(question: string, isSecret: boolean, signal: Ab
     `nothing was entered as ${question}`,
     'type it, or give it on standard input; `set` removes a field with --unset',
   )
+}
+
+/** `-` is standard input. @throws {CommandError} */
+export async function readValueFile(path: string, signal: AbortSignal): Promise<Sensitive<string>> {
+  return path === '-' ? readInput(signal) : decoded(readBytes(path), path)
 }
 
 /** The file lies in a folder that only this user can enter, and only while the editor runs. @throws {CommandError} */

@@ -86,7 +86,7 @@ const UNITS = [
   ['min', 60],
 ] as const
 
-function ageOf(time: string | null, now: number): string {
+export function ageOf(time: string | null, now: number): string {
   if (time === null) return '-'
   const seconds = Math.max(0, now - Date.parse(time)) / 1000
   const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? ['s', 1]
@@ -96,7 +96,7 @@ function ageOf(time: string | null, now: number): string {
 /** A longer cell shifts its own row, and not all of them. */
 const WIDEST = 48
 
-function table(rows: readonly (readonly string[])[]): string[] {
+export function table(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(visible))
   const widths: number[] = []
   for (const row of cells)

@@ -5,6 +5,8 @@
  *
  * Invariant: the same share counts only once. An error about a wrong share names its place, never its text.
  */
+import { decryptWith, type Identities } from '../../recipients/index.ts'
+import { type Sensitive, sensitive } from '../../sensitive/index.ts'
 import { decodeShare, Quorum } from '../../server/index.ts'
 import { readBytes, textWithGaps } from '../../text/index.ts'
 import { CommandError, systemHint } from '../../operations/failure.ts'
@@ -34,6 +36,27 @@ export async function keyFromFiles(paths: readonly string[], threshold: number):
   } finally {
     given.forget()
   }
+}
+
+/**
+ * The shares themselves, for a server that combines them. A file may also be a message that `plenum cluster init` wrote.
+ * @throws {CommandError} if a line is no share, or no identity opens a message
+ */
+export async function sharesFromFiles(paths: readonly string[], identities: Identities): Promise<Sensitive<string>[]> {
+  const shares = []
+  for (const path of paths) {
+    const name = path === STDIN ? 'standard input' : path
+    const text = await textOf(path, name)
+    const clear = /^\s*-----BEGIN /.test(text) ? (await decryptWith(identities, Buffer.from(text)))?.toString() : text
+    if (clear === undefined)
+      throw new CommandError('cluster-keys-closed', `${name} is encrypted, and no given key opens it`, {
+        hint: "--identity names the holder's private key",
+      })
+    if (clear.trim() === '') throw wrongShares(`${name} is empty`)
+    for (const { line, share } of sharesIn(clear))
+      shares.push(sensitive(shareOf(share, `${name}, line ${line}`).toString('hex')))
+  }
+  return shares
 }
 
 /** Asks for shares until there are enough. @throws {CommandError} if the person cancels */

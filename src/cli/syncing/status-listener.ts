@@ -1,12 +1,17 @@
 /**
- * Serves `GET /healthz` and `GET /metrics` for `plenum sync`. They show how sync does, and nothing about the objects
- * that it follows. Every other path or method is refused, and no request body is read.
+ * Serves `GET /healthz` and `GET /metrics` for `plenum sync` and `plenum monitor`.
+ * Every other path or method is refused, and no request body is read.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { SyncStatus } from '../../sync/index.ts'
+import type { Health } from '../../sync/index.ts'
 import type { ListenPlace } from '../arguments.ts'
 import { CommandError } from '../../operations/failure.ts'
+
+interface Status {
+  health(): Pick<Health, 'status'>
+  metrics(): string
+}
 
 export interface StatusListener {
   readonly url: string
@@ -14,7 +19,7 @@ export interface StatusListener {
 }
 
 /** @throws {CommandError} 'listen-port-taken' or 'listen-refused' */
-export async function listenForStatus({ host, port }: ListenPlace, status: SyncStatus): Promise<StatusListener> {
+export async function listenForStatus({ host, port }: ListenPlace, status: Status): Promise<StatusListener> {
   const server = createServer((request, response) => answer(request, response, status))
   // A client that says nothing must not hold a connection for good.
   server.requestTimeout = 10_000
@@ -47,7 +52,7 @@ function listening(server: Server, host: string, port: number): Promise<void> {
   })
 }
 
-function answer(request: IncomingMessage, response: ServerResponse, status: SyncStatus): void {
+function answer(request: IncomingMessage, response: ServerResponse, status: Status): void {
   const path = (request.url ?? '').split('?', 1)[0]
   request.resume()
   if (request.method !== 'GET' && request.method !== 'HEAD') {

@@ -95,7 +95,7 @@ function isAnything(name: string): boolean {
   return /^\*+$/.test(name.trim())
 }
 
-function mountComplaint(mount: string): Complaint | undefined {
+export function mountComplaint(mount: string): Complaint | undefined {
   if (mount === AUTH_MOUNT)
     return { code: 'hub-airflow-auth', text: 'AppRole is mounted there', hint: 'give the mount of the other method' }
   if (!mount.startsWith('auth/')) return undefined

@@ -14,7 +14,7 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
     // This looks at the file, not at the draft, which lacks fields of the wrong type: they have their own message.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
-      if (KNOWN_KEYS.connection.some((key) => key !== 'external' && !(key in SHARING) && has(key)))
+      if (KNOWN_KEYS.connection.some((key) => key !== 'external' && key !== 'rotate' && !(key in SHARING) && has(key)))
         findings.error({ path, on: 'key' }, EXTERNAL_WITH_FIELDS)
       continue
     }

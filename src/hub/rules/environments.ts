@@ -2,6 +2,7 @@
  * Rule: the settings by which Plenum reaches the Vault of each environment are usable: its addresses, its client
  * certificate and the way to log in. For the embedded server, this is the address where it listens for containers.
  */
+import { isLoopbackHost } from '../../text/index.ts'
 import { clearSecret } from '../clear-secret.ts'
 import type { Reference, VaultTarget } from '../hub.ts'
 import type { Complaint, DocPath, Findings } from '../messages.ts'
@@ -106,15 +107,11 @@ function checkAddress(address: string, path: DocPath, findings: Findings): void 
       hint: `write ${url.origin}`,
     })
   }
-  if (url.protocol === 'http:' && !isLoopback(url.hostname)) {
+  if (url.protocol === 'http:' && !isLoopbackHost(url.hostname) && !url.hostname.endsWith('.localhost')) {
     findings.warning(spot, {
       code: 'hub-plain-http',
       text: 'tokens and secrets go over the network unencrypted',
       hint: 'use https',
     })
   }
-}
-
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host.endsWith('.localhost') || /^127(?:\.\d+){3}$/.test(host) || host === '[::1]'
 }

@@ -2,6 +2,7 @@
  * The rules: all checks of plenum.yaml that a schema cannot express. Each looks at the whole hub and reports all it
  * finds; none stops another, and their order does not matter.
  */
+import { checkAgent } from './agent.ts'
 import { checkAirflowAuth } from './airflow-auth.ts'
 import { checkClearSecrets } from './clear-secrets.ts'
 import { checkCollisions } from './collisions.ts'
@@ -11,7 +12,9 @@ import { checkIds } from './ids.ts'
 import { checkNames } from './names.ts'
 import { checkNotFilledIn } from './not-filled-in.ts'
 import { checkOptions } from './options.ts'
+import { checkPipelines } from './pipelines.ts'
 import { checkReferences } from './references.ts'
+import { checkRotation } from './rotation.ts'
 import type { Rule, RuleContext } from './rule.ts'
 import { checkTeams } from './teams.ts'
 import { checkUris } from './uris.ts'
@@ -24,6 +27,8 @@ const RULES: readonly Rule[] = [
   checkVaultPaths,
   checkEnvironments,
   checkAirflowAuth,
+  checkAgent,
+  checkPipelines,
   checkIds,
   checkCollisions,
   checkTeams,
@@ -32,6 +37,7 @@ const RULES: readonly Rule[] = [
   checkClearSecrets,
   checkOptions,
   checkReferences,
+  checkRotation,
   checkNotFilledIn,
 ]
 

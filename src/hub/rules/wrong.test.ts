@@ -1,3 +1,4 @@
+/** Has a wrong plenum.yaml for each code. They are in one long table, so that a code without an example shows. */
 import { describe, expect, it } from 'vitest'
 import { LARGEST_FILE } from '../../text/index.ts'
 import { HEAD, ownFile, project, type World } from '../hub-text.helper.ts'
@@ -62,6 +63,21 @@ const WRONG: readonly Case[] = [
     '`listen` for a Vault that Plenum does not start',
     hub(`${HEAD}environments: { prod: { vault: { address: "https://v" }, listen: "172.17.0.1:8200" } }`),
     'error hub-address at environments.prod.listen',
+  ],
+  [
+    'an outage that is no time',
+    hub(`${HEAD}environments: { dev: { vault: embedded, agent: { outage: long } } }`),
+    'error hub-agent at environments.dev.agent.outage',
+  ],
+  [
+    'an agent for the operator',
+    hub(`${HEAD}environments: { dev: { vault: embedded, agent: { ports: { operator: 8100 } } } }`),
+    'error hub-agent at environments.dev.agent.ports.operator',
+  ],
+  [
+    'a misspelt key of agent',
+    hub(`${HEAD}environments: { dev: { vault: embedded, agent: { outge: 1h } } }`),
+    'error hub-unknown-key at environments.dev.agent.outge',
   ],
   // Airflow's own options
   ['an option without its section', option('fernet_key'), 'error hub-option at airflow.options.fernet_key'],
@@ -587,6 +603,17 @@ const WRONG: readonly Case[] = [
     'error hub-auth at environments.prod.vault.auth',
   ],
   ['no way to log in', prod('{ address: https://v, auth: {} }'), 'error hub-auth at environments.prod.vault.auth'],
+  ['a rotation by nobody', connection('rotate: { every: 90d }'), `error hub-rotate at ${AT}.connections.a.rotate`],
+  [
+    'a pipeline for every branch',
+    prod('{ address: https://v, pipeline: { system: github, repository: a/b, branch: "*" } }'),
+    'error hub-pipeline at environments.prod.vault.pipeline.branch',
+  ],
+  [
+    'a pipeline of an unknown system',
+    prod('{ address: https://v, pipeline: { system: other, repository: a/b, branch: main } }'),
+    'error hub-type at environments.prod.vault.pipeline.system',
+  ],
   // How Airflow logs in with the identity of its platform
   ['no way for Airflow to log in', airflowAuth('{}'), `error hub-airflow-auth at ${AIRFLOW_AUTH}`],
   [
@@ -687,6 +714,11 @@ const WRONG: readonly Case[] = [
   ),
   own('a file that names its project', 'trading:\n  owner: me', `error hub-project-file at ${AT}.trading`),
   own('a file that names a file', 'owner: me\nfile: x.yaml\nvariables: {}', `error hub-unknown-key at ${AT}`),
+  [
+    'overrides of an unknown project',
+    hub(`${HEAD}environments: { dev: { vault: embedded, overrides: { nobody: {} } } }\n`),
+    'error hub-override at environments.dev.overrides.nobody',
+  ],
   // Teams; `teams.test.ts` has the rest
   ['teams as a switch', hub(`${HEAD}teams: true\n`), 'error hub-teams at teams'],
   [

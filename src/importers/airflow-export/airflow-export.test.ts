@@ -1,3 +1,4 @@
+/** Tests every form of Airflow's exports. They are in one long file, so that the forms can be compared. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Found, Reading } from '../found.ts'

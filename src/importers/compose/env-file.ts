@@ -41,7 +41,12 @@ export interface EnvFileContent {
 
 /** A variable in a value is looked up with `lookUp`, then above in the file, then with `before`. */
 export function parseEnvFile(text: string, lookUp: LookUp, before: LookUp = nothing): EnvFileContent {
-  return new EnvFileParser(text, lookUp, before).parse()
+  return new EnvFileParser(text, lookUp, before, interpolate).parse()
+}
+
+/** Like `parseEnvFile`, but references such as `${X:-y}` stay as they are written. */
+export function parseEnvTemplates(text: string): EnvFileContent {
+  return new EnvFileParser(text, nothing, nothing, literal).parse()
 }
 
 function nothing(): undefined {
@@ -59,6 +64,7 @@ class EnvFileParser {
   readonly #text: string
   readonly #lookUp: LookUp
   readonly #before: LookUp
+  readonly #fill: typeof interpolate
   readonly #values = new Map<string, EnvFileValue>()
   readonly #problems: EnvFileProblem[] = []
   #offset = 0
@@ -66,7 +72,8 @@ class EnvFileParser {
   /** The last line that is no assignment. */
   #brokenLine = -1
 
-  constructor(text: string, lookUp: LookUp, before: LookUp) {
+  constructor(text: string, lookUp: LookUp, before: LookUp, fill: typeof interpolate) {
+    this.#fill = fill
     this.#text = text
     this.#lookUp = lookUp
     this.#before = before
@@ -117,13 +124,13 @@ class EnvFileParser {
 
   #double(): Interpolated | undefined {
     const inner = this.#read(DOUBLE)?.groups?.['inner']
-    return inner === undefined ? undefined : interpolate(unescape(inner), this.#valueOf)
+    return inner === undefined ? undefined : this.#fill(unescape(inner), this.#valueOf)
   }
 
   #unquoted(): Interpolated | undefined {
     const [line = ''] = this.#read(LINE) ?? []
     const comment = line.indexOf(' #')
-    return interpolate(withoutBlanksAtEnd(comment === -1 ? line : line.slice(0, comment)), this.#valueOf)
+    return this.#fill(withoutBlanksAtEnd(comment === -1 ? line : line.slice(0, comment)), this.#valueOf)
   }
 
   readonly #valueOf: LookUp = (name) =>

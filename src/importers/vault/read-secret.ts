@@ -10,7 +10,7 @@ import {
   readPlainSecret,
   readSecret,
   readSecretVersions,
-  type SecretVersion,
+  readVersions,
   type VaultClient,
   VaultError,
   VaultUsageError,
@@ -93,7 +93,7 @@ async function readVersioned(client: VaultClient, path: string, options: ReadOpt
     const standing = before.filter((one) => !one.destroyed && one.deletedAt === undefined).length
     return { kind: 'deleted', version: newest.version, destroyed: newest.destroyed, standing }
   }
-  const { older, gone } = withVersions ? await readOlder(client, path, before, options) : { older: [], gone: [] }
+  const { found: older, gone } = await readVersions(client, mount, path, withVersions ? before : [], signal)
   const { customMetadata } = newest
   return { kind: 'found', newest, older, gone, customMetadata, isNewestOnly }
 }
@@ -105,21 +105,4 @@ async function metadataOf(client: VaultClient, path: string, { mount, signal }: 
     if (error instanceof VaultError && error.code === 'vault-denied') return 'denied'
     throw error
   }
-}
-
-async function readOlder(
-  client: VaultClient,
-  path: string,
-  versions: readonly SecretVersion[],
-  { mount, signal }: ReadOptions,
-): Promise<{ readonly older: readonly RawVersion[]; readonly gone: readonly number[] }> {
-  const older: RawVersion[] = []
-  const gone: number[] = []
-  for (const { version, destroyed } of versions) {
-    // The time of a deletion may be in the future. Vault's clock decides, so only a read shows whether it is deleted.
-    const read = destroyed ? undefined : await readSecret(client, mount, path, { version, exactNumbers: true, signal })
-    if (read?.kind === 'found') older.push(read)
-    else gone.push(version)
-  }
-  return { older, gone }
 }

@@ -27,6 +27,7 @@ import { CommandError } from '../failure.ts'
 import { type OpenHub, requireProject } from '../open-hub.ts'
 import { badValue, inStoredForm } from './change-fields.ts'
 import { objectIn, textOf, type Values, withChanges } from './content.ts'
+import { requireNotLeftOut } from './declarations.ts'
 import { type Entry, isLive } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import { inSession, nameOf, requireFree, type Session, taken } from './find.ts'
@@ -103,6 +104,7 @@ export function addEntry(
 /** Returns the entry with the deleted versions that its path has. @throws {CommandError | VaultError} */
 export async function freePlace(session: Session, entry: Entry): Promise<Entry> {
   const { hub, client, mount, signal } = session
+  requireNotLeftOut(session, entry)
   try {
     await requireChangeable(session, entry)
   } catch (cause) {

@@ -77,7 +77,7 @@ function isSample(path: string): boolean {
   return [path, behindLinks(path)].some((one) => SAMPLE.test(basename(one).toLowerCase()))
 }
 
-function mayBeTracked(path: string): boolean {
+export function mayBeTracked(path: string): boolean {
   const status = askGit(path, ['--literal-pathspecs', 'ls-files', '--error-unmatch'])
   return status !== undefined && status !== 1
 }
@@ -87,7 +87,11 @@ function askGit(path: string, words: readonly string[]): number | null | undefin
   const real = behindLinks(path)
   for (let folder = dirname(real); !existsSync(join(folder, '.git')); folder = dirname(folder))
     if (dirname(folder) === folder) return undefined
-  return spawnSync('git', [...words, '--', basename(real)], { cwd: dirname(real), stdio: 'ignore' }).status
+  // A repository's configuration may name a program as its monitor.
+  return spawnSync('git', ['-c', 'core.fsmonitor=false', ...words, '--', basename(real)], {
+    cwd: dirname(real),
+    stdio: 'ignore',
+  }).status
 }
 
 function behindLinks(path: string): string {

@@ -1,7 +1,7 @@
 /** Collects edits of a hub's files in memory, so that the hub can be checked and the person asked before one is written. */
 import { accessSync, constants, existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
+import { type Hub, type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
 import { encodeLike, textWithGaps } from '../../text/index.ts'
 import { CommandError, ProblemsError } from '../failure.ts'
 import { type OpenHub, problemOf, shown } from '../open-hub.ts'
@@ -60,6 +60,11 @@ export class FileEdits {
     return this.#result
   }
 
+  /** The hub with the edits in each other environment. Empty where all declare the same. @throws {ProblemsError} */
+  elsewhere(): Map<string, Hub> {
+    return new Map(this.#differing().map((name) => [name, this.#hubIn(name, this.result().files)]))
+  }
+
   /** @throws {CommandError} if somebody has edited one of the files since it was read. */
   write(): void {
     for (const [path, bytes] of this.#after) {
@@ -85,9 +90,24 @@ export class FileEdits {
     const open = this.#open
     const files: HubFiles = { read: (path) => this.#after.get(path) ?? open.files.read(path) }
     if (!this.changesDeclarations) return { ...open, files }
-    const { file } = open.hub
-    const loaded = loadHub({ file, text: this.text(file), env: open.env, files, references: 'unchecked' })
-    if (loaded.kind === 'hub') return { ...open, files, hub: loaded.hub }
+    const hub = this.#hubIn(open.environment, files)
+    // An override of another environment may not fit to the edited declaration.
+    for (const other of this.#differing()) this.#hubIn(other, files)
+    return { ...open, files, hub }
+  }
+
+  #differing(): string[] {
+    const { hub, environment } = this.#open
+    return hub.overrides === undefined ? [] : [...hub.environments.keys()].filter((name) => name !== environment)
+  }
+
+  #hubIn(environment: string, files: HubFiles): Hub {
+    const {
+      hub: { file },
+      env,
+    } = this.#open
+    const loaded = loadHub({ file, text: this.text(file), env, files, references: 'unchecked', environment })
+    if (loaded.kind === 'hub') return loaded.hub
     throw new ProblemsError(
       loaded.errors.map(problemOf).map(({ code, message, hint }) => ({
         code,

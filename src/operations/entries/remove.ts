@@ -1,16 +1,17 @@
 /**
- * Removes an entry, and takes that back. Vault deletes its newest version softly. The file that declared it, which has no
- * secret, is kept in `.plenum/removed/`, so that the declaration can come back too.
+ * Removes an entry, and takes that back. Vault deletes its newest version softly. The files that declared or overrode
+ * it, which have no secret, are kept in `.plenum/removed/`, so that the declaration can come back too.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { declarationPath, setValue, writtenAt } from '../../hub/index.ts'
+import { declarationPath, type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError } from '../failure.ts'
 import { type OpenHub, shown } from '../open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../private-files.ts'
 import { prepareRunFolder } from '../run-folder.ts'
-import { copiersOf, type Entry, isLive, titleOf, versionOf } from './entry.ts'
+import { allCopiers, type Place, possiblePlaces, requireNotLeftOut, writtenPlaces } from './declarations.ts'
+import { type Entry, isLive, titleOf, versionOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import { findEntry, inSession, missing, nameOf, type Session } from './find.ts'
 import { type ChangeOptions, type EntryChanged, forOtherEnvironments, propose, requireChangeable } from './review.ts'
@@ -25,15 +26,15 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
     const { declared, stored } = entry
     if (declared === undefined && !isLive(stored)) throw missing(session, entry)
     await requireChangeable(session, entry)
-    const users = copiersOf(hub.hub, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`)
+    const users = [...new Set(allCopiers(hub, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
     if (users.length > 0)
       throw new CommandError('entry-in-use', `${titleOf(entry)} gives its value to ${users.join(', ')}`, {
         hint: 'change or remove that first',
       })
     const edits = new FileEdits(session)
-    const place = declared && declarationPath(hub.hub, declared)
-    const before = place && edits.text(place.file)
-    if (place !== undefined) edits.edit(place.file, (text) => setValue(text, place.keys, undefined))
+    const written = declared === undefined ? [] : writtenPlaces(hub, edits, declared)
+    const places = written.map((place) => ({ ...place, before: edits.text(place.file) }))
+    for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
     const elsewhere = (other: string): string =>
       declared?.external === true
         ? `${other} keeps it until \`plenum remove ${nameOf(hub, entry)} -e ${other}\``
@@ -47,16 +48,17 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
         fields: [],
         notes: [
           ...(stored === undefined
-            ? [`Vault has no version to restore; ${shown(keptFile(hub, entry))} keeps the declaration`]
+            ? [`Vault has no version to restore; ${shown(keptFile(hub, entry, places[0]))} keeps the declaration`]
             : []),
           ...forOtherEnvironments(session, edits, elsewhere),
         ],
         undo: stored === undefined ? null : `plenum restore ${nameOf(hub, entry)} ${versionOf(entry)}`,
         save() {
-          if (before !== undefined) {
+          forget(hub, declared)
+          for (const place of places) {
             prepareRunFolder(hub.run)
             makePrivateFolder(dirname(keptFile(hub, entry)))
-            writePrivateFile(keptFile(hub, entry), before)
+            writePrivateFile(keptFile(hub, entry, place), place.before)
           }
           return write(session, entry, { kind: isLive(stored) ? 'delete' : 'none' })
         },
@@ -71,7 +73,8 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
 export function bringBack(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
   const edits = new FileEdits(session)
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
-  const entry = { ...found, copies: declarationIn(edits.result(), found)?.copies ?? found.copies }
+  const declared = declarationIn(edits.result(), found)
+  const entry = { ...found, copies: declared?.copies ?? found.copies }
   return propose(
     session,
     {
@@ -82,10 +85,7 @@ export function bringBack(session: Session, found: Entry, options: ChangeOptions
       notes,
       undo: `plenum remove ${nameOf(session, entry)}`,
       save: () => write(session, entry, { kind: 'undelete' }),
-      finish: () => [
-        ...copySteps(session, entry, { kind: 'undelete' }),
-        async () => rmSync(keptFile(session, entry), { force: true }),
-      ],
+      finish: () => [...copySteps(session, entry, { kind: 'undelete' }), async () => forget(session, declared)],
     },
     options,
   )
@@ -94,28 +94,51 @@ export function bringBack(session: Session, found: Entry, options: ChangeOptions
 /** Returns notes for the review. */
 function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
   const { hub } = session
+  requireNotLeftOut(session, entry)
   const project =
-    entry.project ?? hub.projects.find(({ name }) => existsSync(keptFile(session, { ...entry, project: name })))?.name
+    entry.project ?? hub.projects.find(({ name }) => keptOf(session, { ...entry, project: name }).length > 0)?.name
   if (project === undefined)
     return needsDeclaration(hub, entry) ? ['its project is gone: declare it, or the next apply deletes it again'] : []
-  const { file, keys } = declarationPath(hub, { ...entry, project })
-  const kept = keptFile(session, { ...entry, project })
-  const before = existsSync(kept) ? readFileSync(kept, 'utf8') : ''
-  const written = writtenAt(before, keys)
-  if (written !== undefined) {
-    edits.edit(file, (text) => (setValue(before, keys, undefined) === text ? before : setValue(text, keys, written)))
-    return []
+  const kept = keptOf(session, { ...entry, project })
+  for (const [file, before] of new Map(kept.map((one) => [one.file, one.before]))) {
+    const here = kept.filter((one) => one.file === file)
+    edits.edit(file, (text) =>
+      here.reduce((rest, { keys }) => setValue(rest, keys, undefined), before) === text
+        ? before
+        : here.reduce((grown, { keys }) => setValue(grown, keys, writtenAt(before, keys)), text),
+    )
   }
-  if (!needsDeclaration(hub, entry)) return []
+  if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
+  const { file, keys } = declarationPath(hub, { ...entry, project })
   edits.edit(file, (text) => setValue(text, keys, { external: true }))
   return ['its old declaration is not on this machine, so it is declared as external']
 }
 
-/** An id may be too long for the name of a file, and may have slashes. */
-function keptFile({ run }: OpenHub, { project, kind, id }: Entry): string {
+/** The places from which the entry was removed, each with the text that its file had. */
+function keptOf(open: OpenHub, entry: Entry & { readonly project: string }): (Place & { readonly before: string })[] {
+  return possiblePlaces(open, entry, !existsSync(keptFile(open, entry))).flatMap((place) => {
+    const kept = keptFile(open, entry, place)
+    const before = existsSync(kept) ? readFileSync(kept, 'utf8') : ''
+    return writtenAt(before, place.keys) === undefined ? [] : { ...place, before }
+  })
+}
+
+function forget(open: OpenHub, declared: DeclaredEntry | undefined): void {
+  if (declared === undefined) return
+  for (const place of [undefined, ...possiblePlaces(open, declared, declared.override?.isOnlyHere === true)])
+    rmSync(keptFile(open, declared, place), { force: true })
+}
+
+/** An id may be too long for the name of a file, and may have slashes. Default: the project's declaration. */
+function keptFile(
+  { run }: OpenHub,
+  { project, kind, id }: Pick<Entry, 'project' | 'kind' | 'id'>,
+  place?: Place,
+): string {
+  const name = createHash('sha256').update(`${project} ${kind} ${id}`).digest('hex').slice(0, 16)
   return join(
     run.path,
     'removed',
-    `${createHash('sha256').update(`${project} ${kind} ${id}`).digest('hex').slice(0, 16)}.yaml`,
+    place?.environment === undefined ? `${name}.yaml` : `${name}.${place.environment}.yaml`,
   )
 }

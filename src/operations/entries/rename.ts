@@ -6,13 +6,14 @@
  * Invariant: the old path is deleted only after the new one has everything.
  */
 import { olderVersions } from '../../apply/index.ts'
-import { declarationPath, movedMarks, renameKey, setValue, SOURCE } from '../../hub/index.ts'
+import { decidingPath, movedMarks, renameKey, setValue, SOURCE } from '../../hub/index.ts'
 import { deleteSecretVersion, isLostAnswer, type SecretData } from '../../vault/index.ts'
 import { CommandError } from '../failure.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { freePlace } from './add.ts'
 import { readContent } from './content.ts'
-import { copiersOf, denied, type Entry, titleOf, versionOf } from './entry.ts'
+import { allCopiers, writtenPlaces } from './declarations.ts'
+import { denied, type Entry, titleOf, versionOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import { findEntry, inSession, missing, nameOf, parseName, requireFree, type Session, taken } from './find.ts'
 import { type ChangeOptions, type EntryChanged, forOtherEnvironments, propose, requireChangeable } from './review.ts'
@@ -102,9 +103,9 @@ function projectPart({ kind, id }: Entry): string {
 function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
   const { hub } = session
   const edits = new FileEdits(session)
-  for (const { entry: other, field } of copiersOf(hub, entry))
-    edits.edit(declarationPath(hub, other).file, (text) =>
-      setValue(text, [...fieldKeys(session, text, other, field), 'vault', 'path'], target.path),
+  for (const { hub: its, entry: other, field } of allCopiers(session, entry))
+    edits.edit(decidingPath(its, other, field).file, (text) =>
+      setValue(text, [...fieldKeys(its, text, other, field), 'vault', 'path'], target.path),
     )
   for (const [option, secret] of hub.airflow.options)
     if (entry.kind === 'secret' && secret === entry.id)
@@ -112,8 +113,8 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
         hint: 'take it out of airflow.options first, and give Airflow new settings afterwards',
       })
   if (entry.declared === undefined) return edits
-  const { file, keys } = declarationPath(hub, entry.declared)
-  edits.edit(file, (text) => renameKey(text, keys, target.id.slice(projectPart(entry).length)))
+  for (const { file, keys } of writtenPlaces(session, edits, entry.declared))
+    edits.edit(file, (text) => renameKey(text, keys, target.id.slice(projectPart(entry).length)))
   return edits
 }
 

@@ -5,7 +5,7 @@
  * so that the next apply finishes the change.
  */
 import { unlessDenied } from '../../apply/index.ts'
-import { accessOf, HUB, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
+import { accessOf, HUB, type Hub, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
 import { visible } from '../../sensitive/index.ts'
 import { capabilitiesSelf, isLostAnswer, VaultError } from '../../vault/index.ts'
 import { CommandError } from '../failure.ts'
@@ -13,7 +13,7 @@ import { shown } from '../open-hub.ts'
 import { publishHub } from '../publish.ts'
 import { requireLayoutApplied } from '../team-guards.ts'
 import { denied, type Entry, type Kind, titleOf, versionOf } from './entry.ts'
-import type { FileEdits } from './file-edits.ts'
+import { FileEdits } from './file-edits.ts'
 import type { EntryOptions, Session } from './find.ts'
 import { requireUnchanged } from './write.ts'
 
@@ -109,13 +109,21 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
   await requireLayoutApplied(hub, client, signal)
 }
 
-/** One note for each other environment, if files change that all of them read. */
-export function forOtherEnvironments(
-  { hub, environment }: Session,
-  edits: FileEdits,
-  note: (other: string) => string,
-): string[] {
-  return edits.paths.length === 0 ? [] : [...hub.environments.keys()].filter((name) => name !== environment).map(note)
+/** One note for each other environment that the edits reach. */
+export function forOtherEnvironments(session: Session, edits: FileEdits, note: (other: string) => string): string[] {
+  const { hub, environment } = session
+  if (edits.paths.length === 0) return []
+  if (hub.overrides === undefined) return [...hub.environments.keys()].filter((name) => name !== environment).map(note)
+  const before = new FileEdits(session).elsewhere()
+  const declarations = (one: Hub | undefined): string =>
+    JSON.stringify(one?.entries.map(({ path, fields }) => [path, ...fields]))
+  return [...edits.elsewhere()]
+    .filter(
+      ([name, after]) =>
+        after.envFiles.some((file) => edits.paths.includes(file)) ||
+        declarations(after) !== declarations(before.get(name)),
+    )
+    .map(([name]) => note(name))
 }
 
 async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Promise<number> {

@@ -8,14 +8,19 @@
  * | `generate`, `prompt` | Vault alone                                                                |
  * | `file`, `vault`      | nowhere: it is refused                                                     |
  *
+ * A field that the environment overrides is changed in its override.
+ *
  * Invariant: the edited files are read again, and have to give exactly the new values.
  */
 import { formatConnectionUri, isJsonObject, parseConnectionJson, parseJsonText } from '../../airflow/index.ts'
 import {
   assembleData,
-  declarationPath,
+  decidingPath,
   type DeclaredEntry,
+  type Hub,
   HubReferenceError,
+  isOverridden,
+  joinFieldPath,
   type ResolvedField,
   resolveEntry,
   setValue,
@@ -96,8 +101,8 @@ export function resolveOne(
 }
 
 /** The keys from the top of its file to the value of a field. */
-export function fieldKeys({ hub }: OpenHub, text: string, declared: DeclaredEntry, field: string): string[] {
-  const { keys } = declarationPath(hub, declared)
+export function fieldKeys(hub: Hub, text: string, declared: DeclaredEntry, field: string): string[] {
+  const { keys } = decidingPath(hub, declared, field)
   return [...keys, ...valuePath(declared, writtenAt(text, keys) ?? null, field)]
 }
 
@@ -137,16 +142,17 @@ function changeSource(
       hint: 'change it there, and run `plenum apply`',
     })
   }
-  const { file, keys: entryKeys } = declarationPath(open.hub, declared)
+  const { file, keys: entryKeys } = decidingPath(open.hub, declared, field)
   edits.edit(file, (text) => {
-    const keys = fieldKeys(open, text, declared, field)
+    const keys = fieldKeys(open.hub, text, declared, field)
     if (value !== undefined && isPublic) return setValue(text, keys, literalOf(declared, value, writtenAt(text, keys)))
     const outer = keys.at(-1) === 'literal' ? keys.slice(0, -1) : keys
     return value === undefined
-      ? without(text, outer, entryKeys.length)
+      ? without(text, outer, entryKeys.length, declared)
       : setValue(text, outer, { prompt: `${field} of ${declared.id}` })
   })
-  return isPublic ? shown(file) : `Vault alone; ${shown(file)} gets { prompt: … }`
+  const place = isOverridden(declared, field) ? `${shown(file)} (overrides of ${open.environment})` : shown(file)
+  return isPublic ? place : `Vault alone; ${place} gets { prompt: … }`
 }
 
 /** A variable that is written as a number or a mapping stays so, where that gives the same text. */
@@ -158,9 +164,11 @@ function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined)
 }
 
 /** Also removes the mappings inside of the entry that would be left empty. */
-function without(text: string, keys: readonly string[], entryDepth: number): string {
+function without(text: string, keys: readonly string[], entryDepth: number, declared: DeclaredEntry): string {
+  // Without its override, the field would have the value that the project declares.
+  if (declared.override?.parts?.get(joinFieldPath(keys.slice(entryDepth))) === true) return setValue(text, keys, null)
   const above = keys.slice(0, -1)
   const around = writtenAt(text, above)
   const isLast = above.length > entryDepth && isJsonObject(around) && Object.keys(around).length === 1
-  return isLast ? without(text, above, entryDepth) : setValue(text, keys, undefined)
+  return isLast ? without(text, above, entryDepth, declared) : setValue(text, keys, undefined)
 }

@@ -1,6 +1,15 @@
 /** Sums an entry up without a value: where its fields come from, its version, and what needs somebody. Pure. */
 import { relative } from 'node:path'
-import { type Hub, isBroughtIn, isMarkedFor, type Reference, SOURCE, URI_FIELD } from '../../hub/index.ts'
+import {
+  describeReference,
+  type Hub,
+  isBroughtIn,
+  isMarkedFor,
+  isOverridden,
+  type Reference,
+  SOURCE,
+  URI_FIELD,
+} from '../../hub/index.ts'
 import { type Entry, isInStep, isLive, type Kind } from './entry.ts'
 
 export interface EntrySummary {
@@ -43,20 +52,9 @@ export function sourceOf(hub: Hub, { declared, stored }: Entry, field: string): 
   const reference: Reference | undefined = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
   if (declared === undefined || reference === undefined)
     return stored?.customMetadata[SOURCE] === 'sync' ? "Airflow's database" : 'Vault'
-  switch (reference.kind) {
-    case 'literal':
-      return declared.at.file === hub.file ? 'plenum.yaml' : relative(hub.folder, declared.at.file)
-    case 'env':
-      return `$${reference.name}`
-    case 'file':
-      return `file ${relative(hub.folder, reference.path)}`
-    case 'generate':
-      return 'generated'
-    case 'prompt':
-      return 'entered'
-    case 'vault':
-      return `${reference.field} of ${reference.path}`
-  }
+  if (reference.kind !== 'literal') return describeReference(reference, hub)
+  if (isOverridden(declared, field)) return `overrides of ${declared.override?.environment}`
+  return declared.at.file === hub.file ? 'plenum.yaml' : relative(hub.folder, declared.at.file)
 }
 
 /** Whether an apply deletes the entry unless it is declared. */

@@ -5,8 +5,9 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { AirflowVersionError, providerOf } from '../../airflow/index.ts'
-import { type DeclaredAddition, declareEntries } from '../../hub/index.ts'
+import { type DeclaredAddition, declareEntries, setValue } from '../../hub/index.ts'
 import { type ChosenVersions, chooseVersions, type SaidVersion } from '../../importers/index.ts'
+import { requireNotLeftOut } from '../entries/declarations.ts'
 import { CommandError } from '../failure.ts'
 import { type FoundHub, findHub, HUB_FILE, type OpenHub, openHubText, readHubFile, shown } from '../open-hub.ts'
 import type { ImportOptions } from './options.ts'
@@ -49,6 +50,10 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
       file === undefined ? [] : [[name, { file, text: readHubFile(file) }] as const],
     ),
   )
+  // What only this environment declares must not be declared for all.
+  const overridden = new Set(
+    current?.hub.entries.flatMap(({ kind, id, override }) => (override === undefined ? [] : `${kind}:${id}`)),
+  )
   const { airflow, provider, doubts } = versionsOf(options, said)
   const name = options.name ?? hubNameOf(basename(found.folder))
   const settings = { file: found.file, hub: { name, airflow, provider, isGuess: doubts.length > 0 } }
@@ -58,7 +63,15 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
     current,
     doubts: text === undefined ? doubts : [],
     declaring(additions) {
-      const declared = declareEntries(text, { ...settings, entries: additions, projectFiles })
+      if (current !== undefined)
+        for (const one of additions) requireNotLeftOut(current, one, ', or add --except with its id')
+      const entries = additions.filter(({ kind, id }) => !overridden.has(`${kind}:${id}`))
+      // A new hub needs a project, even without an entry.
+      const base =
+        text === undefined && entries.length === 0
+          ? setValue(declareEntries(text, { ...settings, entries }).text, ['projects', options.holding], {})
+          : text
+      const declared = declareEntries(base, { ...settings, entries, projectFiles })
       const changed: ChangedFile[] =
         declared.text === text ? [] : [{ file: found.file, before: text, text: declared.text }]
       for (const { file, text: before } of projectFiles.values()) {

@@ -43,6 +43,8 @@ export interface ImportOptions extends HubOptions {
   readonly fernetKeyFile?: string
   readonly schema?: string
   readonly writeDsn?: string
+  /** Is asked with the name of a `_cmd` setting before its command runs. Default: it runs. */
+  readonly mayRun?: (setting: string) => Promise<boolean>
   // airflow-export, folder
   readonly what?: 'connections' | 'variables'
   // vault

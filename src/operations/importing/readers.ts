@@ -93,7 +93,7 @@ function orNone<T>(read: () => readonly T[]): readonly T[] {
  * Names of Airflow's environment variables in DAGs, such as `os.environ["AIRFLOW_CONN_X"]` or `$AIRFLOW_VAR_X` in a
  * Bash command. Such code never asks a secrets backend, so it fails without the variable.
  */
-function variablesIn(files: readonly DagFile[]): Map<string, string> {
+export function variablesIn(files: readonly DagFile[]): Map<string, string> {
   const names = new Map<string, string>()
   for (const { path, text } of files) {
     for (const [name] of text.matchAll(/\bAIRFLOW_(?:CONN|VAR)_\w+/g))

@@ -157,17 +157,26 @@ const READERS: Readonly<Record<TextSource, (files: readonly TextFile[], around: 
 }
 
 /** The options that say where the database is. */
-export type DatabaseOptions = Pick<ImportOptions, 'airflowHome' | 'dsn' | 'fernetKeyFile' | 'schema' | 'writeDsn'>
+export type DatabaseOptions = Pick<
+  ImportOptions,
+  'airflowHome' | 'dsn' | 'fernetKeyFile' | 'schema' | 'writeDsn' | 'mayRun'
+>
 
 /** Finds the database and the keys that decrypt its rows. @throws {ImportError | CommandError} */
 export async function databaseOf(options: DatabaseOptions, env: EnvSource = PROCESS_ENV): Promise<DatabaseSource> {
-  const { dsn, fernetKeyFile, schema, airflowHome } = options
+  const { dsn, fernetKeyFile, schema, airflowHome, mayRun } = options
   if (dsn !== undefined) {
     const target = parseDsn(sensitive(dsn), schema === undefined ? {} : { schema })
     return { target, fernetKeys: fernetKeyFile === undefined ? undefined : keysIn(fernetKeyFile), facts: [] }
   }
   const home = resolve(airflowHome ?? process.env['AIRFLOW_HOME'] ?? join(homedir(), 'airflow'))
-  const settings = await airflowHomeSettings({ home, env, runCommand, readFile: readConfig })
+  const run = async (command: string, where: string): Promise<Sensitive<string>> => {
+    if (mayRun === undefined || (await mayRun(where))) return runCommand(command)
+    throw new ImportError('import-command', `the command of ${where} was not run, so the rows were not read`, {
+      hint: 'look at that command; without --dry-run, answer yes or add --yes',
+    })
+  }
+  const settings = await airflowHomeSettings({ home, env, runCommand: run, readFile: readConfig })
   const fernetKeys = fernetKeyFile === undefined ? settings.fernetKeys : keysIn(fernetKeyFile)
   return { target: settings.target, fernetKeys, facts: settings.facts }
 }

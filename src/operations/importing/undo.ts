@@ -75,7 +75,7 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
 }
 
 /** Removes the record after everything was put back, because it is only one more copy of the secrets then. */
-async function removeRecord(
+export async function removeRecord(
   hub: OpenHub,
   client: VaultClient,
   id: string,

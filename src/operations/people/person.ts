@@ -6,7 +6,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { isMarkedPolicy, unlessDenied } from '../../apply/index.ts'
-import { peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
+import { hasDenial, peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../sensitive/index.ts'
 import {
   deletePolicy,
@@ -26,6 +26,7 @@ import {
 import { CommandError } from '../failure.ts'
 import { warn } from '../observer.ts'
 import type { OpenHub } from '../open-hub.ts'
+import { liftHint } from '../revoking/guards.ts'
 import { originOf, USUAL_ORIGIN } from '../ui/place.ts'
 import {
   type AccessChange,
@@ -74,12 +75,21 @@ export async function changePerson(
   })
 }
 
-function loginName(name: string): string {
+/** The name as Vault keeps it. @throws {CommandError} */
+export function loginName(name: string): string {
   if (/^[A-Za-z0-9](?:[\w.-]{0,62}[A-Za-z0-9])?$/.test(name)) return name.toLowerCase()
   throw new CommandError('call-wrong', `${JSON.stringify(name)} cannot be the name of a person in Vault`, {
     hint: 'use up to 64 letters and digits, with . _ - between them; of an e-mail address take the part before the @',
     status: 2,
   })
+}
+
+export function passwordSignInStep({ hub, client, signal }: AtVault): AccessStep {
+  const mount = peopleMount(hub)
+  return {
+    says: [`enable sign-in by password at auth/${mount}`],
+    take: () => enableAuth(client, mount, { type: 'userpass', description: `people of hub ${hub.name}` }, signal),
+  }
 }
 
 /** The steps for one person, and what came of them once they are taken. */
@@ -114,13 +124,12 @@ class PersonSteps {
         { says: hasOwn ? [`remove policy ${own.name}`] : [], take: () => deletePolicy(client, own.name, signal) },
       ]
     }
+    if (hasDenial(ownText))
+      throw new CommandError('revocation-in-force', `${name} is revoked`, { hint: liftHint(`person:${name}`) })
     if (present === undefined && change.kind !== 'add') throw nobodyNamed(name)
     if (ownText !== undefined && !hasOwn) throw notPlenums(`policy ${own.name}`)
     return [
-      {
-        says: method === undefined ? [`enable sign-in by password at auth/${mount}`] : [],
-        take: () => enableAuth(client, mount, { type: 'userpass', description: `people of hub ${hub.name}` }, signal),
-      },
+      ...(method === undefined ? [passwordSignInStep(this.#at)] : []),
       {
         says: ownText?.trim() === own.text.trim() ? [] : [`let ${name} set their own password (policy ${own.name})`],
         take: () => writePolicy(client, own.name, own.text, signal),

@@ -1,6 +1,8 @@
 """Analytics: the weekly report."""
 
-from airflow.sdk import BaseHook, Variable, dag, task
+from airflow.decorators import dag, task
+from airflow.hooks.base import BaseHook
+from airflow.models import Variable
 
 
 @dag(schedule=None)

@@ -1,6 +1,8 @@
 """Research: watches the market."""
 
-from airflow.sdk import BaseHook, Variable, dag, task
+from airflow.decorators import dag, task
+from airflow.hooks.base import BaseHook
+from airflow.models import Variable
 
 
 @dag(schedule=None)

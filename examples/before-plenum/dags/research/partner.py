@@ -1,6 +1,8 @@
 """Research: fetches the partner's files."""
 
-from airflow.sdk import BaseHook, Variable, dag, task
+from airflow.decorators import dag, task
+from airflow.hooks.base import BaseHook
+from airflow.models import Variable
 
 
 @dag(schedule=None)

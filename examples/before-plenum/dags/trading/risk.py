@@ -1,6 +1,8 @@
 """Trading: limits of the day, checked against the positions."""
 
-from airflow.sdk import BaseHook, Variable, dag, task
+from airflow.decorators import dag, task
+from airflow.hooks.base import BaseHook
+from airflow.models import Variable
 
 
 @dag(schedule=None)

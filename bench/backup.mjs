@@ -1,0 +1,75 @@
+/**
+ * Measures `plenum backup`, alone and with its proof, for 10,000 secrets with 10 versions each: on the embedded server, and
+ * on an OpenBao if `bao` is on PATH. `--objects=N` sets the number of secrets.
+ */
+import { execFile } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { mapBounded } from '../dist/concurrency/index.js'
+import { configFolder } from '../dist/operations/config-folder.js'
+import { openHub, silent } from '../dist/operations/index.js'
+import { withVault } from '../dist/operations/with-vault.js'
+import { sensitive, VaultClient, writeSecret } from '../dist/vault/index.js'
+import { realVault } from './servers.mjs'
+
+const VERSIONS = 10
+const MAIN = join(import.meta.dirname, '../dist/cli/main.js')
+
+export async function backup({ quick, objects = quick ? 1000 : 10_000, print, note }) {
+  print(`\n| ${objects} secrets, ${VERSIONS} versions | size | backup | backup and proof |\n|---|---|---|---|`)
+  print(await measure(undefined, objects, note))
+  const server = await realVault()
+  if (server === undefined) note('backup: no row for OpenBao, because there is no bao on PATH')
+  else print(await measure(server, objects, note))
+}
+
+function fill(client, objects) {
+  return mapBounded([...Array(objects).keys()], 128, async (index) => {
+    for (let cas = 0; cas < VERSIONS; cas += 1)
+      await writeSecret(client, 'secret', `airflow/variables/v${index}`, sensitive({ value: crypto.randomUUID() }), cas)
+  })
+}
+
+/** Stops the server afterwards. Without one, it is the embedded one. */
+async function measure(server, objects, note) {
+  const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-backup-'))
+  const env = { PATH: process.env.PATH, HOME: folder, XDG_CONFIG_HOME: folder, VAULT_TOKEN: server?.token }
+  const plenum = async (...args) => {
+    const began = performance.now()
+    const { stdout } = await promisify(execFile)(process.execPath, [MAIN, ...args, '--json'], { cwd: folder, env })
+    return { ...JSON.parse(stdout), time: `${((performance.now() - began) / 1000).toFixed(1)} s` }
+  }
+  const vault = server === undefined ? 'embedded' : `{ address: "${server.address}" }`
+  const name = server?.name ?? 'embedded'
+  try {
+    writeFileSync(
+      join(folder, 'plenum.yaml'),
+      `version: 1\nhub: bench\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: ${vault} }\nprojects:\n  one: { variables: { one_name: text } }\n`,
+    )
+    const take = ['backup', '--to', 'backups', '--recipient', await identityToRecipient(await generateIdentity())]
+    note(`backup: filling ${name}`)
+    if (server === undefined) {
+      await plenum('up', '--port', '0', '--detach')
+      await plenum('down')
+      const hub = { ...openHub({ hub: folder, environment: 'dev' }, silent), config: configFolder({ env }) }
+      await withVault({ hub, observer: silent, work: (_, client) => fill(client, objects) })
+    } else {
+      await plenum('apply', '--yes')
+      const client = new VaultClient({ address: server.address, token: server.token, connections: 128 })
+      await fill(client, objects)
+      await client.close()
+      writeFileSync(join(folder, 'share'), server.share, { mode: 0o600 })
+      take.push('--shares', 'share')
+    }
+    const alone = await plenum(...take, '--prove-every', '0')
+    const proven = await plenum(...take, '--prove')
+    if (proven.backup.proof.versions < objects * VERSIONS) throw new Error('the proof has left versions out')
+    return `| ${name} | ${(alone.backup.bytes / 1e6).toFixed(1)} MB | ${alone.time} | ${proven.time} |`
+  } finally {
+    await server?.stop()
+    rmSync(folder, { recursive: true, force: true })
+  }
+}

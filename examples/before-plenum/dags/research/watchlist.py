@@ -1,0 +1,7 @@
+"""Research: makes an Airflow DAG of the YAML file beside this one."""
+
+from pathlib import Path
+
+from dagfactory import load_yaml_dags
+
+load_yaml_dags(globals(), config_filepath=str(Path(__file__).with_suffix(".yaml")))

@@ -1,0 +1,11 @@
+# The service in a container, which needs neither credentials nor a way to Vault. In the hub's folder:
+#
+#   plenum env --project trading --format compose --out .plenum/trading.env
+#   docker compose -f services/compose.yaml up
+services:
+  sign-order:
+    image: node:22.12.0-alpine
+    command: [node, /services/sign-order.mjs]
+    env_file: ../.plenum/trading.env
+    volumes:
+      - .:/services:ro

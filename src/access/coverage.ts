@@ -1,0 +1,44 @@
+/**
+ * Whether one node's log covers a period. Silence looks the same as a lost file, so a long one counts as a gap.
+ * Records may come in any order: only the first and the last time of each hour are kept.
+ */
+const HOUR = 3_600_000
+
+export interface ReviewPeriod {
+  /** Unix milliseconds. */
+  readonly since: number
+  readonly until: number
+  /** For how many milliseconds the user knows a node to be silent at times. */
+  readonly maxSilence?: number | undefined
+}
+
+export const instant = (time: number): string => `${new Date(time).toISOString().slice(0, 19)}Z`
+
+export class Coverage {
+  readonly #hours = new Map<number, { first: number; last: number }>()
+
+  add(time: number): void {
+    const key = Math.floor(time / HOUR)
+    const hour = this.#hours.get(key)
+    if (hour === undefined) this.#hours.set(key, { first: time, last: time })
+    else if (time > hour.last) hour.last = time
+    else if (time < hour.first) hour.first = time
+  }
+
+  /** Each text goes on after the log's name. None if the period is covered. */
+  gaps({ since, until, maxSilence }: ReviewPeriod): string[] {
+    const hours = [...this.#hours.values()].sort((a, b) => a.first - b.first)
+    const [oldest] = hours
+    if (oldest === undefined || !hours.some(({ first, last }) => last >= since && first <= until + HOUR))
+      return ['has no request in the period']
+    const between = maxSilence ?? Math.min(24 * HOUR, (until - since) / 10)
+    const gaps = oldest.first > since ? [`begins only at ${instant(oldest.first)}`] : []
+    let end = oldest.last
+    for (const { first, last } of hours.slice(1).filter((hour) => hour.first <= until + HOUR)) {
+      if (first > since && first - end >= between) gaps.push(`has nothing from ${instant(end)} to ${instant(first)}`)
+      end = last
+    }
+    if (until - end > (maxSilence ?? Math.min(HOUR, between))) gaps.push(`ends at ${instant(end)}`)
+    return gaps
+  }
+}

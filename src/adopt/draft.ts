@@ -1,0 +1,81 @@
+/** A project's files as they will be. Every step edits the draft, so that one diff shows all before anything is written. */
+import { setVariable } from '../clean-up/index.ts'
+import { NotEditable, parseDotenv } from '../hub/index.ts'
+
+/** Something that a person has to know or do. It holds no value. */
+export interface Remark {
+  readonly where: string
+  readonly text: string
+}
+
+export const DOTENV = '.env'
+
+/** Paths lead from the project's folder, with `/`. */
+export class Draft {
+  readonly remarks: Remark[] = []
+  readonly #original: (path: string) => string | undefined
+  readonly #nameOf: (path: string) => string
+  #texts = new Map<string, string>()
+
+  /** `nameOf` gives one path for all links to a file, so that it has one draft. */
+  constructor(original: (path: string) => string | undefined, nameOf: (path: string) => string) {
+    this.#nameOf = nameOf
+    this.#original = original
+  }
+
+  /** A file that is not there is empty. @throws {NotEditable} for one that is no text. */
+  read(path: string): string {
+    return this.#texts.get(this.#nameOf(path)) ?? this.#original(path) ?? ''
+  }
+
+  write(path: string, text: string): void {
+    if (text === (this.#original(path) ?? '')) this.#texts.delete(this.#nameOf(path))
+    else this.#texts.set(this.#nameOf(path), text)
+  }
+
+  isChanged(path: string): boolean {
+    return this.#texts.has(this.#nameOf(path))
+  }
+
+  changed(): string[] {
+    return [...this.#texts.keys()].sort()
+  }
+
+  /** Makes all edits of `work` or none. A refusal becomes a remark. */
+  attempt(where: string, work: () => void): boolean {
+    const [texts, remarks] = [new Map(this.#texts), this.remarks.length]
+    try {
+      work()
+      return true
+    } catch (error) {
+      if (!(error instanceof NotEditable)) throw error
+      this.#texts = texts
+      this.remarks.splice(remarks, Infinity, { where, text: `not edited: ${error.message}` })
+      return false
+    }
+  }
+
+  addLine(path: string, line: string): void {
+    const text = this.read(path)
+    const end = lineEndOf(text)
+    this.write(path, `${text}${text === '' || text.endsWith('\n') ? '' : end}${line}${end}`)
+  }
+
+  /** A variable of `.env`. One that is not set is empty. */
+  variable(name: string): string {
+    return parseDotenv(this.read(DOTENV), new Map()).values.get(name)?.value.reveal() ?? ''
+  }
+
+  /** Sets a variable of `.env`, and keeps that file out of git. */
+  setVariable(name: string, value: string): void {
+    if (this.variable(name) === value) return
+    const text = setVariable(this.read(DOTENV), name, value)
+    if (text === undefined) throw new NotEditable(`${DOTENV} cannot take ${name}`)
+    this.write(DOTENV, text)
+    if (!/^[/*]*\.env\*?\s*$/m.test(this.read('.gitignore'))) this.addLine('.gitignore', DOTENV)
+  }
+}
+
+export function lineEndOf(text: string): string {
+  return /\r?\n/.exec(text)?.[0] ?? '\n'
+}

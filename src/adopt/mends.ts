@@ -1,0 +1,225 @@
+/** The safe edits for findings of doctor outside of DAG code, one for each code. They need no Vault. Pure. */
+import { BACKEND } from '../airflow/settings.ts'
+import { shippedProvider } from '../airflow/shipped-provider.ts'
+import { linesOf } from '../clean-up/text-edit.ts'
+import { jsonOf } from '../detect/index.ts'
+import type { DoctorFinding } from '../doctor/rule.ts'
+import type { FilePlace, FindingCode } from '../findings/index.ts'
+import { NotEditable } from '../hub/index.ts'
+import { airflowServices, environmentOf, setEnvironment } from './compose.ts'
+import { DOTENV, type Draft } from './draft.ts'
+import { formatOf, setSetting, settingsIn } from './settings.ts'
+import { SharedYaml } from './shared-yaml.ts'
+
+export interface MendOptions {
+  /** The version of Airflow, if the project tells it. */
+  readonly airflow: string | undefined
+  /** The compose file that starts Airflow. */
+  readonly compose: string | undefined
+  /** The files that may hold its settings. */
+  readonly settings: readonly string[]
+  readonly requirements: string | undefined
+  readonly isDotenvTracked: boolean
+  /** For a project that has none. */
+  readonly newFernetKey: string
+}
+
+type Mend = (
+  draft: Draft,
+  found: FilePlace & { readonly id: string },
+  options: MendOptions,
+  all: readonly DoctorFinding[],
+) => void
+
+/** Those that go by the number of a line come first, because they move no line. */
+const MENDS: readonly (readonly [FindingCode, Mend])[] = [
+  ['database-open-with-default-password', closePort],
+  ['vault-open-without-tls', closePort],
+  ['cryptography-too-new-for-airflow-2', limitCryptography],
+  ['encryption-key-in-repository', moveKey],
+  ['fernet-key-empty', makeKey],
+  ['settings-page-shows-secrets', hideSettings],
+  ['empty-entry-hides-variable', leaveNameAlone],
+  ['backend-class-not-loadable', mendBackend],
+  ['service-loses-common-environment', mergeEnvironment],
+  ['secret-variable-shown-in-clear', maskVariable],
+  ['settings-lost-to-quoting', writeAsJson],
+  ['vault-login-settings-refused', unquoteVersion],
+]
+
+export function mend(draft: Draft, findings: readonly DoctorFinding[], options: MendOptions): void {
+  for (const [mended, edit] of MENDS) {
+    for (const { code, severity, at, where, id = '' } of findings) {
+      if (code === mended && severity !== 'note' && at !== undefined)
+        draft.attempt(where, () => edit(draft, { ...at, id }, options, findings))
+    }
+  }
+}
+
+const PROVIDER = 'apache-airflow-providers-hashicorp'
+
+/** A `version` that is only guessed is left out, because its pin could replace Airflow. Every provider takes this hvac. */
+export function requireProvider(draft: Draft, file: string | undefined, version: string | undefined): void {
+  if (file === undefined) return
+  addRequirement(
+    draft,
+    file,
+    PROVIDER,
+    version === undefined ? '' : `==${version}${version.split('.').length < 3 ? '.*' : ''}`,
+  )
+  addRequirement(draft, file, 'hvac', '>=1.1.0')
+}
+
+function addRequirement(draft: Draft, file: string, name: string, versions: string): boolean {
+  const text = draft.read(file)
+  if (new RegExp(String.raw`^${name.replaceAll('-', '[-_]')}(?![\w-])`, 'im').test(text)) return false
+  if (text.includes('--hash=')) throw new NotEditable(`${file} is generated: add ${name}${versions} to its source`)
+  draft.addLine(file, name + versions)
+  return true
+}
+
+type Found = Parameters<Mend>[1]
+
+function limitCryptography(draft: Draft, { file }: Found, { requirements }: MendOptions): void {
+  if (file === requirements) addRequirement(draft, requirements, 'cryptography', '<51')
+}
+
+function closePort(draft: Draft, { file, line }: Found): void {
+  if (formatOf(file) !== 'compose') return
+  const closed = (text: string): string =>
+    text.replaceAll(/(?<=(?:^\s*- +|ports: *\[(?:[^\]]*,)? *)["']?)(?:0\.0\.0\.0:)?(\d+:\d+)\b/g, '127.0.0.1:$1')
+  draft.write(
+    file,
+    linesOf(draft.read(file))
+      .map((text, index) => (index === line - 1 ? closed(text) : text))
+      .join(''),
+  )
+  draft.remarks.push({ where: `${file}:${line}`, text: 'workers on other machines do not reach a port on 127.0.0.1' })
+}
+
+/** The old key is kept, because rows that it encrypted would be lost with it. */
+function moveKey(draft: Draft, { file, id }: Found, options: MendOptions): void {
+  const value = onlyValue(draft, file, id)
+  const [, variable = id, key = value] = /^\$\{(\w+):?-(.*)\}$/.exec(value) ?? []
+  if (key === '' || key.includes('$') || formatOf(file) === 'env') return
+  const isCfg = formatOf(file) === 'cfg' && options.settings.includes(file) && allReadDotenv(draft, options.compose)
+  if (!isCfg && file !== options.compose) throw new NotEditable(`nothing shows that this Airflow reads ${DOTENV}`)
+  if (![key, ''].includes(draft.variable(variable))) throw new NotEditable(`${DOTENV} has another ${variable}`)
+  requireOneKey(draft, id, [value, key], options)
+  keepKey(draft, variable, key, options)
+  setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?}`)
+  draft.remarks.push({
+    where: file,
+    text: `${id} moves to ${DOTENV}: every Airflow that used this file needs it from there. Git's history keeps the key, so replace it`,
+  })
+}
+
+const FERNET = 'AIRFLOW__CORE__FERNET_KEY'
+
+function makeKey(draft: Draft, { file }: Found, options: MendOptions, all: readonly DoctorFinding[]): void {
+  // `${X:-}` may get a key from the shell, which a new one must not stand in for.
+  if ((file !== DOTENV && file !== options.compose) || onlyValue(draft, file, FERNET) !== '') return
+  requireOneKey(draft, FERNET, [draft.variable(FERNET)], options)
+  for (const { code, severity, at, where } of all) {
+    if (code !== 'cryptography-too-new-for-airflow-2' || severity === 'note' || at === undefined) continue
+    if (!draft.read(at.file).includes('cryptography<51'))
+      throw new NotEditable(`with a key Airflow 2 would find no connection: require cryptography<51 in ${where} first`)
+  }
+  keepKey(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)
+  if (file !== DOTENV) setSetting(draft, file, FERNET, `\${${FERNET}:?}`)
+  draft.remarks.push({
+    where: DOTENV,
+    text: 'keep a copy of the Fernet key; rows stay in clear until they are saved again',
+  })
+}
+
+/** A key in `.env` comes before those of other files, and so would replace the one that Airflow uses. */
+function requireOneKey(draft: Draft, name: string, own: readonly string[], { settings }: MendOptions): void {
+  const same = ['', `\${${name}:?}`, ...own]
+  const isOther = ([one, value]: readonly [string, string]): boolean => one.startsWith(name) && !same.includes(value)
+  const other = settings.find((file) =>
+    formatOf(file) === undefined ? draft.read(file).includes(name) : settingsIn(draft, file).some(isOther),
+  )
+  if (other !== undefined) throw new NotEditable(`${other} has another ${name}: keep the one that Airflow uses`)
+}
+
+function keepKey(draft: Draft, name: string, key: string, { isDotenvTracked }: MendOptions): void {
+  if (isDotenvTracked)
+    throw new NotEditable(`git tracks ${DOTENV}, so it takes no key: run \`git rm --cached ${DOTENV}\``)
+  draft.setVariable(name, key)
+}
+
+function allReadDotenv(draft: Draft, compose: string | undefined): boolean {
+  if (compose === undefined) return false
+  const yaml = new SharedYaml(draft.read(compose))
+  return airflowServices(yaml).every((name) =>
+    yaml.listAt(['services', name, 'env_file']).some((one) => one === DOTENV || one === `./${DOTENV}`),
+  )
+}
+
+function hideSettings(draft: Draft, { file, id }: Found): void {
+  setSetting(draft, file, id, id.endsWith('EXPOSE_CONFIG') ? 'non-sensitive-only' : 'True')
+}
+
+function leaveNameAlone(draft: Draft, { file, id }: Found): void {
+  if (formatOf(file) !== 'compose') return
+  const yaml = new SharedYaml(draft.read(file))
+  for (const service of airflowServices(yaml))
+    if (environmentOf(yaml, service).get(id) === `\${${id}}`) setEnvironment(yaml, service, id, null)
+  draft.write(file, yaml.text)
+}
+
+function mendBackend(draft: Draft, { file }: Found, { requirements, airflow }: MendOptions): void {
+  const name = 'AIRFLOW__SECRETS__BACKEND'
+  if (!/^airflow\..*\.VaultBackend$/.test(onlyValue(draft, file, name))) return
+  setSetting(draft, file, name, BACKEND)
+  requireProvider(draft, requirements, airflow && shippedProvider(airflow))
+}
+
+function mergeEnvironment(draft: Draft, { file, id }: Found): void {
+  if (formatOf(file) !== 'compose') return
+  const yaml = new SharedYaml(draft.read(file))
+  yaml.mergeHidden(['services', id], 'environment')
+  draft.write(file, yaml.text)
+}
+
+function maskVariable(draft: Draft, { id }: Found, { compose, settings }: MendOptions): void {
+  const name = 'AIRFLOW__CORE__SENSITIVE_VAR_CONN_NAMES'
+  if (!/^[\w.-]+$/.test(id)) return
+  const setters = settings.filter((one) => formatOf(one) !== undefined && onlyValue(draft, one, name) !== '')
+  const added = (old: string): string => [...new Set(old.split(',')).add(id.toLowerCase())].filter(Boolean).join()
+  for (const file of setters) setSetting(draft, file, name, added(onlyValue(draft, file, name)))
+  if (setters.length > 0) return
+  if (compose === undefined) {
+    for (const file of settings.filter((one) => formatOf(one) === 'cfg')) setSetting(draft, file, name, added(''))
+    return
+  }
+  const yaml = new SharedYaml(draft.read(compose), true)
+  for (const service of airflowServices(yaml)) setEnvironment(yaml, service, name, added(''))
+  draft.write(compose, yaml.text)
+}
+
+const PYTHON_WORDS: Readonly<Record<string, string>> = { None: 'null', True: 'true', False: 'false' }
+
+/** A literal of Python, or JSON with a last comma or over several lines, becomes JSON on one line. */
+function writeAsJson(draft: Draft, { file, id }: Found): void {
+  // The reader of env files has filled in their variables, which must not be written back.
+  if (formatOf(file) === 'env' && draft.read(file).includes('${')) return
+  const json = onlyValue(draft, file, id).replaceAll(
+    /"(?:\\.|[^"\\])*"|'([^'\\]*)'|\w+|,(?=\s*\})|\s*\n\s*/g,
+    (token, quoted: string | undefined) =>
+      quoted === undefined ? (PYTHON_WORDS[token] ?? (/^[,\s]/.test(token) ? '' : token)) : JSON.stringify(quoted),
+  )
+  if (jsonOf(json) !== undefined) setSetting(draft, file, id, json)
+}
+
+function unquoteVersion(draft: Draft, { file }: Found): void {
+  draft.write(file, draft.read(file).replaceAll(/("kv_engine_version": *)"([12])"/g, '$1$2'))
+}
+
+/** Empty if the file does not set it. @throws {NotEditable} */
+export function onlyValue(draft: Draft, file: string, name: string): string {
+  const [value = '', ...others] = new Set(settingsIn(draft, file).flatMap(([one, text]) => (one === name ? text : [])))
+  if (others.length > 0) throw new NotEditable(`its services differ in ${name}`)
+  return value
+}

@@ -1,0 +1,40 @@
+/** Finds the files of a log: `audit.log` and what log rotation made of it, such as `audit.log.2.gz`. */
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+
+/** What one node wrote. */
+export interface AuditLog {
+  /** The absolute path of the file that the server writes. */
+  readonly name: string
+  /** The oldest comes first. */
+  readonly files: readonly string[]
+  /** A number is missing among the rotated files. */
+  readonly hasHole: boolean
+}
+
+const ROTATED = /(?:\.(\d{1,4})|[-.]\d{4}[-\d_T]{4,})?(?:\.(?:gz|bz2|xz|zst))?$/
+
+/** A file stands for its whole log. A folder stands for each log in it that has "audit" in its name. */
+export function findLogs(given: string): AuditLog[] {
+  const path = resolve(given)
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+  const folder = isFolder ? path : dirname(path)
+  if (!existsSync(folder)) return []
+  const stem = (name: string) => name.replace(ROTATED, '')
+  const found = readdirSync(folder)
+    .filter((name) => (isFolder ? /audit/i.test(name) : stem(name) === stem(basename(path))))
+    .flatMap((name) => {
+      const stat = statSync(join(folder, name), { throwIfNoEntry: false })
+      return stat?.isFile() ? [{ name, at: stat.mtimeMs, number: Number(ROTATED.exec(name)?.[1] ?? 0) }] : []
+    })
+    .sort((a, b) => b.number - a.number || a.at - b.at)
+  return [...new Set(found.map(({ name }) => stem(name)))].sort().map((log) => {
+    const own = found.filter(({ name }) => stem(name) === log)
+    const numbers = new Set(own.map(({ number }) => number))
+    return {
+      name: join(folder, log),
+      files: own.map(({ name }) => join(folder, name)),
+      hasHole: [...numbers].some((number) => number > 1 && !numbers.has(number - 1)),
+    }
+  })
+}

@@ -1,0 +1,4 @@
+/** Reads the audit files of the embedded server, HashiCorp Vault and OpenBao. */
+export { type AuditLog, findLogs } from './files.ts'
+export { type AuditPosition, type AuditReading, readAuditLogs } from './read.ts'
+export { type AuditCaller, type AuditRecord, isOfNamespace, PROBE } from './record.ts'

@@ -1,0 +1,48 @@
+/** The decisions about backups, which need neither a server nor a place. */
+import { gzipSync } from 'node:zlib'
+import * as fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { isProofDue, isWhole, surplus, versionsToWrite } from './index.ts'
+import { bucketUrl } from './s3.ts'
+
+const proof = { at: 0, entries: 1, versions: 1, changedSince: 0 }
+/** `P` is a proven backup. */
+const backups = (text: string) =>
+  text.split('').map((letter, at) => ({ at, proof: letter === 'P' ? proof : undefined }))
+
+it('proves the first backup, every seventh, and each one after a proof was missed', () => {
+  const due = ['.', '.P', '......P', '.......P', '........P'].map((text) => isProofDue(backups(text), 7))
+  expect(due).toEqual([true, false, false, true, true])
+  expect(isProofDue(backups('.'), 0)).toBe(false)
+})
+
+it('keeps the newest proven backup, however old it is', () => {
+  expect(surplus(backups('...P.P'), 2).map(({ at }) => at)).toEqual([2, 4, 5])
+  expect(surplus(backups('...'), 0)).toEqual([])
+})
+
+it('ends with all saved values and the newest on top, wherever a first run was cut off', () => {
+  const versions = fc.array(fc.record({ digest: fc.constantFrom('a', 'b', 'c', 'd') }), { minLength: 1 })
+  fc.assert(
+    fc.property(versions, versions, fc.nat(10), (saved, present, cut) => {
+      const half = [...present, ...versionsToWrite(saved, present).slice(0, cut)]
+      const whole = [...half, ...versionsToWrite(saved, half)]
+      expect(whole.at(-1)).toEqual(saved.at(-1))
+      expect(whole).toEqual(expect.arrayContaining(saved))
+      expect(versionsToWrite(saved, whole)).toEqual([])
+    }),
+  )
+})
+
+it('takes an archive for whole only with its last file and its last byte', async () => {
+  const whole = gzipSync('SHA256SUMS SHA256SUMS.sealed')
+  const archives = [whole, whole.subarray(0, -1), gzipSync('SHA256SUMS'), Buffer.alloc(0), Buffer.from('<html>')]
+  expect(await Promise.all(archives.map(isWhole))).toEqual([true, false, false, false, false])
+})
+
+it('names a bucket as its server expects it', () => {
+  expect(bucketUrl('safe', 'eu-west-1', undefined)).toBe('https://safe.s3.eu-west-1.amazonaws.com')
+  expect(bucketUrl('a.b', 'eu-west-1', '')).toBe('https://s3.eu-west-1.amazonaws.com/a.b')
+  expect(bucketUrl('safe', 'auto', 'https://s3.example.com/')).toBe('https://s3.example.com/safe')
+  expect(() => bucketUrl('safe', 'auto', 'https://id:key@s3.example.com')).toThrow('without credentials')
+})

@@ -1,0 +1,71 @@
+/** Follows a name into the files that import it. A file is parsed only when its imports mention the name's module. */
+import type { CodeFile } from '../facts.ts'
+import type { Node, ParsePython } from '../parser.ts'
+import { fullName, mentionsOf, type Module, moduleOf } from './module.ts'
+import { parentAs } from './tree.ts'
+
+export interface Project {
+  readonly python: readonly CodeFile[]
+  /** Paths of what Airflow loads: no scripts, no tests. */
+  readonly dagCode: ReadonlySet<string>
+  /** May hold files that do not import it. */
+  importersOf(file: CodeFile): readonly CodeFile[]
+  open<T>(file: CodeFile, read: (module: Module) => T): T
+}
+
+const IMPORT = /\b(?:from|import)\b(?:\\\r?\n|[^\n(])*(?:\((?:#.*|[^)])*)?/g
+
+const stemOf = (path: string): string => path.replace(/(?:\/__init__)?\.py$/, '').replace(/.*\//, '')
+
+export function projectOf(files: readonly CodeFile[], dagCode: readonly string[], parse: ParsePython): Project {
+  const python = files.filter(({ path }) => path.endsWith('.py'))
+  const importers = new Map<string, Set<CodeFile>>()
+  for (const file of python) {
+    const lines = file.text.match(IMPORT)?.join(' ') ?? ''
+    const packages = /from\s*\.+\s*import/.test(lines) ? file.path : ''
+    for (const word of `${lines} ${packages}`.split(/[^\p{L}\p{N}_]+/u))
+      importers.set(word, (importers.get(word) ?? new Set<CodeFile>()).add(file))
+  }
+  return {
+    python,
+    dagCode: new Set(dagCode),
+    importersOf: ({ path }) => [...(importers.get(stemOf(path)) ?? [])].filter((other) => other.path !== path),
+    open: (file, read) => parse(file.text, (root) => read(moduleOf(file, root))),
+  }
+}
+
+/** Whether `accepts` holds for each import and each mention of a top-level name in other files. */
+export function everyUseElsewhere(
+  project: Project,
+  home: CodeFile,
+  name: string,
+  accepts: (module: Module, use: Node) => boolean,
+  seen: Set<string> = new Set(),
+): boolean {
+  if (seen.has(`${home.path} ${name}`)) return true
+  seen.add(`${home.path} ${name}`)
+  const isOurs = (dotted: string, end: string): boolean =>
+    !dotted.startsWith('airflow.') && `.${dotted}`.endsWith(`.${stemOf(home.path)}${end}`)
+  return project.importersOf(home).every((file) =>
+    project.open(file, (module) => {
+      if (module.root.hasError) return !file.text.includes(name)
+      const asAttribute = module.spelled(name).every((node) => {
+        const whole = parentAs(node, 'attribute', 'attribute')
+        const dotted = fullName(module, whole)
+        return whole === undefined || (dotted !== '' && !isOurs(dotted, `.${name}`)) || accepts(module, whole)
+      })
+      const follows = (local: string): boolean =>
+        mentionsOf(module, local).every((use) => accepts(module, use)) &&
+        everyUseElsewhere(project, file, local, accepts, seen)
+      return (
+        asAttribute &&
+        module.imports.every(({ local, dotted, statement }) => {
+          if (isOurs(dotted, '.*')) return follows(name)
+          if (isOurs(dotted, `.${name}`)) return accepts(module, statement) && follows(local)
+          // A module that is handed on, as to getattr, can be asked for any name.
+          return !isOurs(dotted, '') || mentionsOf(module, local).every((use) => parentAs(use, 'attribute', 'object'))
+        })
+      )
+    }),
+  )
+}

@@ -1,0 +1,95 @@
+/** Goes through the reads that `readDagCode` found, and says of each where it could go, or why it has to stay. */
+import type { CodeFile, Use } from '../facts.ts'
+import type { Node } from '../parser.ts'
+import { defaultConnection } from './default-connection.ts'
+import { type Candidate, groupBy } from './entries.ts'
+import type { Module } from './module.ts'
+import { moveOf } from './moves.ts'
+import type { Project } from './project.ts'
+import { readOf } from './reads.ts'
+import type { Reason } from './reasons.ts'
+import type { Splice } from './tree.ts'
+import type { EditOptions } from './contract.ts'
+
+/** An edit that depends on no other file. */
+export interface Ready {
+  readonly splices: readonly Splice[]
+  readonly what: string
+}
+
+export type Outcome = Candidate | Ready | Reason
+
+const GENERATED =
+  /auto-?generated|@generated|do not (?:edit|modify)|generated (?:file|code|automatically)|(?:#|"""|(?:file|dag|code) (?:is|was)|automatically)\s*generated/i
+const OWN_JINJA =
+  /render_template_as_native_obj(?!\s*=\s*False)|jinja_environment_kwargs|template_undefined|user_defined_macros[^]*["'](?:var|conn)["']/
+/** So many files that differ in their strings and numbers alone come from a generator. */
+const MANY = 10
+
+export function survey(project: Project, uses: readonly Use[], options: EditOptions): Map<Use, Outcome> {
+  const byFile = groupBy(
+    uses.filter(({ how }) => how === 'read'),
+    ({ file }) => file,
+  )
+  const files = project.python.filter(({ path }) => byFile.has(path))
+  const shapes = groupBy(files, ({ text }) => text.replaceAll(/"[^"\n]*"|'[^'\n]*'|\d+/g, ''))
+  const alike = new Set([...shapes.values()].filter(({ length }) => length >= MANY).flat())
+  const written = uses.filter(({ how }) => how === 'written')
+  const hasOwnJinja = project.python.some(({ text }) => OWN_JINJA.test(text))
+
+  const outcomeOf = (module: Module, use: Use, node: Node | undefined): Outcome => {
+    if (options.stays?.(use)) return 'accepted'
+    const read = node && readOf(module, node)
+    if (node === undefined || read?.name !== use.id || read.kind !== use.kind) return 'form'
+    if (read.name.startsWith('AIRFLOW_CONN_'))
+      return (project.importersOf(module).length === 0 && defaultConnection(module, node)) || 'replaced'
+    if (written.some((write) => mayMean(write, use))) return 'written'
+    if (read.kind === 'environment' && loadsWithoutAirflow(project, module)) return 'outside'
+    const move = moveOf(project, module, read, node, use.atParseTime)
+    if (typeof move === 'string') return move
+    if (move.templates.length > 0 && hasOwnJinja && !hasPlainDag(project, module)) return 'jinja'
+    if (move.templates.length > 0 && options.holdJinja?.has(read.name)) return 'rendered'
+    return { ...move, read, path: use.file, text: node.text }
+  }
+
+  const outcomes = new Map<Use, Outcome>()
+  for (const file of files) {
+    project.open(file, (module) => {
+      const isGenerated = alike.has(file) || GENERATED.test(file.text.split(/^(?:import|from) /m, 1)[0] ?? '')
+      const barred = module.root.hasError ? 'syntax' : isGenerated && 'generated'
+      const nodes = groupBy(
+        module.root.descendantsOfType(['call', 'subscript']),
+        ({ startPosition: { row, column } }) => `${row + 1} ${column + 1}`,
+      )
+      for (const use of byFile.get(file.path) ?? []) {
+        // In `Variable.get("a").strip()` the read is the innermost node that starts there.
+        outcomes.set(use, barred || outcomeOf(module, use, nodes.get(`${use.line} ${use.column}`)?.at(-1)))
+      }
+    })
+  }
+  return outcomes
+}
+
+/** Whether `use`, whose id may be computed in part, can be about the same value. */
+export function mayMean(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): boolean {
+  if (use.kind === 'environment' && kind !== 'environment')
+    return use.id === `AIRFLOW_${kind === 'variable' ? 'VAR' : 'CONN'}_${id.toUpperCase()}`
+  if (use.kind !== kind || !use.id.includes('*')) return use.kind === kind && use.id === id
+  const known = use.id.split('*')
+  return id.startsWith(known[0] ?? '') && id.endsWith(known.at(-1) ?? '')
+}
+
+/** Whether the file makes its DAG by itself, with all arguments in sight. */
+const hasPlainDag = (project: Project, file: CodeFile): boolean =>
+  /\bDAG\(|@dag\b/.test(file.text) &&
+  !OWN_JINJA.test(file.text) &&
+  !/\*\*(?!kwargs|context)\w/.test(file.text) &&
+  project.importersOf(file).length === 0
+
+/** A first import of Airflow would break a script that loads this module. */
+const loadsWithoutAirflow = (project: Project, module: Module): boolean =>
+  !module.imports.some(({ dotted }) => /^airflow\b/.test(dotted)) &&
+  (module.text.includes('__main__') ||
+    project
+      .importersOf(module)
+      .some(({ path, text }) => !project.dagCode.has(path) || /virtualenv|external_?python/i.test(text)))

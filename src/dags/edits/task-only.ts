@@ -1,0 +1,103 @@
+/**
+ * Proves that a function runs in Airflow's own task process and nowhere else. "Not at parse time" is too little for an
+ * edit: scripts, tests and virtualenv tasks cannot ask Airflow for a secret. So each mention must be a known way in.
+ */
+import type { Node } from '../parser.ts'
+import { decoratorsOf, fullName, mentionsOf, type Module } from './module.ts'
+import { everyUseElsewhere, type Project } from './project.ts'
+import { field, holds, parentAs, scopesOf } from './tree.ts'
+
+const TASK = /^(?:task(?:\.(?:python|branch|short_circuit|sensor|bash))?|setup|teardown)$/
+const RUNS_CALLABLE =
+  /^airflow\..*\.(?:PythonOperator|BranchPythonOperator|ShortCircuitOperator|PythonSensor)(?:\.partial)?$/
+
+const proven = new WeakMap<Project, Map<string, boolean>>()
+
+/** The outermost function around the node that runs in tasks alone. */
+export function taskFunctionOf(project: Project, module: Module, node: Node): Node | undefined {
+  const scopes = scopesOf(node)
+  // Airflow's look-ups block, which an event loop does not bear.
+  if (!project.dagCode.has(module.path) || scopes.some((scope) => scope.firstChild?.type === 'async')) return undefined
+  return scopes.findLast((scope) => scope.type === 'function_definition' && isTaskOnly(project, module, scope))
+}
+
+/** Whether the node itself runs in the task. A function that a task hands on may run in a pool, or on Spark's workers. */
+export function runsInTask(project: Project, module: Module, node: Node): boolean {
+  const [scope] = scopesOf(node)
+  return (
+    scope?.type === 'function_definition' &&
+    taskFunctionOf(project, module, node) !== undefined &&
+    isTaskOnly(project, module, scope)
+  )
+}
+
+/** Whether Airflow itself calls the function, and so once in a process. */
+export function startsTask(module: Module, definition: Node): boolean {
+  const uses = usesOf(module, definition)
+  return isTask(module, definition) || (uses.length > 0 && uses.every((use) => isHandedOver(module, use)))
+}
+
+function isTask(module: Module, definition: Node): boolean {
+  const decorators = decoratorsOf(module, definition)
+  return decorators.length > 0 && decorators.every((name) => TASK.test(name))
+}
+
+function isTaskOnly(project: Project, module: Module, definition: Node): boolean {
+  const known = proven.get(project) ?? new Map<string, boolean>()
+  const key = `${module.path} ${definition.startIndex}`
+  if (!known.has(key)) {
+    // Functions that call each other prove nothing.
+    proven.set(project, known.set(key, false))
+    known.set(key, prove(project, module, definition))
+  }
+  return known.get(key) === true
+}
+
+function prove(project: Project, module: Module, definition: Node): boolean {
+  const staysWrapped = (user: Module, use: Node): boolean =>
+    project.dagCode.has(user.path) &&
+    !/^(?:function|__wrapped__)$/.test(field(parentAs(use, 'attribute', 'object'), 'attribute')?.text ?? '')
+  if (isTask(module, definition)) return everyUse(project, module, definition, staysWrapped)
+  const [owner] = scopesOf(definition)
+  if (owner?.type === 'class_definition') {
+    const name = field(definition, 'name')?.text ?? ''
+    const isEntry =
+      /^(?:execute|poke)$/.test(name) && /(?:Operator|Sensor)\b/.test(field(owner, 'superclasses')?.text ?? '')
+    if (!isEntry) return isTaskOnly(project, module, owner)
+    return !module.text.includes('__main__') && everyUse(project, module, owner, staysWrapped)
+  }
+  if (decoratorsOf(module, definition).length > 0) return false
+  let isUsed = false
+  const isAccepted = everyUse(project, module, definition, (user, use) => {
+    if (!project.dagCode.has(user.path)) return false
+    if (use.type === 'import_from_statement' || use.parent?.type === 'type') return true
+    if (user === module && holds(definition, use)) return true
+    isUsed = true
+    const called = parentAs(parentAs(use, 'attribute', 'object') ?? use, 'call', 'function')
+    return isHandedOver(user, use) || (called !== undefined && runsInTask(project, user, use))
+  })
+  // Airflow finds a hook by its conn_type too, and calls it from its web server.
+  return isAccepted && isUsed && !/\bdef (?:test_connection|get_connection_form_widgets)\b/.test(definition.text)
+}
+
+function usesOf(module: Module, definition: Node): Node[] {
+  const name = field(definition, 'name')
+  const [scope = module.root] = scopesOf(definition)
+  return mentionsOf(module, name?.text ?? '').filter((use) => use.id !== name?.id && holds(scope, use))
+}
+
+const everyUse = (
+  project: Project,
+  module: Module,
+  definition: Node,
+  accepts: (user: Module, use: Node) => boolean,
+): boolean =>
+  usesOf(module, definition).every((use) => accepts(module, use)) &&
+  (scopesOf(definition).length > 0 ||
+    everyUseElsewhere(project, module, field(definition, 'name')?.text ?? '', accepts))
+
+function isHandedOver(module: Module, use: Node): boolean {
+  const argument = parentAs(use, 'keyword_argument', 'value')
+  const operator = fullName(module, field(argument?.parent?.parent, 'function'))
+  return field(argument, 'name')?.text === 'python_callable' && RUNS_CALLABLE.test(operator)
+}

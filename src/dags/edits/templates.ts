@@ -1,0 +1,133 @@
+/** Decides whether a template can stand in for a value in an operator's argument, and writes that template. */
+import type { Node } from '../parser.ts'
+import { buildsDag, fullName, type Module } from './module.ts'
+import { OPERATORS } from '../operators.ts'
+import type { Read } from './reads.ts'
+import type { Reason } from './reasons.ts'
+import { field, keywordOf, parentAs, partsOf, plainString, scopesOf, type Span, spanOf } from './tree.ts'
+
+export interface TemplateSite extends Span {
+  /** The keys and attributes that the code takes from the value. */
+  readonly steps: readonly string[]
+  readonly quote: string
+  /** The f-string around it: where its `f` stands, and how many braces it has. */
+  readonly formatted: { readonly at: number; readonly braces: number } | undefined
+}
+
+const KEY = /^[A-Za-z0-9][\w./ -]*$/
+/** Jinja would find an attribute of the dict, or of Airflow's accessor, before the key. */
+const ATTRIBUTES = /^(?:get|var|items|keys|values|pop|popitem|copy|clear|update|setdefault|fromkeys)$/
+const CONNECTION_FIELD = /^(?:host|port|login|password|schema)$/
+const SIMPLE_TEXT = /^(["'])[\w .,:/@=+-]*\1$/
+
+export function templateSite(module: Module, read: Read, use: Node): TemplateSite | Reason {
+  const { value, steps } = taken(read, use)
+  const slot = parentAs(value, 'interpolation', 'expression')
+  const string = slot?.parent ?? undefined
+  let whole = string ?? value
+  while (whole.parent !== null && isJoin(whole.parent)) whole = whole.parent
+  const argument = argumentOf(whole)
+  const call = argument?.parent?.parent
+  if (
+    !call ||
+    !/(?:Operator|Sensor)$/.test(fullName(module, field(call, 'function')) || (field(call, 'function')?.text ?? ''))
+  )
+    return 'shape'
+  const name = field(argument, 'name')?.text ?? ''
+  const operator = OPERATORS.get(/^airflow\..*\.(\w+)$/.exec(fullName(module, field(call, 'function')))?.[1] ?? '')
+  if (operator?.fields === undefined || !Object.hasOwn(operator.fields, name) || isUnusual(module, call, name))
+    return 'operator'
+  if (!KEY.test(read.name) || /^(?:get|var)$/i.test(read.name)) return 'form'
+  if (slot && (slot.childCount !== 3 || !/^f["']/i.test(string?.text ?? ''))) return 'text'
+
+  const pieces = piecesOf(whole)
+  const isAlone = !slot && pieces.length === 1
+  const isContainer = operator.fields[name] === 'texts' && whole.parent?.id === argument?.id
+  const takesTextOnly = !isAlone || operator.fields[name]?.startsWith('text') === true
+  if (isContainer || !givesText(read, steps, takesTextOnly)) return 'text'
+  if (!pieces.every((piece) => piece.id === value.id || piece.type === 'string')) return 'text'
+  const site = slot ?? value
+  const literal = (side: (part: Node) => boolean): string =>
+    pieces
+      .filter((piece) => piece.id !== value.id)
+      .flatMap(partsOf)
+      .filter(side)
+      .map(literalText)
+      .join('')
+  const before = literal((part) => part.endIndex <= site.startIndex)
+  const after = literal((part) => part.startIndex >= site.endIndex)
+  const isInsideJinja = /\{[%#]|\{$/.test(before) || before.lastIndexOf('{{') > before.lastIndexOf('}}')
+  const isScript = operator.fields[name] === 'script' && !/\s/.test(before + after)
+  if (isInsideJinja || isScript || operator.endings?.some((ending) => after.endsWith(ending))) return 'rendered'
+  return {
+    ...spanOf(site),
+    steps,
+    quote: string?.text.charAt(1) ?? read.quote,
+    formatted: string && { at: string.startIndex, braces: string.text.replaceAll(/[^{}]/g, '').length },
+  }
+}
+
+/** What stands between the braces. It uses `['a-b']`, since `.get('a-b')` does not fail for a missing key on Airflow 3. */
+export function jinjaOf({ kind, name, isJson, fallback }: Read, { steps, quote }: TemplateSite): string {
+  const quoted = (text: string): string => (quote === '"' ? `'${text}'` : `"${text}"`)
+  if (fallback !== undefined) return `var.value.get(${quoted(name)}, ${quoted(fallback.slice(1, -1))})`
+  const root = kind === 'connection' ? 'conn' : `var.${isJson ? 'json' : 'value'}`
+  const step = (key: string): string =>
+    /^[A-Za-z]\w*$/.test(key) && !ATTRIBUTES.test(key) ? `.${key}` : `[${quoted(key)}]`
+  return root + [name, ...steps].map(step).join('')
+}
+
+/** Follows `CFG["a"]["b"]` and `conn.host` outwards. */
+function taken(read: Read, use: Node): { value: Node; steps: string[] } {
+  let value = use
+  const steps: string[] = []
+  const attribute = read.kind === 'connection' ? parentAs(use, 'attribute', 'object') : undefined
+  if (attribute) {
+    value = attribute
+    steps.push(field(attribute, 'attribute')?.text ?? '')
+  }
+  if (!read.isJson && steps[0] !== 'extra_dejson') return { value, steps }
+  for (let next = parentAs(value, 'subscript', 'value'); next; next = parentAs(value, 'subscript', 'value')) {
+    const key = plainString(field(next, 'subscript'))
+    if (key === undefined || !KEY.test(key) || next.childCount !== 4) break
+    value = next
+    steps.push(key)
+  }
+  return { value, steps }
+}
+
+function givesText({ kind, isJson, fallback }: Read, steps: readonly string[], takesTextOnly: boolean): boolean {
+  if (kind === 'connection') return takesTextOnly && (steps.length > 1 || CONNECTION_FIELD.test(steps[0] ?? ''))
+  if (isJson) return takesTextOnly && steps.length > 0 && fallback === undefined
+  return fallback === undefined || SIMPLE_TEXT.test(fallback)
+}
+
+const isJoin = (node: Node): boolean =>
+  node.type === 'concatenated_string' ||
+  node.type === 'parenthesized_expression' ||
+  (node.type === 'binary_operator' && field(node, 'operator')?.text === '+')
+
+const piecesOf = (node: Node): Node[] => (isJoin(node) ? partsOf(node).flatMap(piecesOf) : [node])
+
+function literalText(part: Node): string {
+  if (part.type !== 'string_content') return ''
+  return /f/i.test(part.parent?.firstChild?.text ?? '') ? part.text.replaceAll(/([{}])\1/g, '$1') : part.text
+}
+
+/** Airflow renders the items of lists and the values of dicts, but no keys. */
+function argumentOf(node: Node): Node | undefined {
+  const holder = parentAs(node, 'pair', 'value')?.parent
+  if (holder?.type === 'dictionary') return argumentOf(holder)
+  if (node.parent?.type === 'list' || node.parent?.type === 'tuple') return argumentOf(node.parent)
+  return parentAs(node, 'keyword_argument', 'value')
+}
+
+/** Code that reads the argument back, or runs the operator by itself, would see the template unrendered. */
+const isUnusual = (module: Module, call: Node, name: string): boolean =>
+  keywordOf(call, 'templates_exts') !== undefined ||
+  [name, 'template_fields', 'template_ext'].some((one) => isAttribute(module, one)) ||
+  (!scopesOf(call).every((scope) => buildsDag(module, scope)) &&
+    ['execute', 'poke'].some((one) => isAttribute(module, one)))
+
+const isAttribute = (module: Module, name: string): boolean =>
+  module.spelled(name).some((node) => parentAs(node, 'attribute', 'attribute'))

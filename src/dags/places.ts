@@ -1,0 +1,13 @@
+/** Turns offsets in a file into lines and columns. */
+import { LineCounter } from 'yaml'
+import type { CodePlace } from './facts.ts'
+
+export function placesIn(file: string, text: string): (at: number) => CodePlace {
+  const lines = new LineCounter()
+  lines.addNewLine(0)
+  for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) lines.addNewLine(end + 1)
+  return (at) => {
+    const { line, col: column } = lines.linePos(at)
+    return { file, line, column }
+  }
+}

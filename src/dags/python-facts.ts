@@ -1,0 +1,223 @@
+/**
+ * Gathers the facts of one Python file, each with the scope that it stands in, and which scopes each scope sets off.
+ * Whether a scope runs at parse time or as a task is only known when all files are read.
+ */
+import type { CodePlace, Leak, OwnClient, Use } from './facts.ts'
+import { argument, beside, type Follower, type Value } from './follow.ts'
+import { isId } from './names.ts'
+import { accessesOf, lastOf, namedBy, namedIn, type Reference, storeOf } from './references.ts'
+import { type Call, type Expression, type Item, type Module, type Pair, type Scope, UNKNOWN } from './scopes.ts'
+import { secretIn } from './secrets.ts'
+import { append, modulesOf } from './survey.ts'
+import { isTemplated } from './operators.ts'
+import { mentionsInJinja } from './templates.ts'
+
+type InScope<T> = Omit<T, 'atParseTime' | 'dags'> & { readonly scope: string }
+
+export interface PythonFacts {
+  readonly uses: InScope<Use>[]
+  readonly leaks: InScope<Leak>[]
+  readonly clients: InScope<OwnClient>[]
+  /** By the key of a scope: the scopes that run when it does. */
+  readonly runs: Map<string, string[]>
+  /** The scopes whose result Airflow stores. */
+  readonly tasks: string[]
+  readonly dags: string[]
+}
+
+const LOGS =
+  /^(?:print|(?:pprint\.)?pprint)$|log(?:ger|ging)?(?:\(\))?\.(?:debug|info|warn|warning|error|exception|critical|log)$/i
+
+export function pythonFacts(code: Follower, module: Module, placeOf: (at: number) => CodePlace): PythonFacts {
+  const facts: PythonFacts = { uses: [], leaks: [], clients: [], runs: new Map(), tasks: [], dags: [] }
+  const keys = new Map<Expression, string[]>()
+  for (const scope of module.scopes) new Gatherer(code, scope, facts, keys, placeOf).gather()
+  for (const { text, at: start } of module.templates) {
+    for (const { at, ...one } of mentionsInJinja(text)) facts.uses.push({ ...one, ...placeOf(start + at), scope: '' })
+  }
+  return facts
+}
+
+class Gatherer {
+  readonly #code: Follower
+  readonly #here: Value
+  readonly #facts: PythonFacts
+  /** By the read of a variable: the keys that are taken from it, anywhere in the file. */
+  readonly #keys: Map<Expression, string[]>
+  readonly #place: (at: number) => CodePlace & { readonly scope: string }
+
+  constructor(
+    code: Follower,
+    scope: Scope,
+    facts: PythonFacts,
+    keys: Map<Expression, string[]>,
+    placeOf: (at: number) => CodePlace,
+  ) {
+    this.#code = code
+    this.#here = { it: UNKNOWN, scope }
+    this.#facts = facts
+    this.#keys = keys
+    this.#place = (at) => ({ ...placeOf(at), scope: scope.key })
+  }
+
+  gather(): void {
+    const { scope } = this.#here
+    if (scope.kind === 'class') this.#class(scope)
+    if (scope.kind === 'function') this.#function(scope)
+    for (const { module, name } of scope.imports)
+      for (const one of modulesOf(module, name)) this.#runs(this.#code.imported(one, scope.file))
+    for (const pair of scope.entries) this.#use(namedIn(this.#code, this.#here, [pair], pair.name), pair.at)
+    for (const step of scope.steps) this.#step(step)
+  }
+
+  #value(it: Expression | undefined): Value {
+    return beside(this.#here, it)
+  }
+
+  #runs(callee: Scope | undefined, caller: Scope = this.#here.scope): void {
+    if (callee !== undefined) append(this.#facts.runs, caller.key, callee.key)
+  }
+
+  #use(references: readonly Reference[], at: number, more?: Partial<Use>): void {
+    for (const one of references) this.#facts.uses.push({ ...one, ...this.#place(at), ...more })
+  }
+
+  #leak(to: Leak['to'], { name: through, value, at }: Pair): void {
+    const secret = secretIn(this.#code, this.#value(value), to === 'xcom')
+    if (secret !== undefined) this.#facts.leaks.push({ to, secret, through, ...this.#place(at) })
+  }
+
+  #defaults(pairs: readonly Pair[], scope: Scope, by: string): void {
+    for (const pair of pairs)
+      this.#use(namedIn(this.#code, { it: UNKNOWN, scope }, [pair], by), pair.at, { hasDefault: true })
+  }
+
+  #dag(id: Expression | undefined): void {
+    this.#facts.dags.push(...this.#code.textsOf(this.#value(id)).filter((text) => text !== '*' && isId(text)))
+  }
+
+  #class(scope: Scope): void {
+    this.#runs(scope, scope.parent)
+    const fields = [...scope.bindings.values()].flat().filter(({ value }) => value.is !== 'definition')
+    this.#defaults(fields, scope, scope.name)
+    const bases = scope.bases.map((it) => lastOf(this.#code.nameOf(this.#value(it))))
+    if (bases.some((name) => /(?:Operator|Sensor)$/.test(name))) {
+      this.#runs(this.#code.calleeOf(this.#value({ is: 'definition', scope })))
+      const execute = this.#code.definitionOf(this.#code.member(scope, 'execute'))
+      if (execute !== undefined) this.#facts.tasks.push(execute.key)
+    }
+    if (!bases.includes('BaseSettings')) return
+    const config = this.#code.definitionOf(this.#code.member(scope, 'Config'))
+    const pairs = [
+      ...scope.steps.flatMap((step) => (step.is === 'call' ? step.pairs : [])),
+      ...(config?.bindings.get('env_prefix') ?? []),
+    ]
+    const prefix = pairs.find(({ name }) => name === 'env_prefix')?.value
+    for (const { name, value, at } of fields.filter((field) => field.name !== 'model_config')) {
+      const id = ((prefix?.is === 'text' ? prefix.text : '') + name).toUpperCase()
+      this.#use([{ kind: 'environment', id, how: 'read', by: scope.name, hasDefault: value !== UNKNOWN }], at)
+    }
+  }
+
+  #function(scope: Scope): void {
+    const { parent = scope } = scope
+    const decorators = this.#code.decoratorsOf(scope).map((name) => lastOf(name))
+    if (decorators.includes('dag') || decorators.includes('task_group')) this.#runs(scope, parent)
+    const dag = scope.decorators[decorators.indexOf('dag')]
+    if (dag !== undefined)
+      this.#dag((dag.is === 'call' && argument(dag, 0, 'dag_id')) || { is: 'text', text: scope.name })
+    // `@task.bash` returns its command, which goes to no XCom.
+    if (this.#code.isTask(scope) && !decorators.includes('bash')) this.#facts.tasks.push(scope.key)
+    this.#defaults(scope.parameters, parent, parent.kind === 'class' ? parent.name : scope.name)
+    for (const one of scope.returns) this.#leak('xcom', one)
+  }
+
+  #step(step: Call | Item): void {
+    const { at, into } = step
+    const name = this.#code.nameOf(this.#value(step.of))
+    const accesses = accessesOf(this.#code, this.#here, step, name)
+    if (accesses.length > 0) {
+      const keys = this.#keys.get(step) ?? []
+      this.#keys.set(step, keys)
+      this.#use(accesses, at, { into: into !== undefined && isId(into) ? into : undefined, keys })
+    }
+    for (const { kind, how, id } of accesses) {
+      const value = step.is === 'item' ? step.assigned : step.values[1]
+      if (kind === 'environment' && how === 'written' && value) this.#leak('environment', { name: id, value, at })
+    }
+    if (step.is === 'item') return this.#keyTaken(step.of, step.key)
+    if (accesses.length > 0) return
+    if (step.of.is === 'attribute' && step.of.name === 'get') this.#keyTaken(step.of.of, step.values[0])
+    this.#call(step, name)
+  }
+
+  #keyTaken(of: Expression, key: Expression | undefined): void {
+    if (key?.is !== 'text' || !isId(key.text)) return
+    const owner = this.#code.follow(this.#value(of))
+    const text = owner.it.is === 'call' && this.#code.nameOf(owner) === 'json.loads()' ? owner.it.values[0] : undefined
+    append(this.#keys, text === undefined ? owner.it : this.#code.follow(beside(owner, text)).it, key.text)
+  }
+
+  #call(call: Call, name: string): void {
+    const { at, values, pairs } = call
+    const last = lastOf(name)
+    const named = namedBy(this.#code, this.#here, call, name)
+    this.#use(named, at)
+    const callee = this.#code.calleeOf(this.#value(call.of))
+    this.#runs(callee)
+    if (callee !== undefined && named.length === 0) this.#wrapped(call, callee, last)
+    const store = storeOf(this.#code, this.#here, call, name)
+    if (store !== undefined) this.#facts.clients.push({ store, ...this.#place(at) })
+    const all = (): Expression => ({ is: 'list', parts: [...values, ...pairs.map(({ value }) => value)] })
+    if (last === 'DAG') this.#dag(argument(call, 0, 'dag_id'))
+    if (last === 'xcom_push') this.#leak('xcom', { name: last, value: all(), at })
+    if (LOGS.test(name)) this.#leak('log', { name: last, value: all(), at })
+    const own = this.#code.definitionOf(this.#value(call.of))
+    if (own !== undefined && this.#code.isTask(own))
+      this.#leak('templated-argument', { name: `an argument of the task ${last}`, value: all(), at })
+    else if (pairs.length > 0) this.#operator(call, lastOf(name.replace(/\.partial$/, '')), own)
+  }
+
+  #operator({ pairs }: Call, operator: string, own: Scope | undefined): void {
+    const declared = own && this.#code.member(own, 'template_fields')
+    const fields = declared && this.#code.textsOf(declared)
+    const classes = own?.bases.map((it) => lastOf(this.#code.nameOf({ it, scope: own }))) ?? [operator]
+    for (const pair of pairs) {
+      if (fields?.includes(pair.name) ?? classes.some((one) => isTemplated(one, pair.name)))
+        this.#leak('templated-argument', { ...pair, name: `${pair.name} of ${operator}` })
+      const task = pair.name === 'python_callable' ? this.#code.definitionOf(this.#value(pair.value)) : undefined
+      if (task !== undefined) this.#facts.tasks.push(task.key)
+    }
+  }
+
+  /** The ids that a function of the project reads because this call hands them to it. */
+  #wrapped(call: Call, callee: Scope, by: string): void {
+    if (callee.parameters.length === 0) return
+    const inside = { it: UNKNOWN, scope: callee, entered: { callee, call, from: this.#here } }
+    for (const { step, name, open } of openSteps(this.#code, callee)) {
+      const known = accessesOf(this.#code, inside, step, name).filter(({ id }) => id !== '*' && !open.includes(id))
+      for (const one of known) this.#use([one], call.at, { by, how: one.how === 'read' ? 'named' : one.how })
+    }
+  }
+}
+
+interface OpenStep {
+  readonly step: Call | Item
+  readonly name: string
+  readonly open: readonly string[]
+}
+
+const openStepsOf = new WeakMap<Scope, readonly OpenStep[]>()
+
+/** The steps of a function whose id it does not know itself. */
+function openSteps(code: Follower, scope: Scope): readonly OpenStep[] {
+  const steps =
+    openStepsOf.get(scope) ??
+    scope.steps.flatMap((step) => {
+      const name = code.nameOf({ it: step.of, scope })
+      const open = accessesOf(code, { it: step, scope }, step, name).map(({ id }) => id)
+      return open.some((id) => id.includes('*')) ? { step, name, open } : []
+    })
+  openStepsOf.set(scope, steps)
+  return steps
+}

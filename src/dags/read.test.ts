@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest'
+import { readDagCode } from './read.ts'
+
+const read = (files: Record<string, string>) =>
+  readDagCode(Object.entries(files).map(([path, text]) => ({ path, text })))
+const usesIn = async (text: string, path = 'dags/a.py') =>
+  (await read({ [path]: text })).uses.map(({ kind, id }) => `${kind} ${id}`).join(', ')
+
+describe('what code needs', () => {
+  it.each([
+    ['Variable.get(key="a")', 'variable a'],
+    ['P = "sea"\nVariable.get(f"{P}_{x}_key")', 'variable sea_*_key'],
+    ['Variable.get("%s_key" % x)', 'variable *_key'],
+    ['K = "a"\nVariable.get(K)\nK = "b"\nVariable.get(K)', 'variable a, variable b'],
+    ['def get(k):\n    return Variable.get(k)\nget("a")', 'variable *, variable a'],
+    ['def f(**c):\n    c["var"]["value"].get("a")', 'variable a'],
+    [
+      `x = "{{ var.json.a.b }} {{ var.value.get('b-c', 1) }} {{ conn['d'].host }}"`,
+      'variable a, variable b-c, connection d',
+    ],
+    ['"""{{ var.value.a }}"""\n# Variable.get("b")', ''],
+    ['DAG("a", default_args={"ssh_conn_id": "a"})', 'connection a'],
+    ['Op.partial(check_conn_id=True).expand(conn_id=["a", "b"])', 'connection a, connection b'],
+    ['class A(BaseHook):\n    default_conn_name = "a"', 'connection a'],
+    ['ObjectStoragePath("s3://a@bucket/")', 'connection a'],
+    ['S3Hook(), S3Hook(aws_conn_id=None)', 'connection aws_default'],
+    ['class S(BaseSettings):\n    model_config = dict(env_prefix="a_")\n    b: str', 'environment A_B'],
+  ])('%j', async (text, uses) => {
+    expect(await usesIn(text)).toBe(uses)
+  })
+
+  it('reads templates, and DAGs in YAML', async () => {
+    expect(await usesIn("select '{{ var.value.a }}'", 'include/a.sql')).toBe('variable a')
+    const text =
+      'sea:\n  tasks:\n    one:\n      operator: a.B # {{ conn.no }}\n      conn_id: a\n      sql: "{{ var.value.b }} $ROW"'
+    expect((await read({ 'sea.yml': text })).uses).toMatchObject([
+      { id: 'a', line: 5, dags: ['sea'] },
+      { id: 'b' },
+      { id: 'ROW' },
+    ])
+  })
+
+  it('gives a module the DAGs that import it, and counts places as editors do', async () => {
+    const { uses } = await read({
+      'a.py': 'import lib\n@dag\ndef sea():\n    pass',
+      'lib.py': '# é\r\n"🌊"; Variable.get("a")',
+    })
+    expect(uses).toMatchObject([{ file: 'lib.py', line: 2, column: 7, dags: ['sea'], atParseTime: true }])
+  })
+
+  it('follows imports in a project so large that files are skipped', async () => {
+    const plain = Object.fromEntries(Array.from({ length: 600 }, (_, n) => [`dags/p${n}.py`, 'x = 1']))
+    const { uses } = await read({
+      ...plain,
+      'dags/a.py': 'from b import f\nf()',
+      'b.py': 'def f():\n    Variable.get("a")',
+    })
+    expect(uses).toMatchObject([{ id: 'a', atParseTime: true }])
+  })
+})
+
+describe('bad input', () => {
+  it('tells a syntax error, and reads the rest', async () => {
+    expect(await read({ 'dags/a.py': 'Variable.get("a")\ndef f(:\n' })).toMatchObject({
+      unparsed: [{ line: 2 }],
+      uses: [{ id: 'a' }],
+    })
+  })
+
+  it.each([
+    ['imports in a circle', 'from b import *\nfrom b import x\nprint(x, y)'],
+    ['recursion', 'def f(x):\n    return f(x) + f(x)\nprint(f(1))\nOp(conn_id=f(1))'],
+    ['a class that is its own base', 'from b import B\nclass A(B):\n    pass\nA().f()'],
+    ['deep brackets', `x = ${'['.repeat(5000)}${']'.repeat(5000)}`],
+    ['a long chain', `print(a${'.b()'.repeat(5000)})`],
+    ['a text that doubles', `x = "${'a'.repeat(300)}"\n${'x = x + x\n'.repeat(100)}Op(conn_id=x)`],
+  ])('ends on %s', async (_, text) => {
+    const { uses } = await read({
+      'dags/a.py': `${text}\nVariable.get("z")`,
+      'dags/b.py': 'from a import *\nfrom a import x, A\nclass B(A):\n    pass',
+    })
+    expect(uses.map(({ id }) => id)).toEqual(['z'])
+  })
+
+  it('keeps no value', async () => {
+    const facts = await read({
+      'dags/a.py':
+        'print(Variable.get("a_token", "CANARY"))\nos.environ["A"] = "CANARY"\nPostgresHook("x://u:CANARY@h")\nf(password="CANARY", b="{{ var.value.get(\'b\', \'CANARY\') }}")',
+    })
+    expect(facts.leaks).toHaveLength(1)
+    expect(JSON.stringify(facts)).not.toContain('CANARY')
+  })
+})

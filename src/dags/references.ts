@@ -1,0 +1,116 @@
+/** Recognises the calls and subscripts that need a connection, a variable, the environment or another secret store. */
+import type { Use } from './facts.ts'
+import { argument, beside, type Follower, type Value } from './follow.ts'
+import { connectionTypeOf, isId, takesConnection } from './names.ts'
+import type { Call, Expression, Item, Pair } from './scopes.ts'
+
+export type Reference = Pick<Use, 'kind' | 'id' | 'how' | 'by' | 'hasDefault'>
+
+const VARIABLE = /(?:\bVariable(?:\(\))?\.(?:get|setdefault)|\bvar\.(?:value|json)\.get)$/
+const ENVIRONMENT =
+  /^(?:(?:os\.)?(?:getenv|environ\.(?:get|pop))|decouple\.config|environs?\.Env\(\)(?:\.str)?|(?:dotenv\.)?dotenv_values\(\)\.get)$/
+const LOOK_UP =
+  /(?:Hook(?:\(\))?\.(?:a?get_connection|get_hook)|(?:^|^airflow\..*\.)Connection\.(?:get|async_get|get_connection_from_secrets))$/
+const OPENS =
+  /Hook\(\)\.(?:get_(?:uri|conn|records|first|credentials|pandas_df|df|session|client|sqlalchemy_engine|cursor)|run|list_keys|read_key)$/
+
+/** The last names of a dotted name. */
+export function lastOf(name: string, count: 1 | 2 = 1): string {
+  const dot = name.lastIndexOf('.')
+  return name.slice((count === 1 ? dot : name.lastIndexOf('.', dot - 1)) + 1).replaceAll('()', '')
+}
+
+function idsOf(code: Follower, value: Value): string[] {
+  return [...new Set(code.textsOf(value).map((text) => (isId(text) ? text : '*')))]
+}
+
+/** What a step reads or writes itself. `name` is that of what it calls or indexes. */
+export function accessesOf(code: Follower, here: Value, step: Call | Item, name: string): Reference[] {
+  const found = (kind: Use['kind'], how: Use['how'], key?: Expression, hasDefault = false): Reference[] =>
+    idsOf(code, beside(here, key)).map((id) => ({ kind, id, how, by: lastOf(name, 2), hasDefault }))
+  if (step.is === 'item') {
+    if (/^(?:(?:os\.)?environ|(?:dotenv\.)?dotenv_values\(\))$/.test(name))
+      return found('environment', step.assigned ? 'written' : 'read', step.key)
+    return /\.var\.(?:value|json)$/.test(name) ? found('variable', 'read', step.key) : []
+  }
+  const key = argument(step, 0, 'key', 'conn_id')
+  const hasDefault = argument(step, 1, 'default', 'default_var') !== undefined
+  if (VARIABLE.test(name)) return found('variable', 'read', key, hasDefault)
+  if (ENVIRONMENT.test(name)) return found('environment', 'read', key, hasDefault)
+  if (LOOK_UP.test(name)) return found('connection', 'read', key)
+  if (/\bVariable\.(?:set|update|delete)$/.test(name)) return found('variable', 'written', key)
+  if (/^(?:os\.)?(?:putenv|environ\.setdefault)$/.test(name)) return found('environment', 'written', key)
+  if (/^(?:os\.)?environ\.update$/.test(name)) {
+    const { it } = code.follow(beside(here, key))
+    const pairs = it.is === 'dict' ? it.pairs : step.pairs
+    return pairs.flatMap(({ name: text }) => found('environment', 'written', { is: 'text', text }))
+  }
+  if (step.of.is !== 'attribute') return []
+  if (step.of.name === 'get_connection' && inheritsFromHook(code, beside(here, step.of.of)))
+    return found('connection', 'read', key)
+  if (!OPENS.test(name)) return []
+  const hook = code.follow(beside(here, step.of.of))
+  const named = hook.it.is === 'call' ? namedBy(code, hook, hook.it, code.nameOf(beside(hook, hook.it.of))) : []
+  return named.length === 0
+    ? found('connection', 'read')
+    : named.map((one) => ({ ...one, how: 'read', by: lastOf(name, 2) }))
+}
+
+function inheritsFromHook(code: Follower, value: Value): boolean {
+  const { it, scope } = code.follow(value)
+  return it.is === 'instance' && it.scope.bases.some((base) => code.nameOf({ it: base, scope }).endsWith('Hook'))
+}
+
+/** The connections that arguments, entries of dicts or defaults name. */
+export function namedIn(code: Follower, here: Value, pairs: readonly Pair[], by: string): Reference[] {
+  return pairs
+    .filter(({ name }) => takesConnection(name))
+    .flatMap(({ value }) => idsOf(code, beside(here, value)))
+    .flatMap((id) => (id === '*' ? [] : { kind: 'connection', id, how: 'named', by, hasDefault: false }))
+}
+
+/** The connections that a call hands to an operator, a hook or any other function. */
+export function namedBy(code: Follower, here: Value, call: Call, name: string): Reference[] {
+  const by = lastOf(name.replace(/\.(?:partial|expand)\b/g, ''))
+  const named = (value: Expression) => namedIn(code, here, [{ name: 'conn_id', value, at: call.at }], by)
+  if (by === 'Connection') return namedIn(code, here, call.pairs, by).map((one) => ({ ...one, how: 'written' }))
+  // Airbyte and BigQuery have connections of their own.
+  const pairs = call.pairs.filter((pair) => pair.name !== 'connection_id' || !/^(?:Airbyte|BigQuery)/.test(by))
+  if (pairs.some((pair) => takesConnection(pair.name))) return namedIn(code, here, pairs, by)
+  const [first] = call.values
+  if (by === 'ObjectStoragePath') {
+    const addresses = code.textsOf(beside(here, first))
+    return addresses.flatMap((address) => named({ is: 'text', text: /^\w+:\/\/([\w.-]+)@/.exec(address)?.[1] ?? '' }))
+  }
+  if (!/(?:Hook|Operator|Sensor)$/.test(by)) return []
+  const isHook = by.endsWith('Hook')
+  const own = code.calleeOf(beside(here, call.of))
+  if (own !== undefined)
+    return own.parameters.flatMap((one, index) => {
+      const given = call.values[index]
+      return given !== undefined && takesConnection(one.name) ? named(given) : []
+    })
+  const given = by === 'HttpHook' ? call.values[1] : first
+  if (isHook && given !== undefined) return named(given)
+  const type = connectionTypeOf(by)
+  if (type === undefined || call.pairs.some((pair) => pair.name === '**')) return []
+  // An operator may get another id from `default_args`.
+  const text = `${type.replace('_platform', '')}_default`
+  return named({ is: 'text', text }).map((one) => ({ ...one, hasDefault: !isHook || type === 'ssh' }))
+}
+
+const CLIENTS: readonly (readonly [RegExp, string])[] = [
+  [/^hvac\.(?:v1\.)?Client$/, 'Vault'],
+  [/\bSecretManagerService(?:Async)?Client$/, 'Google Secret Manager'],
+  [/^(?:azure\.keyvault\.[\w.]+\.)?SecretClient$/, 'Azure Key Vault'],
+  [/^onepassword[\w.]*\.(?:new_client\w*|Client|authenticate)$/, '1Password'],
+  [/^consul\.Consul$/, 'Consul'],
+]
+
+/** The secret store for which this call makes a client, or at which it logs in. */
+export function storeOf(code: Follower, here: Value, call: Call, name: string): string | undefined {
+  const first = (): string => code.textsOf(beside(here, argument(call, 0, 'service_name', 'url'))).join(' ')
+  if (name.endsWith('.client') && first() === 'secretsmanager') return 'AWS Secrets Manager'
+  if (/\.(?:post|put)$/.test(name) && /\/v1\/auth\/\S+\/login/.test(first())) return 'Vault'
+  return CLIENTS.find(([client]) => client.test(name))?.[1]
+}

@@ -1,0 +1,118 @@
+/**
+ * Decides, without parsing, which Python files are DAG code and which of them are worth parsing. DAG code is what has a
+ * DAG, task, hook or operator, what lies in `dags` or `plugins`, and all that these import.
+ */
+import { posix } from 'node:path'
+import type { CodeFile } from './facts.ts'
+import { submodule } from './follow.ts'
+
+export interface Survey {
+  readonly code: ReadonlySet<string>
+  /** Airflow loads these itself. */
+  readonly loaded: ReadonlySet<string>
+  /** These have a word that matters, or import a file that has. */
+  readonly telling: ReadonlySet<string>
+  readonly importers: ReadonlyMap<string, readonly string[]>
+}
+
+export const IN_DAG_FOLDER: RegExp = /(?:^|\/)(?:dags|plugins)\//
+const SETTINGS =
+  /(?:^|\/)(?:webserver_config|airflow_local_settings|(?:log|logging|celery)_?config|conftest|setup)\.py$/
+const TEST = /(?:^|\/)(?:tests\/|test_[^/]*$)|_test\.py$/
+const HAS_DAG = /\bDAG\((?<=^[^#\n"']*)|^[ \t]*@(?:\w+\.)?dag\b|\bimport (?:DAG|dag) as |\b(?:from|import) dagfactory/m
+const HAS_PART = /^class \w+\([^)]*(?:Hook|Operator|Sensor|Trigger|AirflowPlugin)\b|^[ \t]*@task\b/m
+const TELLING =
+  /Variable|[Cc]onn|Hook|environ|getenv|dotenv|decouple|BaseSettings|\bvar\b|hvac|consul|[Ss]ecret|password|token|api_key|v1\/auth|kafka_config_id|ObjectStoragePath|providers\.(?!standard)/
+const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\\\r?\n|.)*)/gm
+
+/** Finds the file of a module. Any folder may be on Python's path, so the one nearest to the importing file counts. */
+export function moduleFinder(paths: Iterable<string>): (module: string, from: string) => string | undefined {
+  const byEnding = new Map<string, string[]>()
+  const byStem = new Map<string, string>()
+  for (const path of paths) byStem.set(path.replace(/(?:\/__init__)?\.py$/, ''), path)
+  for (const [stem, path] of byStem) {
+    for (const { 0: folder, index } of stem.matchAll(/(?<=^|\/)(?:dags|plugins|include|src|config)\//g))
+      append(byEnding, stem.slice(index + folder.length), path)
+  }
+  const names = new Set(
+    [...byStem.keys()].flatMap((stem) => stem.split('/').map((_, index, all) => all.slice(index).join('.'))),
+  )
+  return (module, from) => {
+    if (!names.has(module) && !module.startsWith('.')) return undefined
+    const dots = module.search(/[^.]|$/)
+    const stem = module.slice(dots).replaceAll('.', '/')
+    if (dots > 0) return byStem.get(posix.join(from, ...Array.from({ length: dots }, () => '..'), stem))
+    for (let end = from.length; end > 0; ) {
+      end = from.lastIndexOf('/', end - 1)
+      const found = byStem.get(from.slice(0, end + 1) + stem)
+      if (found !== undefined && found !== from) return found
+    }
+    return byEnding.get(stem)?.find((path) => path !== from)
+  }
+}
+
+/** The modules that an import may run: the packages on the way, and the name, which may be a module. */
+export function modulesOf(module: string, name?: string): string[] {
+  const whole = name === undefined ? module : submodule(module, name)
+  const dots = whole.search(/[^.]|$/)
+  const modules = dots === 0 ? [whole] : [whole, whole.slice(0, dots)]
+  for (let end = whole.indexOf('.', dots); end >= 0; end = whole.indexOf('.', end + 1))
+    modules.push(whole.slice(0, end))
+  return modules
+}
+
+export function survey(files: readonly CodeFile[]): Survey {
+  const find = moduleFinder(files.map(({ path }) => path))
+  const imports = new Map<string, string[]>()
+  const importers = new Map<string, string[]>()
+  const roles = new Map<string, Role>()
+  const telling: string[] = []
+  for (const { path, text } of files) {
+    const role = roleOf(path, text)
+    if (role !== undefined) roles.set(path, role)
+    if (TELLING.test(text)) telling.push(path)
+    imports.set(path, [...new Set(importsIn(text).flatMap((module) => find(module, path) ?? []))])
+  }
+  const code = reachable(roles.keys(), imports)
+  for (const path of code)
+    for (const other of imports.get(path) ?? []) if (other !== path) append(importers, other, path)
+  const loaded = [...roles].filter(([path, role]) => role === 'loaded' || !importers.has(path))
+  return { code, importers, loaded: new Set(loaded.map(([path]) => path)), telling: reachable(telling, importers) }
+}
+
+type Role = 'loaded' | 'module'
+
+function roleOf(path: string, text: string): Role | undefined {
+  if (SETTINGS.test(path) || /^(?:import|from) (?:pytest|unittest)\b/m.test(text)) return undefined
+  const isInFolder = IN_DAG_FOLDER.test(path)
+  const isTestFolder = /(?:^|\/)tests?\//.test(path.split(IN_DAG_FOLDER)[0]?.concat('/') ?? '')
+  if (isTestFolder) return undefined
+  if (HAS_DAG.test(text)) return 'loaded'
+  if (TEST.test(path)) return undefined
+  const knowsAirflow = /(?:import|from) airflow\b/.test(text)
+  if (!isInFolder) return knowsAirflow && HAS_PART.test(text) ? 'module' : undefined
+  // A program that a task starts, perhaps in another image.
+  const isProgram =
+    text.includes('__main__') || /\/(?:docker|images?|scripts)\//.test(path.slice(path.search(IN_DAG_FOLDER)))
+  if (!knowsAirflow && isProgram) return undefined
+  return /(?:^|\/)plugins\//.test(path) ? 'loaded' : 'module'
+}
+
+function importsIn(text: string): string[] {
+  return [...text.matchAll(IMPORT)].flatMap(([, from, list = '']) => {
+    const names = list.replaceAll(/#.*|\bas\s+\w+/g, '').match(/[\w.*]+/g) ?? []
+    return names.flatMap((name) => (from === undefined ? modulesOf(name) : modulesOf(from, name)))
+  })
+}
+
+export function reachable(starts: Iterable<string>, edges: ReadonlyMap<string, readonly string[]>): Set<string> {
+  const found = new Set(starts)
+  for (const one of found) for (const next of edges.get(one) ?? []) found.add(next)
+  return found
+}
+
+export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [value])
+  else list.push(value)
+}

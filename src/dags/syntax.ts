@@ -1,0 +1,61 @@
+/** Copies a syntax tree out of WebAssembly in one walk. Each question to a node there costs a call across the border. */
+import type { Node } from './parser.ts'
+
+export interface Syntax {
+  readonly type: string
+  /** What it is to its parent: `right`, `body`. Only asked where its position does not tell. */
+  readonly field: string | null
+  readonly start: number
+  readonly end: number
+  /** Without comments, keywords and punctuation. */
+  readonly children: readonly Syntax[]
+}
+
+/** Python itself refuses more than 200 open brackets. What lies deeper is left out. */
+const DEEPEST = 400
+const NONE: readonly Syntax[] = []
+const LEAVES = new Set(['identifier', 'integer', 'dotted_name', 'relative_import', 'string_content', 'type'])
+const WITH_FIELDS = /^(?:assignment|named_expression|lambda)$|_definition$|default_parameter$|import/
+const namedTypes = new Map<number, string>()
+
+export function syntaxOf(root: Node, text: string): Syntax {
+  const cursor = root.walk()
+  const typeHere = (): string => {
+    const id = cursor.nodeTypeId
+    if (!namedTypes.has(id)) namedTypes.set(id, cursor.nodeIsNamed ? cursor.nodeType : '')
+    return namedTypes.get(id) ?? ''
+  }
+  const copy = (type: string, field: string | null, depth: number): Syntax => {
+    const { startIndex: start, endIndex: end } = cursor
+    const isLeaf = type === 'string' ? !/^r?f/i.test(text.slice(start, start + 2)) : LEAVES.has(type)
+    if (isLeaf || depth > DEEPEST || !cursor.gotoFirstChild()) return { type, field, start, end, children: NONE }
+    const children: Syntax[] = []
+    const hasFields = WITH_FIELDS.test(type)
+    do {
+      const inner = typeHere()
+      if (inner !== '' && inner !== 'comment' && inner !== 'line_continuation')
+        children.push(copy(inner, hasFields ? cursor.currentFieldName : null, depth + 1))
+    } while (cursor.gotoNextSibling())
+    cursor.gotoParent()
+    return { type, field, start, end, children }
+  }
+  try {
+    return copy('module', null, 0)
+  } finally {
+    cursor.delete()
+  }
+}
+
+export function part(node: Syntax | undefined, field: string): Syntax | undefined {
+  return node?.children.find((child) => child.field === field)
+}
+
+/** The offset of the first syntax error. */
+export function firstError(root: Node): number | undefined {
+  if (!root.hasError) return undefined
+  for (let node = root; ; ) {
+    const inner = node.isError ? undefined : node.children.find((child) => child.hasError)
+    if (inner === undefined) return node.startIndex
+    node = inner
+  }
+}

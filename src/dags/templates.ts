@@ -1,0 +1,66 @@
+/** Finds what Jinja and DAGs written in YAML ask for. */
+import { isScalar, isAlias, isPair, parseAllDocuments, visit } from 'yaml'
+import { isId, takesConnection } from './names.ts'
+import type { Reference } from './references.ts'
+
+export interface Mention extends Reference {
+  /** An offset in the text. */
+  readonly at: number
+}
+
+/** It never reaches beyond the beginning of the next template, so that braces which are never closed cost nothing. */
+const TEMPLATE = /\{[{%](?:(?!\{[{%])[\s\S])*?[%}]\}/g
+/** Inside of a Python or YAML string the quotes may be escaped. */
+const REFERENCE =
+  /(?<![\w.])(var\.(?:value|json)|conn)(?:(?:\.get\(|\[)\s*\\?["']+([^"'\\]+)\\?["']+\s*([,~+])?|\.(?!get\()((?:\w|\{\w+\})+))/g
+
+export function* mentionsInJinja(text: string): Generator<Mention> {
+  if (!/var\.|conn[.[]/.test(text)) return
+  for (const template of text.matchAll(TEMPLATE)) {
+    for (const { 1: root, 2: quoted, 3: next, 4: named = '', index } of template[0].matchAll(REFERENCE)) {
+      // Braces are the gaps of an f-string.
+      const id = (quoted ?? named).replaceAll(/\{\w*\}/g, '*') + (next === '~' || next === '+' ? '*' : '')
+      const kind = root === 'conn' ? 'connection' : 'variable'
+      if (isId(id))
+        yield { kind, id, how: 'template', by: 'Jinja', hasDefault: next === ',', at: template.index + index }
+    }
+  }
+}
+
+export function isYamlDag(text: string): boolean {
+  return /\b(?:tasks|default_args):/.test(text) && /\b(?:operator|decorator|default_args):/.test(text)
+}
+
+/** What is `read` is read when the file is loaded: dag-factory fills in variables and `$NAME` then. */
+export function readYamlDag(text: string): { mentions: Mention[]; dags: string[]; errorAt: number | undefined } {
+  const mentions: Mention[] = []
+  const dags: string[] = []
+  const documents = parseAllDocuments(text, { uniqueKeys: false, prettyErrors: false })
+  const keyOf = (node: unknown): string => (isPair(node) && isScalar(node.key) ? String(node.key.value) : '')
+  const add = (kind: Mention['kind'], id: string, how: Mention['how'], by: string, at: number): void => {
+    if (isId(id)) mentions.push({ kind, id, how, by, hasDefault: false, at })
+  }
+  for (const document of documents) {
+    visit(document, {
+      Pair(_, pair, path) {
+        const key = keyOf(pair)
+        if (key === 'tasks' && path.length === 4) dags.push(keyOf(path[2]))
+        const node = isAlias(pair.value) ? pair.value.resolve(document) : pair.value
+        if (!isScalar(node) || typeof node.value !== 'string') return
+        const at = node.range?.[0] ?? 0
+        if (key === 'dag_id') dags.push(node.value)
+        if (takesConnection(key)) add('connection', node.value, 'named', key, at)
+        if (key === 'variable' && path.some((above) => keyOf(above) === 'variables_as_arguments'))
+          add('variable', node.value, 'read', 'variables_as_arguments', at)
+      },
+      Scalar(_, { range }) {
+        const [start = 0, end = 0] = range ?? []
+        const source = text.slice(start, end)
+        for (const one of mentionsInJinja(source)) mentions.push({ ...one, at: start + one.at })
+        for (const { 1: name = '', index } of source.matchAll(/(?<!\w)\$\{?([A-Z][A-Z\d_]+)\b/g))
+          add('environment', name, 'read', 'YAML', start + index)
+      },
+    })
+  }
+  return { mentions, dags: dags.filter(isId), errorAt: documents.flatMap(({ errors }) => errors)[0]?.pos[0] }
+}

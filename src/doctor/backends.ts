@@ -1,0 +1,53 @@
+/** Finds the settings of Airflow's VaultBackend among all settings, and the folders that it reads with them. */
+import type { Backend, Definition, Service, Setting, VaultFolder, VaultSecret } from './facts.ts'
+import { jsonObjectOf, withDefaults } from './values.ts'
+
+export const CLASS_SETTING: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND$/
+export const KWARGS_SETTING: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND_KWARGS$/
+
+export function backendsOf(settings: readonly Setting[]): Backend[] {
+  const classes = settings.filter(({ name, value }) => CLASS_SETTING.test(name) && value !== '')
+  return settings.flatMap((setting) => {
+    const kwargs = KWARGS_SETTING.test(setting.name) ? jsonObjectOf(withDefaults(setting.value)) : undefined
+    if (kwargs === undefined) return []
+    const named = classes.filter(({ name }) => `${name}_KWARGS` === setting.name)
+    const beside = named.filter(({ at }) => at.file === setting.at.file)
+    if (!(beside.length > 0 ? beside : named).some(({ value }) => /\.VaultBackend\b/.test(value))) return []
+    const prefix = setting.name.replace(/S$/, '__')
+    const singles = settings
+      .filter(({ name }) => name.startsWith(prefix))
+      .map(({ name, value }) => [name.slice(prefix.length).toLowerCase(), value] as const)
+    return [{ setting, kwargs: { ...kwargs, ...Object.fromEntries(singles) } }]
+  })
+}
+
+export function foldersOf({ kwargs, setting }: Backend): VaultFolder[] {
+  const { mount_point: mount = 'secret', kv_engine_version: version } = kwargs
+  if (typeof mount !== 'string') return []
+  const trimmed = (path: string): string => path.split('/').filter(Boolean).join('/')
+  return (['connection', 'variable'] as const).flatMap((kind) => {
+    const { [`${kind}s_path`]: paths = `${kind}s` } = kwargs
+    return [paths]
+      .flat()
+      .filter((path) => typeof path === 'string')
+      .map((path) => ({ kind, mount: trimmed(mount), path: trimmed(path), isVersioned: version !== 1, at: setting.at }))
+  })
+}
+
+/** `secret/connections/` */
+export function prefixOf({ mount, path }: VaultFolder): string {
+  return path === '' ? `${mount}/` : `${mount}/${path}/`
+}
+
+/** The connections and variables that Airflow finds among these secrets. */
+export function definitionsIn(secrets: readonly VaultSecret[], folders: readonly VaultFolder[]): Definition[] {
+  return secrets.flatMap(({ path, at }): Definition[] => {
+    const folder = folders.find((one) => path.startsWith(prefixOf(one)))
+    if (folder === undefined || path.includes('$')) return []
+    return [{ kind: folder.kind, id: path.slice(prefixOf(folder).length), store: 'vault', at }]
+  })
+}
+
+export function isVault({ image }: Service): boolean {
+  return /(?:^|\/)(?:vault|vault-enterprise|openbao)(?:[:@]|$)/.test(image?.text ?? '')
+}

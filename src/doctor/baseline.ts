@@ -1,0 +1,43 @@
+/**
+ * A baseline lists the findings that are known, so that only new ones fail. It has no line numbers, which every edit would
+ * change: a finding is its code, file and id, and each entry covers one finding.
+ */
+import { z } from 'zod'
+import type { DoctorFinding } from './rule.ts'
+import { jsonObjectOf } from './values.ts'
+
+interface Known {
+  readonly code: string
+  readonly file: string
+  readonly id: string
+}
+
+const BASELINE = z.object({
+  version: z.literal(1),
+  findings: z.array(z.object({ code: z.string(), file: z.string(), id: z.string() })),
+})
+
+const knownOf = ({ code, at, where, id = '' }: DoctorFinding): Known => ({ code, file: at?.file ?? where, id })
+const keyOf = ({ file, code, id }: Known): string => JSON.stringify({ file, code, id })
+
+/** A look that failed is never frozen: it would hide that later ones fail too. */
+export function baselineText(findings: readonly DoctorFinding[]): string {
+  const lines = findings
+    .filter(({ code }) => code !== 'doctor-not-asked')
+    .map((found) => `\n    ${keyOf(knownOf(found))}`)
+  return `{\n  "version": 1,\n  "findings": [${lines.sort().join(',')}\n  ]\n}\n`
+}
+
+/** Undefined if the text is no baseline. */
+export function withoutKnown(findings: readonly DoctorFinding[], baseline: string): DoctorFinding[] | undefined {
+  const known = BASELINE.safeParse(jsonObjectOf(baseline)).data?.findings
+  if (known === undefined) return undefined
+  const left = new Map<string, number>()
+  for (const key of known.map(keyOf)) left.set(key, (left.get(key) ?? 0) + 1)
+  return findings.filter((found) => {
+    const key = keyOf(knownOf(found))
+    const count = left.get(key) ?? 0
+    left.set(key, count - 1)
+    return count <= 0
+  })
+}

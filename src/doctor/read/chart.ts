@@ -1,0 +1,75 @@
+/** Reads the values of a Helm chart, and the settings in any other YAML or JSON: manifests, CI jobs, dev containers. */
+import type { FileFacts, Setting } from '../facts.ts'
+import { settingName } from './settings-files.ts'
+import { type Tree, treesOf } from './tree.ts'
+
+const CHART_KEYS = {
+  fernetKey: 'AIRFLOW__CORE__FERNET_KEY',
+  webserverSecretKey: 'AIRFLOW__WEBSERVER__SECRET_KEY',
+  apiSecretKey: 'AIRFLOW__API__SECRET_KEY',
+  jwtSecret: 'AIRFLOW__API_AUTH__JWT_SECRET',
+}
+const COMPONENT = /^(?:scheduler|workers|webserver|apiServer|triggerer|dagProcessor)$/
+const SETTING = /^(?:_?AIRFLOW|VAULT|BAO|_PIP)_\w+$/
+
+export function readValues(tree: Tree, into: FileFacts): void {
+  const isChart = /values|helm|chart/i.test(tree.at.file) || tree.get('config').get('secrets').kind === 'map'
+  const source = isChart ? 'helm' : 'yaml'
+  // Below the name of the chart stand its values if another chart depends on it.
+  if (isChart)
+    for (const chart of [tree, tree.get('airflow'), tree.get('vault'), tree.get('openbao')]) readChart(chart, into)
+  // The `data` of a Secret is base64, and that of a SealedSecret is encrypted.
+  into.settings.push(
+    ...settingsBelow(tree.get('kind').text.endsWith('Secret') ? tree.get('stringData') : tree, source, undefined),
+  )
+}
+
+function* settingsBelow(tree: Tree, source: Setting['source'], service: string | undefined): Generator<Setting> {
+  const name = tree.get('name').text || tree.get('envName').text
+  if (SETTING.test(name)) {
+    const { kind, text } = tree.get('value')
+    yield { name, value: kind === 'scalar' ? text : `\${${name}?}`, at: tree.at, source, service }
+  }
+  for (const [key, child] of tree.entries) {
+    if (key === 'enableBuiltInSecretEnvVars') continue
+    if (SETTING.test(key) && child.kind === 'scalar')
+      yield { name: key, value: child.text, at: child.at, source, service }
+    else yield* settingsBelow(child, source, source === 'helm' && COMPONENT.test(key) ? key : service)
+  }
+  if (tree.kind === 'list') for (const item of tree.items) yield* settingsBelow(item, source, service)
+}
+
+function readChart(chart: Tree, into: FileFacts): void {
+  const texts = [
+    chart.get('extraEnv'),
+    ...chart.get('extraSecrets').entries.map(([, secret]) => secret.get('stringData')),
+    ...chart.get('extraConfigMaps').entries.map(([, map]) => map.get('data')),
+  ]
+  for (const { text, at } of texts.filter((one) => one.text !== '')) {
+    // The chart takes these as YAML inside a text. With a template in it, that need not parse before Helm has run.
+    const trees = treesOf(at.file, '\n'.repeat(at.line) + text, text.includes('{{') ? [] : into.unread)
+    for (const tree of trees) into.settings.push(...settingsBelow(tree, 'helm', undefined))
+  }
+  for (const [key, name] of Object.entries(CHART_KEYS)) {
+    const { text: value, at } = chart.get(key)
+    if (value !== '') into.settings.push({ name, value, at, source: 'helm' })
+  }
+  for (const [section, options] of chart.get('config').entries) {
+    for (const [option, { text, at, kind }] of options.entries) {
+      const value = text.trim()
+      const fault = value.includes('\n') || kind === 'map' ? 'the chart needs it as a text of one line' : undefined
+      if (kind !== undefined)
+        into.settings.push({ name: settingName(section, option), value, at, source: 'helm', fault })
+    }
+  }
+  const image = chart.get('images').get('airflow')
+  const repository = image.get('repository').text || chart.get('defaultAirflowRepository').text || 'apache/airflow'
+  const tag = [image.get('tag'), chart.get('defaultAirflowTag'), chart.get('airflowVersion')].find(
+    ({ text }) => text !== '',
+  )
+  if (tag !== undefined) into.images.push({ text: `${repository}:${tag.text}`, at: tag.at })
+  into.packages.push(...chart.get('extraPipPackages').items)
+  into.users.push(...chart.get('uid').items, ...chart.get('securityContexts').get('pod').get('runAsUser').items)
+  const dev = chart.get('server').get('dev').get('enabled')
+  if (dev.text === 'true') into.devServers.push(dev.at)
+}

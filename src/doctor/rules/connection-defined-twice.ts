@@ -1,0 +1,31 @@
+/** Airflow asks Vault, then the environment, then its database. Two places of one rank are two deployments. */
+import type { Definition } from '../facts.ts'
+import { isSample, placeName } from '../places.ts'
+import type { Rule } from '../rule.ts'
+
+const RANK = { hub: 0, vault: 0, environment: 1, database: 2 }
+
+export const connectionDefinedTwice: Rule = {
+  code: 'connection-defined-twice',
+  level: 'warning',
+  *check({ definitions }) {
+    const byName = new Map<string, Definition[]>()
+    for (const one of definitions.toSorted((a, b) => RANK[a.store] - RANK[b.store])) {
+      const { kind, id, store, at } = one
+      if (typeof at !== 'string' && isSample(at)) continue
+      const key = `${kind} ${id.toUpperCase()}`
+      const earlier = byName.get(key) ?? []
+      byName.set(key, [...earlier, one])
+      // Only the environment does not tell upper case from lower.
+      const winner = earlier.find(
+        (other) => RANK[other.store] < RANK[store] && (other.id === id || [store, other.store].includes('environment')),
+      )
+      if (winner !== undefined)
+        yield {
+          at,
+          id,
+          text: `Airflow takes the ${kind} ${id} from ${winner.store === 'environment' ? 'the environment' : 'Vault'} (${placeName(winner.at)}), not from here`,
+        }
+    }
+  },
+}

@@ -1,0 +1,34 @@
+/** Most projects keep connections where no file shows them, so this rule needs a hub or files that define nearly all. */
+import { connectionTypeOf, fallsBackOnMachine, objectOfName } from '../../dags/index.ts'
+import type { Rule } from '../rule.ts'
+
+const stemOf = (id: string): string => id.replace(/[_-](?:dev|test|qa|stage|staging|prod|production|local)$/, '')
+
+export const connectionUsedButNotDefined: Rule = {
+  code: 'connection-used-but-not-defined',
+  level: 'warning',
+  *check({ dags, definitions, hasHub }) {
+    const defined = definitions.filter(({ kind }) => kind === 'connection')
+    const own = dags.uses.flatMap(({ kind, id, how }) =>
+      how !== 'written' ? [] : kind === 'connection' ? id : (objectOfName(id)?.id ?? []),
+    )
+    const exact = new Set([...defined.map(({ id }) => id), ...own].map(stemOf))
+    const caseless = new Set(defined.filter(({ store }) => store === 'environment').map(({ id }) => stemOf(id)))
+    const needs = dags.uses.filter(
+      ({ kind, id, how, hasDefault }) =>
+        kind === 'connection' && how !== 'written' && !hasDefault && !id.includes('*') && !fallsBackOnMachine(id),
+    )
+    const firsts = [...new Map(needs.toReversed().map((use) => [use.id, use])).values()]
+    const missing = firsts.filter(({ id }) => !exact.has(stemOf(id)) && !caseless.has(stemOf(id.toLowerCase())))
+    if (!hasHub && missing.length * 5 > firsts.length) return
+    for (const at of missing) {
+      const entry = `${at.id}: {conn_type: ${connectionTypeOf(at.by) ?? 'TYPE'}}`
+      yield {
+        at,
+        id: at.id,
+        text: `${at.by} needs the connection ${at.id}, which is defined nowhere`,
+        hint: hasHub ? `declare \`${entry}\` with its fields in plenum.yaml` : undefined,
+      }
+    }
+  },
+}

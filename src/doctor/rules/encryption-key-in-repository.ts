@@ -1,0 +1,19 @@
+/** Finds the keys with which Airflow encrypts rows and signs sessions, also as the default of a variable. */
+import { inRepository, noteInSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+import { isLiteral, withDefaults } from '../values.ts'
+
+const SIGNING = /^AIRFLOW_\w*_(?:WEBSERVER_+SECRET_KEY|API_+SECRET_KEY|JWT_SECRET)$/
+
+export const encryptionKeyInRepository: Rule = {
+  code: 'encryption-key-in-repository',
+  level: 'error',
+  *check(facts) {
+    for (const { name, value, at } of inRepository(facts, 'settings')) {
+      const isKey = name.endsWith('FERNET_KEY')
+        ? /^[\w+/-]{43}=(?:,|$)/.test(withDefaults(value))
+        : SIGNING.test(name) && isLiteral(value)
+      if (isKey) yield { at, id: name, text: `${name} stands here in clear`, level: noteInSample(at) }
+    }
+  },
+}

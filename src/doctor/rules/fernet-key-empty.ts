@@ -1,0 +1,30 @@
+/** An empty Fernet key switches encryption off, and hides the key in airflow.cfg. */
+import { isSample, noteInSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+import { withDefaults } from '../values.ts'
+
+const id = 'AIRFLOW__CORE__FERNET_KEY'
+
+export const fernetKeyEmpty: Rule = {
+  code: 'fernet-key-empty',
+  level: 'error',
+  *check({ settings, services }) {
+    const keys = settings.filter(({ name }) => name.startsWith(id))
+    for (const { name, value, at, source } of keys) {
+      if (name !== id || withDefaults(value) !== '' || (source === 'cfg' && keys.length > 1)) continue
+      const isSet = settings.some(
+        (other) =>
+          other.source === 'env' && other.value !== '' && !isSample(other.at) && value === `\${${other.name}:-}`,
+      )
+      yield {
+        at,
+        id,
+        text: value === '' ? 'the Fernet key is empty' : 'the Fernet key is empty wherever its variable is not set',
+        level: isSet ? 'note' : noteInSample(at),
+      }
+    }
+    const [first, second] = services.filter(({ isAirflow, envFiles }) => isAirflow && envFiles.length === 0)
+    if (keys.length === 0 && first !== undefined && second !== undefined)
+      yield { at: first.at, id, level: 'note', text: 'no file sets a Fernet key, so each container makes its own' }
+  },
+}

@@ -1,0 +1,24 @@
+/** What code takes from its environment goes past Vault and past the masking of logs. */
+import { namesSecret, objectOfName } from '../../dags/index.ts'
+import type { Rule } from '../rule.ts'
+
+export const secretReadFromEnvironment: Rule = {
+  code: 'secret-read-from-environment',
+  level: 'warning',
+  *check({ dags }) {
+    for (const at of dags.uses) {
+      const { kind, how, id } = at
+      if (kind !== 'environment' || how === 'written' || id.startsWith('AIRFLOW__')) continue
+      const object = objectOfName(id)
+      if (object !== undefined)
+        yield {
+          at,
+          id,
+          level: 'error',
+          text: `${at.by} reads ${id}, and finds nothing once the ${object.kind} is in Vault`,
+          hint: `ask Airflow for the ${object.kind} ${object.id}`,
+        }
+      else if (namesSecret(id)) yield { at, id, text: `${at.by} reads the secret ${id} from the environment` }
+    }
+  },
+}

@@ -1,0 +1,12 @@
+/** Airflow masks only the secrets that it knows, and only as it knows them. */
+import type { Rule } from '../rule.ts'
+
+export const secretWrittenToLog: Rule = {
+  code: 'secret-written-to-log',
+  level: 'error',
+  *check({ dags }) {
+    for (const at of dags.leaks) {
+      if (at.to === 'log') yield { at, id: at.secret, text: `${at.through}() writes ${at.secret} to the log` }
+    }
+  },
+}

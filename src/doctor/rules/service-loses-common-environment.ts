@@ -1,0 +1,50 @@
+/** YAML merges one level only: a service's own `environment` replaces the one that it inherits. */
+import type { Service } from '../facts.ts'
+import { noteInSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+
+const COMMON = /^AIRFLOW__(?:SECRETS__BACKEND(?:_KWARGS)?|CORE__(?:FERNET_KEY|EXECUTOR)|DATABASE__SQL_ALCHEMY_CONN)$/
+
+export const serviceLosesCommonEnvironment: Rule = {
+  code: 'service-loses-common-environment',
+  level: 'error',
+  *check({ services, settings, airflow }) {
+    const namesOf = ({ environment, envFiles }: Service): string[] =>
+      [...environment, ...settings.filter(({ at }) => envFiles.includes(at.file))]
+        .map(({ name }) => name.replace(/_(?:CMD|SECRET)$/, ''))
+        .filter((name) => COMMON.test(name))
+    // A service without image or build only adds to one of another file.
+    const whole = services.filter(
+      (one) => one.isAirflow && !one.extendsAnother && (one.isBuilt || one.image !== undefined),
+    )
+    for (const service of whole) {
+      const { name: id, at, envFiles } = service
+      if (envFiles.some((file) => !settings.some((setting) => setting.at.file === file))) continue
+      const own = namesOf(service)
+      // The image of Airflow also serves to run a program that is no part of it.
+      if (own.length === 0 && /^\s*python/.test(service.command)) continue
+      const lost = [...new Set(whole.filter((other) => other.at.file === at.file).flatMap(namesOf))].filter(
+        (name) => !own.includes(name),
+      )
+      const mayBeMeant =
+        own.length > 0 &&
+        (/init|flower|migrat/.test(id) || (id.includes('worker') && airflow?.startsWith('3.') === true))
+      if (lost.length > 0)
+        yield {
+          at,
+          id,
+          text: `the service ${id} lacks ${lost.join(', ')}`,
+          level: mayBeMeant ? 'note' : noteInSample(at),
+        }
+    }
+    const inCharts = settings.filter(({ name, source }) => source === 'helm' && name === 'AIRFLOW__SECRETS__BACKEND')
+    for (const { at, service } of inCharts)
+      if (service !== undefined && inCharts.filter((other) => other.at.file === at.file).length === 1)
+        yield {
+          at,
+          id: service,
+          text: `only ${service} gets the secrets backend`,
+          level: service === 'apiServer' ? 'note' : undefined,
+        }
+  },
+}

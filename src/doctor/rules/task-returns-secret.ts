@@ -1,0 +1,12 @@
+/** What a task returns or pushes is stored for each run. */
+import type { Rule } from '../rule.ts'
+
+export const taskReturnsSecret: Rule = {
+  code: 'task-returns-secret',
+  level: 'error',
+  *check({ dags }) {
+    for (const at of dags.leaks) {
+      if (at.to === 'xcom') yield { at, id: at.secret, text: `${at.through} puts ${at.secret} into XCom` }
+    }
+  },
+}

@@ -1,0 +1,30 @@
+/** Finds dev servers, and the root tokens that guides give them. The images start one if they get no command. */
+import { isVault } from '../backends.ts'
+import { noteInDevelopment } from '../places.ts'
+import type { Rule } from '../rule.ts'
+
+export const vaultDevServer: Rule = {
+  code: 'vault-dev-server',
+  level: 'error',
+  *check({ services, devServers, backends }) {
+    const files = new Set<string>()
+    for (const service of services) {
+      const { name: id, at, command, environment, profiles, openPorts } = service
+      const hasToken = environment.some(({ name }) => /^(?:VAULT|BAO)_DEV_ROOT_TOKEN_ID$/.test(name))
+      const isDev = command.trim() === '' || /\bserver\b[^]*\s--?dev\b/.test(command)
+      if (!isDev || !(hasToken || isVault(service))) continue
+      files.add(at.file)
+      const level = profiles.includes('dev') ? 'note' : noteInDevelopment(at)
+      if (level === undefined || hasToken || openPorts.length > 0)
+        yield { at, id, level, text: `the service ${id} is a dev server` }
+    }
+    for (const at of devServers)
+      if (!files.has(at.file)) yield { at, text: 'this starts a dev server', level: noteInDevelopment(at) }
+    for (const {
+      kwargs: { token },
+      setting: { at },
+    } of backends)
+      if (typeof token === 'string' && /^(?:root$|myroot$|dev-)/.test(token))
+        yield { at, id: 'token', text: 'Airflow logs in with the token of a dev server', level: noteInDevelopment(at) }
+  },
+}

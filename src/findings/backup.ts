@@ -1,0 +1,68 @@
+/** Backups, and the keys that they and unseal shares are encrypted for. */
+export const BACKUP = {
+  'recipient-unusable': {
+    happened: 'nothing can be encrypted for this recipient; nothing was changed',
+    hint: 'give a public age key (age1…), a file of such keys, or a file that `gpg --export` wrote',
+  },
+  'recipient-needs-openpgp': {
+    happened: 'Plenum was installed without its optional dependencies, and a PGP key was given',
+    hint: 'run `npm install openpgp@6` where Plenum is installed, or use age keys',
+  },
+  'identity-unusable': {
+    happened: 'a file of private keys cannot be read or unlocked, or none of the keys fits',
+    hint: 'give --identity the file that `age-keygen` or `gpg --export-secret-keys` wrote for one of the recipients',
+  },
+  'encrypted-damaged': {
+    happened: 'an encrypted file fails its check',
+    hint: 'take another copy of the file',
+  },
+  'backup-format': {
+    happened: "a backup's description, or the record of backups in Vault, is damaged or comes from a newer Plenum",
+    hint: 'use the Plenum that wrote it, or take another copy',
+  },
+  'backup-place': {
+    happened: 'the folder or bucket of the backups cannot be reached, read or written',
+    hint: 'check the address, the room and the rights there; S3 takes AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION',
+  },
+  'backup-unknown': {
+    happened: 'the place has no such backup of this hub and environment, or Vault has nothing to back up yet',
+    hint: '`plenum backup list --from PLACE` shows what there is; -e chooses the environment',
+  },
+  'backup-damaged': {
+    happened: 'a snapshot or its encrypted file is missing, cut off or altered; nothing was restored',
+    hint: 'take another copy or another backup',
+  },
+  'backup-foreign': {
+    happened: 'the backup is of another cluster, kind of server or seal; nothing was restored',
+    hint: "check -e and the backup's name; a new cluster needs the seal of the old one, with the same key",
+  },
+  'backup-locked': {
+    happened: 'the backup cannot be opened without its seal or shares, or those given are too few or wrong',
+    hint: "give the shares of the backup's time with --shares, the cluster's folder with --dir, or the seal with --seal",
+  },
+  'backup-not-opened': {
+    happened: 'a server took the snapshot and does not serve it',
+    hint: "its log says why; one of the snapshot's audit devices has to work on that machine",
+  },
+  'backup-differs': {
+    happened: 'the restored backup lacks versions that Vault had when it was taken, or has other values for them',
+    hint: 'do not rely on it; older backups were kept; take a new one with --prove',
+  },
+  'backup-unproven': {
+    happened: 'a warning: a proof is due, and needs shares or a seal that this run does not have',
+    mend: 'run `plenum backup prove` with them',
+  },
+  'backup-unrecorded': {
+    happened:
+      'a warning: the backup was taken, but Vault did not take its record, so `cluster status` does not show it',
+    mend: 'run it with the role that `plenum cluster harden` makes, or with [its rights](backup.md#rights)',
+  },
+  'backup-target-in-use': {
+    happened: 'the Vault that everything would be restored into is initialised or running; nothing was changed',
+    mend: 'restore into empty nodes, or add `--replace`; stop an embedded server with `plenum down`',
+  },
+  'backup-lacks-entry': {
+    happened: 'the entry did not exist, or was deleted, when this backup was taken',
+    hint: 'check the id, or choose another backup by its name or with --at',
+  },
+} as const

@@ -1,0 +1,15 @@
+/** The codes of `plenum credentials`, and of the warnings about what ends soon. */
+export const CREDENTIALS = {
+  'credentials-ending': {
+    happened: 'a secret-id or certificate ends soon or has ended, or the token may not replace it',
+    mend: 'run `plenum credentials renew` or `plenum cluster renew`, if need be after `plenum cluster login`',
+  },
+  'credentials-replaced': {
+    happened: 'a warning: a replaced secret-id still works, because nothing proves that its readers have the new one',
+    mend: 'restart them with the new one, then run `plenum credentials retire ROLE`',
+  },
+  'credentials-record': {
+    happened: "`issued.json` in a role's folder is damaged, or of a newer Plenum",
+    mend: 'delete it; the secret-ids that it names as replaced then count as issued elsewhere',
+  },
+}

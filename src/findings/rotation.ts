@@ -1,0 +1,23 @@
+/** Replacing a value at its provider and in Vault. */
+export const ROTATION = {
+  'rotation-no-rule': {
+    happened: 'the entry has no key `rotate`',
+    mend: 'add one, as [rotation.md](rotation.md) shows',
+  },
+  'rotation-provider': {
+    happened: 'the database or the command refused a stage, did not answer, or does not fit the rule',
+    mend: 'correct that and run it again, or give up with `--abandon`',
+  },
+  'rotation-busy': {
+    happened: 'another process is rotating this entry',
+    mend: 'let it finish; one that died on another machine counts as gone after ten minutes',
+  },
+  'rotation-changed': {
+    happened: 'somebody changed the value or the rule while a rotation was open',
+    mend: 'take the change back, or keep it with `--abandon`',
+  },
+  'rotation-record': {
+    happened: 'what Vault keeps of a rotation is damaged, or has a later format',
+    mend: 'update Plenum, or bring back the version that it wrote',
+  },
+}

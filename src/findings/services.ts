@@ -1,0 +1,25 @@
+/** Giving secrets to a program. */
+export const SERVICES = {
+  'variable-collision': {
+    happened: 'two fields would be the same variable, or the environment has that variable with another value',
+    mend: 'rename a field or choose with `--secret`; for the environment add `--existing keep` or `--existing replace`',
+  },
+  'variable-reserved': {
+    happened: 'a field would be a variable that changes how programs run, such as `LD_PRELOAD`',
+    mend: 'rename it, or add `--prefix`',
+  },
+  'variable-unfit': {
+    happened:
+      'a value is too large for a variable, has a character that its reader refuses, or is not the base64 that is declared',
+    mend: 'let `plenum exec` pass it as a file, or correct it',
+  },
+  'exec-files': {
+    happened: 'a secret needs a file, and the memory disk is missing, full or not writable',
+    mend: 'make room, or name another folder with `--files-in`',
+  },
+  'exec-not-found': { happened: 'the program is not there (exit status 127)', mend: 'check its name and `PATH`' },
+  'exec-not-started': {
+    happened: 'the system refused to start the program (exit status 126)',
+    mend: 'make it executable; after `E2BIG`, pass less with `--secret` or `--file`',
+  },
+}

@@ -1,0 +1,67 @@
+/**
+ * Lays the override of one entry over its declaration. Pure.
+ *
+ * A connection, its `extra` and a secret are merged key by key, and `null` takes a key away. Nothing deeper is merged,
+ * so two references never mix. A variable is replaced whole, and so is an entry that changes its form (`external`, `uri`,
+ * fields). Who shares an entry stays unless the override says otherwise.
+ */
+import type { Json } from '../sensitive/index.ts'
+import { joinFieldPath, splitFieldPath } from './field-path.ts'
+import type { DeclaredEntry, Override } from './hub.ts'
+import { SHARING } from './teams-schema.ts'
+import { isMapping, type Mapping } from './value.ts'
+
+interface Merged extends Pick<Override, 'parts'> {
+  readonly value: Json
+}
+
+export function mergeEntry(section: string, base: Json | undefined, over: Json, hasTeams: boolean): Merged {
+  if (!isMapping(base)) return { value: over }
+  const isSharing = ([key]: readonly [string, Json]): boolean =>
+    hasTeams && section !== 'secrets' && Object.hasOwn(SHARING, key)
+  const sharesAnew = isMapping(over) && Object.entries(over).some(isSharing)
+  const sharing = Object.fromEntries(sharesAnew ? [] : Object.entries(base).filter(isSharing))
+  if (section === 'variables') {
+    if (Object.keys(sharing).length === 0) return { value: over }
+    // Over `{ value: a, shared: true }`, `{ value: b }` means b, and not a mapping to store.
+    const isWrapped = isMapping(over) && Object.keys(over).join() === 'value'
+    return { value: { ...(isWrapped ? over : { value: over }), ...sharing } }
+  }
+  if (!isMapping(over)) return { value: over }
+  const isConnection = section === 'connections'
+  const changesForm =
+    over['external'] === true ||
+    (base['external'] === true && !Object.entries(over).every(isSharing)) ||
+    (isConnection && ('uri' in base ? 'conn_type' in over : 'uri' in over))
+  if (changesForm) return { value: { ...sharing, ...over } }
+
+  const parts = new Map<string, boolean>()
+  const merge = (below: Mapping, above: Mapping, keys: readonly string[]): Mapping => {
+    const merged = new Map(Object.entries(below))
+    for (const [key, value] of Object.entries(above)) {
+      const old = merged.get(key)
+      if (isConnection && keys.length === 0 && key === 'extra' && isMapping(value)) {
+        merged.set(key, merge(isMapping(old) ? old : {}, value, [key]))
+        continue
+      }
+      parts.set(joinFieldPath([...keys, key]), old !== undefined)
+      if (value === null) merged.delete(key)
+      else merged.set(key, value)
+    }
+    return Object.fromEntries(merged)
+  }
+  const fields = Object.fromEntries(Object.entries(base).filter((pair) => !isSharing(pair)))
+  return { value: merge({ ...fields, ...sharing }, over, []), parts }
+}
+
+/** Whether the overrides of the hub's environment decide this field, or that the entry lacks it. */
+export function isOverridden({ kind, override }: Pick<DeclaredEntry, 'kind' | 'override'>, field: string): boolean {
+  if (override === undefined) return false
+  const isInUri = kind === 'connection' && field !== 'description' && override.parts?.has('uri') === true
+  return isInUri || covers(override, splitFieldPath(field))
+}
+
+/** `keys` lead from the entry to a value. */
+export function covers({ parts }: Pick<Override, 'parts'>, keys: readonly string[]): boolean {
+  return parts === undefined || [1, 2].some((depth) => parts.has(joinFieldPath(keys.slice(0, depth))))
+}

@@ -1,0 +1,172 @@
+/**
+ * Lays the `overrides` and `env_files` of one environment over the hub. Everything after this step sees one document, so
+ * the same rules hold for an override as for a declaration, and their messages name the line of the override.
+ */
+import { dirname, resolve } from 'node:path'
+import type { Json } from '../sensitive/index.ts'
+import { SECTIONS } from './declare.ts'
+import { type HubDocument, parseText, readDocument } from './document.ts'
+import type { HubFiles } from './env-layers.ts'
+import { splitFieldPath } from './field-path.ts'
+import type { Override, WrittenPlace } from './hub.ts'
+import { readHubText } from './hub-text.ts'
+import { type DocPath, Findings, type Spot } from './messages.ts'
+import { covers, mergeEntry } from './override-merge.ts'
+import { isMapping, type Mapping, valueAt } from './value.ts'
+
+interface OverrideSources {
+  /** Absolute path of plenum.yaml. */
+  readonly file: string
+  readonly files: HubFiles
+  readonly environment: string
+}
+
+/** `written` is what stands behind `overrides` in plenum.yaml: the overrides, or the path of their file. */
+export function overridesPlace(file: string, environment: string, written: unknown): WrittenPlace {
+  return typeof written === 'string'
+    ? { file: resolve(dirname(file), written), keys: [] }
+    : { file, keys: ['environments', environment, 'overrides'] }
+}
+
+export function withOverrides(base: HubDocument, sources: OverrideSources): HubDocument {
+  const { plain } = base
+  const here = ['environments', sources.environment]
+  const [written, envFiles] = ['overrides', 'env_files'].map((key) => valueAt(plain ?? null, [...here, key]))
+  if (!isMapping(plain) || (written === undefined && envFiles === undefined)) return base
+  const layer = new Layer(base, sources, written)
+  const { projects } = plain
+  const hasFiles = Array.isArray(envFiles)
+  const merged = {
+    ...plain,
+    ...(isMapping(projects) ? { projects: layer.over(projects, 'teams' in plain) } : {}),
+    ...(hasFiles ? { env_files: envFiles } : {}),
+  }
+  const locate = ({ path, on }: Spot) =>
+    layer.locate({ path, on }) ??
+    base.locate({ path: hasFiles && path[0] === 'env_files' ? [...here, ...path] : path, on })
+  const findings = new Findings(locate, [...base.projectFiles.values()])
+  for (const { findings: one } of [base, layer.document])
+    for (const message of [...one.errors, ...one.warnings]) findings.add(message)
+  return {
+    ...base,
+    plain: merged,
+    findings,
+    locate,
+    has: (path) => valueAt(merged, path) !== undefined || (!layer.decides(path) && base.has(path)),
+    leftOut: layer.leftOut,
+    overrideAt: (path) => layer.overrideAt(path),
+  }
+}
+
+/** The overrides of one environment. Paths that come from outside are those of the hub: `projects.trading.…`. */
+class Layer {
+  /** The document in which they stand. */
+  readonly document: HubDocument
+  readonly leftOut = new Set<string>()
+  readonly #base: HubDocument
+  readonly #environment: string
+  readonly #above: DocPath
+  readonly #written: Json | undefined
+  readonly #entries = new Map<string, Override>()
+
+  constructor(base: HubDocument, sources: OverrideSources, written: Json | undefined) {
+    this.#base = base
+    this.#environment = sources.environment
+    this.#above = ['environments', sources.environment, 'overrides']
+    const own = typeof written === 'string' ? this.#open(sources, written) : undefined
+    this.document = own ?? base
+    this.#written = typeof written === 'string' ? own?.plain : written
+  }
+
+  over(projects: Mapping, hasTeams: boolean): Mapping {
+    const merged = { ...projects }
+    for (const [name, sections] of this.#pairs(
+      this.#written,
+      [],
+      'projects by name, or the path of a file with them',
+    )) {
+      const project = valueAt(projects, [name])
+      if (project === undefined)
+        this.#say('error', [name], 'the hub has no such project', `it has ${Object.keys(projects).join(', ')}`)
+      if (isMapping(project) && this.#base.unread?.has(name) !== true)
+        merged[name] = this.#project(name, project, sections, hasTeams)
+    }
+    return merged
+  }
+
+  overrideAt(path: DocPath): Override | undefined {
+    return path[0] === 'projects' ? this.#entries.get(JSON.stringify(path.slice(1, 4))) : undefined
+  }
+
+  decides(path: DocPath): boolean {
+    const override = this.overrideAt(path)
+    return override !== undefined && covers(override, path.slice(4).map(String))
+  }
+
+  locate({ path, on }: Spot) {
+    return this.decides(path) ? this.document.locate({ path: [...this.#above, ...path.slice(1)], on }) : undefined
+  }
+
+  #project(name: string, project: Mapping, sections: Json, hasTeams: boolean): Mapping {
+    const merged = { ...project }
+    for (const [section, entries] of this.#pairs(sections, [name], 'connections, variables or secrets')) {
+      const declared = valueAt(project, [section]) ?? {}
+      if (!Object.values(SECTIONS).includes(section))
+        this.#say('error', [name, section], 'only connections, variables and secrets can be overridden')
+      else if (isMapping(declared)) merged[section] = this.#section([name, section], declared, entries, hasTeams)
+    }
+    return merged
+  }
+
+  #section(keys: readonly [string, string], declared: Mapping, entries: Json, hasTeams: boolean): Mapping {
+    const [project, section] = keys
+    const merged = new Map(Object.entries(declared))
+    for (const [id, over] of this.#pairs(entries, keys, 'entries by their id')) {
+      const path = [...keys, id]
+      const isOnlyHere = !merged.has(id)
+      const { value, parts } = mergeEntry(section, merged.get(id), over, hasTeams)
+      if (over === null) {
+        merged.delete(id)
+        this.leftOut.add(section === 'secrets' ? `secret:${project}/${id}` : `${section.slice(0, -1)}:${id}`)
+      } else merged.set(id, value)
+      const added = isOnlyHere
+        ? [[]]
+        : [...(parts ?? [])].flatMap(([part, hides]) => (hides ? [] : [splitFieldPath(part)]))
+      for (const below of added.filter((one) => valueAt(over, one) === null))
+        this.#say('warning', [...path, ...below], 'null takes nothing away, because the project does not declare this')
+      const at = this.document.locate({ path: [...this.#above, ...path], on: 'key' })
+      this.#entries.set(JSON.stringify(path), { environment: this.#environment, at, parts, isOnlyHere })
+    }
+    return Object.fromEntries(merged)
+  }
+
+  #pairs(value: Json | undefined, path: DocPath, expected: string): [string, Json][] {
+    if (isMapping(value)) return Object.entries(value)
+    // A file with nothing but comments is one to be filled in.
+    if (path.length > 0 || (value ?? null) !== null) this.#say('error', path, `expected ${expected}`)
+    return []
+  }
+
+  #open({ file, files, environment }: OverrideSources, written: string): HubDocument | undefined {
+    const own = overridesPlace(file, environment, written).file
+    const bytes = files.read(own)
+    const read = bytes === undefined ? undefined : readHubText(own, bytes)
+    if (read?.kind === 'text') return readDocument(own, parseText(read.text), this.#above)
+    if (read === undefined) this.#base.findings.error({ path: this.#above, on: 'value' }, UNREADABLE)
+    else this.#base.findings.add(read.error)
+    return undefined
+  }
+
+  #say(severity: 'error' | 'warning', path: DocPath, text: string, hint?: string): void {
+    this.document.findings[severity](
+      { path: [...this.#above, ...path], on: 'key' },
+      { code: 'hub-override', text, hint },
+    )
+  }
+}
+
+const UNREADABLE = {
+  code: 'hub-override',
+  text: 'the file of the overrides cannot be read',
+  hint: 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml',
+} as const

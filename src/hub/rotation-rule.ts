@@ -1,0 +1,70 @@
+/**
+ * Reads the key `rotate` of an entry. Pure. `rules/rotation.ts` checks what concerns more than the key itself.
+ *
+ * A secret may have a field of that name, and a variable may be any mapping. So there it is a rule only if it has `by` or
+ * `every`, and in a variable only beside a reference.
+ */
+import { z } from 'zod'
+import type { Json } from '../sensitive/index.ts'
+import { durationMs } from '../text/index.ts'
+import type { DocPath, Findings } from './messages.ts'
+
+export interface RotationRule {
+  readonly by: 'postgres' | 'mysql' | 'generate' | 'command' | 'hand'
+  /** Undefined: only when somebody asks for it. */
+  readonly everyMs: number | undefined
+  /** The old value stays valid at least so long after Vault has the new one. */
+  readonly graceMs: number
+  readonly field: string
+  /** The id of the connection that changes the passwords of `users`. Undefined: the user changes its own. */
+  readonly admin: string | undefined
+  readonly users: readonly string[]
+  readonly command: readonly string[]
+}
+
+const name = z.string().regex(/^[^\0\n\r]+$/)
+const time = z.string().refine((text) => durationMs(text) !== undefined)
+
+const RULE = z.strictObject({
+  by: z
+    .enum(['postgres', 'mysql', 'generate', 'command', 'hand'])
+    .meta({ description: 'Who changes the value: postgres, mysql, generate, command or hand.' }),
+  every: time.optional().meta({ description: 'When it is due, such as 90d. Left out: never.' }),
+  grace: time.optional().meta({ description: 'How long the old value stays valid at least; 1h when left out.' }),
+  field: name.optional().meta({ description: 'The field that changes. Left out: the password, or the only field.' }),
+  admin: name.optional().meta({ description: 'The id of the connection that may change the passwords of users.' }),
+  users: z.array(name).min(1).max(2).optional().meta({ description: 'A list of one user, or two that take turns.' }),
+  command: z.array(name).min(1).optional().meta({ description: 'A list of the program and its arguments.' }),
+})
+
+const { $schema: _, ...FOR_EDITORS } = z.toJSONSchema(RULE)
+
+/** Lets everything through, because `readRotationRule` has the better words. */
+export const ROTATE: z.ZodType<Json> = z
+  .unknown()
+  .meta({ ...FOR_EDITORS, description: 'How `plenum rotate` replaces the value.' }) as z.ZodType<Json>
+
+export function isRotationRule(raw: Json | undefined): boolean {
+  return typeof raw === 'object' && raw !== null && ('by' in raw || 'every' in raw)
+}
+
+/** `usualField` counts where the rule names none. */
+export function readRotationRule(
+  raw: Json,
+  usualField: string,
+  path: DocPath,
+  findings: Findings,
+): RotationRule | undefined {
+  const { data, error } = RULE.safeParse(raw)
+  for (const issue of error?.issues ?? []) {
+    const [key, shape] = Object.entries(RULE.shape).find(([one]) => one === issue.path[0]) ?? []
+    const text =
+      key === undefined ? `rotate can only have ${Object.keys(RULE.shape).join(', ')}` : `${key} is missing or wrong`
+    const hint = shape?.description ?? 'for example  rotate: { every: 90d, by: postgres }'
+    findings.error({ path, on: 'key' }, { code: 'hub-rotate', text, hint })
+  }
+  if (data === undefined) return undefined
+  const { by, every, grace = '1h', field = usualField, admin, users = [], command = [] } = data
+  const everyMs = every === undefined ? undefined : durationMs(every)
+  return { by, everyMs, graceMs: durationMs(grace) ?? 0, field, admin, users, command }
+}

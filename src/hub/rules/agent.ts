@@ -1,0 +1,36 @@
+/** Rule: an agent's times are usable, and each port belongs to one role that only reads. */
+import { durationMs } from '../../text/index.ts'
+import { type RolePurpose, shortRoleName } from '../access.ts'
+import type { Hub } from '../hub.ts'
+import type { RuleContext } from './rule.ts'
+
+export function checkAgent({ draft: { hub }, document, findings }: RuleContext): void {
+  for (const [name, { agent }] of hub.environments) {
+    if (agent === undefined) continue
+    const above = ['environments', name, 'agent']
+    const complain = (keys: readonly string[], text: string, hint: string): void => {
+      const path = [...above, ...keys]
+      findings.error({ path: document.has(path) ? path : above, on: 'key' }, { code: 'hub-agent', text, hint })
+    }
+    const refresh = durationMs(agent.refresh) ?? 0
+    if (refresh < 1000) complain(['refresh'], 'refresh must be a second or longer', 'for example  refresh: 1m')
+    if ((durationMs(agent.outage) ?? -1) < refresh)
+      complain(['outage'], 'outage must be a time at least as long as refresh', 'for example  outage: 24h')
+    const roles = readingRoles(hub)
+    const taken = new Set<number>()
+    for (const [role, port] of Object.entries(agent.ports)) {
+      if (!roles.includes(role))
+        complain(['ports', role], 'ports must name roles that only read', `there are ${roles.join(', ')}`)
+      if (taken.has(port)) complain(['ports', role], 'another role has this port', 'give each role its own')
+      taken.add(port)
+    }
+  }
+}
+
+function readingRoles({ teams, projects }: Hub): string[] {
+  const each = (kind: 'team' | 'project'): RolePurpose[] =>
+    projects.map(({ name, vaultName = name }) => ({ kind, project: vaultName }))
+  const common: RolePurpose[] = teams === 'apart' ? [] : [{ kind: 'airflow' }]
+  const apart: RolePurpose[] = teams === undefined ? [] : [{ kind: 'shared' }, ...each('team')]
+  return [...common, ...apart, ...each('project')].map((purpose) => shortRoleName({ purpose }))
+}

@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest'
+import { load, loaded, ownFile, shownMessages } from '../hub-text.helper.ts'
+import { connection, option, secret, variable } from './one-line.helper.ts'
+
+const KEPT = 'password: { generate: {} }'
+const HAND = 'rotate: { every: 2d, by: hand }'
+const TURNS = 'rotate: { by: postgres, admin: dba, users: [a, b] }'
+
+it.each([
+  ['password', connection(`${KEPT}, ${HAND}`)],
+  ['value', variable('a', `{ generate: {}, ${HAND} }`)],
+  ['key', secret(`{ key: { prompt: key }, ${HAND} }`)],
+])('reads the rule for a %s', (field, text) => {
+  expect(loaded(text).entries[0]?.rotate).toMatchObject({ by: 'hand', field, everyMs: 172_800_000 })
+})
+
+it('leaves a field and a value that are only called rotate', () => {
+  expect(loaded(secret('{ rotate: { generate: {} } }')).entries[0]?.fields.has('rotate')).toBe(true)
+  const [entry] = loaded(variable('a', '{ rotate: { by: 90 } }')).entries
+  expect(entry?.fields.get('value')).toEqual({ kind: 'literal', value: '{"rotate":{"by":90}}' })
+})
+
+it.each([
+  ['cannot rotate', variable('a', `{ external: true, ${HAND} }`)],
+  ['cannot rotate', connection(`external: true, ${HAND}`)],
+  ['external entry', secret(`{ external: true, ${HAND} }`)],
+  ['old password back', connection(`password: { env: A }, ${HAND}`)],
+  ['old login back', connection(`login: a, ${KEPT}, ${TURNS}`)],
+  ['another connection', connection(`login: { prompt: a }, ${KEPT}, ${TURNS}`)],
+  ['need each other', connection(`${KEPT}, rotate: { by: postgres, admin: dba }`)],
+  ['need each other', connection(`${KEPT}, rotate: { by: command }`)],
+  ['every is missing or wrong', connection(`${KEPT}, rotate: { by: hand, every: 90 }`)],
+  ['Fernet', option('core.fernet_key', `{ value: { prompt: a }, ${HAND} }`)],
+  [
+    'b copies',
+    secret(`{ key: { generate: {} }, ${HAND} }\n  b: { key: { vault: { path: projects/trading/a, field: key } } }`),
+  ],
+])('refuses with "%s"', (words, text) => {
+  expect(shownMessages(load(text, { references: 'unchecked' })).join()).toContain(words)
+})
+
+it.each([
+  'rotate: { by: command, command: [./mine.sh] }',
+  'rotate: { by: postgres, admin: dba, users: [a] }',
+  'login: { env: DBA }, rotate: { by: postgres }',
+])("takes %s from the operator, and not from a team's file", (keys) => {
+  const team = (more: string) => ownFile(`owner: a\nconnections: { a: { conn_type: postgres, ${KEPT}, ${more} } }`)
+  const overrides = (over: string) =>
+    `environments: { dev: { vault: embedded, overrides: { trading: { connections: { a: { ${over} } } } } } }`
+  const [text, world] = team(keys)
+  for (const hub of [text, text + overrides('port: 1')])
+    expect(shownMessages(load(hub, world)).join()).toContain("a project's own file may not")
+  expect(load(text + overrides(keys), { ...team('')[1], references: 'unchecked' }).kind).toBe('hub')
+})

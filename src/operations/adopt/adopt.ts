@@ -1,0 +1,166 @@
+/**
+ * `plenum adopt`: plans, asks once, brings the values into Vault, and then changes the files.
+ *
+ * Invariant: no file changes before every entry was read back as its reader reads it, and before Vault has the undo
+ * record. Nothing of the project runs without a yes, and nothing in a dry run.
+ */
+import { randomBytes } from 'node:crypto'
+import type { Remark } from '../../adopt/draft.ts'
+import { carryOutFinish, type FileEdit, newUndoId } from '../../clean-up/index.ts'
+import { accessOf, NotEditable } from '../../hub/index.ts'
+import type { Finding } from '../../importers/index.ts'
+import type { Plan } from '../../plan/index.ts'
+import { equipReaders } from '../equip-readers.ts'
+import { CommandError } from '../failure.ts'
+import { portsOf } from '../importing/clean-up-places.ts'
+import { bringIn } from '../importing/import.ts'
+import { isImported } from '../importing/outcome.ts'
+import { type Observer, silent } from '../observer.ts'
+import { withVault } from '../with-vault.ts'
+import { planAdoption, type Planned, type PlanOptions } from './plan.ts'
+import { prepareFiles } from './project.ts'
+import { activeAirflow, type AdoptionProof, prove } from './proof.ts'
+import { recordLabel } from './undo.ts'
+
+/** What people are shown before they are asked. It holds no value. */
+export interface Proposal {
+  readonly files: readonly { readonly path: string; readonly diff: string }[]
+  readonly remarks: readonly Remark[]
+  /** What the sources hold, and Plenum could not read or decide. */
+  readonly findings: readonly Finding[]
+}
+
+export interface Asking {
+  readonly dryRun?: boolean | undefined
+  readonly allowDirty?: boolean | undefined
+  readonly show: (proposal: Proposal) => void
+  readonly approve: () => Promise<boolean>
+}
+
+export interface AdoptOptions extends PlanOptions, Asking {
+  readonly overwrite?: boolean | undefined
+  /** A Python that has Airflow, to load the DAGs with. */
+  readonly airflow?: string | undefined
+}
+
+export interface Adoption extends Proposal {
+  readonly status: 'unchanged' | 'planned' | 'declined' | 'done'
+  /** The addresses of what changes in Vault. */
+  readonly vault: readonly string[]
+  readonly proof: AdoptionProof | undefined
+  /** Commands to run in the project's folder. */
+  readonly next: readonly string[]
+}
+
+/** @throws {CommandError | ImportError | FinishError | VaultError} */
+export async function adopt(path: string, options: AdoptOptions): Promise<Adoption> {
+  const planned = await planAdoption(path, { ...options, mayRun: askingOnce(options) }).catch((cause: unknown) => {
+    throw cause instanceof NotEditable ? new CommandError('adopt-not-editable', cause.message, { cause }) : cause
+  })
+  const { project, opened, connection } = planned
+  const edits = await project.edits()
+  if (edits.length > 0 && options.dryRun !== true && options.allowDirty !== true) project.requireClean(false)
+  const vault = (await lookAtVault(planned, options)).map(({ address }) => address)
+  // Airflow's own settings are doctor's matter, and the wiring may be about to remove them.
+  const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
+  const isIdle = edits.length + vault.length === 0
+  const proves = options.skip?.includes('proof') !== true
+  // Where nothing changes nobody is asked, so the DAGs are loaded only if the call says so.
+  const airflow = options.airflow ?? (isIdle ? undefined : activeAirflow())
+  if (proves && airflow !== undefined)
+    project.draft.remarks.push({ where: 'proof', text: `${airflow} will load the DAGs, which runs their files` })
+  const proposal = { files: diffsOf(edits), remarks: project.draft.remarks, findings }
+  options.show(proposal)
+  const result = { ...proposal, vault, proof: undefined, next: [] }
+  if (options.dryRun === true) return { ...result, status: isIdle ? 'unchanged' : 'planned' }
+  if (!isIdle) {
+    if (!(await options.approve())) return { ...result, status: 'declined' }
+    await bringValues(planned, vault, options)
+    await changeFiles(planned, edits, options)
+  }
+  const proof = proves ? await prove(planned, { ...options, airflow }) : undefined
+  return { ...result, proof, status: isIdle ? 'unchanged' : 'done', next: connection?.next ?? [] }
+}
+
+/** The plan may read the sources several times. */
+function askingOnce({ dryRun, mayRun }: AdoptOptions): AdoptOptions['mayRun'] {
+  const answers = new Map<string, boolean>()
+  return async (setting) => {
+    const answer = answers.get(setting) ?? (dryRun !== true && (await mayRun(setting)))
+    answers.set(setting, answer)
+    return answer
+  }
+}
+
+export function diffsOf(edits: readonly FileEdit[]): Proposal['files'] {
+  return edits.map(({ shown, diff }) => ({ path: shown, diff }))
+}
+
+async function lookAtVault(
+  { opened }: Planned,
+  { observer, signal, overwrite }: AdoptOptions,
+): Promise<Plan['changes']> {
+  let changes: Plan['changes'] = []
+  const tell: Observer['tell'] = (event) => {
+    if (event.kind === 'planned') changes = event.plan.changes
+    observer.tell(event)
+  }
+  await bringIn(opened, { dryRun: true, overwrite, signal, observer: { tell }, approve: async () => false })
+  return changes
+}
+
+async function bringValues(
+  { opened }: Planned,
+  approved: readonly string[],
+  { signal, overwrite }: AdoptOptions,
+): Promise<void> {
+  const known = new Set(approved)
+  const approve = async ({ changes }: Plan): Promise<boolean> => changes.every(({ address }) => known.has(address))
+  // Any free port, because the project's dev server may have the usual one.
+  const outcome = await bringIn(opened, { port: 0, overwrite, signal, approve, observer: silent })
+  if (outcome !== undefined && isImported(outcome)) return
+  const missing = [
+    ...[...(outcome?.applied.notDone ?? []), ...(outcome?.leftAlone ?? [])].map(({ address }) => address),
+    ...(outcome?.proof ?? []).flatMap(({ kind, id, outcome: one }) => (one.kind === 'equal' ? [] : `${kind}:${id}`)),
+  ]
+  const why =
+    outcome === undefined
+      ? 'Vault has changed since the plan'
+      : `Vault does not have ${missing.join(', ')} as the project does`
+  throw new CommandError('adopt-not-in-vault', `no file was changed: ${why}`)
+}
+
+async function changeFiles(
+  { hub, hubFiles, project, connection }: Planned,
+  edits: readonly FileEdit[],
+  { observer, signal }: AdoptOptions,
+): Promise<void> {
+  await withVault({
+    hub,
+    port: 0,
+    observer,
+    async work(endpoint, client) {
+      await equipReaders(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
+      prepareFiles(edits)
+      connection?.write()
+      // plenum.yaml has a record of its own, which is undone last: without that file nobody finds the other record.
+      const now = Date.now()
+      for (const [index, isHub] of [true, false].entries()) {
+        const { left } = await carryOutFinish(
+          { rows: [], files: edits.filter(({ path }) => hubFiles.includes(path) === isHub) },
+          {
+            id: newUndoId(now, randomBytes(4)),
+            createdAt: now + index,
+            source: recordLabel(project.folder),
+            contextKey: randomBytes(32),
+            ...portsOf(hub, client, undefined, signal),
+            // The files belong together, so Ctrl-C waits for the last one.
+            signal: undefined,
+          },
+        )
+        if (left.length > 0)
+          throw new CommandError('adopt-unfinished', left.map(({ where, text }) => `${where}: ${text}`).join('; '))
+      }
+    },
+  })
+}

@@ -1,0 +1,197 @@
+/** A project's folder as adopt and `doctor --fix` see it: its files, a draft of their edits, and what git knows of them. */
+import { spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { existsSync, lstatSync, realpathSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { airflowServices, mountedIntoAirflow } from '../../adopt/compose.ts'
+import { hunksBetween, shownDiff } from '../../adopt/diff.ts'
+import { DOTENV, Draft } from '../../adopt/draft.ts'
+import { mend } from '../../adopt/mends.ts'
+import { formatOf } from '../../adopt/settings.ts'
+import { SharedYaml } from '../../adopt/shared-yaml.ts'
+import type { FileEdit } from '../../clean-up/index.ts'
+import type { CodeEdits } from '../../dags/edits/index.ts'
+import type { CodeFile } from '../../dags/facts.ts'
+import { pythonParser } from '../../dags/parser.ts'
+import type { DoctorFinding } from '../../doctor/rule.ts'
+import { NotEditable } from '../../hub/index.ts'
+import { sensitive } from '../../sensitive/index.ts'
+import { decodeText, encodeLike } from '../../text/index.ts'
+import { isInside } from '../doctor/programs.ts'
+import { projectFiles } from '../doctor/project-files.ts'
+import { mayBeTracked } from '../entries/env-files.ts'
+import { CommandError } from '../failure.ts'
+import { filesNamed } from '../importing/files.ts'
+import { filesOfFolder } from '../importing/folder.ts'
+import { shown } from '../open-hub.ts'
+import { writePublicFile } from '../public-files.ts'
+
+/** In the undo record, the name of the hunk of a file that was not there. */
+export const NEW_FILE = 'the new file'
+
+/** Python, and the folders in which Airflow looks for it. */
+const CODE = /\.py$|\b(?:dags|plugins|include)(?:\/[^.]*)?$/
+
+export class Project {
+  readonly folder: string
+  readonly draft: Draft = new Draft(
+    (path) => this.#textOf(path),
+    (path) => this.#nameOf(path),
+  )
+  /** The files that may hold Airflow's settings. */
+  readonly settings: readonly string[]
+  /** The compose file that starts Airflow. */
+  readonly compose: string | undefined
+  readonly requirements: string | undefined
+  /** Each file is read once, and is only replaced while it still has these bytes. */
+  readonly #bytes = new Map<string, Buffer | undefined>()
+  /** By real path, the path by which a file was first asked for. */
+  readonly #paths = new Map<string, string>()
+  readonly #names: string[] = []
+
+  constructor(path: string, environment: string) {
+    this.folder = resolve(path)
+    const { texts, airflowHome } = filesOfFolder(this.folder, environment)
+    const files = texts.flatMap((one) => (['env-file', 'compose', 'helm'].includes(one.source) ? one.files : []))
+    const cfgs = [airflowHome ?? this.folder, this.at('config')].map((home) => join(home, 'airflow.cfg'))
+    this.settings = [...files, ...cfgs].filter((file) => existsSync(file)).map((file) => this.pathOf(file))
+    this.compose = this.settings.find((file) => formatOf(file) === 'compose' && this.#startsAirflow(file))
+    this.requirements = existsSync(this.at('requirements.txt')) ? 'requirements.txt' : undefined
+  }
+
+  at(path: string): string {
+    return resolve(this.folder, path)
+  }
+
+  pathOf(file: string): string {
+    return relative(this.folder, file)
+  }
+
+  /** All text files but settings, documents and data, as they are on the disk. `unseen` is code that was not read. */
+  code(): { code: CodeFile[]; unseen: string[] } {
+    const files = projectFiles(this.folder)
+    const code = files.paths.flatMap((path) => {
+      const isSetting = this.settings.includes(path) && formatOf(path) !== undefined
+      const text =
+        isSetting || formatOf(path) === 'env' || /\.(?:md|rst|csv|tsv|jsonl|parquet|log|png|jpg)$/.test(path)
+          ? undefined
+          : files.read(path)
+      return text === undefined ? [] : { path, text }
+    })
+    const mounted = this.compose === undefined ? [] : mountedIntoAirflow(new SharedYaml(this.draft.read(this.compose)))
+    const outside = mounted.filter((path) => path.startsWith('~') || !isInside(this.folder, this.at(path)))
+    return { code, unseen: [...files.unread.keys(), ...outside].filter((path) => CODE.test(path)) }
+  }
+
+  mend(findings: readonly DoctorFinding[], airflow: string | undefined): void {
+    const { compose, settings, requirements } = this
+    const newFernetKey = `${randomBytes(32).toString('base64url')}=`
+    mend(this.draft, findings, {
+      airflow,
+      compose,
+      settings,
+      requirements,
+      newFernetKey,
+      isDotenvTracked: mayBeTracked(this.at(DOTENV)),
+    })
+  }
+
+  /** Takes the edits that were made of `code` into the draft. */
+  takeCode(code: readonly CodeFile[], { files, made, needs }: CodeEdits): void {
+    const before = new Map(code.map(({ path, text }) => [path, text]))
+    for (const { path, text } of files) {
+      this.draft.attempt(path, () => {
+        if (![before.get(path), text].includes(this.draft.read(path)))
+          throw new NotEditable('it has changed since it was read')
+        this.draft.write(path, text)
+      })
+    }
+    this.#names.push(
+      ...made.flatMap(({ name }) =>
+        name === undefined ? [] : [name, name.replace('AIRFLOW_CONN_', '').toLowerCase()],
+      ),
+      ...needs.flatMap((need) => [
+        need.id,
+        ...(need.kind === 'connection' ? need.fields.map(({ field }) => field.replace('extra.', '')) : []),
+      ]),
+    )
+  }
+
+  /** A file of the draft, in the encoding that it has on the disk. */
+  drafted(path: string): Buffer {
+    const bytes = this.#bytesOf(path) ?? Buffer.alloc(0)
+    return this.draft.isChanged(path) ? encodeLike({ bytes }, this.draft.read(path)) : bytes
+  }
+
+  async edits(): Promise<FileEdit[]> {
+    const parse = await pythonParser()
+    return this.draft.changed().map((path) => {
+      const old = this.#bytesOf(path)
+      const [before, after] = [old ?? Buffer.alloc(0), this.drafted(path)]
+      const names = old === undefined ? [NEW_FILE] : []
+      const hunks = hunksBetween(before.toString('latin1'), after.toString('latin1'))
+      return {
+        path: this.at(path),
+        shown: path,
+        before: sensitive(before),
+        after: sensitive(after),
+        hunks: sensitive(old === undefined ? hunks.map((hunk) => ({ ...hunk, names })) : hunks),
+        names,
+        diff: shownDiff(path, this.#textOf(path) ?? '', this.draft.read(path), this.#names, parse),
+        notes: [],
+      }
+    })
+  }
+
+  /** Files that git does not track do not count. With `needsGit`, a folder outside of git is refused too. */
+  requireClean(needsGit: boolean): void {
+    // A refresh of the index would run a hook.
+    const words = ['--no-optional-locks', '-c', 'core.fsmonitor=false', 'status', '--porcelain', '-uno', '--', '.']
+    const { status, stdout } = spawnSync('git', words, { cwd: this.folder, encoding: 'utf8' })
+    if (status === 0 ? stdout === '' : !needsGit && !existsSync(this.at('.git'))) return
+    const why = status === 0 ? 'has changes that are not committed' : 'is in no repository that git can read'
+    throw new CommandError('adopt-tree-dirty', `${this.folder} ${why}`, { status: 2 })
+  }
+
+  #startsAirflow(file: string): boolean {
+    let services: readonly string[] = []
+    this.draft.attempt(file, () => {
+      services = airflowServices(new SharedYaml(this.draft.read(file)))
+    })
+    return services.length > 0
+  }
+
+  #nameOf(path: string): string {
+    const real = existsSync(this.at(path)) ? realpathSync(this.at(path)) : this.at(path)
+    const name = this.#paths.get(real) ?? path
+    this.#paths.set(real, name)
+    return name
+  }
+
+  #bytesOf(path: string): Buffer | undefined {
+    if (!this.#bytes.has(path)) this.#bytes.set(path, filesNamed(new Map()).read(this.at(path))?.bytes)
+    return this.#bytes.get(path)
+  }
+
+  #textOf(path: string): string | undefined {
+    const bytes = this.#bytesOf(path)
+    if (bytes === undefined && lstatSync(this.at(path), { throwIfNoEntry: false }) === undefined) return undefined
+    if (bytes === undefined) throw new NotEditable(`${path} cannot be read`)
+    if (!isInside(realpathSync(this.folder), realpathSync(this.at(path))))
+      throw new NotEditable(`${path} lies outside of the project`)
+    const { text, badLines } = decodeText({ bytes })
+    if (badLines.length > 0) throw new NotEditable(`line ${badLines[0]} of ${path} is not UTF-8`)
+    return text
+  }
+}
+
+/** The edits belong together, so none is made if one file has changed. New files begin empty. @throws {CommandError} */
+export function prepareFiles(edits: readonly FileEdit[]): void {
+  for (const { path, before } of edits) {
+    if (!before.reveal().equals(filesNamed(new Map()).read(path)?.bytes ?? Buffer.alloc(0)))
+      throw new CommandError('finish-file-changed', `${shown(path)} was edited meanwhile, and no file was changed`, {
+        hint: 'run it again',
+      })
+  }
+  for (const { path } of edits) if (!existsSync(path)) writePublicFile(path, '', path.endsWith(DOTENV) ? 0o600 : 0o666)
+}

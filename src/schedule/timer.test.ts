@@ -1,0 +1,59 @@
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { type Period, PERIODS } from './periods.ts'
+import { isSchedulable, type Timer, timerFiles } from './timer.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'plenum 100% timer-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const args = ['backup', 'a b', `it's "so"`, '50%', '$(id)', '$HOME', ';', 'no']
+const timer: Timer = {
+  name: 'plenum-test',
+  summary: 'Back the hub up',
+  every: 'day',
+  program: ['/usr/bin/printf', '%s|'],
+  args,
+  folder,
+  user: 'operator',
+  env: { VAULT_CACERT: '/a b/ca.pem' },
+  image: 'plenum:1',
+}
+
+it('passes every argument through cron and its shell unchanged', () => {
+  const entry = timerFiles('cron', timer)['plenum-test'] ?? ''
+  const line = /^17 4 \* \* \* operator (.*)$/m.exec(entry)?.[1] ?? ''
+  expect(line).not.toMatch(/(?<!\\)%/)
+  expect(String(execFileSync('sh', ['-c', line.replaceAll('\\%', '%')]))).toBe(`${args.join('|')}|`)
+})
+
+it('keeps systemd from expanding an argument', () => {
+  expect(timerFiles('systemd', timer)['plenum-test.service']).toContain(
+    `ExecStart=/usr/bin/printf "%%s|" backup "a b" "it's \\"so\\"" "50%%" "$$(id)" "$$HOME" ";" no\n`,
+  )
+})
+
+it('writes units that systemd accepts, for every period', ({ skip }) => {
+  skip(spawnSync('systemd-analyze', ['--version']).status !== 0, 'systemd-analyze is not installed')
+  const units = Object.keys(PERIODS).flatMap((every) =>
+    Object.entries(timerFiles('systemd', { ...timer, name: `plenum-${every}`, every: every as Period })),
+  )
+  for (const [name, text] of units) writeFileSync(join(folder, name), text)
+  const { status, stderr } = spawnSync('systemd-analyze', ['verify', ...units.map(([name]) => join(folder, name))])
+  expect(String(stderr)).not.toContain('plenum-')
+  expect(status).toBe(0)
+})
+
+it('gives Kubernetes arguments that stay text, and one run at a time', () => {
+  const { spec } = parse(timerFiles('kubernetes', timer)['plenum-test.yaml'] ?? '', { version: '1.1' })
+  expect(spec.concurrencyPolicy).toBe('Forbid')
+  expect(spec.jobTemplate.spec.template.spec.containers[0].args.slice(4)).toEqual(['$$(id)', '$$HOME', ';', 'no'])
+})
+
+it('refuses text that would begin another entry', () => {
+  expect(isSchedulable(timer)).toBe(true)
+  expect(isSchedulable({ ...timer, args: ['x\n* * * * * root id'] })).toBe(false)
+})

@@ -1,0 +1,40 @@
+/** What it takes to carry the history of a KV version 2 secret elsewhere: its versions, and the settings that keep them. */
+import { ask } from './ask.ts'
+import type { VaultClient } from './client.ts'
+import { inMount, readSecret, type SecretRead, type SecretSettings, type SecretVersion } from './kv2.ts'
+
+type Found = Extract<SecretRead, { kind: 'found' }>
+
+/** Reads these versions, with their numbers as they are written. `gone` are those that are deleted or destroyed. */
+export async function readVersions(
+  client: VaultClient,
+  mount: string,
+  path: string,
+  versions: readonly SecretVersion[],
+  signal?: AbortSignal,
+): Promise<{ readonly found: readonly Found[]; readonly gone: readonly number[] }> {
+  const found: Found[] = []
+  const gone: number[] = []
+  for (const { version, destroyed } of versions) {
+    // The time of a deletion may be in the future. Vault's clock decides, so only a read shows whether it is deleted.
+    const read = destroyed ? undefined : await readSecret(client, mount, path, { version, exactNumbers: true, signal })
+    if (read?.kind === 'found') found.push(read)
+    else gone.push(version)
+  }
+  return { found, gone }
+}
+
+/** Changes the settings that are given, and keeps the others. */
+export async function writeSecretSettings(
+  client: VaultClient,
+  mount: string,
+  path: string,
+  { maxVersions, casRequired, deleteVersionAfter }: SecretSettings,
+): Promise<void> {
+  const body = {
+    ...(maxVersions === undefined ? {} : { max_versions: maxVersions }),
+    ...(casRequired === undefined ? {} : { cas_required: casRequired }),
+    ...(deleteVersionAfter === undefined ? {} : { delete_version_after: deleteVersionAfter }),
+  }
+  await ask(client, 'POST', inMount(mount, 'metadata', path), { body })
+}

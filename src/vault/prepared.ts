@@ -1,0 +1,74 @@
+/** Encodes a request for the client, and knows which of its texts no error may repeat. */
+import { exactJsonText, type Json, redactor, Sensitive, sensitive } from '../sensitive/index.ts'
+import type { VaultRequestOptions } from './client-options.ts'
+import type { VaultCall, VaultMethod } from './errors.ts'
+import { checkEncoded } from './path.ts'
+import type { Redact } from './refusals.ts'
+
+/** What a client adds to each of its requests. */
+export interface Sender {
+  readonly namespace: string | undefined
+  readonly mark: Readonly<Record<string, string>>
+}
+
+/** A request, encoded once for all of its attempts. */
+export interface Prepared extends Omit<VaultCall, 'address'> {
+  readonly verb: string
+  /** `?list=true`, or nothing. */
+  readonly query: string
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string | undefined
+  readonly archive: VaultRequestOptions['archive']
+  readonly secrets: () => Sensitive<string>[]
+  readonly retry: boolean | 'checked'
+  readonly exactNumbers: boolean
+}
+
+export function prepare(
+  { namespace, mark }: Sender,
+  method: VaultMethod,
+  path: string,
+  options: VaultRequestOptions,
+): Prepared {
+  checkEncoded(path)
+  const query = new URLSearchParams({
+    ...mark,
+    ...options.query,
+    ...(method === 'LIST' ? { list: 'true' } : {}),
+  })
+  const { body, archive } = options
+  const json = body instanceof Sensitive ? body.reveal() : body
+  const defaultType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json'
+  return {
+    method,
+    path,
+    verb: method === 'LIST' ? 'GET' : method,
+    query: query.size === 0 ? '' : `?${query.toString()}`,
+    headers: {
+      'x-vault-request': 'true',
+      'user-agent': 'plenum',
+      ...(namespace === undefined || archive !== undefined ? {} : { 'x-vault-namespace': namespace }),
+      ...(json === undefined ? {} : { 'content-type': options.contentType ?? defaultType }),
+      ...(options.wrapSeconds === undefined ? {} : { 'x-vault-wrap-ttl': `${options.wrapSeconds}s` }),
+    },
+    body: json === undefined ? undefined : exactJsonText(json),
+    archive,
+    secrets: () => (body instanceof Sensitive ? stringsIn(body.reveal()) : []),
+    retry: options.retry ?? true,
+    exactNumbers: options.exactNumbers ?? false,
+  }
+}
+
+/** Builds the redactor only when there is a text to redact: most answers have none. */
+export function redactorFor(prepared: Prepared, token: Sensitive<string>): Redact {
+  let redact: Redact | undefined
+  return (text, longest) => {
+    redact ??= redactor([token, ...prepared.secrets()])
+    return redact(text, longest)
+  }
+}
+
+function stringsIn(value: Json): Sensitive<string>[] {
+  if (typeof value === 'string') return [sensitive(value)]
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : []
+}

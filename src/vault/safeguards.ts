@@ -1,0 +1,46 @@
+/** What guards a whole Vault: its audit devices and its rate limit. */
+import { ask, askForKeys } from './ask.ts'
+import type { VaultClient } from './client.ts'
+import type { JsonRecord } from './decode.ts'
+import { encodeName } from './path.ts'
+
+export interface RateLimit {
+  readonly name: string
+  /** Requests a second, from each address. */
+  readonly rate: number
+}
+
+const LIMITS = 'sys/quotas/rate-limit'
+
+/** Their names. Needs `sudo`. */
+export async function listAuditDevices(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
+  const { body } = await ask(client, 'GET', 'sys/audit', { signal })
+  return Object.keys(body.at('data').optional()?.record() ?? {}).map((path) => path.slice(0, -1))
+}
+
+/** OpenBao refuses this: it takes audit devices from its configuration file alone. */
+export async function enableAuditDevice(
+  client: VaultClient,
+  { name, type, options }: { readonly name: string; readonly type: string; readonly options: JsonRecord },
+  signal?: AbortSignal,
+): Promise<void> {
+  await ask(client, 'PUT', `sys/audit/${encodeName(name)}`, { body: { type, options }, signal, retry: 'checked' })
+}
+
+/** The limit that counts for all paths. A Vault has one at most. */
+export async function readRateLimit(client: VaultClient, signal?: AbortSignal): Promise<RateLimit | undefined> {
+  for (const name of await askForKeys(client, LIMITS, signal)) {
+    const { body } = await ask(client, 'GET', `${LIMITS}/${encodeName(name)}`, { signal })
+    const { path, rate, interval } = body.at('data').record()
+    if (path === '') return { name, rate: Number(rate) / Number(interval) }
+  }
+  return undefined
+}
+
+export async function writeRateLimit(
+  client: VaultClient,
+  { name, rate }: RateLimit,
+  signal?: AbortSignal,
+): Promise<void> {
+  await ask(client, 'POST', `${LIMITS}/${encodeName(name)}`, { body: { rate, interval: '1s' }, signal })
+}

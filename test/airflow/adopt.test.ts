@@ -1,0 +1,63 @@
+/** The example after `plenum adopt`, in a real Airflow that has nothing but the settings for Vault. */
+import { execFileSync } from 'node:child_process'
+import { createHmac } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { adopt } from '../../src/operations/adopt/adopt.ts'
+import { silent } from '../../src/operations/observer.ts'
+import { openHub } from '../../src/operations/open-hub.ts'
+import { bringUpHere } from '../../src/operations/up.ts'
+import { project, work, YES } from '../integration/adopt.helper.ts'
+import { AIRFLOW_LINES, pythonOf, run } from './airflow.helper.ts'
+
+/** It covers the hook's key and secret, a connection's password, a variable and a former environment variable. */
+const SIGNATURE = createHmac('sha256', 'bns-example-8be4f19c03')
+  .update('bnk-example-61d0c7e2aa&broker-example-31c4&osk-example-b7c2f04e91&stt-example-2c7a90d4')
+  .digest('hex')
+
+/** Both in one process, because each start of Airflow takes seconds. */
+const COMMANDS = `
+import sys
+from airflow.__main__ import main
+for words in ("db migrate", "dags test trading_statement"):
+    sys.argv = ["airflow", *words.split()]
+    main()
+`
+
+const cache = join(import.meta.dirname, '../../.cache')
+/** Without the second, dag-factory reports runs to its makers. */
+const FACTORY = { PYTHONPATH: join(cache, 'dag-factory'), DO_NOT_TRACK: '1' }
+
+beforeAll(() => {
+  const pinned = join(import.meta.dirname, 'requirements-dag-factory.txt')
+  const place = ['--python', pythonOf('3.3'), '--target', FACTORY.PYTHONPATH]
+  execFileSync(join(cache, 'uv/bin/uv'), ['pip', 'install', '--quiet', '--no-deps', ...place, '-r', pinned])
+  for (const [name, value] of Object.entries(FACTORY)) vi.stubEnv(name, value)
+}, 120_000)
+
+it.each(AIRFLOW_LINES)(
+  'Airflow %s imports every DAG, and runs one with values from Vault',
+  { timeout: 480_000 },
+  async (line) => {
+    const folder = project()
+    const compose = join(folder, 'docker-compose.yml')
+    writeFileSync(compose, readFileSync(compose, 'utf8').replace('airflow:3.3.0', `airflow:${line}.2`))
+    const { proof } = await adopt(folder, { ...YES, airflow: pythonOf(line) })
+    // Nine are written in Python, and one in YAML.
+    expect(proof?.dags).toEqual({ loaded: 10, broken: [] })
+
+    const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
+    onTestFinished(() => started.close())
+    const script = 'set -ae; . .plenum/airflow.env; "$0" -c "$1"'
+    const env = {
+      ...FACTORY,
+      HOME: work,
+      AIRFLOW_HOME: join(work, line),
+      AIRFLOW__CORE__DAGS_FOLDER: join(folder, 'dags'),
+      AIRFLOW__CORE__LOAD_EXAMPLES: 'False',
+    }
+    const { status, out, errors } = await run('bash', ['-c', script, pythonOf(line), COMMANDS], { cwd: folder, env })
+    expect([status, (out + errors).includes(`signed ${SIGNATURE}`)], (out + errors).slice(-3000)).toEqual([0, true])
+  },
+)

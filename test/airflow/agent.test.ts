@@ -1,0 +1,95 @@
+/**
+ * Both Airflows run DAGs through one agent while Vault is killed for a minute. A listener takes Vault's port meanwhile,
+ * and counts who knocks. `npm run soak -- agent` makes the outage longer.
+ */
+import { once } from 'node:events'
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
+import { expect, it, onTestFinished } from 'vitest'
+import { freePort } from '../ports.helper.ts'
+import { AIRFLOW_LINES, type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
+import { startChild, until } from './child.helper.ts'
+import { migrate } from './database.helper.ts'
+import { hubFolder } from './hub.helper.ts'
+
+const OUTAGE_MS = Number(process.env['PLENUM_TEST_OUTAGE_MINUTES'] ?? 1) * 60_000
+
+const hubText = (port: number, symbols: string) => `version: 1
+hub: night
+airflow: { version: "2.11", provider: "4.7.1" }
+environments:
+  dev: { vault: embedded, agent: { refresh: 2s, ports: { airflow: ${port} } } }
+projects:
+  trading:
+    connections: { broker: { conn_type: http, host: right, password: { generate: {} } } }
+    variables: { symbols: ${symbols} }
+`
+
+async function startDags(line: AirflowLine, home: string, settings: Record<string, string>) {
+  const file = join(home, 'dags/outage.py')
+  cpSync(join(import.meta.dirname, 'outage_dag.py'), file)
+  await migrate(line, home)
+  const fallback = { AIRFLOW_CONN_BROKER: 'http://wrong', AIRFLOW_VAR_SYMBOLS: 'wrong' }
+  const env = { ...environmentOf(home), ...settings, ...fallback, AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200' }
+  const child = startChild(pythonOf(line), [file], { cwd: home, env })
+  onTestFinished(async () => void (await child.stop()))
+  const ended = once(child.process, 'close')
+  const got = () =>
+    existsSync(join(home, 'got')) ? readFileSync(join(home, 'got'), 'utf8').split('\n').slice(0, -1) : []
+  const gets = async (wanted: string) => {
+    const look = async () => got().includes(wanted) || (child.process.exitCode ?? undefined)
+    expect(await until(look, { everyMs: 200, timeoutMs: 240_000 }), child.said()).toBe(true)
+  }
+  await gets('right old')
+  return { home, child, ended, got, gets }
+}
+
+it('fails no task and serves no wrong value while Vault is dead', { timeout: 600_000 + OUTAGE_MS }, async () => {
+  const hub = hubFolder(mkdtempSync(join(tmpdir(), 'plenum-outage-')))
+  onTestFinished(async () => {
+    await hub.plenum(['down'])
+    rmSync(hub.folder, { recursive: true })
+  })
+  const port = await freePort()
+  writeFileSync(join(hub.folder, 'plenum.yaml'), hubText(port, 'old'))
+  await hub.up()
+  const agent = startChild(process.execPath, hub.command(['agent']), { env: hub.env })
+  onTestFinished(async () => void (await agent.stop()))
+  const settings = JSON.parse((await hub.plenum(['airflow', 'config', 'json'])).out)
+  await expect.poll(() => agent.said(), { timeout: 60_000 }).toContain('serves plenum-night-airflow')
+  const airflows = await Promise.all(AIRFLOW_LINES.map((line) => startDags(line, join(hub.folder, line), settings)))
+
+  const vault = JSON.parse(readFileSync(join(hub.folder, '.plenum/server.json'), 'utf8'))
+  const vaultPort = new URL(vault.address).port
+  process.kill(vault.pid, 'SIGKILL')
+  const outage = wait(OUTAGE_MS)
+  const before = airflows.map(({ got }) => got().length)
+  await expect.poll(() => agent.said(), { timeout: 30_000 }).toContain('Vault is away')
+  await wait(500)
+  const knocks: number[] = []
+  const counter = createServer(({ socket }) => {
+    knocks.push(performance.now())
+    socket.destroy()
+  }).listen(Number(vaultPort), '127.0.0.1')
+  await outage
+  await once(counter.close(), 'close')
+  for (const [index, { got, child }] of airflows.entries())
+    expect(got().length - Number(before[index]), child.said()).toBeGreaterThan(1)
+  expect(knocks.length).toBeGreaterThan(2)
+  for (const [step, time] of knocks.slice(1).entries())
+    expect(time - Number(knocks[step])).toBeGreaterThan(Math.min(30_000, 2000 * 2 ** step) - 100)
+
+  writeFileSync(join(hub.folder, 'plenum.yaml'), hubText(port, 'new'))
+  expect(await hub.plenum(['up', '--detach', '--yes', '--port', vaultPort])).toMatchObject({ status: 0 })
+  for (const { gets, home } of airflows) {
+    await gets('right new')
+    writeFileSync(join(home, 'stop'), '')
+  }
+  for (const { ended, child, got } of airflows) {
+    expect(await ended, child.said()).toEqual([0, null])
+    expect(got().filter((line, index, all) => line !== all[index - 1])).toEqual(['right old', 'right new'])
+  }
+})

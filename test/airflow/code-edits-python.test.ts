@@ -1,0 +1,87 @@
+/** The edits of DAG code over much Python: generated DAG files, which CPython compiles, and its standard library. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { editDagCode } from '../../src/dags/edits/index.ts'
+import { pythonOf, run } from './airflow.helper.ts'
+
+async function python(code: string, input = ''): Promise<string> {
+  const { status, out, errors } = await run(pythonOf('3.3'), ['-X', 'utf8', '-c', code], { input })
+  if (status !== 0) throw new Error(errors)
+  return out
+}
+
+/** `§` is the number of a piece. A line with `keep` in it must come through unchanged. */
+const READS = ['Variable.get("v§")', "Variable.get(\n'v-§',\n'x')", 'os.environ["T§_TOKEN"]', "os.getenv('T§_TOKEN')"]
+const NOISE = [
+  '',
+  '# keep 🍎 Variable.get("a")',
+  'keep = """\n# keep é\nos.environ["A_TOKEN"] keep"""',
+  'keep = 1; keep += \\\n 2 # keep',
+]
+const PIECES: ((read: string, noise: string) => string)[] = [
+  (read, noise) => `N§ = ${read}\n${noise}\n@task\ndef keep§():\n\t${noise}\n\tkeep(N§)`,
+  (read, noise) =>
+    `N§: str = ${read} # x\n@task()\ndef keep§(\n): # keep\n\t"""keep\n\t# keep"""\n\t${noise}\n\tkeep(lambda: N§)`,
+  (read, noise) =>
+    `with DAG("keep"):\n\tN§ = ${read}\n\t${noise}\n\tBashOperator(bash_command=f'🍎 {N§}', env={"A": N§})`,
+  (read, noise) => `@dag\ndef keep§():\n\tN§ = ${read}\n\t@task\n\tdef keep():\n\t\t${noise}\n\t\tkeep(N§)`,
+  (read) => `with DAG("keep"):\n\tN§ = ${read}\n@task\ndef keep§():\n\tkeep(N§)`,
+  (read) => `N§ = ${read}\n@task\ndef keep§(): keep(N§)`,
+  (read, noise) =>
+    `@task\ndef keep§():\n\tif keep:\n\t\ta = os.getenv("X§_API_KEY")\n\t\t${noise}\n\t\tf(os.getenv("X§_API_SECRET"), ${read})\n\telse: f(os.getenv("X§_API_KEY"))`,
+]
+const HEAD =
+  'import os # keep\nfrom airflow.sdk import DAG, Variable, dag, task # keep\nfrom airflow.operators.bash import BashOperator'
+const dagFile = fc
+  .record({
+    pieces: fc.array(fc.tuple(fc.constantFrom(...PIECES), fc.constantFrom(...READS), fc.constantFrom(...NOISE)), {
+      minLength: 1,
+      maxLength: 5,
+    }),
+    indent: fc.constantFrom('\t', '  ', '    '),
+    lineEnd: fc.constantFrom('\n', '\r\n'),
+    mark: fc.constantFrom('', '\uFEFF'),
+  })
+  .map(({ pieces, indent, lineEnd, mark }) =>
+    [mark + HEAD, ...pieces.map(([piece, read, noise], index) => piece(read, noise).replaceAll('§', `${index}`))]
+      .join('\n')
+      .replaceAll('\t', indent)
+      .replaceAll('\n', lineEnd),
+  )
+
+it('changes only the lines that it must in generated files, once, and CPython compiles them', async () => {
+  const edited: string[] = []
+  const kept = (text: string): string[] => text.split('\n').filter((line) => line.includes('keep'))
+  for (const text of fc.sample(dagFile, { numRuns: 200, seed: 1 })) {
+    const options = { airflow: 3, environment: new Set(text.match(/\b[TX]\d_\w+/g)) } as const
+    const { files, left } = await editDagCode([{ path: 'dags/a.py', text }], options)
+    expect(JSON.stringify(left), text).not.toMatch(/parse|syntax/)
+    for (const file of files) {
+      expect(kept(file.text)).toEqual(kept(text))
+      expect(new Set(file.text.match(/\r?\n/g)).size).toBe(1)
+      expect((await editDagCode(files, options)).files, text).toEqual([])
+      edited.push(file.text)
+    }
+  }
+  expect(edited.length).toBeGreaterThan(150)
+  await python(
+    'import json, sys\nfor text in json.load(sys.stdin): compile(text.encode(), text, "exec")',
+    JSON.stringify(edited),
+  )
+})
+
+it('edits no file of the standard library, even as DAG code with a value for every name', async () => {
+  const listing = `import pathlib, sysconfig
+home = pathlib.Path(sysconfig.get_path("stdlib"))
+print(home, *(p.relative_to(home) for p in home.rglob("*.py") if "site-packages" not in p.parts), sep="\\n")`
+  const [home = '', ...paths] = (await python(listing)).trim().split('\n')
+  expect(paths.length).toBeGreaterThan(400)
+  // One by one: of a large project only the files with telling words are parsed.
+  for (const path of paths) {
+    const text = `# airflow dag\n${readFileSync(join(home, path), 'utf8')}`
+    const environment = new Set(text.match(/\b[A-Z_]{3,}\b/g))
+    expect((await editDagCode([{ path: 'dags/a.py', text }], { airflow: 3, environment })).files, path).toEqual([])
+  }
+})

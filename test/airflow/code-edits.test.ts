@@ -1,0 +1,111 @@
+/** Real Airflow judges the edits of DAG code: the table of templated arguments, and what tasks get before and after. */
+import { beforeAll, describe, expect, it } from 'vitest'
+import { type CodeEdits, editDagCode, type NeededEntry } from '../../src/dags/edits/index.ts'
+import { OPERATORS } from '../../src/dags/operators.ts'
+import { AIRFLOW_LINES } from './airflow.helper.ts'
+import { runProgram } from './program.helper.ts'
+
+const MODULES = {
+  BashOperator: 'operators.bash',
+  BashSensor: 'sensors.bash',
+  PythonOperator: 'operators.python',
+  BranchPythonOperator: 'operators.python',
+  ShortCircuitOperator: 'operators.python',
+  PythonSensor: 'sensors.python',
+  FileSensor: 'sensors.filesystem',
+  TriggerDagRunOperator: 'operators.trigger_dagrun',
+  EmailOperator: 'providers.smtp.operators.smtp',
+  SQLExecuteQueryOperator: 'providers.common.sql.operators.sql',
+  HttpOperator: 'providers.http.operators.http',
+  HttpSensor: 'providers.http.sensors.http',
+  SSHOperator: 'providers.ssh.operators.ssh',
+  DockerOperator: 'providers.docker.operators.docker',
+  KubernetesPodOperator: 'providers.cncf.kubernetes.operators.pod',
+  SparkSubmitOperator: 'providers.apache.spark.operators.spark_submit',
+  S3KeySensor: 'providers.amazon.aws.sensors.s3',
+  S3CreateBucketOperator: 'providers.amazon.aws.operators.s3',
+  S3ListOperator: 'providers.amazon.aws.operators.s3',
+}
+
+const BODY = `
+import os
+from airflow import DAG
+from airflow.operators.bash import BashOperator
+from airflow.operators.python import PythonOperator
+
+ROW = Variable.get("row")
+CFG = Variable.get("cfg", deserialize_json=True)
+STORE = FETCH("store")
+TOKEN = os.getenv("PIT_TOKEN", "none")
+
+def trade(given):
+    api_key = os.environ.get('BINANCE_API_KEY')
+    api_secret = os.environ.get('BINANCE_API_SECRET')
+    pit = [os.environ["Q_HOST"], os.environ["Q_PORT"], os.environ["Q_USER"], os.environ["Q_PASSWORD"]]
+    return [api_key, api_secret, pit, given, TOKEN, ROW, CFG, STORE.port]
+
+with DAG("d", schedule=None) as d:
+    PythonOperator(task_id="trade", python_callable=trade, op_args=[Variable.get("a-b")])
+    BashOperator(
+        task_id="pick",
+        bash_command=f"pick {ROW} {CFG['n']} {STORE.port} {STORE.login} {1 + 1}",
+        env={"A": CFG["items"], "B": STORE.extra_dejson["x"], "C": Variable.get("none", "c"), "D": "at " + STORE.host},
+    )
+`
+const DAGS = {
+  '2.11': `from airflow.models import Connection, Variable${BODY.replace('FETCH', 'Connection.get_connection_from_secrets')}`,
+  '3.3': `from airflow.sdk import Connection, Variable${BODY.replace('FETCH', 'Connection.get')}`,
+}
+const STAYS = {
+  AIRFLOW_VAR_ROW: `<ä> & "b" 'c'`,
+  'AIRFLOW_VAR_A-B': '007',
+  AIRFLOW_VAR_CFG: '{"n": 3, "items": "pears"}',
+  AIRFLOW_CONN_STORE: 'generic://store.example:81?x=y',
+}
+const MOVES: Record<string, string> = {
+  BINANCE_API_KEY: 'k%40/+',
+  BINANCE_API_SECRET: '1234',
+  PIT_TOKEN: 't',
+  Q_HOST: 'Q.example',
+  Q_PORT: '5432',
+  Q_USER: 'u',
+  Q_PASSWORD: 'p',
+}
+
+function stored(need: NeededEntry): [string, string | undefined] {
+  if (need.kind === 'variable') return [`AIRFLOW_VAR_${need.id.toUpperCase()}`, MOVES[need.source.name]]
+  const extra: Record<string, unknown> = {}
+  const fields: Record<string, unknown> = { conn_type: need.connType, extra }
+  for (const { field, source } of need.fields) {
+    const holder = field.startsWith('extra.') ? extra : fields
+    holder[field.replace('extra.', '')] = MOVES[source.name]
+  }
+  return [`AIRFLOW_CONN_${need.id.toUpperCase()}`, JSON.stringify(fields)]
+}
+
+describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
+  let edits: CodeEdits
+  let answer: { operators: Record<string, unknown>; runs: { trade: unknown[] }[] }
+
+  beforeAll(async () => {
+    const options = { airflow: line === '3.3' ? 3 : 2, environment: new Set(Object.keys(MOVES)) } as const
+    edits = await editDagCode([{ path: 'dags/d.py', text: DAGS[line] }], options)
+    const runs = [
+      { text: DAGS[line], environment: { ...STAYS, ...MOVES } },
+      { text: edits.files[0]?.text, environment: { ...STAYS, ...Object.fromEntries(edits.needs.map(stored)) } },
+    ]
+    answer = JSON.parse(await runProgram(line, 'code_edits.py', { operators: MODULES, runs })) as typeof answer
+  })
+
+  const edited = [...OPERATORS].filter(([, { fields }]) => fields !== undefined)
+  it.each(edited)('renders the arguments of %s that the table names', (name, { fields = {}, endings = [] }) => {
+    expect(answer.operators[name]).toEqual({ fields: expect.arrayContaining(Object.keys(fields)), endings })
+  })
+
+  it('gives tasks the same values after the edit, without the old names in the environment', () => {
+    expect(edits.left).toEqual([])
+    expect(edits.made).toHaveLength(12)
+    expect(answer.runs[0]?.trade.slice(0, 2)).toEqual(['k%40/+', '1234'])
+    expect(answer.runs[1]).toEqual(answer.runs[0])
+  })
+})

@@ -1,0 +1,95 @@
+/** The secret-id of Airflow's role is renewed and retired while a real Airflow reads: on the embedded server, and on OpenBao. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { listCredentials, openHub, renewCredentials, silent } from '../../src/operations/index.ts'
+import { type Json, sensitive } from '../../src/sensitive/index.ts'
+import { enableAuditDevice, lookupSecretId, writeRole } from '../../src/vault/index.ts'
+import { openTarget } from '../integration/target.helper.ts'
+import { startBackend } from './backend.helper.ts'
+import { hubFolder } from './hub.helper.ts'
+
+const ROLE = 'plenum-quay-airflow'
+/** Tokens are short, so that a process has to log in again with the secret-id that it keeps. */
+const TOKEN_SECONDS = 3
+const outliveToken = () => sleep(TOKEN_SECONDS * 1000 + 500)
+
+async function bringUp() {
+  const hub = hubFolder(mkdtempSync(join(tmpdir(), 'plenum-credentials-')))
+  onTestFinished(() => rmSync(hub.folder, { recursive: true, force: true }))
+  vi.stubEnv('XDG_CONFIG_HOME', hub.env['XDG_CONFIG_HOME'])
+  const other = process.env['PLENUM_TEST_VAULT_ADDR'] === undefined ? undefined : await openTarget()
+  writeFileSync(
+    join(hub.folder, 'plenum.yaml'),
+    `version: 1
+hub: quay
+airflow: { version: "3.3", provider: "4.8" }
+environments: { dev: { vault: ${other === undefined ? 'embedded' : `{ address: "${other.address}" }`} } }
+projects: { cranes: { variables: { shift: night } } }
+`,
+  )
+  if (other === undefined) {
+    await hub.up()
+    onTestFinished(() => hub.down())
+    return { hub, client: hub.operator(), auditLog: [] }
+  }
+  const file = join(hub.folder, 'audit.log')
+  await enableAuditDevice(other.client, { name: 'file', type: 'file', options: { file_path: file } })
+  vi.stubEnv('VAULT_TOKEN', other.token)
+  expect(await hub.plenum(['up', '--yes'], { VAULT_TOKEN: other.token })).toMatchObject({ status: 0 })
+  return { hub, client: other.client, auditLog: [file] }
+}
+
+it('no look-up fails, and the old secret-id goes only after the restart', { timeout: 400_000 }, async ({ skip }) => {
+  skip(process.platform !== 'linux', 'restarts are seen in /proc')
+  const { hub, client, auditLog } = await bringUp()
+  onTestFinished(() => client.close())
+  await writeRole(client, 'approle', ROLE, { token_ttl: TOKEN_SECONDS })
+  const old = sensitive(readFileSync(join(hub.folder, '.plenum/credentials/dev/airflow/secret_id'), 'utf8'))
+  const open = openHub({ hub: hub.folder, environment: 'dev' }, silent, 'unchecked')
+  const pids: number[] = []
+  const how = { observer: silent, signal: new AbortController().signal, auditLog, pids }
+  const answers: Json[] = []
+  const start = async () => {
+    const backend = await startBackend('3.3', { home: hub.folder, sourced: hub.settings })
+    onTestFinished(() => backend.stop())
+    pids.push(backend.pid)
+    const ask = async () => void answers.push(await backend.ask('variable', 'shift'))
+    await ask()
+    const pause = new AbortController()
+    const reading = (async () => {
+      for (; !pause.signal.aborted; await sleep(50)) await ask()
+    })()
+    const idle = () => {
+      pause.abort()
+      return reading
+    }
+    return { backend, ask, idle }
+  }
+
+  const first = await start()
+  expect((await renewCredentials(open, { ...how, roles: ['airflow'] })).issued).toEqual(['airflow'])
+  await outliveToken()
+  await first.idle()
+  const second = await start()
+  // The log now shows the new one alone, at the same address. The silent process still needs the old one.
+  expect((await renewCredentials(open, how)).waiting).toEqual([
+    { role: 'airflow', why: `Airflow has not restarted (process ${first.backend.pid})` },
+  ])
+  await first.ask()
+  expect((await listCredentials(open, how)).credentials.filter(({ name }) => name === 'airflow')).toMatchObject(
+    ['valid', 'valid', 'replaced'].map((state) => ({ state, lastUsedAt: expect.any(Number) })),
+  )
+
+  await first.backend.stop()
+  const asked = answers.length
+  await vi.waitUntil(() => answers.length > asked + 1, 60_000)
+  expect(await renewCredentials(open, how)).toMatchObject({ issued: [], retired: ['airflow'], waiting: [] })
+  expect(await lookupSecretId(client, 'approle', ROLE, old)).toBeUndefined()
+  await outliveToken()
+  await second.idle()
+  await second.ask()
+  expect(answers).toEqual(answers.map(() => ({ str: 'night' })))
+})

@@ -1,0 +1,93 @@
+/**
+ * Real Airflow queries PostgreSQL and MariaDB while `plenum rotate` changes their passwords, and is killed every second
+ * time. Only the sessions and the audit log say when an old password may end. `npm run soak -- rotation` runs more rounds.
+ */
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import { cpSync, existsSync, mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { configureAirflow, silent } from '../../src/index.ts'
+import { startBetween } from '../integration/between.helper.ts'
+import { accepts, type Provider, RotatingHub, startProvider } from '../integration/rotation.helper.ts'
+import { useTeamsTarget } from '../integration/teams.helper.ts'
+import { environmentOf, pythonOf } from './airflow.helper.ts'
+import { startChild, until } from './child.helper.ts'
+import { migrate } from './database.helper.ts'
+
+useTeamsTarget()
+
+const ROUNDS = Number(process.env['PLENUM_TEST_ROTATIONS'] ?? 10)
+const SEED = process.env['PLENUM_TEST_SEED'] ?? '1'
+const MAIN = join(import.meta.dirname, '../../dist/cli/main.js')
+/** So many writes to Vault lie between the start of a rotation and the end of its old password. */
+const WRITES = 13
+
+async function startDag(hub: RotatingHub, providers: readonly Provider[]) {
+  const home = join(hub.folder, 'home')
+  cpSync(join(import.meta.dirname, 'querying_dag.py'), join(home, 'dags/querying.py'))
+  await migrate('3.3', home)
+  const settings = await configureAirflow(hub.open(), { format: 'json', project: 'trading', observer: silent })
+  const env = {
+    ...environmentOf(home),
+    ...JSON.parse(settings.text),
+    AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200',
+    CONNECTIONS: providers.map(({ kind }) => kind).join(' '),
+  }
+  const dag = startChild(pythonOf('3.3'), ['-m', 'airflow', 'dags', 'test', 'querying'], { cwd: home, env })
+  onTestFinished(async () => void (await dag.stop()))
+  const hasBegun = async () => existsSync(join(home, 'rounds')) || (dag.process.exitCode ?? undefined)
+  expect(await until(hasBegun, { everyMs: 200, timeoutMs: 300_000 }), dag.said()).toBe(true)
+  return dag
+}
+
+/** Runs the command, and kills it when Vault has carried out so many of its writes. */
+async function rotate(hub: RotatingHub, id: string, log: string, writes = Infinity) {
+  let left = writes
+  const between = await startBetween(hub.target.address, ({ method, url }) => {
+    if (method !== 'GET' && !url.includes('/sys/')) left -= 1
+    if (left === 0) child.process.kill('SIGKILL')
+  })
+  mkdirSync(join(hub.folder, id), { recursive: true })
+  hub.put(`${id}/plenum.yaml`, hub.text('plenum.yaml').replace(hub.target.address, between.address))
+  const child = startChild(process.execPath, [MAIN, 'rotate', id, '-e', 'dev', '--yes', '--wait', '--audit-log', log], {
+    cwd: join(hub.folder, id),
+    env: { VAULT_TOKEN: hub.target.token, HOME: hub.folder },
+  })
+  const [status, signal] = await once(child.process, 'close')
+  await Promise.all([child.stop(), between.close()])
+  expect(status ?? signal, `seed ${SEED}: ${child.said()}`).toBe(writes === Infinity ? 0 : 'SIGKILL')
+  return child.said()
+}
+
+it('fails no task, and each old password ends up refused', { timeout: 400_000 + ROUNDS * 30_000 }, async () => {
+  const providers = (await Promise.all([startProvider('postgres'), startProvider('mysql')])).filter(
+    (one) => one !== undefined,
+  )
+  for (const provider of providers) onTestFinished(() => provider.stop())
+  const hub = await new RotatingHub().using(providers)
+  const log = join(hub.folder, '../audit.log')
+  const device = { type: 'file', options: { file_path: log } }
+  expect((await hub.target.request('PUT', 'sys/audit/file', { body: device })).status).toBe(204)
+  const dag = await startDag(hub, providers)
+  const ended = once(dag.process, 'close')
+  const rotations = providers.map(async (provider) => {
+    const id = provider.kind
+    for (let round = 0; round < ROUNDS; round += 1) {
+      const old = await hub.login(id)
+      const chance = createHash('sha256').update(`${SEED} ${id} ${round}`).digest().readUInt32BE()
+      if (round % 2 === 1) await rotate(hub, id, log, 1 + (chance % WRITES))
+      const said = await rotate(hub, id, log)
+      const next = await hub.login(id)
+      expect([await accepts(provider, old), await accepts(provider, next)]).toEqual([false, true])
+      for (const { password } of [old, next]) expect(said).not.toContain(password)
+    }
+  })
+  expect(await Promise.race([Promise.all(rotations).then(() => 'done'), ended]), `seed ${SEED}: ${dag.said()}`).toBe(
+    'done',
+  )
+  hub.put('home/stop', '')
+  expect(await ended, dag.said()).toEqual([0, null])
+  expect(hub.text('home/rounds').split('\n').length).toBeGreaterThan(ROUNDS)
+  expect(await hub.pending()).toEqual([])
+})

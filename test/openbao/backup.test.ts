@@ -1,0 +1,142 @@
+/** Backups of real OpenBao nodes: their proof, one entry out of them, and everything into new nodes. */
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
+import { readBackupState } from '../../src/backup/index.ts'
+import { fetchBackup } from '../../src/operations/backup/find.ts'
+import { tokensOf } from '../../src/operations/role-login.ts'
+import { findCluster, openNode, using } from '../../src/operations/cluster-keys/nodes.ts'
+import { bringIntoService } from '../../src/operations/cluster-keys/unseal.ts'
+import { writeCredentials } from '../../src/operations/credential-files.ts'
+import { openClient } from '../../src/operations/endpoint.ts'
+import { applyHub, proveBackup, restoreBackup, takeBackup } from '../../src/operations/index.ts'
+import { timerRoles } from '../../src/operations/renewal/timer-roles.ts'
+import { sensitive } from '../../src/sensitive/index.ts'
+import * as vault from '../../src/vault/index.ts'
+import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../integration/backup.helper.ts'
+import { newPlace, work } from '../integration/hub-place.helper.ts'
+import { program } from './node.helper.ts'
+import { startNodes } from './nodes.helper.ts'
+
+const ROLE = 'plenum-demo-backup'
+const SLOW = 400_000
+
+afterAll(() => rmSync(work, { recursive: true, force: true }))
+
+async function production(seal: 'static' | 'shamir') {
+  const place = newPlace()
+  const backups = await backupsOf(place)
+  const nodes = await startNodes(1, { hub: place.hub, seal })
+  onTestFinished(() => nodes.stop())
+  const { folder } = nodes
+  const file = join(place.hub, 'plenum.yaml')
+  const target = JSON.stringify({ address: folder.nodes[0]?.address, ca_cert: folder.caFile })
+  writeFileSync(file, readFileSync(file, 'utf8').replace('dev: { vault: embedded }', `prod: { vault: ${target} }`))
+  const hub = backups.open('prod')
+  const cluster = await findCluster(hub, backups.how)
+  const { keys, rootToken } = await using(openNode(cluster, cluster.endpoint.address), (client) =>
+    vault.initialize(client, { shares: 3, threshold: 2, recovery: seal === 'static' }),
+  )
+  await bringIntoService(cluster, async () => keys)
+  const temporary = join(place.home, 'tmp')
+  mkdirSync(temporary)
+  vi.stubEnv('PLENUM_OPENBAO', program).stubEnv('VAULT_TOKEN', rootToken.reveal()).stubEnv('TMPDIR', temporary)
+  await applyHub(hub, { ...backups.how, approve: async () => true })
+  const root = new vault.VaultClient({
+    ...cluster.endpoint.connection,
+    cluster: undefined,
+    tokens: vault.staticToken(rootToken),
+  })
+  await writeValues(root, REPORT, 1, 3)
+  async function loseNodes(): Promise<void> {
+    for (const { name } of folder.nodes) await nodes.kill(name)
+    for (const { name } of folder.nodes) rmSync(join(folder.path, name, 'data'), { recursive: true })
+    for (const { name } of folder.nodes) await nodes.start(name)
+  }
+  return { ...backups, hub, endpoint: cluster.endpoint, keys, root, temporary, loseNodes }
+}
+
+it(
+  'proves with nobody there, and brings one entry back after every credential has changed',
+  async () => {
+    const { hub, how, root, endpoint, warnings, temporary } = await production('static')
+    for (const { name, policy, settings } of timerRoles(hub)) {
+      await vault.writePolicy(root, name, policy)
+      await root.request('POST', `auth/approle/role/${name}`, { body: settings })
+    }
+    const roleId = (await vault.readRoleId(root, 'approle', ROLE)) ?? ''
+    const timer = { roleId, ...(await vault.generateSecretId(root, 'approle', ROLE)) }
+    const files = hub.run.credentials('prod', 'backup')
+    writeCredentials(files, timer)
+    vi.stubEnv('VAULT_TOKEN', undefined)
+
+    const over = new AbortController()
+    const writing = (async () => {
+      while (!over.signal.aborted) {
+        await writeValues(root, 'airflow/variables/busy', 1, 12)
+        await vault.deleteSecretVersion(root, 'secret', 'airflow/variables/busy', 11)
+        await vault.removeSecret(root, 'secret', 'airflow/variables/busy')
+      }
+    })()
+    const { backup } = await takeBackup(hub, { ...how, identities: undefined }).finally(() => over.abort())
+    await writing
+    expect(backup.proof?.versions).toBeGreaterThan(5)
+    expect(await readBackupState(root, hub.hub)).toMatchObject({
+      last: { name: backup.name },
+      proven: { name: backup.name },
+    })
+
+    // The login in the backup is worthless here, and the role can neither write, nor restore, nor multiply.
+    const { login = timer, snapshot } = await fetchBackup(hub, how)
+    await expect(vault.lookupSelf(openClient(endpoint, tokensOf(login)))).rejects.toThrow('invalid role or secret')
+    const role = openClient(endpoint, tokensOf(timer))
+    await expect(writeValues(role, REPORT, 4, 4)).rejects.toMatchObject({ status: 403 })
+    await expect(vault.restoreSnapshot(role, snapshot, false)).rejects.toMatchObject({ status: 403 })
+    await expect(vault.generateSecretId(role, 'approle', ROLE)).rejects.toMatchObject({ status: 403 })
+
+    await vault.destroySecretId(root, 'approle', ROLE, timer.accessor)
+    rmSync(files.folder, { recursive: true })
+    vi.stubEnv('VAULT_TOKEN', (await vault.createChildToken(root, { policies: ['plenum-demo-operator'] })).reveal())
+    await writeValues(root, REPORT, 4, 13)
+    const others = await allBut(root, REPORT)
+    await restoreBackup(hub, { ...how, entry: 'project_trading_report' })
+    expect(await valuesOf(root, REPORT)).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 1, 2, 3])
+    expect(await allBut(root, REPORT)).toEqual(others)
+
+    const [seal, key] = [join(work, 'seal.hcl'), 'ab'.repeat(32)]
+    writeFileSync(seal, `seal "static" {\n current_key_id = "1"\n current_key = "${key}"\n}`)
+    await expect(proveBackup(hub, { ...how, seal })).rejects.toMatchObject({ code: 'backup-foreign' })
+    expect((await readBackupState(root, hub.hub)).failed?.code).toBe('backup-foreign')
+    expect(readdirSync(temporary)).toEqual([])
+    for (const secret of [CANARY, login.secretId.reveal(), key])
+      expect(textsIn(how.place) + JSON.stringify(warnings)).not.toContain(secret)
+  },
+  SLOW,
+)
+
+it(
+  'needs shares for a proof and a restore, and finishes a restore that wrong ones have stopped',
+  async () => {
+    const { hub, how, root, keys, warnings, loseNodes } = await production('shamir')
+    expect((await takeBackup(hub, how)).backup.proof).toBeUndefined()
+    expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-unproven' }))
+    await expect(proveBackup(hub, { ...how, shares: keys.slice(2) })).rejects.toThrow('needs 2 of its unseal shares')
+
+    // The snapshot does not know this token, so the shares also have to make the one that reads the scratch server.
+    vi.stubEnv('VAULT_TOKEN', (await vault.createChildToken(root, {})).reveal())
+    const typed = [...keys]
+    const observer = { ...how.observer, person: { askSecret: async () => typed.pop() ?? sensitive('') } }
+    expect((await proveBackup(hub, { ...how, observer })).proof).toMatchObject({ changedSince: 0 })
+    expect(typed).toHaveLength(1)
+
+    await expect(restoreBackup(hub, how)).rejects.toMatchObject({ code: 'backup-target-in-use' })
+    const before = await allBut(root, 'plenum/demo/backup')
+    await loseNodes()
+    const wrong = ['01', '02'].map((byte) => sensitive(byte.repeat(33)))
+    await expect(restoreBackup(hub, { ...how, shares: wrong })).rejects.toMatchObject({ code: 'backup-locked' })
+    expect(await restoreBackup(hub, { ...how, shares: keys })).toMatchObject({ outcome: 'restored' })
+    expect(await allBut(root, 'plenum/demo/backup')).toEqual(before)
+    expect(readdirSync(hub.run.path)).not.toContain('restoring-prod')
+  },
+  SLOW,
+)

@@ -1,0 +1,140 @@
+/** What `plenum cluster config` writes, on the real OpenBao; and the renewal of its certificates. */
+import { spawn, spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { planClusterFiles, planComposeService, writeClusterFiles } from '../../src/operations/cluster/configure.ts'
+import { startRehearsal, stopRehearsal } from '../../src/operations/cluster/rehearsal.ts'
+import { renewCertificates } from '../../src/operations/cluster/renew-certificates.ts'
+import { issueCertificate } from '../../src/operations/issue-certificate.ts'
+import { silent } from '../../src/operations/observer.ts'
+import { program } from './node.helper.ts'
+import { freeNodes, startNodes } from './nodes.helper.ts'
+
+vi.stubEnv('PLENUM_OPENBAO', program)
+const base = mkdtempSync(join(tmpdir(), 'plenum-files-'))
+afterAll(() => rmSync(base, { recursive: true }))
+const PATIENT = { timeout: 60_000, interval: 300 }
+const at = (name: string) => ({ environment: 'prod', dir: join(base, name) })
+const bao = (cwd: string, args: readonly string[], env = {}) =>
+  spawnSync(program, args, { cwd, env: { HOME: base, ...env }, encoding: 'utf8' })
+
+describe('the files of a cluster', () => {
+  it.each(['static', 'shamir'] as const)('with the %s seal show diagnose nothing but its own faults', async (seal) => {
+    writeClusterFiles(await planClusterFiles({ ...at(seal), seal, node: await freeNodes(3) }))
+    const home = join(base, seal, 'bao-1')
+    expect(bao(home, ['operator', 'validate-config', '-config=server.hcl']).status).toBe(0)
+    // In 2.7.2 this check crashes, and a telemetry block is taken for one of Stackdriver.
+    const skip = seal === 'static' ? ['-skip=Check Autounseal Encryption'] : []
+    const said = stripVTControlCharacters(bao(home, ['operator', 'diagnose', '-config=server.hcl', ...skip]).stdout)
+    expect(said).toContain('[ success ] Check Listener TLS')
+    expect(said.match(/(?<= \[ failure \] ).*/g)).toEqual([
+      'Check Telemetry: incomplete Stackdriver telemetry configuration, missing stackdriver_project_id',
+    ])
+  })
+
+  it('make a compose service that initialises and unseals itself, and can be the transit seal of a cluster', async () => {
+    const node = await freeNodes(1)
+    const planned = await planComposeService({ ...at('compose'), node }, base)
+    writeClusterFiles(planned)
+    const { command, healthcheck, volumes } = planned.services['openbao'] as {
+      command: string[]
+      healthcheck: { test: string[] }
+      volumes: [{ source: string }]
+    }
+    const cwd = join(base, volumes[0].source)
+    mkdirSync(join(cwd, '../file'))
+    const health = () => bao(cwd, healthcheck.test.slice(2)).status
+    const env = { BAO_ADDR: `https://${node[0]}`, BAO_CACERT: 'ca.pem', BAO_TOKEN: '' }
+    const start = async () => {
+      const server = spawn(program, command, { cwd, env: { HOME: base }, stdio: 'ignore' })
+      onTestFinished(() => void server.kill('SIGKILL'))
+      await expect.poll(health, PATIENT).toBe(0)
+      const login = ['write', '-field=token', 'auth/userpass/login/admin', 'password=@admin.password']
+      env.BAO_TOKEN = await vi.waitUntil(() => bao(cwd, login, env).stdout, PATIENT)
+      return server
+    }
+    const first = await start()
+    expect(bao(cwd, ['secrets', 'enable', 'transit'], env).status).toBe(0)
+    first.kill('SIGKILL')
+    await once(first, 'exit')
+    expect(health()).not.toBe(0)
+    await start()
+    expect(bao(cwd, ['write', '-f', 'transit/keys/prod'], env).status).toBe(0)
+    expect(bao(cwd, ['audit', 'list'], env).stdout).toMatch(/^file\/.*\nstdout\//m)
+    const password = readFileSync(join(cwd, 'admin.password'), 'utf8')
+    expect(readFileSync(join(cwd, '../logs/audit.log'), 'utf8')).not.toContain(password)
+
+    const transitTokenFile = join(base, 'token')
+    writeFileSync(transitTokenFile, env.BAO_TOKEN)
+    const transit = { transitTokenFile, transitKey: `${env.BAO_ADDR}/transit/prod`, transitCa: join(cwd, 'ca.pem') }
+    writeClusterFiles(
+      await planClusterFiles({ ...at('transit'), ...transit, seal: 'transit', node: await freeNodes(1) }),
+    )
+    onTestFinished(async () => void (await stopRehearsal(at('transit'))))
+    const { folder, nodes } = await startRehearsal(at('transit'), silent)
+    const sealed = { BAO_ADDR: nodes[0]?.address, BAO_CACERT: folder.caFile }
+    expect(bao(base, ['operator', 'init'], sealed).status).toBe(0)
+    await expect.poll(() => bao(base, ['status'], sealed).status, PATIENT).toBe(0)
+  })
+})
+
+describe('a rehearsal', () => {
+  it('says why a node does not come up, starts it once, and stops no other process', async () => {
+    const node = await freeNodes(1)
+    const other = await startNodes(1, { node })
+    const own = at('taken')
+    onTestFinished(async () => void (await Promise.all([other.stop(), stopRehearsal(own)])))
+    writeClusterFiles(await planClusterFiles({ ...own, node }))
+    await expect(startRehearsal(own, silent)).rejects.toThrow(/bao-1 did not come up.*address already in use/)
+    writeFileSync(join(own.dir, 'bao-1/server.pid'), readFileSync(join(other.folder.path, 'bao-1/server.pid')))
+    expect(await stopRehearsal(own)).toMatchObject([{ changed: false }])
+    await other.kill('bao-1')
+    expect((await startRehearsal(own, silent)).nodes).toMatchObject([{ changed: true }])
+    expect((await startRehearsal(own, silent)).nodes).toMatchObject([{ changed: false }])
+    expect(await stopRehearsal(own)).toMatchObject([{ changed: true }])
+  })
+})
+
+describe('renewing certificates', () => {
+  it('takes those that are due, stops at a node that fails, and goes past one that is down', async () => {
+    const nodes = await startNodes(3)
+    onTestFinished(() => nodes.stop())
+    const { folder } = nodes
+    const read = (name: string) => readFileSync(join(folder.path, name), 'utf8')
+    const renew = async (options = {}) => {
+      const result = await renewCertificates(folder, options)
+      const renewed = result.nodes.filter((node) => node.renewed).map(({ name }) => name)
+      return [...renewed, ...result.problems.map(({ message }) => message)].join()
+    }
+    expect(await renew()).toBe('')
+
+    for (const [name, days] of Object.entries({ 'bao-1': 1, 'bao-3': 50 })) {
+      const order = { names: ['127.0.0.1'], commonName: name, key: read(`${name}/node.key`), random: randomBytes }
+      const authority = { certificate: read('ca.pem'), key: read('ca.key') }
+      const aged = await issueCertificate(authority, { ...order, days, now: Date.now() - 2 * 86_400_000 })
+      writeFileSync(join(folder.path, name, 'node.pem'), aged)
+      await nodes.kill(name)
+      await nodes.start(name)
+    }
+    expect(await renew()).toBe('bao-1,bao-3')
+    expect(bao(folder.path, ['status', `-address=${folder.nodes[0]?.address}`, '-ca-cert=ca.pem']).stdout).toContain(
+      'Sealed',
+    )
+
+    const second = read('bao-2/node.pem')
+    const losing = 'cp "$PLENUM_NODE_FOLDER/node.pem.before" "$PLENUM_NODE_FOLDER/node.pem"'
+    expect(await renew({ force: true, deploy: losing, wait: 100 })).toMatch(/^bao-1 does not serve/)
+    expect(await renew({ force: true, deploy: 'exit 7' })).toBe('the command of --deploy ended with 7 for bao-1')
+    expect(read('bao-2/node.pem')).toBe(second)
+    const deploy = 'kill -HUP "$(cat "$PLENUM_NODE_FOLDER/server.pid")"'
+    expect((await renewCertificates(folder, { deploy })).nodes).toHaveLength(3)
+
+    await nodes.kill('bao-2')
+    expect(await renew({ force: true })).toMatch(/^bao-1,bao-3,bao-2 does not answer/)
+  })
+})

@@ -1,0 +1,123 @@
+/** A hub on new nodes, with three holders of keys: `a` and `b` have age, `c` has PGP. */
+import { execFile } from 'node:child_process'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateKey } from 'openpgp'
+import { vi } from 'vitest'
+import type { ConfigOptions } from '../../src/operations/cluster/configure.ts'
+import { environmentText } from '../../src/operations/cluster/folder.ts'
+import { endpointOf, openClient, operatorTokens } from '../../src/operations/endpoint.ts'
+import { using } from '../../src/operations/cluster-keys/nodes.ts'
+import { describeFailure } from '../../src/operations/failure.ts'
+import { silent } from '../../src/operations/observer.ts'
+import type { HardenOptions, InitOptions, ShareOptions } from '../../src/operations/index.ts'
+import { type OpenHub, openHub } from '../../src/operations/open-hub.ts'
+import type { Identities } from '../../src/recipients/index.ts'
+import { sensitive } from '../../src/sensitive/index.ts'
+import type { TokenProvider, VaultClient } from '../../src/vault/index.ts'
+import { agreeing } from '../integration/people.helper.ts'
+import { type Nodes, startNodes } from './nodes.helper.ts'
+
+export const PASSWORD = 'canary-password-of-admin'
+const MAIN = resolve(import.meta.dirname, '../../dist/cli/main.js')
+
+export interface KeyedCluster {
+  readonly hub: OpenHub
+  readonly nodes: Nodes
+  at(path: string): string
+  identities(...holders: string[]): Identities
+  /** Options that suit every operation. */
+  how(): InitOptions & HardenOptions & ShareOptions & { readonly identities: Identities }
+  ask<T>(work: (client: VaultClient) => Promise<T>, tokens?: TokenProvider): Promise<T>
+  /** Runs `plenum cluster WORDS`. */
+  run(words: string, input?: string): Promise<{ status: number | null; stdout: string; stderr: string }>
+  /** Restarts a node, with one of its files changed. */
+  restart(name: string, change?: (old: string) => string, file?: string): Promise<void>
+  /** Whether a file or the output of a command has this text. */
+  hasLeaked(secret: string): boolean
+  stop(): Promise<void>
+}
+
+export async function keyedCluster(count: 1 | 3, options: Partial<ConfigOptions> = {}): Promise<KeyedCluster> {
+  const home = mkdtempSync(join(tmpdir(), 'plenum-keys-'))
+  const at = (...names: string[]): string => join(home, ...names)
+  vi.stubEnv('HOME', home)
+  vi.stubEnv('XDG_CONFIG_HOME', at('config'))
+  for (const name of ['VAULT_TOKEN', 'VAULT_ADDR']) vi.stubEnv(name, undefined)
+  const where = { hub: home, environment: 'prod' }
+  const text =
+    'version: 1\nhub: keys\nairflow: { version: "3.3", provider: "4.8" }\nprojects:\n  shop:\n    variables:\n      shop_key: { env: SHOP_KEY }\n'
+  writeFileSync(at('plenum.yaml'), text)
+  const nodes = await startNodes(count, { ...options, hub: home })
+  writeFileSync(at('plenum.yaml'), `${text}${environmentText(nodes.folder, where)}\n`)
+  for (const name of ['a', 'b']) {
+    const identity = await generateIdentity()
+    writeFileSync(at(`${name}.key`), identity)
+    writeFileSync(at(`${name}.pub`), await identityToRecipient(identity))
+  }
+  const pgp = await generateKey({ userIDs: [{ name: 'safe' }] })
+  writeFileSync(at('c.key'), pgp.privateKey)
+  writeFileSync(at('c.pub'), pgp.publicKey)
+  const hub = openHub(where, silent, 'unchecked')
+  const identities = (...names: string[]) => ({ files: names.map((name) => at(`${name}.key`)) })
+  const printed: string[] = []
+  return {
+    at,
+    hub,
+    nodes,
+    identities,
+    how: () => ({
+      ...agreeing(),
+      holders: ['a', 'b', 'c'].map((name) => at(`${name}.pub`)),
+      handOut: () => undefined,
+      identities: identities('a'),
+      shares: identities('b', 'c'),
+      admin: 'admin',
+      password: () => Promise.resolve(sensitive(PASSWORD)),
+    }),
+    async ask<T>(work: (client: VaultClient) => Promise<T>, tokens?: TokenProvider): Promise<T> {
+      const endpoint = await endpointOf(hub)
+      return using(openClient(endpoint, tokens ?? operatorTokens(hub, endpoint)), work)
+    },
+    run: (words: string, input = '') =>
+      new Promise((done) => {
+        const call = [MAIN, 'cluster', ...words.split(' '), '-e', 'prod']
+        const child = execFile(process.execPath, call, { cwd: home }, (_, stdout, stderr) => {
+          printed.push(stdout, stderr)
+          done({ status: child.exitCode, stdout, stderr })
+        })
+        child.stdin?.end(input)
+      }),
+    async restart(name: string, change = (old: string) => old, file = 'server.hcl'): Promise<void> {
+      const path = join(nodes.folder.path, name, file)
+      await nodes.kill(name)
+      writeFileSync(path, change(readFileSync(path, 'utf8')))
+      await nodes.start(name)
+    },
+    hasLeaked(secret: string): boolean {
+      const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
+      return (
+        printed.join().includes(secret) ||
+        files.some((one) => readFileSync(join(one.parentPath, one.name)).includes(secret))
+      )
+    },
+    async stop(): Promise<void> {
+      await nodes.stop()
+      vi.unstubAllEnvs()
+      rmSync(home, { recursive: true, force: true })
+    },
+  }
+}
+
+/** `code: message` for each problem that the work fails with. */
+export function failureOf(work: Promise<unknown>): Promise<string> {
+  return work.then(
+    () => 'none',
+    (error: unknown) =>
+      describeFailure(error)
+        .problems.map(({ code, message }) => `${code}: ${message}`)
+        .join('\n'),
+  )
+}

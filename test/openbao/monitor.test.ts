@@ -1,0 +1,293 @@
+/**
+ * Brings about the fault of each alert on a hardened cluster, which the monitor watches with its own login. The tests follow
+ * one another. The last gives the metrics of each scene to promtool, where the rules must fire as `--once` did.
+ */
+import { spawnSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { ALERTS, type Firing } from '../../src/monitoring/alerts.ts'
+import { CHECKS } from '../../src/monitoring/checks.ts'
+import { labelsText } from '../../src/monitoring/exposition.ts'
+import * as plenum from '../../src/operations/index.ts'
+import { Monitor, type MonitorOptions } from '../../src/operations/monitoring/monitor.ts'
+import { writeMonitoringFiles } from '../../src/operations/monitoring/setup.ts'
+import { sensitive } from '../../src/sensitive/index.ts'
+import { startTestServer } from '../../src/testing/index.ts'
+import * as vault from '../../src/vault/index.ts'
+import { startChild } from '../airflow/child.helper.ts'
+import { endWriters, sqliteTables } from '../integration/airflow-edits.helper.ts'
+import { endAll, SyncHub } from '../integration/sync-place.helper.ts'
+import { freePort } from '../ports.helper.ts'
+import { type KeyedCluster, keyedCluster } from './keys.helper.ts'
+import { program } from './node.helper.ts'
+
+const MAIN = join(import.meta.dirname, '../../dist/cli/main.js')
+const DAY = 86_400_000
+const CANARY = 'planted-in-a-watched-hub'
+const KEY = 'airflow/variables/shop_key'
+const RULES = 'monitoring/prod/rules.yml'
+const PATIENT = { timeout: 60_000, interval: 200 }
+const scenes: { metrics: string; firing: Pick<Firing, 'name' | 'severity' | 'labels'>[] }[] = []
+let c: KeyedCluster
+let hub: plenum.OpenHub
+let server: Awaited<ReturnType<typeof startTestServer>>
+let synced: SyncHub
+let tables: Awaited<ReturnType<typeof sqliteTables>>
+let syncPort: number
+
+const held = (path: string): string => c.at(`.plenum/credentials/prod/${path}`)
+const as = (role: string, secretId = readFileSync(held(`${role}/secret_id`), 'utf8')) =>
+  vault.appRoleToken({
+    mount: 'approle',
+    roleId: sensitive(readFileSync(held(`${role}/role_id`), 'utf8')),
+    secretId: sensitive(secretId),
+    now: Date.now,
+  })
+const lookUp = (path: string, tokens = as('airflow')) =>
+  c.ask((client) => vault.readSecret(client, 'secret', path), tokens)
+const backups = () => ({
+  ...c.how(),
+  shares: undefined,
+  identities: c.identities('a', 'b'),
+  place: c.at('backups'),
+  recipient: [c.at('a.pub')],
+})
+const apply = () => plenum.applyHub(hub, { ...c.how(), overwrite: true, approve: async () => true })
+const watch = (more: Partial<MonitorOptions> = {}) =>
+  new Monitor(hub, { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal, ...more })
+
+const watchSync = () =>
+  watch({ skip: CHECKS.filter((name) => name !== 'sync'), syncUrl: `http://127.0.0.1:${syncPort}` })
+const lacks = (name: string): boolean => spawnSync(name, ['--version']).status !== 0
+
+function launch(command: string, ...args: string[]) {
+  const child = startChild(command, args, { cwd: c.at('.'), env: { HOME: c.at('.') } })
+  onTestFinished(async () => void (await child.stop()))
+  return child
+}
+
+async function look(monitor = watch({ skip: ['audit'] })): Promise<string[]> {
+  const firing = await monitor.once()
+  scenes.push({ metrics: monitor.metrics(), firing })
+  return firing.map(({ name, labels }) =>
+    [name.replace('Plenum', ''), ...Object.values(labels)].filter(Boolean).join(' '),
+  )
+}
+
+beforeAll(async () => {
+  c = await keyedCluster(1, { seal: 'shamir' })
+  vi.stubEnv('SHOP_KEY', CANARY).stubEnv('PLENUM_OPENBAO', program)
+  const rotated = '$&      signing: { generate: {}, rotate: { every: 30d, by: generate } }\n'
+  writeFileSync(c.at('plenum.yaml'), readFileSync(c.at('plenum.yaml'), 'utf8').replace('variables:\n', rotated))
+  hub = plenum.openHub({ hub: c.hub.hub.file, environment: 'prod' }, plenum.silent)
+  await plenum.initCluster(hub, c.how())
+  await plenum.unsealCluster(hub, c.how())
+  await plenum.hardenCluster(hub, c.how())
+  await apply()
+  writeMonitoringFiles(hub, { mailTo: 'ops@example.com', smtp: 'localhost:25', runbook: '{{', observer: plenum.silent })
+  server = await startTestServer({ mount: null })
+  const { address, rootToken, client } = server
+  synced = new SyncHub({ target: { address, client, token: rootToken.reveal(), unique: String } })
+})
+afterEach(() => void vi.useRealTimers())
+afterAll(async () => {
+  await c.stop()
+  endAll()
+  endWriters()
+  synced.remove()
+  await server.close()
+})
+
+it('misses the first backup and review, and is silent after them', async () => {
+  expect(await look(watch())).toEqual(['BackupOld', 'BackupUnproven', 'AccessReviewDue'])
+  await plenum.takeBackup(hub, { ...backups(), prove: true })
+  await plenum.reviewAccess(hub, c.how())
+  await lookUp(KEY)
+  await plenum.verifyOpenHub(hub, c.how())
+  expect(await look(watch())).toEqual([])
+})
+
+it("has a login that reads no secret, and its verification is no reader's use", async () => {
+  const closed = [
+    `secret/data/${KEY}`,
+    'secret/data/plenum/keys/rotation/values/variable/signing',
+    'auth/approle/role/plenum-keys-airflow/role-id',
+  ]
+  const rights = await c.ask((client) => vault.capabilitiesSelf(client, closed), as('monitor'))
+  expect([...rights.values()].flat()).toEqual(closed.map(() => 'deny'))
+  const uses = async (role: string) =>
+    (await plenum.listCredentials(hub, c.how())).credentials.filter(({ name }) => name === role)
+  const [airflow, own] = [await uses('airflow'), await uses('monitor')]
+  const before = await plenum.reviewAccess(hub, c.how())
+  await look()
+  const { grants, reads } = await plenum.reviewAccess(hub, c.how())
+  const lastUses = (all: typeof grants) =>
+    all.filter(({ policy }) => policy === 'plenum-keys-airflow').map(({ lastUse }) => lastUse)
+  expect(lastUses(grants)).toEqual(lastUses(before.grants))
+  expect(reads.map(({ who }) => who)).toContain('role plenum-keys-airflow (marked as monitor)')
+  expect(await uses('airflow')).toEqual(airflow)
+  expect(await uses('monitor')).not.toEqual(own)
+})
+
+it('sees what ends as the days pass', async () => {
+  const start = Date.now()
+  const onDay = (day: number) => {
+    vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true }).setSystemTime(start + day * DAY)
+    return look()
+  }
+  expect(await onDay(1)).toEqual([])
+  expect(await onDay(3)).toEqual(['BackupOld'])
+  expect(await onDay(80)).toEqual([
+    'CredentialEnding ci',
+    'CredentialEnding renew',
+    'RotationOverdue shop variable:signing',
+    'BackupOld',
+    'BackupUnproven',
+  ])
+  expect(await onDay(360)).toEqual(expect.arrayContaining(['CertificateEnding server', 'AccessReviewDue']))
+})
+
+it('does not lock Airflow out with a secret-id that has ended', async () => {
+  const good = readFileSync(held('airflow/secret_id'), 'utf8')
+  writeFileSync(held('airflow/secret_id'), 'ended')
+  for (let round = 0; round < 6; round += 1)
+    expect(await look(watch())).toEqual(['CredentialEnded airflow', 'CheckFailed verify', 'CredentialEnding airflow'])
+  writeFileSync(held('airflow/secret_id'), good)
+  expect(await lookUp(KEY)).toMatchObject({ kind: 'found' })
+})
+
+it('sees a changed value, and look-ups that miss, are denied or cannot log in', async () => {
+  await c.ask((client) => vault.writeSecret(client, 'secret', KEY, sensitive({ value: `${CANARY}!` }), 1))
+  expect(await look()).toEqual(['Drift shop'])
+  await c.ask((client) => vault.deleteSecretVersion(client, 'secret', KEY, 2))
+  expect(await look(watch())).toEqual(['VerifyFailing shop', 'Drift shop'])
+  await lookUp(KEY)
+  await lookUp('airflow/connections/only_in_the_database')
+  await apply()
+  const policy = (await c.ask((client) => vault.readPolicy(client, 'plenum-keys-airflow'))) ?? ''
+  await c.ask((client) => vault.writePolicy(client, 'plenum-keys-airflow', policy.replaceAll('"read"', '"list"')))
+  expect(await look()).toEqual(['VerifyFailing', 'VerifyFailing shop', 'Drift'])
+  await expect(lookUp(KEY)).rejects.toMatchObject({ code: 'vault-denied' })
+  await expect(lookUp(KEY, as('airflow', 'wrong'))).rejects.toThrow('invalid')
+  await apply()
+  expect(await look(watch())).toEqual([
+    'LookupsFailing shop missing',
+    'LookupsFailing shop denied',
+    'LoginsFailing',
+    'DatabaseFallback connection',
+  ])
+})
+
+it('sees a sync that is away', async () => {
+  await synced.apply()
+  tables = await sqliteTables(c.at('.'))
+  syncPort = await freePort()
+  const monitor = watchSync()
+  expect(await look(monitor)).toEqual(['CheckFailed sync'])
+  await synced.start(tables, '--listen', String(syncPort)).untilSaid(/following/)
+  await expect.poll(() => look(monitor), PATIENT).toEqual([])
+})
+
+it('is scraped by Prometheus, which fires an alert, fills every panel, and misses it when it ends', async ({
+  skip,
+}) => {
+  skip(lacks('prometheus') || lacks('promtool'), 'prometheus is not installed')
+  const [target, prometheus] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`]
+  // The waiting times take minutes, so only promtool gets them.
+  writeFileSync(c.at('at-once.yml'), readFileSync(c.at(RULES), 'utf8').replaceAll(/for: \d+m/g, 'for: 0m'))
+  const config = {
+    global: { scrape_interval: '1s', evaluation_interval: '200ms' },
+    rule_files: ['at-once.yml'],
+    scrape_configs: [{ job_name: 'plenum', static_configs: [{ targets: [target] }] }],
+  }
+  writeFileSync(c.at('prometheus.yml'), JSON.stringify(config))
+  launch('prometheus', '--config.file=prometheus.yml', '--storage.tsdb.path=tsdb', `--web.listen-address=${prometheus}`)
+  const call = [MAIN, 'monitor', '-e', 'prod', '--listen', target, '--sync', String(syncPort), '--interval', '2s']
+  const monitor = launch(process.execPath, ...call)
+  await expect.poll(() => monitor.said(), PATIENT).toContain('PlenumLookupsFailing')
+  const second = launch(process.execPath, ...call)
+  await expect.poll(() => second.said(), PATIENT).toContain('listen-port-taken')
+  const input = await (await fetch(`http://${target}/metrics`)).text()
+  expect(spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stderr: '',
+  })
+
+  const count = async (query: string) => {
+    const answer = await fetch(`http://${prometheus}/api/v1/query?query=${encodeURIComponent(query)}`)
+    return ((await answer.json()) as { data: { result: unknown[] } }).data.result.length
+  }
+  const firing = (labels: Record<string, string>) => count(`ALERTS${labelsText({ ...labels, alertstate: 'firing' })}`)
+  await expect.poll(() => firing({ alertname: 'PlenumLookupsFailing', project: 'shop' }), PATIENT).toBe(2)
+  const dashboard = readFileSync(c.at('monitoring/prod/dashboard.json'), 'utf8')
+  const { panels } = JSON.parse(dashboard) as { panels: { targets: { expr: string }[] }[] }
+  for (const { expr } of panels.flatMap(({ targets }) => targets))
+    await expect.poll(() => count(expr), { ...PATIENT, message: expr }).toBeGreaterThan(0)
+  const down = () => firing({ alertname: 'PlenumMonitorDown', hub: 'keys', environment: 'prod' })
+  await expect.poll(down, PATIENT).toBe(0)
+  expect(await monitor.stop()).toBe(0)
+  await expect.poll(down, PATIENT).toBe(1)
+})
+
+it('sees a sync that cannot write, and keeps that alert when the sync ends', async () => {
+  const monitor = watchSync()
+  await server.client.request('PUT', 'sys/seal')
+  await tables.setVariable('x', 'one')
+  await expect.poll(() => look(monitor), PATIENT).toEqual(['SyncFailing'])
+  endAll()
+  await expect.poll(() => look(monitor), PATIENT).toContain('CheckFailed sync')
+  expect(await look(monitor)).toContain('SyncFailing')
+})
+
+it('sees a proof that fails, and keeps that alert while the node is sealed or gone', async () => {
+  vi.stubEnv('PLENUM_OPENBAO', c.at('uninstalled'))
+  await expect(plenum.proveBackup(hub, backups())).rejects.toThrow('uninstalled')
+  const monitor = watch({ skip: ['audit'] })
+  expect(await look(monitor)).toEqual(['BackupProofFailed'])
+  vi.stubEnv('VAULT_MAX_RETRIES', '0')
+  await c.nodes.kill('bao-1')
+  expect(await look(monitor)).toEqual(
+    expect.arrayContaining(['VaultDown', 'BackupProofFailed', 'CheckFailed backup', 'ClusterDegraded nodes']),
+  )
+  await c.nodes.start('bao-1')
+  expect(await look(monitor)).toContain(`Sealed ${c.nodes.folder.nodes[0]?.address}`)
+})
+
+it('has fired every alert, and shown no secret', () => {
+  expect(new Set(scenes.flatMap(({ firing }) => firing.map(({ name }) => name)))).toEqual(
+    new Set(ALERTS.map(({ name }) => name)),
+  )
+  for (const secret of [CANARY, readFileSync(held('airflow/secret_id'), 'utf8')])
+    expect(JSON.stringify(scenes)).not.toContain(secret)
+})
+
+it('has rules that fire on an hour of the same metrics, and on no others', ({ skip }) => {
+  skip(lacks('promtool'), 'promtool is not installed')
+  const gone = { metrics: '', firing: [{ name: 'PlenumMonitorDown', severity: 'critical', labels: {} }] }
+  const tests = [...scenes, gone].map(({ metrics, firing }) => ({
+    interval: '1m',
+    input_series: [...metrics.matchAll(/^(plenum.*) (\S+)$/gm)].map(([, series, value]) => ({
+      series,
+      values: Array(61).fill(value).join(' '),
+    })),
+    promql_expr_test: [
+      {
+        expr: 'ALERTS',
+        eval_time: '1h',
+        exp_samples: firing.map(({ name, severity, labels }) => {
+          const own = Object.fromEntries(Object.entries<string>(labels).filter(([, value]) => value !== ''))
+          return {
+            value: 1,
+            labels: `ALERTS${labelsText({ ...own, alertname: name, alertstate: 'firing', severity, hub: 'keys', environment: 'prod' })}`,
+          }
+        }),
+      },
+    ],
+  }))
+  writeFileSync(c.at('scenes.json'), JSON.stringify({ rule_files: [c.at(RULES)], evaluation_interval: '5m', tests }))
+  expect(spawnSync('promtool', ['test', 'rules', c.at('scenes.json')], { encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stderr: '',
+  })
+})

@@ -1,0 +1,54 @@
+/**
+ * Running, uninitialised OpenBao nodes with TLS, from the files that `plenum cluster config` writes. They end with the
+ * process that started them.
+ */
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type ConfigOptions, planClusterFiles, writeClusterFiles } from '../../src/operations/cluster/configure.ts'
+import { type ClusterFolder, requireClusterFolder } from '../../src/operations/cluster/folder.ts'
+import { type NodeProcess, startNode } from '../../src/operations/cluster/node-process.ts'
+import { loopbackNodes } from '../../src/operations/cluster/rehearsal.ts'
+import { freePort } from '../ports.helper.ts'
+import { program } from './node.helper.ts'
+
+export interface Nodes {
+  /** With `path`, `caFile`, and the name and address of each node. */
+  readonly folder: ClusterFolder
+  kill(name: string): Promise<void>
+  /** Does nothing if the node runs. */
+  start(name: string): Promise<void>
+  /** Kills all nodes and removes their folder. */
+  stop(): Promise<void>
+}
+
+/** Values for `--node`. */
+export async function freeNodes(count: number): Promise<string[]> {
+  return loopbackNodes(count, await freePort(2 * count))
+}
+
+/** The folder is a temporary one, unless `options` have `dir` or `hub`. The environment is `prod`. */
+export async function startNodes(count: 1 | 3, options: Partial<ConfigOptions> = {}): Promise<Nodes> {
+  const dir = options.dir ?? (options.hub === undefined ? mkdtempSync(join(tmpdir(), 'plenum-nodes-')) : undefined)
+  const asked = { environment: 'prod', node: await freeNodes(count), ...options, dir }
+  writeClusterFiles(await planClusterFiles(asked))
+  const folder = requireClusterFolder(asked)
+  const running = new Map<string, NodeProcess>()
+  const nodes: Nodes = {
+    folder,
+    async kill(name) {
+      await running.get(name)?.kill()
+      running.delete(name)
+    },
+    async start(name) {
+      if (!running.has(name))
+        running.set(name, await startNode({ program, folder: realpathSync(join(folder.path, name)) }))
+    },
+    async stop() {
+      await Promise.all(folder.nodes.map(({ name }) => nodes.kill(name)))
+      rmSync(folder.path, { recursive: true, force: true })
+    },
+  }
+  await Promise.all(folder.nodes.map(({ name }) => nodes.start(name)))
+  return nodes
+}

@@ -1,0 +1,285 @@
+/** Sets pipelines up with the commands of docs/pipelines.md, and runs their jobs against a real OpenBao. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { installed } from '../../src/operations/doctor/programs.ts'
+import { openHub } from '../../src/operations/open-hub.ts'
+import { silent } from '../../src/operations/observer.ts'
+import { applyMerged } from '../../src/operations/pipelines/apply.ts'
+import { writePipeline, type WritePipelineOptions } from '../../src/operations/pipelines/write.ts'
+import { main, work } from '../integration/hub-place.helper.ts'
+import { field, openTarget, type Target } from '../integration/target.helper.ts'
+import { program } from './node.helper.ts'
+import { makeIssuer } from './platform.helper.ts'
+import { claimsOf, type Run, Runner, shell, type Texts } from './runner.helper.ts'
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
+
+const page = readFileSync(join(import.meta.dirname, '../../docs/pipelines.md'), 'utf8')
+const [install, github, gitlab, offline, team, approle] = [...page.matchAll(/```sh\n([^`]+)```/g)].map(
+  ([, commands = '']) => commands.replace(/oidc_discovery_url=\S+/, `jwt_validation_pubkeys=@${work}/issuer.pem`),
+)
+const VALUES = { TRADING_KEY: 'planted-first', RISK_KEY: 'planted-risk' }
+const issuer = makeIssuer()
+const runner = new Runner(issuer)
+let vault: Target
+
+beforeAll(async () => {
+  vault = await openTarget()
+  await runner.start()
+  writeFileSync(join(work, 'issuer.pem'), issuer.publicKey)
+  writeFileSync(join(work, '.gitconfig'), '[user]\nname = test\nemail = test@example.com\n')
+  // The tarball starts the built command, so that `npm ci` needs no registry.
+  mkdirSync(join(work, 'package'))
+  writeFileSync(join(work, 'package/package.json'), '{ "name": "plenum", "version": "0.1.0", "bin": "start" }')
+  writeFileSync(join(work, 'package/start'), `#!/bin/sh\nexec node "${main}" "$@"\n`)
+  await as('.', `mkdir -p seed/vendor; tar czf seed/vendor/plenum-0.1.0.tgz package; cd seed; ${install}`)
+})
+afterAll(async () => {
+  runner.close()
+  await vault.close()
+  rmSync(work, { recursive: true, force: true })
+})
+
+/** Runs commands as the administrator, in the repository of this hub. */
+async function as(hub: string, script = '', token = vault.token): Promise<string> {
+  const tools = `plenum() { node "${main}" "$@"; }; vault() { "${program}" "$@"; }`
+  const { isOk, log } = await shell(join(work, hub), `${tools}\n${script}`, {
+    ...VALUES,
+    VAULT_ADDR: vault.address,
+    VAULT_TOKEN: token,
+  })
+  expect(isOk, log).toBe(true)
+  return log
+}
+
+const COMMIT = 'git add -A; git commit -qm change'
+
+async function repository(name: string, teams = 'together'): Promise<void> {
+  await as('.', `cp -R seed ${name}; cd ${name}; git init -qb main; echo node_modules > .gitignore`)
+  writeFileSync(
+    join(work, name, 'plenum.yaml'),
+    `version: 1
+hub: ${name}
+teams: ${teams}
+airflow: { version: "3.3", provider: "4.8" }
+vault: { connections: ${name}/connections, variables: ${name}/variables, projects: ${name}/projects }
+env_files: [.env]
+environments:
+  dev: { vault: embedded }
+  prod: { vault: { address: "${vault.address}" } }
+projects:
+  trading:
+    connections:
+      trading_db: { conn_type: postgres, host: planted-host, password: { env: TRADING_KEY } }
+    variables:
+      trading_old: one
+  risk:
+    secrets:
+      api: { key: { env: RISK_KEY } }
+`,
+  )
+}
+
+async function jobs(run: Run): ReturnType<Runner['run']> {
+  const ran = await runner.run(run)
+  expect(JSON.stringify([ran, runner.comments])).not.toMatch(/planted|eyJ|\b[sb]\.[\w-]{20}/)
+  return ran
+}
+
+const passed = (part = '') => ({ isOk: true, log: expect.stringContaining(part) })
+const failed = (part: string) => ({ isOk: false, log: expect.stringContaining(part) })
+const stored = async (path: string) => field(await vault.request('GET', `secret/data/${path}`), 'data', 'data')
+const login = (mount: string, role: string, claims: Texts) =>
+  vault.request('POST', `auth/${mount}/login`, { body: { role, jwt: issuer.token(claims) } })
+
+const STRANGERS: Record<Run['system'], Texts[]> = {
+  github: [
+    { repository: 'other/hub' },
+    { ref: 'refs/heads/change' },
+    { event_name: 'pull_request_target' },
+    { workflow_ref: 'other' },
+  ],
+  gitlab: [
+    { project_path: 'other/hub' },
+    { ref: 'change' },
+    { ref_type: 'tag' },
+    { ref_protected: 'false' },
+    { pipeline_source: 'merge_request_event' },
+  ],
+}
+
+describe.each([
+  { system: 'github', setUp: github, folder: '.github/workflows', schema: 'github-workflows' },
+  { system: 'gitlab', setUp: gitlab, folder: '.gitlab', schema: 'gitlab-ci' },
+] as const)('the pipeline of $system', ({ system, setUp, folder, schema }) => {
+  const name = `plenum-${system}-prod`
+  const at = { system, origin: join(work, system), file: `${folder}/${name}.yml`, values: VALUES }
+  const db = `${system}/connections/trading_db`
+
+  beforeAll(async () => {
+    await repository(system)
+    await as(
+      system,
+      `${setUp}${COMMIT}; git checkout -qb change
+      sed -i 's/trading_old/trading_new/; s/planted-host/planted-moved/' plenum.yaml; ${COMMIT}`,
+    )
+  })
+
+  it('is valid by its schema', async ({ skip }) => {
+    if (installed('check-jsonschema', work) === undefined) skip('check-jsonschema is not installed')
+    const files = system === 'gitlab' ? `${at.file} .gitlab-ci.yml` : at.file
+    expect(await as(system, `check-jsonschema --builtin-schema vendor.${schema} ${files}`)).toContain('ok')
+  })
+
+  it('comments the plan of a branch once, and leaves the comments of others alone', async () => {
+    const other = { body: `### Plan of \`${name}\``, user: { type: 'User' }, author: { id: 9 } }
+    runner.comments.splice(0, Infinity, ...Array.from({ length: 100 }, (_, id) => ({ ...other, id })))
+    const summary = '1 to add, 1 to change, 1 to delete'
+    expect(await jobs({ ...at, event: 'request' })).toEqual({ check: passed(summary), plan: passed(summary) })
+    await vault.request('POST', `secret/data/${system}/projects/risk/api`, { body: { data: { key: VALUES.RISK_KEY } } })
+    await jobs({ ...at, event: 'request', only: 'plan' })
+    expect(runner.comments.slice(100)).toMatchObject([{ body: expect.stringMatching(/trading_db +host[^]*1 drifted/) }])
+    expect(await stored(db)).toMatchObject({ host: 'planted-host' })
+  })
+
+  it('lets the token of a branch read no value and write nothing', async () => {
+    const claims = { ...claimsOf({ ...at, event: 'request' }), aud: name }
+    const role = `plenum-${system}-pipeline-plan`
+    const token = String(field(await login(system, role, claims), 'auth', 'client_token'))
+    expect((await vault.request('GET', `secret/metadata/${db}`, { token })).status).toBe(200)
+    expect((await vault.request('GET', `secret/data/${db}`, { token })).status).toBe(403)
+    for (const path of [
+      `secret/data/${db}`,
+      `secret/metadata/${db}`,
+      `secret/delete/${db}`,
+      `sys/policies/acl/${role}`,
+    ])
+      expect((await vault.request('POST', path, { token, body: {} })).status, path).toBe(403)
+    expect((await login(system, role, { ...claims, ...STRANGERS[system][0] })).status).toBe(400)
+  })
+
+  it('admits no other repository, branch or event to the apply', async () => {
+    const claims = { ...claimsOf({ ...at, event: 'push' }, name), aud: name }
+    const role = `plenum-${system}-pipeline-apply`
+    expect((await login(system, role, claims)).status).toBe(200)
+    for (const other of [...STRANGERS[system], { aud: 'other' }, { environment: 'other' }])
+      expect((await login(system, role, { ...claims, ...other })).status, JSON.stringify(other)).toBe(400)
+    expect(await jobs({ ...at, event: 'request', only: 'apply' })).toEqual({ apply: failed('pipeline-refused') })
+  })
+
+  it('only checks the pull request of a fork', async () => {
+    const ran = await jobs({ ...at, event: 'fork' })
+    expect(ran).toEqual({ check: passed('Vault was not asked') })
+    expect(ran['check']?.log).not.toContain('(version')
+    expect(await jobs({ ...at, event: 'fork', only: 'plan' })).toEqual({ plan: failed('pipeline-fork') })
+  })
+
+  it('applies the merge, and not the commit before it that runs at the same time', async () => {
+    await as(system, 'git branch -f main change')
+    const push = { ...at, event: 'push', values: { ...VALUES, TRADING_KEY: 'planted-second' } } as const
+    const [newest, older] = await Promise.all([jobs(push), jobs({ ...push, commit: 'origin/main~1' })])
+    expect([newest, older]).toEqual([{ apply: passed() }, { apply: failed('pipeline-outdated') }])
+    expect(await stored(db)).toMatchObject({ host: 'planted-moved', password: 'planted-second' })
+  })
+})
+
+const onGithub = (hub: string, scope = 'prod') =>
+  ({
+    system: 'github',
+    origin: join(work, hub),
+    file: `.github/workflows/plenum-${hub}-${scope}.yml`,
+    event: 'push',
+  }) as const
+
+it("applies one team's project alone, with roles that the operator makes and takes away", async () => {
+  await repository('walls', 'apart')
+  await as('walls', `plenum apply -e prod --yes; ${COMMIT}`)
+  const operator = await vault.request('POST', 'auth/token/create', { body: { policies: ['plenum-walls-operator'] } })
+  await as('walls', `${team}${team}${COMMIT}`, String(field(operator, 'auth', 'client_token')))
+  const at = onGithub('walls', 'prod.trading')
+  expect(await jobs({ ...at, values: { TRADING_KEY: 'planted-team' } })).toEqual({ apply: passed('1 to change') })
+  const aud = 'plenum-walls-prod.trading'
+  for (const [job, event] of [
+    ['apply', 'push'],
+    ['plan', 'request'],
+  ] as const) {
+    const claims = { ...claimsOf({ ...at, event }, aud), aud }
+    const token = String(
+      field(await login('github', `plenum-walls-pipeline-${job}-trading`, claims), 'auth', 'client_token'),
+    )
+    const look = async (project: string) =>
+      (await vault.request('GET', `secret/metadata/walls/projects/${project}/api`, { token })).status
+    expect([await look('trading'), await look('risk')]).toEqual([404, 403])
+  }
+
+  const withoutPipeline =
+    'git checkout HEAD~ -- plenum.yaml; plenum apply -e prod --yes; plenum plan -e prod --exit-code'
+  await as('walls', withoutPipeline, String(field(operator, 'auth', 'client_token')))
+  expect((await vault.request('GET', 'auth/github/role/plenum-walls-pipeline-apply-trading')).status).toBe(404)
+})
+
+describe('a pipeline with AppRole', () => {
+  const at = onGithub('plain')
+  beforeAll(async () => {
+    await repository('plain')
+    await as('plain', `${approle}plenum apply -e prod --yes; ${COMMIT}; git update-ref refs/remotes/origin/main main`)
+  })
+
+  it('applies, but not with a secret that nobody has set', async () => {
+    const role = 'auth/approle/role/plenum-plain-ci'
+    const values = {
+      RISK_KEY: 'planted-new',
+      PLENUM_ROLE_ID: String(field(await vault.request('GET', `${role}/role-id`), 'data', 'role_id')),
+      PLENUM_SECRET_ID: String(field(await vault.request('POST', `${role}/secret-id`), 'data', 'secret_id')),
+    }
+    expect(await jobs({ ...at, values })).toEqual({ apply: failed('no value for TRADING_KEY') })
+    expect(await jobs({ ...at, values: { ...VALUES, ...values } })).toEqual({ apply: passed('1 to change') })
+  })
+
+  it('tells of a variable that the workflow does not pass', async () => {
+    expect(await as('plain', offline)).toContain('no changes found')
+    expect(await as('plain', `sed -i s/RISK_KEY/NEW_KEY/ plenum.yaml; ! ${offline}`)).toContain('does not pass NEW_KEY')
+  })
+
+  it('installs no Plenum from a registry', async () => {
+    await as('plain', `sed -i 's|file:vendor|${vault.address}|' package-lock.json; ${COMMIT}`)
+    expect(await jobs(at)).toEqual({ apply: failed('has to come from its tarball') })
+    await expect(write('plain', {})).rejects.toThrow('does not take Plenum from a tarball')
+  })
+})
+
+function write(hub: string, options: Partial<WritePipelineOptions>, environment = 'prod') {
+  const open = openHub({ hub: join(work, hub), environment }, silent, 'unchecked')
+  return writePipeline(open, { system: 'github', mayReplace: () => Promise.resolve(false), ...options })
+}
+
+it('takes no value from a file for a variable that CI lacks', async () => {
+  await repository('sample')
+  writeFileSync(join(work, 'sample/.env'), 'TRADING_KEY=change-me\nRISK_KEY=change-me\n')
+  const open = openHub({ hub: join(work, 'sample'), environment: 'prod' }, silent)
+  await expect(applyMerged(open, { observer: silent, signal: new AbortController().signal })).rejects.toThrow(
+    'no value for RISK_KEY, TRADING_KEY',
+  )
+})
+
+it('writes nothing for wrong input, and replaces a file only with a yes', async () => {
+  await repository('wrong')
+  await as('wrong', COMMIT)
+  await expect(write('wrong', {})).rejects.toThrow('name of this repository')
+  await expect(write('wrong', {}, 'dev')).rejects.toThrow('embedded')
+  await expect(write('wrong', { project: 'trading' })).rejects.toThrow('to one project')
+  await expect(write('wrong', { branch: "it's" })).rejects.toThrow('cannot stand')
+  await expect(write('wrong', { repository: 'acme/*' })).rejects.toThrow('one repository')
+  expect(await as('wrong', 'git remote add origin git@example.com:acme/hub.git; git status -s')).toBe('')
+  expect((await write('wrong', {})).written).toHaveLength(2)
+  expect((await write('wrong', {})).written).toEqual([])
+  await expect(write('wrong', { branch: 'live' })).rejects.toThrow('differs')
+  await write('wrong', { branch: 'live', mayReplace: () => Promise.resolve(true) })
+  expect(await as('wrong', 'cat .github/workflows/*.before')).toContain('refs/heads/main')
+})
+
+it('writes workflows that actionlint accepts', async ({ skip }) => {
+  if (installed('actionlint', work) === undefined) skip('actionlint is not installed')
+  expect(await as('.', 'actionlint {github,walls,plain}/.github/workflows/*.yml')).toBe('')
+})
