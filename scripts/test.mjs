@@ -9,7 +9,7 @@
  */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { findChromium, NO_CHROMIUM } from './chromium.mjs'
 import { installOpenBao, makePythonEnvironments } from './python.mjs'
 import { build, cache, checkNode, installDependencies, root, run } from './setup.mjs'
@@ -76,7 +76,11 @@ const NOT_TWICE = [
   'security-canaries',
 ]
 
+const FAILURES_REPEATED = 20
+
 const sum = { passed: 0, failed: 0, skipped: 0 }
+/** They are repeated at the end, where a reader of a long log looks first. */
+const failures = []
 const wanted = new Set(process.argv.slice(2))
 
 checkNode()
@@ -102,6 +106,7 @@ if (isWanted('airflow')) {
 await webPage()
 await supportedNode()
 
+for (const failure of failures.slice(0, FAILURES_REPEATED)) process.stdout.write(`FAIL  ${failure}\n`)
 process.stdout.write(`${sum.passed} passed, ${sum.failed} failed, ${sum.skipped} skipped\n`)
 process.exitCode = sum.failed > 0 || sum.passed === 0 ? 1 : 0
 
@@ -118,6 +123,7 @@ async function check(part, tool, [script, ...args]) {
     return
   }
   sum.failed += 1
+  failures.push(`${part} (${tool})`)
   process.stdout.write(`${output}\nFAIL  ${part} (${tool})\n`)
 }
 
@@ -152,12 +158,21 @@ async function suite(part, node, project, without = []) {
     ({ status, assertionResults }) => status === 'failed' && assertionResults.every((test) => test.status !== 'failed'),
   ).length
   const failed = numFailedTests + broken
+  failures.push(...testResults.flatMap((file) => firstFailureOf(part, file)))
   sum.passed += numPassedTests
   sum.failed += failed === 0 && status !== 0 ? 1 : failed
   sum.skipped += numPendingTests + numTodoTests
   process.stdout.write(
     `${failed === 0 && status === 0 ? 'ok   ' : 'FAIL '} ${part}: ${numPassedTests} passed, ${failed} failed, ${numPendingTests + numTodoTests} skipped\n`,
   )
+}
+
+/** The later failures of a file often follow from its first. */
+function firstFailureOf(part, { name, status, message, assertionResults }) {
+  if (status !== 'failed') return []
+  const test = assertionResults.find((one) => one.status === 'failed')
+  const lines = (test?.failureMessages[0] ?? message).split('\n').slice(0, 4)
+  return [`${part}: ${relative(root, name)} > ${test?.fullName ?? 'the file'}`, ...lines].join('\n      ')
 }
 
 /** Runs the tests that work with any Vault server against OpenBao, and those of Airflow's logins and teams there. */
