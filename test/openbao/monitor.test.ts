@@ -150,10 +150,12 @@ it('sees what ends as the days pass', async () => {
 
 it('does not lock Airflow out with a secret-id that has ended', async () => {
   const good = readFileSync(held('airflow/secret_id'), 'utf8')
+  const putBack = () => writeFileSync(held('airflow/secret_id'), good)
+  onTestFinished(putBack)
   writeFileSync(held('airflow/secret_id'), 'ended')
   for (let round = 0; round < 6; round += 1)
     expect(await look(watch())).toEqual(['CredentialEnded airflow', 'CheckFailed verify', 'CredentialEnding airflow'])
-  writeFileSync(held('airflow/secret_id'), good)
+  putBack()
   expect(await lookUp(KEY)).toMatchObject({ kind: 'found' })
 })
 

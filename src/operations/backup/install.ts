@@ -1,8 +1,11 @@
 /**
  * Puts a snapshot into running nodes, be they a scratch server or a new cluster, and waits until they serve it.
  *
- * Invariant: a snapshot is forced only on nodes with shares. Nodes that unseal themselves check it with their own key,
- * and would never unseal again after one that was forced on them.
+ * Invariants:
+ * - A snapshot is forced only on nodes with shares. Nodes that unseal themselves check it with their own key, and would
+ *   never unseal again after one that was forced on them.
+ * - Restored nodes count as serving only when one of them leads. A snapshot names the leader of its time, and until their
+ *   own election they pass requests on to that one, which may be production.
  */
 import { type Backup, BackupError, stateWrittenAt } from '../../backup/index.ts'
 import type { Sensitive } from '../../sensitive/index.ts'
@@ -14,13 +17,16 @@ import {
   type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
-import { type FoundCluster, lookAtNodes, openNode, using, watch } from '../cluster-keys/nodes.ts'
+import { type FoundCluster, lookAtNodes, type NodeState, openNode, using, watch } from '../cluster-keys/nodes.ts'
 import { bringIntoService } from '../cluster-keys/unseal.ts'
 import { CommandError } from '../failure.ts'
 import type { Fetched } from './find.ts'
 import { wrongShares } from './keys.ts'
 
 type Shares = readonly Sensitive<string>[]
+
+/** An election takes up to 16 seconds. */
+const ELECTION_MS = 20_000
 
 /** Only initialised nodes take a snapshot. Until they restart, they go on counting shares by the numbers given here. */
 export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<InitialKeys> {
@@ -72,6 +78,20 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
     throw isWrongShares(error) ? wrongShares(backup) : error
   }
   if (!(await hasArrived())) throw new BackupError('backup-not-opened', `not every node serves ${backup.name}`)
+  await awaitOwnLeader(cluster, backup)
+}
+
+/** Where some nodes may be unknown, the leader can be one of those. An election's time has to do then. */
+async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
+  const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)
+  const nodes = await watch({ ...cluster, waitMs }, () => lookAtNodes(cluster), haveOwnLeader)
+  if (cluster.hasAllNodes && !haveOwnLeader(nodes))
+    throw new BackupError('backup-not-opened', `the nodes that took ${name} have elected no leader of their own`)
+}
+
+function haveOwnLeader(nodes: readonly NodeState[]): boolean {
+  const active = nodes.find(({ state }) => state === 'active')
+  return active !== undefined && nodes.every(({ leader }) => leader === active.leader)
 }
 
 export function isWrongShares(error: unknown): boolean {

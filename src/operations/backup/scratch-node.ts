@@ -80,6 +80,7 @@ async function scratchAt(session: Session, port: number): Promise<FoundCluster> 
     hub: session,
     endpoint,
     addresses: [address],
+    hasAllNodes: true,
     described: undefined,
     keys: '',
     waitMs: WAIT_MS,

@@ -31,6 +31,8 @@ export interface FoundCluster {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   readonly addresses: readonly string[]
+  /** False if the addresses may be a balancer's, or those of some nodes only. */
+  readonly hasAllNodes: boolean
   /** Undefined for a cluster that Plenum did not configure. */
   readonly described: ClusterFolder | undefined
   readonly keys: string
@@ -79,7 +81,7 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
     )
   const addresses = described === undefined ? declared : own
   const { keys = join(clusterPath(where), 'keys'), waitMs = 120_000, observer, signal } = options
-  return { hub, endpoint, addresses, described, keys, waitMs, observer, signal }
+  return { hub, endpoint, addresses, hasAllNodes: described !== undefined, described, keys, waitMs, observer, signal }
 }
 
 /** For work with shares, a root token or a password: a VAULT_ADDR left in the shell must not lead them elsewhere. */
