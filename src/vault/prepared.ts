@@ -39,6 +39,8 @@ export function prepare(
   const { body, archive } = options
   const json = body instanceof Sensitive ? body.reveal() : body
   const defaultType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json'
+  // Snapshots and health belong to the whole server, which refuses them in a namespace.
+  const isOfWhole = archive !== undefined || path === 'sys/health'
   return {
     method,
     path,
@@ -47,7 +49,7 @@ export function prepare(
     headers: {
       'x-vault-request': 'true',
       'user-agent': 'plenum',
-      ...(namespace === undefined || archive !== undefined ? {} : { 'x-vault-namespace': namespace }),
+      ...(namespace === undefined || isOfWhole ? {} : { 'x-vault-namespace': namespace }),
       ...(json === undefined ? {} : { 'content-type': options.contentType ?? defaultType }),
       ...(options.wrapSeconds === undefined ? {} : { 'x-vault-wrap-ttl': `${options.wrapSeconds}s` }),
     },

@@ -4,12 +4,12 @@
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { withoutDenials } from '../../hub/index.ts'
+import { serverTime } from '../../vault/index.ts'
 import { type EntryOptions, inSession, type Session } from '../entries/find.ts'
 import { CommandError } from '../failure.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { type AccessChanged, type AccessOptions, takeSteps } from '../people/steps.ts'
 import { monitorRole, timerRoles } from '../renewal/timer-roles.ts'
-import { vaultTime } from './clock.ts'
 import { endLogin, endTokens } from './end-logins.ts'
 import { denialsOf, editPolicy, type Policies, readHubPolicies } from './policies.ts'
 import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
@@ -102,7 +102,7 @@ async function riskOf(session: Session, { of, safeAt }: Revocation, logins: read
   for (const login of logins)
     if ((await endLogin(session, login, true)).secretIds > 0)
       return { text: `somebody has issued a secret_id of ${login.name} since it was revoked`, mend: again }
-  if ((await vaultTime(session)) >= safeAt) return undefined
+  if ((await serverTime(session.client, session.signal)) >= safeAt) return undefined
   const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and read the new values`
   return { text, mend: 'wait until then' }
 }

@@ -6,6 +6,7 @@
  */
 import { unlessDenied } from '../../apply/index.ts'
 import { type Denial, denialsIn, namePrefix, withDenial } from '../../hub/index.ts'
+import { serverTime } from '../../vault/index.ts'
 import { findAuditLogs } from '../audit-logs.ts'
 import { type Entry, titleOf } from '../entries/entry.ts'
 import { inSession, type Session } from '../entries/find.ts'
@@ -13,7 +14,6 @@ import { CommandError } from '../failure.ts'
 import { warn } from '../observer.ts'
 import type { OpenHub } from '../open-hub.ts'
 import type { AccessOptions } from '../people/steps.ts'
-import { vaultTime } from './clock.ts'
 import { endLogin, endTokens, pathToEnd } from './end-logins.ts'
 import { editPolicy } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
@@ -82,7 +82,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
 }
 
 async function close(session: Session, { of, denials, logins }: Scope, isDrill: boolean): Promise<Closed> {
-  const at = await vaultTime(session)
+  const at = await serverTime(session.client, session.signal)
   const deny = async ({ policy, patterns, loses }: PolicyDenial, safeAt: Denial['safeAt']): Promise<void> => {
     if (isDrill) return
     await editPolicy(session, policy, (text) => {
@@ -104,7 +104,8 @@ async function close(session: Session, { of, denials, logins }: Scope, isDrill: 
       lingersMs = Math.max(lingersMs, ended.lingersMs)
     }
   }
-  const batchTokensEndAt = lingersMs === 0 ? undefined : (await vaultTime(session)) + lingersMs + MARGIN_MS
+  const batchTokensEndAt =
+    lingersMs === 0 ? undefined : (await serverTime(session.client, session.signal)) + lingersMs + MARGIN_MS
   const ofRoles = logins.flatMap(({ kind, policy }) => (kind === 'person' ? [] : policy))
   const tokens = await unlessDenied(() => endTokens(session, ofRoles, isDrill))
   if (tokens === 'hidden') notEnded.push('service tokens')
