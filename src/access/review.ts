@@ -1,5 +1,12 @@
 /** One pass over the logs: which grants were used, who read what, and every reason to doubt that the logs are whole. */
-import { type AuditLog, type AuditRecord, findLogs, isOfNamespace, readAuditLogs } from '../audit-log/index.ts'
+import {
+  type AuditLog,
+  type AuditRecord,
+  findLogs,
+  isOfNamespace,
+  lossesOf,
+  readAuditLogs,
+} from '../audit-log/index.ts'
 import { Coverage, type ReviewPeriod } from './coverage.ts'
 import type { Granted } from './holders.ts'
 import { Usage } from './usage.ts'
@@ -61,7 +68,7 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
     // It may have been rotated while the logs before it were read.
     const [log = found] = findLogs(found.name)
     const coverage = new Coverage()
-    const faults = new Set(log.hasHole ? ['lacks a rotated file'] : [])
+    const faults = new Set<string>()
     const mounts = new Set<'own' | 'other'>()
     const visit = (record: AuditRecord) => {
       const { time, operation, path, outcome, mountAccessor } = record
@@ -79,7 +86,7 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
     if (mounts.has('other') && !mounts.has('own')) faults.add('names no mount of this Vault')
     gaps.push(
       ...[...coverage.gaps(survey), ...faults].map((text) => `${log.name} ${text}`),
-      ...damaged.map(({ file, lines }) => `${file} has lines that cannot be read: ${lines}`),
+      ...lossesOf([log], damaged),
     )
   }
   const sorted = [...reads.keys()].sort().flatMap((key) => reads.get(key) ?? [])

@@ -6,6 +6,7 @@ import { mapBounded } from '../concurrency/index.ts'
 import {
   type Hub,
   isGrantPolicy,
+  isTimerRole,
   namePrefix,
   personPolicyPrefix,
   placeOfRole,
@@ -30,7 +31,7 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
 
 /** What people and timers have is no part of a plan: `publish.ts`, `plenum people` and `cluster harden` write it. */
 function isOfHub(hub: Hub, name: string): boolean {
-  if (['backup', 'renew', 'monitor'].some((timer) => name === `${namePrefix(hub)}${timer}`)) return false
+  if (isTimerRole(hub, name)) return false
   return name.startsWith(namePrefix(hub)) && !isGrantPolicy(hub, name) && !name.startsWith(personPolicyPrefix(hub))
 }
 

@@ -1,5 +1,5 @@
 /** The role of a backup that runs with nobody there, and the fewest rights that it can work with. */
-import { AUTH_MOUNT, type Hub, namePrefix, policyText } from '../hub/index.ts'
+import { AUTH_MOUNT, type Hub, policyText, TIMER, timerRoleName } from '../hub/index.ts'
 import { statePath } from './state.ts'
 
 /** A scratch server listens on loopback, so the secret_id that opens it is good for no other address. */
@@ -7,7 +7,7 @@ export const SCRATCH_CIDR = '127.0.0.1/32'
 
 /** The name of the AppRole and of its policy. Its credential files are those of the hub's role `backup`. */
 export function backupRole(hub: Hub): string {
-  return `${namePrefix(hub)}backup`
+  return timerRoleName(hub, TIMER.backup)
 }
 
 /** The text of the policy. */

@@ -10,6 +10,7 @@
  *   accessOf       makes the policies and roles of a hub
  */
 export { namePrefix } from './access-policies.ts'
+export { isTimerRole, TIMER, timerRoleName } from './timers.ts'
 export {
   accessOf,
   folderOfPolicy,

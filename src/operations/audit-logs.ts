@@ -1,6 +1,6 @@
 /** Finds a hub's audit logs: those that the user names, else the embedded server's, else those in the cluster's folder. */
 import { join } from 'node:path'
-import { type AuditLog, type AuditReading, type AuditRecord, findLogs, readAuditLogs } from '../audit-log/index.ts'
+import { type AuditLog, type AuditRecord, findLogs, lossesOf, readAuditLogs } from '../audit-log/index.ts'
 import { readClusterFolder } from './cluster/folder.ts'
 import { CommandError } from './failure.ts'
 import type { OpenHub } from './open-hub.ts'
@@ -63,14 +63,6 @@ export async function readHubLogs(
     return { since: undefined, until: 0, count: 0, gaps: [error.message] }
   }
   return { since: firsts.length === 0 ? undefined : Math.max(...firsts), until, count: firsts.length, gaps }
-}
-
-/** Names each part of these logs that is lost, and may have held a request. */
-export function lossesOf(logs: readonly AuditLog[], damaged: AuditReading['damaged']): string[] {
-  return [
-    ...logs.filter(({ hasHole }) => hasHole).map(({ name }) => `${name} lacks a rotated file`),
-    ...damaged.map(({ file }) => `${file} has lines that cannot be read`),
-  ]
 }
 
 function requireLogs(path: string): AuditLog[] {

@@ -6,11 +6,6 @@ import { type HubRole, shortRoleName } from '../hub/index.ts'
 import type { CredentialFiles } from './credential-files.ts'
 import type { OpenHub } from './open-hub.ts'
 
-/** The short name of the role with which a cluster's timer renews credentials. */
-export const RENEWER = 'renew'
-/** That of `plenum monitor`. */
-export const MONITOR = 'monitor'
-
 /** `undefined` for the operator of a Vault that is not embedded: Plenum keeps no credentials for it. */
 export function roleFiles(hub: OpenHub, role: HubRole, storeId: string | undefined): CredentialFiles | undefined {
   if (role.purpose.kind === 'operator') return storeId === undefined ? undefined : hub.config.operator(storeId)

@@ -1,11 +1,11 @@
 /** `plenum monitor`: prints the alerts once, or serves the metrics and logs each alert's start and end. */
+import { TIMER } from '../../hub/index.ts'
 import type { Firing } from '../../monitoring/alerts.ts'
 import { readCredentials } from '../../operations/credential-files.ts'
 import { CommandError } from '../../operations/failure.ts'
 import { Monitor, type MonitorOptions } from '../../operations/monitoring/monitor.ts'
 import { type MonitoringFilesOptions, setUpMonitor, writeMonitoringFiles } from '../../operations/monitoring/setup.ts'
 import { openHub, shown } from '../../operations/open-hub.ts'
-import { MONITOR } from '../../operations/roles.ts'
 import { visible } from '../../sensitive/index.ts'
 import type { ListenPlace } from '../arguments.ts'
 import type { GlobalOptions } from '../globals.ts'
@@ -30,7 +30,7 @@ export function monitor(options: Options, screen: Screen): Promise<number> {
       status: 2,
     })
   const hub = openHub(options, screen, 'unchecked')
-  if (readCredentials(hub.run.credentials(hub.environment, MONITOR)) === undefined)
+  if (readCredentials(hub.run.credentials(hub.environment, TIMER.monitor)) === undefined)
     screen.warn("the monitor uses the operator's login, which can end", '`plenum monitor setup` gives it its own')
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })

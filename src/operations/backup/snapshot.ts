@@ -4,7 +4,7 @@
  * then exists in the snapshot alone.
  */
 import { BackupError, backupRole, isWhole, SCRATCH_CIDR } from '../../backup/index.ts'
-import { AUTH_MOUNT } from '../../hub/index.ts'
+import { AUTH_MOUNT, TIMER } from '../../hub/index.ts'
 import { sensitive } from '../../sensitive/index.ts'
 import {
   destroySecretId,
@@ -43,7 +43,7 @@ export function asBackup<T>(
 export function roleTokens({ run, environment, target }: OpenHub, endpoint: Endpoint): TokenProvider | undefined {
   if (target.kind !== 'remote' || !isDeclared({ target }, endpoint)) return undefined
   if (readVaultEnvironment(process.env).token !== undefined) return undefined
-  const credentials = readCredentials(run.credentials(environment, 'backup'))
+  const credentials = readCredentials(run.credentials(environment, TIMER.backup))
   return credentials === undefined ? undefined : tokensOf(credentials)
 }
 

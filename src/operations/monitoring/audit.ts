@@ -1,6 +1,6 @@
 /** Follows the audit logs through their rotations. Logs that cannot show every look-up make the check fail. */
 import { statSync } from 'node:fs'
-import { type AuditPosition, type AuditRecord, isOfNamespace, readAuditLogs } from '../../audit-log/index.ts'
+import { type AuditPosition, type AuditRecord, isOfNamespace, lossesOf, readAuditLogs } from '../../audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { lookupJudge, Tally } from '../../monitoring/lookups.ts'
 import { findAuditLogs } from '../audit-logs.ts'
@@ -46,8 +46,8 @@ export function auditCheck({
     tally.absorb(pass)
     from = position
     newest = last ?? newest
-    if (damaged.length > 0)
-      damage = { at: now, gaps: damaged.map(({ file }) => `${file} has lines that cannot be read`) }
+    // A missing rotated file is no loss here: it has no date, and is most likely older than the window.
+    if (damaged.length > 0) damage = { at: now, gaps: lossesOf([], damaged) }
     const gaps = damage.at >= since ? [...damage.gaps] : []
     if (logs.length < nodes)
       gaps.push(`there are audit logs of ${logs.length} of ${nodes} nodes: name them with --audit-log`)

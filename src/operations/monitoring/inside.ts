@@ -1,7 +1,7 @@
 /** The checks that the monitor makes with its own login. They read metadata and Plenum's records, and no secret. */
 import { readBackupState } from '../../backup/index.ts'
 import { mapBounded } from '../../concurrency/index.ts'
-import { accessOf, type Hub, writtenVersion } from '../../hub/index.ts'
+import { accessOf, type Hub, TIMER, writtenVersion } from '../../hub/index.ts'
 import { type MetricName, type Sample, sample } from '../../monitoring/metrics.ts'
 import { readRaftMembers, readSecretVersions } from '../../vault/index.ts'
 import { readLastReview } from '../access/last-review.ts'
@@ -10,7 +10,6 @@ import { compareWithVault } from '../compare.ts'
 import { isLive } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
 import { credentialsIn, type ListedCredential } from '../renewal/inventory.ts'
-import { RENEWER } from '../roles.ts'
 import { rotationsIn } from '../rotation/list.ts'
 import { isRaft, nodesOf } from './outside.ts'
 
@@ -50,7 +49,7 @@ export async function checkCredentials(session: Session): Promise<Checked> {
     const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
     // A pipeline may still have a replaced one. The timer and the operator take the new one at once.
     const here = own.filter(
-      ({ place, state }) => place !== undefined || (state === 'replaced' && ![RENEWER, 'operator'].includes(name)),
+      ({ place, state }) => place !== undefined || (state === 'replaced' && ![TIMER.renew, 'operator'].includes(name)),
     )
     const left = here.length > 0 ? Math.min(...here.map(leftOf)) : Math.max(...own.map(leftOf))
     return sample('plenum_credential_left_seconds', left, { role: name, project })

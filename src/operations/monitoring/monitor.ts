@@ -6,6 +6,7 @@
  * outage resolves no alert.
  */
 import { setTimeout as wait } from 'node:timers/promises'
+import { TIMER } from '../../hub/index.ts'
 import { type Firing, firingOf } from '../../monitoring/alerts.ts'
 import { type CheckName, CHECKS } from '../../monitoring/checks.ts'
 import { metricsText, type Sample, sample } from '../../monitoring/metrics.ts'
@@ -16,7 +17,6 @@ import { describeFailure } from '../failure.ts'
 import { silent } from '../observer.ts'
 import { type OpenHub, openHub } from '../open-hub.ts'
 import { openTimer } from '../renewal/list.ts'
-import { MONITOR } from '../roles.ts'
 import { auditCheck } from './audit.ts'
 import {
   checkBackup,
@@ -132,7 +132,7 @@ export class Monitor {
     const { signal } = this.#options
     try {
       const endpoint = await endpointOf(hub)
-      await using(openTimer(hub, endpoint, MONITOR) ?? openOperator(hub, endpoint), async (client) => {
+      await using(openTimer(hub, endpoint, TIMER.monitor) ?? openOperator(hub, endpoint), async (client) => {
         // A login that is refused is then tried once, and not once for each check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }

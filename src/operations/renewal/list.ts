@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { unlessDenied } from '../../apply/index.ts'
 import { mapBounded } from '../../concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type HubRole, isReader, shortRoleName } from '../../hub/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
 import {
   lookupSecretId,
   readVaultEnvironment,
@@ -17,7 +17,7 @@ import { CommandError } from '../failure.ts'
 import type { Observer } from '../observer.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { tokensOf } from '../role-login.ts'
-import { RENEWER, roleFiles } from '../roles.ts'
+import { roleFiles } from '../roles.ts'
 import { readSession } from '../saved-session.ts'
 import { timerRoles } from './timer-roles.ts'
 
@@ -74,7 +74,7 @@ export function isUndelivered({ declared, files }: Holding): boolean {
 /** The client of the role `renew`. Undefined if somebody is signed in, or this machine lacks its credentials. */
 export function openRenewer(hub: OpenHub, endpoint: Endpoint): VaultClient | undefined {
   const token = readVaultEnvironment(process.env).token ?? readSession(hub, endpoint)
-  return token === undefined ? openTimer(hub, endpoint, RENEWER) : undefined
+  return token === undefined ? openTimer(hub, endpoint, TIMER.renew) : undefined
 }
 
 /** Undefined if this machine lacks the role's credentials, or VAULT_ADDR leads to another Vault. */

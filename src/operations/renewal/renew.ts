@@ -3,6 +3,7 @@
  * it is retired or expires, so no reader fails. One that the token may not replace does not stop the others.
  */
 import { unlessDenied } from '../../apply/index.ts'
+import { TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
 import { writeAirflowFiles } from '../airflow-files.ts'
 import { readCredentials } from '../credential-files.ts'
@@ -11,7 +12,6 @@ import { CommandError } from '../failure.ts'
 import { warn } from '../observer.ts'
 import { type OpenHub, shown } from '../open-hub.ts'
 import { isRoleRevoked } from '../revoking/guards.ts'
-import { RENEWER } from '../roles.ts'
 import { withVault } from '../with-vault.ts'
 import { chosen, type Holding, isUndelivered, openRenewer, readHoldings } from './list.ts'
 import { changeRecord } from './record.ts'
@@ -38,7 +38,7 @@ const AS_OPERATOR = "run this with an operator's token, or after `plenum cluster
 
 function byHand({ target, run, environment }: OpenHub): string {
   if (target.kind === 'embedded') return '`plenum down`, then `plenum up` issues new ones'
-  return readCredentials(run.credentials(environment, RENEWER)) === undefined
+  return readCredentials(run.credentials(environment, TIMER.renew)) === undefined
     ? AS_OPERATOR
     : 'run `plenum cluster login`, then `plenum cluster harden`: it renews all, and tells the timer of new roles'
 }

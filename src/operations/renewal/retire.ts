@@ -5,12 +5,11 @@
 import { statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { unlessDenied } from '../../apply/index.ts'
-import { AUTH_MOUNT, isReader, shortRoleName } from '../../hub/index.ts'
+import { AUTH_MOUNT, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
 import { destroySecretId, listSecretIds, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../failure.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { type AccessChanged, type AccessOptions, type AccessStep, takeSteps } from '../people/steps.ts'
-import { RENEWER } from '../roles.ts'
 import { withVault } from '../with-vault.ts'
 import { doubtOfLog, doubtOfProcesses } from './evidence.ts'
 import { chosen, type CredentialOptions, type Holding, isUndelivered, readHoldings } from './list.ts'
@@ -73,7 +72,7 @@ export async function retireOnEvidence(
 
 /** The operator's and the timer's secret-ids are read by Plenum alone, and expire. Nobody is reminded of them. */
 export function hasOtherReaders({ declared, credential }: Holding): boolean {
-  return declared?.purpose.kind !== 'operator' && credential.role !== RENEWER
+  return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew
 }
 
 /** `roles` are short names. @throws {CommandError | VaultError} */

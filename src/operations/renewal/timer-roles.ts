@@ -12,14 +12,15 @@ import {
   namePrefix,
   ownFolder,
   placeOfRole,
-  vaultRoles,
   type PolicyRule,
   policyText,
   roleSettings,
+  TIMER,
+  timerRoleName,
+  vaultRoles,
 } from '../../hub/index.ts'
 import { entryRules, mayRead, MOUNT_RULES, platformRoleRules, POLICIES, ROLES } from '../../hub/access-policies.ts'
 import type { OpenHub } from '../open-hub.ts'
-import { MONITOR, RENEWER } from '../roles.ts'
 
 export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
   /** The name of its folder of credentials. */
@@ -32,7 +33,7 @@ const MEMBERS = ['sys/storage/raft/configuration', 'sys/storage/raft/autopilot/s
 export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): TimerRole[] {
   // Like sync's, this secret-id does not expire: backups must not stop because another timer has.
   const backup = { name: backupRole(hub), settings: { ...roleSettings('sync', [backupRole(hub)]) } }
-  const name = `${namePrefix(hub)}${RENEWER}`
+  const name = timerRoleName(hub, TIMER.renew)
   const renewer = { name, settings: { ...roleSettings('ci', [name]) } }
   const monitor = monitorRole({ hub, target })
   const others = accessOf(hub, target).roles.filter(
@@ -45,8 +46,8 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
     ),
   ]
   return [
-    { ...backup, short: 'backup', policy: backupPolicy(hub) },
-    { ...renewer, short: RENEWER, policy: policyText([`Renews the credentials of the hub ${hub.name}.`], rules) },
+    { ...backup, short: TIMER.backup, policy: backupPolicy(hub) },
+    { ...renewer, short: TIMER.renew, policy: policyText([`Renews the credentials of the hub ${hub.name}.`], rules) },
     monitor,
   ]
 }
@@ -55,7 +56,7 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
 export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): TimerRole {
   const { mount, connections, variables, projects } = hub.vault
   const prefix = namePrefix(hub)
-  const name = `${prefix}${MONITOR}`
+  const name = timerRoleName(hub, TIMER.monitor)
   const own = `${mount}/data/${ownFolder(hub)}`
   const places = vaultRoles(accessOf(hub, target)).map(placeOfRole)
   const appRoles = places.flatMap((place) => (place.mount === AUTH_MOUNT ? place.name : []))
@@ -74,7 +75,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     { path: { below: `${own}/rotation/records` }, capabilities: ['read'], why: 'the dates of rotations' },
     { path: { startingWith: `${POLICIES}/${prefix}` }, capabilities: ['read'], why: "compare the hub's policies" },
     ...platformRoleRules(hub, [...methods], 'read'),
-    ...[...appRoles, backupRole(hub), `${prefix}${RENEWER}`, name].flatMap((role): PolicyRule[] => [
+    ...[...appRoles, backupRole(hub), timerRoleName(hub, TIMER.renew), name].flatMap((role): PolicyRule[] => [
       mayRead(`${ROLES}/${role}`, 'compare its settings'),
       { path: { exact: `${ROLES}/${role}/secret-id` }, capabilities: ['list'], why },
       { path: { exact: `${ROLES}/${role}/secret-id/lookup` }, capabilities: ['update'], why },
@@ -82,7 +83,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     ]),
   ]
   const policy = policyText([`Watches the hub ${hub.name}.`], rules)
-  return { name, short: MONITOR, settings: { ...roleSettings('airflow', [name]) }, policy }
+  return { name, short: TIMER.monitor, settings: { ...roleSettings('airflow', [name]) }, policy }
 }
 
 /** Whoever can issue a role's credentials has its rights. So the timer can do that only where they expire. */

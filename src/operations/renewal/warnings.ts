@@ -2,12 +2,11 @@
  * Warns of what ends within two weeks, for `plan`, `up` and `verify`. It reads files alone: it needs no token, asks
  * Vault nothing, and never fails the command.
  */
-import { type HubAccess, shortRoleName } from '../../hub/index.ts'
+import { type HubAccess, shortRoleName, TIMER } from '../../hub/index.ts'
 import { SOON_MS } from '../credentials.ts'
 import { describeFailure } from '../failure.ts'
 import { type Observer, warn } from '../observer.ts'
 import { type OpenHub, shown } from '../open-hub.ts'
-import { RENEWER } from '../roles.ts'
 import { readRecord } from './record.ts'
 
 export async function warnOfEndings(
@@ -30,11 +29,11 @@ export async function warnOfEndings(
     const pipelines = access.roles
       .filter(({ purpose, login }) => login === undefined && ['ci', 'team-ci'].includes(purpose.kind))
       .map(shortRoleName)
-    for (const role of [...pipelines, RENEWER]) {
+    for (const role of [...pipelines, TIMER.renew]) {
       const { expiresAt, replaced } = readRecord(hub.run.credentials(hub.environment, role))
       check(`the secret-id of ${role}`, expiresAt, renew)
       // The timer takes its new one by itself.
-      if (role === RENEWER) continue
+      if (role === TIMER.renew) continue
       const hint = `bring the new one to the pipeline, then run \`plenum credentials retire ${role}\``
       for (const { expiresAt: end = 0 } of replaced) if (end > now) check(`the old secret-id of ${role}`, end, hint)
     }

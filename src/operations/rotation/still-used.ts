@@ -1,9 +1,9 @@
 /** Says why the old value cannot be retired yet. What is not known counts as a reason. */
-import { readAuditLogs } from '../../audit-log/index.ts'
+import { lossesOf, readAuditLogs } from '../../audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { type OpenRotation, Readers } from '../../rotation/index.ts'
 import { visible } from '../../sensitive/index.ts'
-import { findAuditLogs, lossesOf } from '../audit-logs.ts'
+import { findAuditLogs } from '../audit-logs.ts'
 import type { Session } from '../entries/find.ts'
 import type { RotateOptions } from './outcome.ts'
 
