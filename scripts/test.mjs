@@ -39,6 +39,7 @@ const NOT_TWICE = [
   'emergency',
   'monitor',
   'doctor',
+  'doctor-fix',
   'rotation',
   'server-kill',
   'services',

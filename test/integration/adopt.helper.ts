@@ -1,5 +1,6 @@
 /** Projects for `plenum adopt` in a temporary folder, which also has the user's configuration folder. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, vi } from 'vitest'
@@ -31,3 +32,31 @@ export function project(files?: Readonly<Record<string, string>>): string {
   }
   return folder
 }
+
+export function filesOf(folder: string): Record<string, string> {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+    (path) => !/^\.(?:plenum|git)\//.test(path) && statSync(join(folder, path)).isFile(),
+  )
+  return Object.fromEntries(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]))
+}
+
+export function commit(cwd: string): void {
+  const who = ['-c', 'user.name=test', '-c', 'user.email=test@example.com']
+  for (const words of ['init -q', 'add .', 'commit -qm first'])
+    execFileSync('git', [...who, ...words.split(' ')], { cwd })
+}
+
+export const IMAGE = 'image: apache/airflow:3.3.2'
+
+export const SMALL: Record<'.env' | 'compose.yaml' | 'dags/pit.py', string> = {
+  '.env': 'AIRFLOW_VAR_GATE_TOKEN=kanary-1\nPIT_TOKEN=kanary-2\n',
+  'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n    env_file: .env\n`,
+  'dags/pit.py':
+    'import os\nfrom airflow.decorators import task\n\n@task\ndef dig():\n    post(os.environ["PIT_TOKEN"], "kanary-3")  # kanary-4\n',
+}
+
+export const DIRTY: AdoptOptions = { ...YES, allowDirty: true }
+
+export const composeWith = (line: string): string => `${SMALL['compose.yaml']}    environment:\n      ${line}\n`
+
+export const EMPTY_KEY: string = composeWith("AIRFLOW__CORE__FERNET_KEY: ''")

@@ -1,5 +1,4 @@
-/** `plenum adopt` and `doctor --fix` on the example, and on small projects of other shapes. */
-import { execFileSync } from 'node:child_process'
+/** `plenum adopt` on the example, and on small projects of other shapes. */
 import {
   appendFileSync,
   chmodSync,
@@ -18,31 +17,9 @@ import { parse } from 'yaml'
 import { adopt } from '../../src/operations/adopt/adopt.ts'
 import { fixFindings } from '../../src/operations/adopt/fix.ts'
 import { undoAdoption } from '../../src/operations/adopt/undo.ts'
-import { examine } from '../../src/operations/doctor/examine.ts'
 import { describeFailure } from '../../src/operations/failure.ts'
 import { startTestServer } from '../../src/testing/index.ts'
-import { project, work, YES } from './adopt.helper.ts'
-
-function filesOf(folder: string): Record<string, string> {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
-    (path) => !/^\.(?:plenum|git)\//.test(path) && statSync(join(folder, path)).isFile(),
-  )
-  return Object.fromEntries(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]))
-}
-
-function commit(cwd: string): void {
-  const who = ['-c', 'user.name=test', '-c', 'user.email=test@example.com']
-  for (const words of ['init -q', 'add .', 'commit -qm first'])
-    execFileSync('git', [...who, ...words.split(' ')], { cwd })
-}
-
-const IMAGE = 'image: apache/airflow:3.3.2'
-const SMALL = {
-  '.env': 'AIRFLOW_VAR_GATE_TOKEN=kanary-1\nPIT_TOKEN=kanary-2\n',
-  'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n    env_file: .env\n`,
-  'dags/pit.py':
-    'import os\nfrom airflow.decorators import task\n\n@task\ndef dig():\n    post(os.environ["PIT_TOKEN"], "kanary-3")  # kanary-4\n',
-}
+import { commit, composeWith, DIRTY, EMPTY_KEY, filesOf, IMAGE, project, SMALL, work, YES } from './adopt.helper.ts'
 
 it('adopts the example without showing a value, changes nothing the second time, and undoes all', async () => {
   const folder = project()
@@ -158,6 +135,26 @@ it('wires airflow.cfg, and goes on without its database', async () => {
   )
 })
 
+it('edits the code of a repository that has DAGs alone, for the Airflow that its files show', async () => {
+  const code = 'from airflow import DAG\nfrom airflow.decorators import task\nfrom airflow.models import Variable\n'
+  const folder = project({
+    'dags/a.py': `${code}URL = Variable.get("url")\n@task\ndef tell():\n    post(URL)\n`,
+    'images/worker/Dockerfile': 'FROM apache/airflow:2.8.4\n',
+  })
+  const before = filesOf(folder)
+  const tell = vi.fn<typeof YES.observer.tell>()
+  const { remarks } = await adopt(folder, { ...YES, observer: { tell } })
+  const after = filesOf(folder)
+  expect(after['dags/a.py']).toContain('def tell():\n    URL = Variable.get("url")\n')
+  expect(parse(after['plenum.yaml'] ?? '')).toMatchObject({ airflow: { version: '2.8' } })
+  expect(remarks.map(({ text }) => text).join()).toContain('Airflow is not led to Vault')
+  expect(tell.mock.calls.filter((call) => JSON.stringify(call).includes('hub-empty-project'))).toHaveLength(1)
+  expect((await adopt(folder, YES)).status).toBe('unchanged')
+  await undoAdoption(folder, YES)
+  expect(filesOf(folder)).toEqual(before)
+  await expect(adopt(project({ 'notes.txt': '' }), YES)).rejects.toMatchObject({ code: 'doctor-no-airflow' })
+})
+
 it("wires a chart to one's own Vault, but not while that has another value", async () => {
   const server = await startTestServer()
   onTestFinished(() => server.close())
@@ -200,73 +197,6 @@ it('refuses a wrong address, changes that are not committed, and a Vault that on
   onTestFinished(() => void vi.stubEnv('VAULT_ADDR', undefined))
   await expect(adopt(folder, { ...YES, allowDirty: true })).rejects.toThrow('VAULT_ADDR is set')
 })
-
-const FAULTY = {
-  'compose.yaml': `x-common: &common
-  image: apache/airflow:2.11.2
-  environment: &env
-    AIRFLOW__CORE__FERNET_KEY: ''
-    AIRFLOW__WEBSERVER__SECRET_KEY: \${SESSION_KEY:-kanary-house-lamp}
-    AIRFLOW__WEBSERVER__EXPOSE_CONFIG: 'true'
-    AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: postgresql://airflow:airflow@db/airflow
-    AIRFLOW_VAR_ROW: \${AIRFLOW_VAR_ROW}
-services:
-  db:
-    image: postgres:16
-    environment: { POSTGRES_PASSWORD: airflow }
-    ports:
-      - "5432:5432"
-  web: *common
-  scheduler:
-    <<: *common
-    environment:
-      TZ: UTC
-`,
-  'dags/a.py':
-    'from airflow.decorators import dag, task\nfrom airflow.models import Variable\nURL = Variable.get("pit_webhook")\n@task\ndef tell():\n    post(URL)\n',
-}
-
-it.each([
-  [8, FAULTY],
-  [
-    3,
-    {
-      'requirements.txt': 'apache-airflow==2.11.2',
-      'airflow.cfg':
-        "[secrets]\nbackend = airflow.contrib.secrets.hashicorp_vault.VaultBackend\nbackend_kwargs = {\n  'url': 'https://vault.example.com', 'token_path': '/kanary', 'config_path': None,\n}\n",
-    },
-  ],
-])('doctor --fix mends %i kinds of findings', async (kinds, files) => {
-  const folder = project(files)
-  const codes = async (): Promise<Set<string>> => new Set((await examine({ folder })).findings.map(({ code }) => code))
-  expect((await codes()).size).toBeGreaterThanOrEqual(kinds)
-  await expect(fixFindings(folder, YES)).rejects.toMatchObject({ code: 'adopt-tree-dirty' })
-  commit(folder)
-  expect(JSON.stringify(await fixFindings(folder, YES))).not.toContain('kanary')
-  expect([...(await codes())]).toEqual([])
-  expect((await fixFindings(folder, YES)).status).toBe('unchanged')
-})
-
-it('keeps a key in a .env for its owner alone, and in none that git tracks', async () => {
-  const [fresh, tracked] = [project(FAULTY), project({ ...FAULTY, '.env': 'TZ=UTC\n' })]
-  for (const folder of [fresh, tracked]) {
-    commit(folder)
-    await fixFindings(folder, YES)
-  }
-  expect(filesOf(fresh)['.env']).toMatch(/^SESSION_KEY=kanary-house-lamp\nAIRFLOW__CORE__FERNET_KEY=[\w-]{43}=\n$/)
-  expect(statSync(join(fresh, '.env')).mode & 0o777).toBe(0o600)
-  expect(filesOf(tracked)['.env']).toBe('TZ=UTC\n')
-})
-
-const DIRTY = { ...YES, allowDirty: true }
-const KEY = `${'kanary7'.repeat(6)}A=`
-const composeWith = (line: string): string => `${SMALL['compose.yaml']}    environment:\n      ${line}\n`
-const EMPTY_KEY = composeWith("AIRFLOW__CORE__FERNET_KEY: ''")
-const MISSPELT = 'AIRFLOW__SECRETS__BACKENDS=airflow.providers.hashicorp.secrets.vault.VaultBackend\n'
-const KWARGS = `AIRFLOW__SECRETS__BACKEND_KWARGS='{"url": "https://vault.example.com", "token_path": "/kanary"}'\n`
-const HUB =
-  'version: 1\nhub: own\nairflow: { version: "3.3", provider: "4.8" }\nprojects:\n  sea: {}\n  pit:\n    owner: pit\n'
-const NEEDS_GLAZE = 'from airflow import DAG\nwith DAG("a"):\n    PostgresHook("glaze")\n'
 
 it('shows no number, key of a dict or string inside an f-string', async () => {
   const code = SMALL['dags/pit.py'].replace('"kanary-3"', '90417, 0x90417, 1.90417, {"kanary": f"{sign("kanary")}"}')
@@ -321,19 +251,6 @@ it('takes --wired only once there is a hub, and leaves the settings then', async
   expect(filesOf(folder)['.env']).not.toContain('kanary')
 })
 
-it('doctor --fix moves no read that a comment silences', async () => {
-  const silenced = 'ROW = Variable.get("row")  # plenum: ignore dag-reads-variable-at-parse-time -- meant\n'
-  const code = FAULTY['dags/a.py'].replace('@task', `${silenced}@task`).replace('(URL)', '(URL, ROW)')
-  const folder = project({ 'dags/a.py': code })
-  await fixFindings(folder, DIRTY)
-  expect(filesOf(folder)['dags/a.py']).toContain(`import Variable\n${silenced}@task`)
-})
-
-it('doctor --fix edits no file that is excluded', async () => {
-  const folder = project({ 'dags/a.py': FAULTY['dags/a.py'], 'dags/b.py': FAULTY['dags/a.py'] })
-  expect((await fixFindings(folder, { ...DIRTY, exclude: ['a.py'] })).files).toMatchObject([{ path: 'dags/b.py' }])
-})
-
 it('leaves the reads, values and dev servers that comments accept, and moves the rest', async () => {
   const accept = (code: string): string => `# plenum: ignore ${code} -- meant\n`
   const kept = {
@@ -379,75 +296,4 @@ it('runs nothing of the project without a yes', async () => {
   expect(existsSync(ran)).toBe(false)
   await adopt(folder, { ...YES, skip: ['proof'] })
   expect(existsSync(ran)).toBe(true)
-})
-
-it('doctor --fix rewrites no file that git could not bring back', async () => {
-  const folder = project({ ...FAULTY, '.gitignore': 'dags\n' })
-  commit(folder)
-  await expect(fixFindings(folder, YES)).rejects.toThrow('git could not bring back dags/a.py')
-})
-
-it.each<[string, string, Record<string, string>]>([
-  ['.env', 'SECRETS__BACKEND=airflow', { '.env': MISSPELT + KWARGS }],
-  ['airflow.cfg', '\nbackend = own.Backend\n', { 'airflow.cfg': '[secrets]\nbackends = own.Backend\n' }],
-  ['.env', "TIDE_PASSWORD='kanary$word'\n", { '.env': 'TIDE_PASSWORD=kanary$word\n' }],
-  ['.env', "PIT_PASSWORD='kanary$word'\n", { '.env': 'PIT_PASSWORD="kanary$word"\n' }],
-  [
-    'compose.yaml',
-    ':kanary$$word@',
-    { 'compose.yaml': composeWith('AIRFLOW_CONN_TIDE: postgres://u:kanary$word@db/t') },
-  ],
-  [
-    'plenum.yaml',
-    'owner: pit\n    connections:\n      glaze:\n        external: true',
-    { 'plenum.yaml': HUB, 'dags/pit/a.py': NEEDS_GLAZE },
-  ],
-])('doctor --fix gives %s the text %j', async (path, text, files) => {
-  const folder = project({ 'compose.yaml': SMALL['compose.yaml'], ...files })
-  expect(JSON.stringify(await fixFindings(folder, DIRTY))).not.toContain('kanary')
-  expect(filesOf(folder)[path]).toContain(text)
-  expect((await fixFindings(folder, DIRTY)).status).toBe('unchanged')
-})
-
-it.each<[string, Record<string, string>]>([
-  ['may not start', { '.env': MISSPELT + KWARGS.replace('"token_path": "/kanary"', '"auth_type": "approle"') }],
-  ['may not start', { '.env': MISSPELT }],
-  [
-    'would overrule',
-    { 'values.yaml': 'extraEnv: |\n  - { name: AIRFLOW__CORE__HIDE_SENSITIVE_VAR_CONN_FIELDS, value: "False" }\n' },
-  ],
-  ['already', { '.env': `${MISSPELT}AIRFLOW__SECRETS__BACKEND=own.Backend\n` }],
-  ['meant as a variable', { '.env': 'AIRFLOW_CONN_TIDE=postgres://u:$kanary@db/t\n' }],
-  [
-    'set up with',
-    {
-      '.env': 'DB_PASSWORD=pa$kanary\n',
-      'compose.yaml': `${SMALL['compose.yaml']}  db: { image: "postgres:16", env_file: .env }\n`,
-    },
-  ],
-  ['which project', { 'plenum.yaml': HUB, 'dags/a.py': NEEDS_GLAZE }],
-  [
-    'not be valid',
-    { 'plenum.yaml': `${HUB}    connections: { Glaze: { conn_type: http } }\n`, 'dags/pit.py': NEEDS_GLAZE },
-  ],
-  ['nothing shows that', { 'prod/airflow.cfg': `[core]\nfernet_key = ${KEY}\n` }],
-  [
-    'has another',
-    {
-      'airflow.cfg': `[core]\nfernet_key = ${KEY}\n`,
-      'compose.yaml': composeWith(`AIRFLOW__CORE__FERNET_KEY: \${AIRFLOW__CORE__FERNET_KEY:-${KEY.toUpperCase()}}`),
-    },
-  ],
-  [
-    'find no connection',
-    {
-      'compose.yaml': EMPTY_KEY.replace(IMAGE, 'build: .'),
-      'requirements.txt': 'apache-airflow==2.11.2\ncryptography\n',
-    },
-  ],
-])('doctor --fix leaves a working Airflow alone, and says "%s"', async (why, files) => {
-  const show = vi.fn<typeof YES.show>()
-  const { status } = await fixFindings(project({ 'compose.yaml': SMALL['compose.yaml'], ...files }), { ...DIRTY, show })
-  expect([status, JSON.stringify(show.mock.calls)]).toEqual(['unchanged', expect.stringContaining(why)])
-  expect(JSON.stringify(show.mock.calls)).not.toContain('kanary')
 })

@@ -54,7 +54,7 @@ const NO_EDITS: CodeEdits = { files: [], made: [], left: [], needs: [] }
 
 export async function planAdoption(path: string, options: PlanOptions): Promise<Planned> {
   const { skip = [], environment } = options
-  const { findings, silenced } = await examine({ folder: path })
+  const { findings, silenced, airflow: seenVersion } = await examine({ folder: path })
   const project = new Project(path, environment)
   const { draft } = project
   if (options.wired === true && !existsSync(project.at(HUB_FILE)))
@@ -65,9 +65,13 @@ export async function planAdoption(path: string, options: PlanOptions): Promise<
   const accepted = acceptedEntries(silenced, project.settings)
   for (const { where, pattern } of accepted)
     draft.remarks.push({ where, text: `${pattern} stays: a comment accepts it` })
-  const chosen = { ...options, except: [...(options.except ?? []), ...accepted.map(({ pattern }) => pattern)] }
+  const chosen = {
+    ...options,
+    seenVersion,
+    except: [...(options.except ?? []), ...accepted.map(({ pattern }) => pattern)],
+  }
   const first = await readSources(path, chosen, [])
-  const early = first.hub.declaring(first.selection.entries).hub
+  const early = first.hub.declaring(first.selection.entries, 'trial').hub
   requireOwnVault(early)
   const readers = findReaders(first, { environment })
   const services = project.compose === undefined ? [] : airflowServices(new SharedYaml(draft.read(project.compose)))
@@ -139,7 +143,11 @@ export async function planAdoption(path: string, options: PlanOptions): Promise<
   }
 }
 
-async function readSources(path: string, options: PlanOptions, without: readonly string[]): Promise<OpenedImport> {
+async function readSources(
+  path: string,
+  options: PlanOptions & Pick<ImportOptions, 'seenVersion'>,
+  without: readonly string[],
+): Promise<OpenedImport> {
   const { except = [], skip = [], observer, signal } = options
   const dags = join(path, 'dags')
   const asked: ImportOptions = {
@@ -147,6 +155,8 @@ async function readSources(path: string, options: PlanOptions, without: readonly
     ...(existsSync(dags) ? { dags } : {}),
     hub: path,
     except: [...except, ...without.map((name) => `name:${name}`)],
+    // A repository for Composer or MWAA has DAGs alone.
+    mayBeEmpty: true,
     holding: HOLDING,
     names: 'secrets',
     spelling: 'lower',

@@ -21,8 +21,8 @@ export interface ImportHub {
   readonly current: OpenHub | undefined
   /** What had to be guessed for a new plenum.yaml. */
   readonly doubts: ChosenVersions['doubts']
-  /** Declares these entries: returns the files that change by it, and the hub that they describe then. */
-  declaring(additions: readonly DeclaredAddition[]): Declared
+  /** Declares these entries: returns the files that change by it, and the hub that they describe then. A trial gives no warning. */
+  declaring(additions: readonly DeclaredAddition[], how?: 'trial'): Declared
 }
 
 export interface Declared {
@@ -62,7 +62,7 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
     text,
     current,
     doubts: text === undefined ? doubts : [],
-    declaring(additions) {
+    declaring(additions, how) {
       if (current !== undefined)
         for (const one of additions) requireNotLeftOut(current, one, ', or add --except with its id')
       const entries = additions.filter(({ kind, id }) => !overridden.has(`${kind}:${id}`))
@@ -79,7 +79,7 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
         if (after !== undefined) changed.push({ file, before, text: after.text })
       }
       // Warnings about an existing text were already given when it was opened above.
-      const quiet = text === undefined ? observer : silent
+      const quiet = text === undefined && how !== 'trial' ? observer : silent
       return { text: declared.text, changed, hub: openHubText(found, declared, options, quiet, 'unchecked') }
     },
   }
@@ -97,10 +97,16 @@ function locate({ hub }: ImportOptions): FoundHub {
   }
 }
 
-function versionsOf({ airflowVersion, provider }: ImportOptions, said: readonly SaidVersion[]): ChosenVersions {
+function versionsOf(
+  { airflowVersion, provider, seenVersion }: ImportOptions,
+  said: readonly SaidVersion[],
+): ChosenVersions {
+  const isSaid = said.some(({ of, versions }) => of === 'airflow' && versions.length > 0)
+  const seen: SaidVersion[] =
+    isSaid || seenVersion === undefined ? [] : [{ of: 'airflow', versions: [seenVersion], where: 'the project' }]
   try {
     if (provider !== undefined) providerOf(provider)
-    return chooseVersions(said, { airflow: airflowVersion, provider })
+    return chooseVersions([...said, ...seen], { airflow: airflowVersion, provider })
   } catch (cause) {
     if (!(cause instanceof AirflowVersionError)) throw cause
     throw new CommandError('call-wrong', cause.message, { status: 2, cause })

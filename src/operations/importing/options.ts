@@ -33,6 +33,8 @@ export interface ImportOptions extends HubOptions {
   readonly out?: string
   readonly name?: string
   readonly airflowVersion?: string
+  /** The version of Airflow that other files of the project show. It counts where no source shows one. */
+  readonly seenVersion?: string | undefined
   readonly provider?: string
   readonly port?: number
   readonly all?: boolean
@@ -45,6 +47,9 @@ export interface ImportOptions extends HubOptions {
   readonly writeDsn?: string
   /** Is asked with the name of a `_cmd` setting before its command runs. Default: it runs. */
   readonly mayRun?: (setting: string) => Promise<boolean>
+  // folder
+  /** A folder without any source gives no entries. Default: it is an error. */
+  readonly mayBeEmpty?: boolean
   // airflow-export, folder
   readonly what?: 'connections' | 'variables'
   // vault

@@ -98,7 +98,7 @@ export async function readLocalSources(
   }
   const read = [...(rows === undefined ? [] : [rows.reading]), ...reread(new Map())]
   const readings = missing.besides(read)
-  if (readings.length > 0) {
+  if (readings.length > 0 || options.mayBeEmpty === true) {
     const files = texts.flatMap((text) => text.files)
     // Files that a compose file names, such as an env file, have been read already.
     const passedOver = found.passedOver.filter(({ file }) => !opened.has(resolve(file)))
