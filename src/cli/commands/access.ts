@@ -5,12 +5,12 @@ import { RIGHTS } from '../../access/rights.ts'
 import { requireRecentReview, reviewAccess, type ReviewOptions } from '../../operations/access/review.ts'
 import { showAccess } from '../../operations/access/show.ts'
 import { openHub, shown } from '../../operations/open-hub.ts'
-import { table } from '../entries/words.ts'
 import type { GlobalOptions } from '../globals.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { interruptible } from '../interrupt.ts'
 import { type ScheduleOptions, writeSchedule } from '../schedule.ts'
 import type { Screen } from '../screen.ts'
+import { table } from '../table.ts'
 
 type ReviewFlags = ScheduleOptions & Omit<ReviewOptions, 'observer' | 'signal'> & { readonly check?: boolean }
 

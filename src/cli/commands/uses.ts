@@ -2,9 +2,9 @@
 import type { Needed } from '../../operations/uses/join.ts'
 import { listUses, type UsesOptions } from '../../operations/uses/list.ts'
 import { visible } from '../../sensitive/index.ts'
-import { table } from '../entries/words.ts'
 import { interruptible } from '../interrupt.ts'
 import type { Screen } from '../screen.ts'
+import { table } from '../table.ts'
 
 const STORES = { hub: 'plenum.yaml', vault: 'Vault', environment: 'environment', database: 'database' }
 

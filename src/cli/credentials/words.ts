@@ -3,8 +3,9 @@ import { shown } from '../../operations/open-hub.ts'
 import type { ListedCredential } from '../../operations/renewal/inventory.ts'
 import type { RenewedCredentials } from '../../operations/renewal/renew.ts'
 import { visible } from '../../sensitive/index.ts'
-import { ageOf, table } from '../entries/words.ts'
+import { ageOf } from '../entries/words.ts'
 import type { Screen } from '../screen.ts'
+import { table } from '../table.ts'
 
 export const isoOf = (time: number | undefined): string | null =>
   time === undefined ? null : new Date(time).toISOString()

@@ -2,6 +2,7 @@
 import type { EntryReview, EntrySummary, EntryVersion, ExplainedLookUp, ShownEntry } from '../../operations/index.ts'
 import type { Paint } from '../../plan/index.ts'
 import { visible } from '../../sensitive/index.ts'
+import { table } from '../table.ts'
 
 export function listText(entries: readonly EntrySummary[], now: number, paint: Paint): string {
   const [head = '', ...rows] = table([
@@ -91,21 +92,4 @@ export function ageOf(time: string | null, now: number): string {
   const seconds = Math.max(0, now - Date.parse(time)) / 1000
   const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? ['s', 1]
   return `${Math.floor(seconds / size)} ${unit}`
-}
-
-/** A longer cell shifts its own row, and not all of them. */
-const WIDEST = 48
-
-export function table(rows: readonly (readonly string[])[]): string[] {
-  const cells = rows.map((row) => row.map(visible))
-  const widths: number[] = []
-  for (const row of cells)
-    for (const [column, { length }] of row.entries())
-      if (length <= WIDEST) widths[column] = Math.max(widths[column] ?? 0, length)
-  return cells.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  )
 }

@@ -4,7 +4,7 @@ import type { PromotionStep } from '../../operations/environments/plan-entry.ts'
 import type { PromotionPlan } from '../../operations/environments/promote.ts'
 import { changeRow, type Paint, renderRows, type Row } from '../../plan/index.ts'
 import { visible } from '../../sensitive/index.ts'
-import { table } from '../entries/words.ts'
+import { table } from '../table.ts'
 
 const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['tone'], counted: string])[] = [
   ['update', '~', 'warn', 'to change'],

@@ -3,7 +3,7 @@ import type { RotationRule } from '../../hub/index.ts'
 import { titleOf } from '../../operations/entries/entry.ts'
 import type { Rotated, Rotation } from '../../operations/rotation/outcome.ts'
 import { visible } from '../../sensitive/index.ts'
-import { table } from '../entries/words.ts'
+import { table } from '../table.ts'
 
 export function listText(rotations: readonly Rotation[]): string {
   const rows = rotations.map(({ id, project, by, rotatedAt, dueAt, isDue, stage }) => [
