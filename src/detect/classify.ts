@@ -79,6 +79,8 @@ function classifyText(name: string, value: string): Classification {
   const plain = certain ?? (meaning?.outweighs === undefined ? likelySetting(value) : undefined)
   if (plain !== undefined) return { kind: 'configuration', because: plain }
   if (meaning?.kind === 'secret') return { kind: 'secret', because: meaning.because }
+  if (meaning?.isFolder === true && /^(?:~|\.{1,2})?\//.test(value))
+    return { kind: 'configuration', because: 'the value is a path' }
   if (meaning?.isIdentifier !== true && looksRandom(value))
     return { kind: 'secret', because: 'the value is long and looks random' }
   if (meaning !== undefined) return { kind: 'configuration', because: meaning.because }

@@ -15,6 +15,8 @@ interface NameMeaning {
   readonly outweighs?: 'all' | 'likely' | undefined
   /** Whether values of this name look random without being secret: `GIT_COMMIT`. */
   readonly isIdentifier?: boolean
+  /** Whether the name is that of a folder, whose path may have a random id in it: `CACHE_DIR`. */
+  readonly isFolder?: boolean
 }
 
 /** Names with a fixed meaning, which the tables of words below would judge wrongly. */
@@ -70,6 +72,9 @@ const IDENTIFIERS = words(
   'user username login id ids uid uuid guid commit sha sha1 sha256 sha512 md5 digest checksum etag revision fingerprint',
 )
 
+/** `path` and `file` are missing, because a URL's path may hold a token, and `KEY_FILE` the key itself. */
+const FOLDERS = words('dir directory folder home')
+
 const CONFIGURATION_WORDS = words(
   'host hosts hostname port ports url uri urls endpoint server servers broker brokers bootstrap domain region zone tz',
   'timezone env environment stage mode level loglevel debug verbose path dir directory file folder home root bucket',
@@ -94,7 +99,7 @@ export function nameMeaning(name: string): NameMeaning | undefined {
   const last = parts.at(-1) ?? ''
   const isIdentifier = IDENTIFIERS.has(last)
   if (!isIdentifier && !CONFIGURATION_WORDS.has(last)) return undefined
-  return { kind: 'configuration', because: 'the name is one of a setting', isIdentifier }
+  return { kind: 'configuration', because: 'the name is one of a setting', isIdentifier, isFolder: FOLDERS.has(last) }
 }
 
 function namesSecret(parts: readonly string[]): boolean {
