@@ -3,7 +3,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { keepHeapModest } from '../dist/cli/heap.js'
+import { keepHeapModest } from '../dist/terminal/heap.js'
 import { startServer } from '../dist/server/index.js'
 
 keepHeapModest()

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import pg from 'pg'
 import { Fernet } from '../dist/airflow/index.js'
-import { sensitive } from '../dist/sensitive/index.js'
+import { sensitive } from '../dist/base/sensitive/index.js'
 import { freePort } from './servers.mjs'
 
 const UNPRIVILEGED = 65_534

@@ -7,7 +7,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import sqlite from 'node-sqlite3-wasm'
 import { Fernet } from '../dist/airflow/index.js'
-import { sensitive } from '../dist/sensitive/index.js'
+import { sensitive } from '../dist/base/sensitive/index.js'
 import { root } from './setup.mjs'
 
 const folder = join(root, 'examples/before-plenum/airflow')

@@ -102,8 +102,8 @@ export function build() {
   run(process.execPath, [join(root, 'scripts/build-command.mjs'), fresh])
   // The grammar's package has native code and an install script, so users only get these two files of it.
   const grammar = join(root, 'node_modules/tree-sitter-python')
-  copyFileSync(join(grammar, 'tree-sitter-python.wasm'), join(fresh, 'dags/tree-sitter-python.wasm'))
-  copyFileSync(join(grammar, 'LICENSE'), join(fresh, 'dags/tree-sitter-python.LICENSE'))
+  copyFileSync(join(grammar, 'tree-sitter-python.wasm'), join(fresh, 'sources/dags/tree-sitter-python.wasm'))
+  copyFileSync(join(grammar, 'LICENSE'), join(fresh, 'sources/dags/tree-sitter-python.LICENSE'))
   rmSync(join(root, 'dist'), { recursive: true, force: true })
   renameSync(fresh, join(root, 'dist'))
   mkdirSync(cache, { recursive: true })

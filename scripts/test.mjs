@@ -9,7 +9,7 @@
  */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { basename, join, relative } from 'node:path'
 import { findChromium, NO_CHROMIUM } from './chromium.mjs'
 import { installOpenBao, makePythonEnvironments } from './python.mjs'
 import { build, cache, checkNode, installDependencies, root, run } from './setup.mjs'
@@ -69,7 +69,7 @@ const NOT_TWICE = [
   'hints',
   'import-canary',
   'import-spellings',
-  'looks',
+  'read-only',
   'sync',
   'sync-calls',
   'sync-gone',
@@ -90,7 +90,7 @@ checkNode()
 installDependencies()
 build()
 
-await check('types', 'tsc', ['typescript/bin/tsc', '-p', 'tsconfig.json', '--noEmit'])
+await check('types', 'tsc', ['typescript/bin/tsc', '-p', 'tsconfig.build.json', '--noEmit'])
 await check('types', 'tsc, web page', ['typescript/bin/tsc', '-p', 'web'])
 await check('lint', 'oxlint', ['oxlint/bin/oxlint', '--type-aware', '--deny-warnings'])
 await check('format', 'biome', ['@biomejs/biome/bin/biome', 'format', '.'])
@@ -243,7 +243,7 @@ async function supportedNode() {
   const version = run(binary, ['--version']).stdout.trim()
   process.stdout.write(`the suites again on Node ${version}\n`)
   await suite(`node`, binary, 'unit')
-  const known = readdirSync(join(root, 'test/integration'))
+  const known = readdirSync(join(root, 'test'), { recursive: true }).map((file) => basename(file))
   const gone = NOT_TWICE.filter((name) => !known.includes(`${name}.test.ts`))
   if (gone.length > 0) throw new Error(`scripts/test.mjs names tests that are not there: ${gone.join(', ')}`)
   await suite(`node`, binary, 'integration', NOT_TWICE)

@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Pool } from 'undici'
 
-const script = join(import.meta.dirname, '../test/integration/server-process.mjs')
+const script = join(import.meta.dirname, '../test/server/server-process.mjs')
 
 /** The test ended the process before it answered. */
 export class Gone extends Error {}

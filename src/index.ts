@@ -1,5 +1,5 @@
 /**
- * Plenum as a library: the operations of the command line as functions that need no terminal (`operations/index.ts`),
+ * Plenum as a library: the operations of the command line as functions that need no terminal (`features/index.ts`),
  * and the parts that these are made of.
  *
  * ```ts
@@ -24,8 +24,8 @@ export {
   type ChangeResult,
   readActual,
   type ReadActualOptions,
-} from './apply/index.ts'
-export { explain, type Finding } from './findings/index.ts'
+} from './core/apply/index.ts'
+export { explain, type Finding } from './base/findings/index.ts'
 export {
   accessOf,
   type EnvSource,
@@ -42,7 +42,7 @@ export {
   type ResolvedEntry,
   resolveEntries,
 } from './hub/index.ts'
-export * from './operations/index.ts'
+export * from './features/index.ts'
 export {
   desiredState,
   makePlan,
@@ -51,6 +51,6 @@ export {
   type PlanOptions,
   renderPlan,
   shadowsOf,
-} from './plan/index.ts'
-export { fingerprintKey, Sensitive, sensitive } from './sensitive/index.ts'
-export { verifyDocument, verifyHub, type VerifyOptions, type VerifyReport } from './verify/index.ts'
+} from './core/plan/index.ts'
+export { fingerprintKey, Sensitive, sensitive } from './base/sensitive/index.ts'
+export { verifyDocument, verifyHub, type VerifyOptions, type VerifyReport } from './core/verify/index.ts'

@@ -1,426 +1,308 @@
 /**
- * Checks which folder of src may import what. The table here is the one of ARCHITECTURE.md, as data: an import that it
- * does not allow fails, an entry that no import uses fails, and a folder without a row fails.
+ * Enforces the import rules of ARCHITECTURE.md. An import that the table does not allow fails, and so does an entry
+ * of the table that no import uses.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
-interface Row {
-  /** Other folders of src. A folder may always import itself. */
-  readonly folders: readonly string[]
-  /** Built-in modules (`node:fs`) and packages. */
-  readonly modules: readonly string[]
+/** The folders of src, bottom first. A folder imports only from itself and from the rows before it. */
+const LAYERS = [
+  ['base'],
+  ['airflow', 'vault', 'server'],
+  ['hub'],
+  ['sources'],
+  ['core'],
+  ['terminal', 'testing'],
+  ['features'],
+  ['cli'],
+]
+
+/**
+ * What each part may import besides itself and what `defaultsOf` gives it: other parts, built-in modules and packages.
+ * A feature needs a row only to import another feature or a package, or if it has a `model` folder.
+ */
+const TABLE = parseTable({
+  'base/concurrency': '',
+  'base/encryption': 'base/sensitive base/text age-encryption openpgp',
+  'base/findings': '',
+  'base/json': '',
+  'base/sensitive': 'base/json node:crypto',
+  'base/system':
+    'base/findings node:crypto node:fs node:fs/promises node:net node:path @peculiar/x509 reflect-metadata',
+  'base/text': 'node:fs',
+  airflow: 'node:crypto',
+  'airflow/db': 'node:child_process node:crypto node:fs node:os node:path node:tls mysql2 node-sqlite3-wasm pg',
+  'airflow/detect': 'airflow',
+  vault: 'node:events node:fs/promises node:path node:timers/promises undici',
+  server: 'server/*',
+  'server/audit':
+    'node:child_process node:crypto node:dgram node:fs node:fs/promises node:net node:path node:timers/promises quick-lru',
+  'server/auth': 'server/token node:crypto lru-cache',
+  // lru-cache can limit a cache by the size of its entries. quick-lru only counts them, and is cheaper where most
+  // entries are used once, such as encrypted names.
+  'server/barrier': 'node:crypto lru-cache quick-lru',
+  'server/config': 'server/hcl server/http server/logical node:net',
+  'server/core': 'server/* node:crypto node:os node:path',
+  'server/engines': 'lru-cache quick-lru',
+  'server/engines/system': 'server/policy',
+  'server/hcl': '',
+  'server/http':
+    'server/core server/logical node:buffer node:fs node:http node:http2 node:https node:net node:stream node:tls',
+  'server/identity': 'node:crypto lru-cache',
+  'server/logical': 'node:net',
+  'server/policy': 'server/hcl lru-cache',
+  'server/quota': 'lru-cache',
+  'server/seal': 'server/barrier node:crypto node:fs node:path openpgp shamir-secret-sharing',
+  'server/snapshot': 'server/storage node:crypto node:stream node:stream/promises node:zlib',
+  'server/storage': 'node:crypto node:fs node:path node:timers/promises node:zlib lmdb',
+  'server/token': 'node:crypto lru-cache',
+  hub: 'airflow airflow/detect node:path yaml zod',
+  'sources/clean-up': 'airflow airflow/db hub sources/dags sources/read vault yaml',
+  'sources/dags':
+    'airflow/detect node:events node:fs node:module node:os node:path node:worker_threads lru-cache web-tree-sitter yaml',
+  'sources/read': 'airflow airflow/detect hub sources/dags sources/read/airflow-db sources/read/vault node:path yaml',
+  'sources/read/airflow-db': 'airflow airflow/db sources/read',
+  'sources/read/vault': 'airflow hub sources/read vault',
+  'core/access': 'server/policy',
+  'core/apply': 'core/plan hub vault',
+  'core/audit-log': 'core/cluster core/runtime node:crypto node:fs node:fs/promises node:path node:zlib',
+  'core/backups': 'hub vault zod',
+  'core/cluster': 'core/runtime server/hcl node:fs node:net node:path node:tls yaml zod',
+  'core/credentials':
+    'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:path zod',
+  'core/entries':
+    'airflow airflow/detect base/system core/apply core/reconcile core/runtime hub sources/clean-up vault node:child_process node:crypto node:fs node:path',
+  'core/plan': 'airflow hub',
+  'core/reconcile':
+    'core/apply core/credentials core/plan core/runtime core/verify hub vault node:child_process node:crypto node:fs',
+  'core/runtime':
+    'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads',
+  'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
+  'core/verify': 'airflow hub vault',
+  testing:
+    'airflow core/apply core/plan core/verify hub server server/logical vault node:crypto node:fs node:path node:url',
+  'features/access/model': 'core/access core/audit-log server/policy',
+  'features/adopt': 'features/cluster features/doctor features/import features/uses',
+  'features/adopt/model':
+    'airflow airflow/detect core/runtime features/doctor hub sources/clean-up sources/dags sources/read node:path diff yaml',
+  'features/agent/model': 'core/audit-log core/credentials vault node:crypto',
+  'features/backup': 'features/cluster features/promote',
+  'features/backup/cli': 'features/cluster/cli',
+  'features/backup/model': 'core/backups vault node:crypto node:timers/promises node:zlib aws4fetch zod',
+  'features/ci/model': 'core/plan hub yaml',
+  'features/cluster': 'features/credentials features/people',
+  'features/cluster/cli': 'features/credentials/cli',
+  'features/cluster/model': 'core/cluster server/hcl server/logical',
+  'features/doctor/cli': 'features/adopt features/adopt/cli',
+  'features/doctor/model': 'airflow airflow/db airflow/detect sources/dags sources/read node:path zod',
+  'features/import': 'features/doctor',
+  'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
+  'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
+  'features/revoke': 'features/rotate',
+  'features/rotate/model': 'airflow/db core/audit-log node:child_process node:crypto zod',
+  'features/sync': 'features/import',
+  'features/sync/model': 'airflow airflow/db hub sources/read sources/read/airflow-db vault node:crypto',
+  'features/uses': 'features/doctor',
+  // The build of the web UI fails if the code that it takes from these parts needs Node.
+  web: 'airflow core/access core/apply hub server/policy preact',
+})
+
+const BASE = ['base/concurrency', 'base/encryption', 'base/findings', 'base/json', 'base/sensitive', 'base/text']
+const BELOW_TERMINAL = ['base*', 'airflow*', 'vault', 'server*', 'hub', 'sources*', 'core*']
+
+/** What a part may import without an entry in the table. A trailing `*` matches any rest. */
+function defaultsOf(part) {
+  const [top, name, kind] = part.split('/')
+  if (part === '' || part === 'features') return ['*']
+  if (top === 'base') return []
+  if (top === 'cli') return [...BELOW_TERMINAL, 'terminal', 'features/*', 'node:*', 'commander', '@bomb.sh/tab']
+  if (top === 'terminal') return [...BELOW_TERMINAL, 'node:*', ...TERMINAL_PACKAGES]
+  if (top === 'server') return [...BASE, ...(STANDALONE.has(name) ? [] : ['server/logical', 'server/storage'])]
+  if (top !== 'features' || kind === 'model') return BASE
+  const operation = [...BELOW_TERMINAL, 'node:*', 'zod', `features/${name}`, `features/${name}/model`]
+  return kind === 'cli' ? [...operation, 'terminal', 'pino', ...TERMINAL_PACKAGES] : operation
 }
 
-/** Folders that most of the server may import. They are not reported where a row does not use them. */
-const CONTRACTS = ['server/json', 'server/logical', 'server/storage', 'concurrency']
+const TERMINAL_PACKAGES = ['commander', '@clack/prompts', 'picocolors']
+/** Parts of the server that are below, or in front of, its shared contracts. */
+const STANDALONE = new Set(['config', 'hcl', 'http', 'logical', 'snapshot', 'storage'])
 
-/** A file belongs to the row with the longest folder that matches its path. */
-const TABLE: Readonly<Record<string, Row>> = {
-  sensitive: { folders: ['server/json'], modules: ['node:crypto'] },
-  concurrency: { folders: [], modules: [] },
-  findings: { folders: [], modules: [] },
-  text: { folders: [], modules: ['node:fs'] },
-  airflow: { folders: ['sensitive'], modules: ['node:crypto'] },
-  'airflow-db': {
-    folders: ['findings', 'sensitive', 'text'],
-    modules: [
-      'pg',
-      'mysql2',
-      'node-sqlite3-wasm',
-      'node:fs',
-      'node:os',
-      'node:path',
-      'node:crypto',
-      'node:tls',
-      'node:child_process',
-    ],
-  },
-  access: { folders: ['audit-log', 'server/policy', 'sensitive'], modules: [] },
-  'audit-log': { folders: [], modules: ['node:crypto', 'node:fs', 'node:fs/promises', 'node:path', 'node:zlib'] },
-  agent: { folders: ['audit-log', 'vault', 'sensitive', 'concurrency'], modules: ['zod', 'node:crypto'] },
-  rotation: {
-    folders: ['airflow-db', 'audit-log', 'sensitive'],
-    modules: ['zod', 'node:child_process', 'node:crypto'],
-  },
-  monitoring: { folders: ['audit-log', 'hub', 'verify'], modules: ['yaml', 'node:crypto'] },
-  schedule: { folders: ['airflow'], modules: ['yaml'] },
-  detect: { folders: ['airflow', 'sensitive', 'text'], modules: [] },
-  adopt: {
-    folders: ['airflow', 'clean-up', 'dags', 'detect', 'doctor', 'findings', 'hub', 'importers', 'sensitive'],
-    modules: ['diff', 'yaml', 'node:path'],
-  },
-  doctor: {
-    folders: ['airflow', 'airflow-db', 'dags', 'detect', 'findings', 'importers'],
-    modules: ['zod', 'node:path'],
-  },
-  dags: {
-    folders: ['detect'],
-    modules: [
-      'web-tree-sitter',
-      'yaml',
-      'lru-cache',
-      'node:fs',
-      'node:module',
-      'node:path',
-      'node:events',
-      'node:os',
-      'node:worker_threads',
-    ],
-  },
-  vault: {
-    folders: ['sensitive', 'concurrency', 'text'],
-    modules: ['undici', 'node:events', 'node:fs/promises', 'node:path', 'node:timers/promises'],
-  },
-  hub: { folders: ['airflow', 'detect', 'findings', 'sensitive', 'text'], modules: ['yaml', 'zod', 'node:path'] },
-  plan: { folders: ['hub', 'airflow', 'sensitive'], modules: [] },
-  pipelines: { folders: ['hub', 'plan', 'sensitive'], modules: ['yaml'] },
-  apply: { folders: ['plan', 'hub', 'vault', 'sensitive', 'concurrency'], modules: [] },
-  verify: { folders: ['airflow', 'hub', 'vault', 'sensitive', 'concurrency'], modules: [] },
-  recipients: { folders: ['sensitive', 'text'], modules: ['age-encryption', 'openpgp'] },
-  backup: {
-    folders: ['findings', 'hub', 'vault', 'sensitive', 'concurrency', 'text'],
-    modules: ['zod', 'aws4fetch', 'node:crypto', 'node:timers/promises', 'node:zlib'],
-  },
-  importers: {
-    folders: ['dags', 'airflow', 'detect', 'findings', 'hub', 'sensitive', 'text'],
-    modules: ['yaml', 'node:path'],
-  },
-  'importers/airflow-db': { folders: ['importers', 'airflow-db', 'airflow', 'sensitive', 'text'], modules: [] },
-  'importers/vault': { folders: ['importers', 'airflow', 'hub', 'vault', 'sensitive', 'concurrency'], modules: [] },
-  sync: {
-    folders: ['monitoring', 'importers', 'airflow-db', 'airflow', 'hub', 'vault', 'sensitive', 'concurrency'],
-    modules: ['node:crypto'],
-  },
-  'clean-up': {
-    folders: ['airflow', 'dags', 'importers', 'airflow-db', 'hub', 'vault', 'sensitive', 'concurrency'],
-    modules: ['yaml'],
-  },
-  cluster: { folders: ['findings', 'server/hcl', 'server/logical', 'text'], modules: ['yaml', 'zod'] },
-  'server/json': { folders: [], modules: [] },
-  'server/storage': {
-    folders: [],
-    modules: ['lmdb', 'node:fs', 'node:path', 'node:crypto', 'node:timers/promises', 'node:zlib'],
-  },
-  'server/logical': { folders: ['server/json'], modules: ['node:net'] },
-  'server/barrier': { folders: CONTRACTS, modules: ['node:crypto', 'lru-cache', 'quick-lru'] },
-  'server/seal': {
-    folders: [...CONTRACTS, 'server/barrier'],
-    modules: ['node:crypto', 'node:fs', 'node:path', 'openpgp', 'shamir-secret-sharing'],
-  },
-  'server/hcl': { folders: [], modules: [] },
-  'server/policy': { folders: [...CONTRACTS, 'server/hcl'], modules: ['lru-cache'] },
-  'server/quota': { folders: CONTRACTS, modules: ['lru-cache'] },
-  'server/token': { folders: [...CONTRACTS], modules: ['node:crypto', 'lru-cache'] },
-  'server/identity': {
-    folders: ['server/logical', 'server/storage', 'concurrency'],
-    modules: ['node:crypto', 'lru-cache'],
-  },
-  'server/audit': {
-    folders: CONTRACTS,
-    modules: [
-      'node:crypto',
-      'node:fs',
-      'node:fs/promises',
-      'node:path',
-      'node:net',
-      'node:dgram',
-      'node:child_process',
-      'node:timers/promises',
-      'quick-lru',
-    ],
-  },
-  'server/auth': { folders: [...CONTRACTS, 'server/token'], modules: ['node:crypto', 'lru-cache'] },
-  'server/engines': { folders: CONTRACTS, modules: ['lru-cache', 'quick-lru'] },
-  'server/engines/system': { folders: [...CONTRACTS, 'server/policy'], modules: [] },
-  'server/snapshot': {
-    folders: ['server/json', 'server/storage'],
-    modules: ['node:crypto', 'node:stream', 'node:stream/promises', 'node:zlib'],
-  },
-  'server/core': { folders: ['server', 'concurrency'], modules: ['node:crypto', 'node:os', 'node:path'] },
-  'server/http': {
-    folders: ['server/core', 'server/json', 'server/logical'],
-    modules: ['node:http', 'node:http2', 'node:https', 'node:net', 'node:stream', 'node:buffer', 'node:fs', 'node:tls'],
-  },
-  'server/config': { folders: ['server/hcl', 'server/logical', 'server/http'], modules: ['node:net'] },
-  server: { folders: ['server'], modules: [] },
-  testing: {
-    folders: ['server', 'airflow', 'hub', 'plan', 'apply', 'verify', 'vault', 'sensitive', 'concurrency', 'text'],
-    modules: ['node:crypto', 'node:fs', 'node:path', 'node:url'],
-  },
-  operations: {
-    folders: [
-      'access',
-      'pipelines',
-      'audit-log',
-      'adopt',
-      'dags',
-      'doctor',
-      'backup',
-      'recipients',
-      'schedule',
-      'monitoring',
-      'rotation',
-      'agent',
-      'importers',
-      'findings',
-      'airflow-db',
-      'detect',
-      'cluster',
-      'clean-up',
-      'sync',
-      'server',
-      'verify',
-      'apply',
-      'plan',
-      'hub',
-      'airflow',
-      'vault',
-      'sensitive',
-      'concurrency',
-      'text',
-    ],
-    modules: [
-      '@peculiar/x509',
-      'reflect-metadata',
-      'zod',
-      'node:buffer',
-      'node:child_process',
-      'node:crypto',
-      'node:events',
-      'node:fs',
-      'node:fs/promises',
-      'node:http',
-      'node:https',
-      'node:net',
-      'node:os',
-      'node:path',
-      'node:timers/promises',
-      'node:tls',
-      'node:worker_threads',
-    ],
-  },
-  cli: {
-    folders: [
-      'access',
-      'pipelines',
-      'adopt',
-      'doctor',
-      'recipients',
-      'schedule',
-      'monitoring',
-      'operations',
-      'findings',
-      'importers',
-      'airflow-db',
-      'clean-up',
-      'sync',
-      'server',
-      'verify',
-      'plan',
-      'hub',
-      'airflow',
-      'vault',
-      'sensitive',
-      'text',
-    ],
-    modules: ['*'],
-  },
-  // The page. Its build fails if what it takes from these folders needs Node.
-  '../web': {
-    folders: ['access', 'airflow', 'hub', 'apply', 'server/policy', 'sensitive', 'concurrency'],
-    modules: ['preact'],
-  },
-  // src/index.ts, the package's own entry.
-  '': { folders: ['*'], modules: [] },
+function parseTable(rows) {
+  return new Map(Object.entries(rows).map(([part, allowed]) => [part, allowed.split(' ').filter(Boolean)]))
 }
 
 const src = resolve(import.meta.dirname, '../src')
 
-interface Import {
-  readonly file: string
-  readonly from: string
-  readonly target: { readonly kind: 'folder' | 'module'; readonly name: string }
+/** The part that a file belongs to. Paths are relative to src, except those of `web/`. */
+function partOf(file) {
+  const folders = file.split('/').slice(0, -1)
+  const [top = '', second, third] = folders
+  const parts = (depth) => folders.slice(0, depth).join('/')
+  if (top === 'features') return parts(third === 'model' || third === 'cli' ? 3 : 2)
+  if (TABLE.has(parts(3))) return parts(3)
+  return second !== undefined && ['base', 'airflow', 'server', 'sources', 'core'].includes(top) ? parts(2) : top
 }
 
-function filesBelow(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesBelow(join(folder, entry.name)) : [join(folder, entry.name)],
-  )
+const nameOf = (path) => relative(src, path).replace(/^\.\.\//, '')
+const TEXTS = new Map(
+  [src, resolve(src, '../web')]
+    .flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => join(folder, name)))
+    .filter((path) => /\.tsx?$/.test(path) && !/\.(?:test|case|helper)\.ts$/.test(path))
+    .map((path) => [nameOf(path), readFileSync(path, 'utf8')]),
+)
+
+/** `file` is set for a relative import. `target` is its part, or the name of the module or package. */
+function importOf(from, specifier) {
+  if (!specifier.startsWith('.')) return { from, target: /^(?:node:.*|@[^/]+\/[^/]+|[^/]+)/.exec(specifier)[0] }
+  const file = nameOf(resolve(src, from.startsWith('web/') ? '..' : '', dirname(from), specifier))
+  return { from, file, target: partOf(file) }
 }
 
-function rowOf(path: string): string {
-  const candidates = Object.keys(TABLE).filter(
-    (folder) => folder === '' || path === folder || path.startsWith(`${folder}/`),
-  )
-  return candidates.sort((a, b) => b.length - a.length)[0] ?? ''
+const IMPORT = /^\s*(?:import|export)\s(?:[^'"]*?\sfrom\s)?'([^']+)'|\bimport\(\s*'([^']+)'\s*\)/gm
+const IMPORTS = [...TEXTS].flatMap(([from, text]) =>
+  [...text.matchAll(IMPORT)].map(([, eager, lazy]) => importOf(from, eager ?? lazy)),
+)
+
+const matches = (pattern, name) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern)
+const featureOf = (file) => /^features\/([^/]+)\//.exec(file)?.[1]
+const pluginOf = (file) => /^server\/(?:engines|auth)\/[^/]+\//.exec(file)?.[0]
+
+function isAllowed({ from, file, target }) {
+  const part = partOf(from)
+  if (file !== undefined) {
+    const differ = (of) => of(from) !== undefined && of(file) !== undefined && of(from) !== of(file)
+    // Secrets engines and auth methods do not know each other.
+    if (differ(pluginOf)) return false
+    if (differ(featureOf) && !/^features\/[^/]+\/(?:cli\/)?index\.ts$/.test(file)) return false
+    if (target === part) return true
+  }
+  return [...defaultsOf(part), ...(TABLE.get(part) ?? [])].some((pattern) => matches(pattern, target))
 }
 
-function importsOf(file: string): Import[] {
-  const text = readFileSync(file, 'utf8')
-  const found = text.matchAll(
-    /^\s*(?:import|export)\s(?:[^'"]*?\sfrom\s)?['"]([^'"]+)['"]|\bimport\(\s*['"]([^'"]+)['"]\s*\)/gm,
-  )
-  return [...found].map(([, fixed, lazy]): Import => {
-    const name = fixed ?? lazy ?? ''
-    const from = relative(src, file)
-    if (!name.startsWith('.'))
-      return {
-        file: from,
-        from: dirname(from),
-        target: {
-          kind: 'module',
-          name: name.startsWith('@')
-            ? name.split('/').slice(0, 2).join('/')
-            : name.startsWith('node:')
-              ? name
-              : (name.split('/')[0] ?? name),
-        },
-      }
-    return {
-      file: from,
-      from: dirname(from),
-      target: { kind: 'folder', name: dirname(relative(src, resolve(dirname(file), name))) },
+/** One cycle for each edge that closes one, as `a > b > a`. */
+function cyclesIn(edges) {
+  const next = new Map()
+  for (const [from, to] of edges) if (from !== to) next.set(from, new Set(next.get(from)).add(to))
+  const done = new Set()
+  const cycles = []
+  const visit = (node, path) => {
+    if (path.includes(node)) cycles.push([...path.slice(path.indexOf(node)), node].join(' > '))
+    else if (!done.has(node)) {
+      for (const to of next.get(node) ?? []) visit(to, [...path, node])
+      done.add(node)
     }
-  })
+  }
+  for (const node of next.keys()) visit(node, [])
+  return cycles
 }
 
-const production = [src, resolve(src, '../web')]
-  .flatMap(filesBelow)
-  .filter((file) => /\.tsx?$/.test(file) && !/\.(?:test|case|helper)\.ts$/.test(file))
-const imports = production.flatMap(importsOf)
+const internal = IMPORTS.filter(({ file }) => file !== undefined)
+const filesMatching = (pattern) => [...TEXTS].filter(([, text]) => pattern.test(text)).map(([file]) => file)
 
-/** Engines and auth methods must not know each other: inside those families "own folder" means the method's own. */
-function unitOf(path: string): string {
-  const [top, second, third] = path.split('/')
-  if (top !== 'server') return top === '.' || top === undefined ? '' : top
-  if (second === 'engines' || second === 'auth')
-    return [top, second, third].filter((part) => part !== undefined).join('/')
-  return second === undefined ? 'server' : `${top}/${second}`
-}
-
-function isAllowed({ from, target }: Import): boolean {
-  const row = TABLE[rowOf(from === '.' ? '' : from)]
-  if (row === undefined) return false
-  if (target.kind === 'module') return row.modules.includes('*') || row.modules.includes(target.name)
-  const name = target.name === '.' ? '' : target.name
-  if (unitOf(from) === unitOf(name)) return true
-  return row.folders.some((folder) => folder === '*' || name === folder || name.startsWith(`${folder}/`))
-}
-
-describe('the import table', () => {
-  it('allows every import there is', () => {
-    const broken = imports.filter((one) => !isAllowed(one)).map(({ file, target }) => `${file} -> ${target.name}`)
-    expect(broken).toEqual([])
+describe('the import rules', () => {
+  it('name every folder of src', () => {
+    const folders = readdirSync(src, { withFileTypes: true }).filter((entry) => entry.isDirectory())
+    expect(folders.map(({ name }) => name).sort()).toEqual(LAYERS.flat().sort())
   })
 
-  it('has a row for every folder', () => {
-    const tops = new Set(
-      production
-        .map((file) => relative(src, file))
-        .filter((file) => file.includes('/'))
-        .map((file) => /^(?:\.\.\/)?[^/]+/.exec(file)?.[0]),
+  it('hold for every import', () => {
+    expect(
+      IMPORTS.filter((one) => !isAllowed(one)).map(({ from, file, target }) => `${from} > ${file ?? target}`),
+    ).toEqual([])
+  })
+
+  it('let a folder import only from lower layers', () => {
+    const topOf = (file) => file.split('/')[0]
+    const layerOf = (file) => LAYERS.findIndex((layer) => layer.includes(topOf(file)))
+    const upwards = internal.filter(
+      ({ from, file }) => layerOf(from) >= 0 && topOf(from) !== topOf(file) && layerOf(file) >= layerOf(from),
     )
-    expect([...tops].filter((top) => top !== undefined && TABLE[top] === undefined)).toEqual([])
+    expect(upwards).toEqual([])
   })
 
-  it('names no module that nobody imports', () => {
-    const unused = Object.entries(TABLE).flatMap(([folder, { modules }]) =>
-      modules
-        .filter(
-          (module) =>
-            module !== '*' && !imports.some(({ from, target }) => target.name === module && rowOf(from) === folder),
-        )
-        .map((module) => `${folder}: ${module}`),
-    )
-    expect(unused).toEqual([])
-  })
-
-  it('names no folder that nobody imports', () => {
-    const unused = Object.entries(TABLE).flatMap(([row, { folders }]) =>
-      folders
-        .filter((folder) => folder !== '*' && !CONTRACTS.includes(folder))
-        .filter(
-          (folder) =>
-            !imports.some(
-              ({ from, target }) =>
-                rowOf(from === '.' ? '' : from) === row &&
-                (target.name === folder || target.name.startsWith(`${folder}/`)),
-            ),
-        )
-        .map((folder) => `${row}: ${folder}`),
-    )
-    expect(unused).toEqual([])
-  })
-
-  it('is the same in ARCHITECTURE.md', () => {
-    const text = readFileSync(resolve(src, '../ARCHITECTURE.md'), 'utf8')
-    const rows = Object.entries(TABLE).map(([folder, { folders, modules }]) => {
-      const list = (names: readonly string[]): string =>
-        names.length === 0 ? '-' : names.map((name) => `\`${name}\``).join(', ')
-      return `| \`${folder === '' ? '.' : folder}\` | ${list(folders)} | ${list(modules)} |`
+  it('have no entry that no import uses', () => {
+    const unused = [...TABLE].flatMap(([part, allowed]) => {
+      const targets = IMPORTS.filter(({ from }) => partOf(from) === part).map(({ target }) => target)
+      return allowed
+        .filter((pattern) => !targets.some((name) => matches(pattern, name)))
+        .map((name) => `${part}: ${name}`)
     })
-    expect(text).toContain(rows.join('\n'))
+    const parts = new Set([...TEXTS.keys()].map(partOf))
+    expect([...unused, ...[...TABLE.keys()].filter((part) => !parts.has(part))]).toEqual([])
   })
 
-  it('finds a forbidden import', () => {
-    const forbidden: Import[] = [
-      { file: 'plan/x.ts', from: 'plan', target: { kind: 'module', name: 'node:fs' } },
-      { file: 'airflow/x.ts', from: 'airflow', target: { kind: 'folder', name: 'vault' } },
-      {
-        file: 'server/engines/kv2/x.ts',
-        from: 'server/engines/kv2',
-        target: { kind: 'folder', name: 'server/engines/system' },
-      },
-      { file: 'server/policy/x.ts', from: 'server/policy', target: { kind: 'folder', name: 'server/token' } },
+  it('leave no cycle between files outside server/, not even of types', () => {
+    const outside = internal.filter(({ from }) => !from.startsWith('server/'))
+    expect(cyclesIn(outside.map(({ from, file }) => [from, file]))).toEqual([])
+  })
+
+  it('leave no cycle between the parts of core, or between the operations of features', () => {
+    const unitOf = (file) => file.split('/').slice(0, 2).join('/')
+    const inside = internal.filter(({ from }) => /^(?:core|features)\//.test(from) && !from.includes('/cli/'))
+    expect(cyclesIn(inside.map(({ from, file }) => [unitOf(from), unitOf(file)]))).toEqual([])
+  })
+
+  it.each([
+    ['core/plan/x.ts', 'node:fs'],
+    ['airflow/x.ts', '../vault/index.ts'],
+    ['server/engines/kv2/x.ts', '../system/index.ts'],
+    ['server/engines/kv2/x.ts', '../kv1/index.ts'],
+    ['server/policy/x.ts', '../token/index.ts'],
+    ['features/rotate/x.ts', '../../terminal/screen.ts'],
+    ['features/rotate/x.ts', './cli/spec.ts'],
+    ['features/rotate/x.ts', '../revoke/index.ts'],
+    ['features/revoke/x.ts', '../rotate/rotate.ts'],
+    ['features/rotate/model/x.ts', '../rotate.ts'],
+    ['core/runtime/x.ts', '../../features/sync/index.ts'],
+  ])('refuse that %s imports %s', (from, specifier) => {
+    expect(isAllowed(importOf(from, specifier))).toBe(false)
+  })
+
+  it('need no new row for a new command', () => {
+    const imports = [
+      importOf('features/new/new.ts', '../../core/runtime/open-hub.ts'),
+      importOf('features/new/new.ts', 'node:fs'),
+      importOf('features/new/cli/spec.ts', '../../../terminal/command.ts'),
+      importOf('features/new/cli/new.ts', '../new.ts'),
+      importOf('cli/commands.ts', '../features/new/cli/spec.ts'),
     ]
-    expect(forbidden.map(isAllowed)).toEqual([false, false, false, false])
+    expect(imports.filter((one) => !isAllowed(one))).toEqual([])
+  })
+
+  it('find a cycle', () => {
+    expect(
+      cyclesIn([
+        ['a', 'b'],
+        ['b', 'c'],
+        ['c', 'b'],
+      ]),
+    ).toEqual(['b > c > b'])
   })
 })
 
 describe('the source code', () => {
   it('has no operation that writes to a terminal or reads arguments', () => {
-    const terminal = /\bprocess\.(?:stdout|stderr|stdin|argv|exit\b|exitCode)|\bconsole\./
-    const speaking = production.filter(
-      (file) => relative(src, file).startsWith('operations/') && terminal.test(readFileSync(file, 'utf8')),
-    )
-    expect(speaking.map((file) => relative(src, file))).toEqual([])
+    const printing = filesMatching(/\bprocess\.(?:stdout|stderr|stdin|argv|exit\b|exitCode)|\bconsole\./)
+    expect(printing.filter((file) => /^(?:core|features)\//.test(file) && !file.includes('/cli/'))).toEqual([])
   })
 
   it('loads no hub, client or importer before a command is chosen, so that help and completion start quickly', () => {
-    const eagerImport = /^(?:import|export)\s(?!type\s)[^'"]*?\sfrom\s'(\.[^']+)'/gm
-    const loaded = new Set([join(src, 'cli/main.ts')])
+    const loaded = new Set(['cli/main.ts'])
     for (const file of loaded)
-      for (const [, name = ''] of readFileSync(file, 'utf8').matchAll(eagerImport))
-        loaded.add(resolve(dirname(file), name))
-    const folders = new Set([...loaded].map((file) => unitOf(dirname(relative(src, file)))))
-    expect(folders).toEqual(
-      new Set([
-        'cli',
-        'operations',
-        'findings',
-        'airflow',
-        'schedule',
-        'monitoring',
-        'sensitive',
-        'server/json',
-        'text',
-      ]),
-    )
+      for (const [, name] of TEXTS.get(file).matchAll(/^(?:import|export)\s(?!type\s)[^'"]*?\sfrom\s'(\.[^']+)'/gm))
+        loaded.add(importOf(file, name).file)
+    const parts = new Set([...loaded].map(partOf).filter((part) => !/^(?:base\/|features\/\w+\/cli$)/.test(part)))
+    expect(parts).toEqual(new Set(['airflow', 'cli', 'core/schedule', 'features/monitor/model', 'terminal']))
   })
 
   it('has no file or folder for odds and ends, such as utils or helpers', () => {
-    const drawers = production.filter((file) =>
-      /\/(?:utils?|helpers?|common|lib|shared|types)(?:\/|\.ts$)/.test(relative(src, file)),
-    )
-    expect(drawers.map((file) => relative(src, file))).toEqual([])
+    expect(
+      [...TEXTS.keys()].filter((file) => /\/(?:utils?|helpers?|common|lib|shared|types)(?:\/|\.ts$)/.test(file)),
+    ).toEqual([])
   })
 
   it('keeps files short enough to read', () => {
-    const long = production
-      .map((file) => [relative(src, file), readFileSync(file, 'utf8').split('\n').length] as const)
-      .filter(([, lines]) => lines > 500)
-    expect(long).toEqual([])
+    expect([...TEXTS].filter(([, text]) => text.split('\n').length > 500).map(([file]) => file)).toEqual([])
   })
 })

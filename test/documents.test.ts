@@ -8,8 +8,8 @@ import { dirname, join, relative, resolve } from 'node:path'
 import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
 import { buildProgram } from '../src/cli/program.ts'
-import { GROUPS } from '../src/findings/catalogue.ts'
-import { withTables } from '../src/findings/tables.ts'
+import { GROUPS } from '../src/base/findings/catalogue.ts'
+import { withTables } from '../src/base/findings/tables.ts'
 import { formatHubMessage, loadHub } from '../src/hub/index.ts'
 
 const root = resolve(import.meta.dirname, '..')
@@ -94,9 +94,10 @@ function codesOfFamilies(source: string, families: ReadonlySet<string>): string[
 const sorted = (codes: Iterable<string>): string[] => [...new Set(codes)].sort()
 
 describe('the catalogue of codes', () => {
-  const catalogue = join(root, 'src/findings/')
+  const catalogue = join(root, 'src/base/findings/')
   const sources = filesBelow(join(root, 'src'), '.ts').filter(
-    (path) => !/\.(?:test|case|helper)\.ts$/.test(path) && !path.startsWith(catalogue),
+    (path) =>
+      !/\.(?:test|case|helper)\.ts$/.test(path) && (!path.startsWith(catalogue) || path.endsWith('/failure.ts')),
   )
   const texts = sources.map((path) => readFileSync(path, 'utf8'))
   const evident = sorted(texts.flatMap(codesIn))

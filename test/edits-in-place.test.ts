@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { isPair, parse, parseDocument, stringify, visit } from 'yaml'
 import { parseDotenv, readEnvLayers, renameKey, setValue } from '../src/hub/index.ts'
-import { withVariable } from '../src/operations/entries/env-files.ts'
+import { withVariable } from '../src/core/entries/env-files.ts'
 
 const example = (name: string): string => readFileSync(join(import.meta.dirname, '../examples', name), 'utf8')
 const SEEDED = { seed: 16, numRuns: 300 }

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { runFolder } from '../src/operations/run-folder.ts'
+import { runFolder } from '../src/core/runtime/run-folder.ts'
 import { accessOf, loadHub, shortRoleName } from '../src/hub/index.ts'
 
 const folder = resolve(import.meta.dirname, '../examples/hub')

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { Fernet, parseConnectionJson, parseConnectionUri } from '../src/airflow/index.ts'
 import { type EnvSource, loadHub } from '../src/hub/index.ts'
-import { parseDsn } from '../src/airflow-db/index.ts'
+import { parseDsn } from '../src/airflow/db/index.ts'
 import {
   importReport,
   parseProjectMap,
@@ -17,8 +17,8 @@ import {
   type Reading,
   selectObjects,
   type TextFile,
-} from '../src/importers/index.ts'
-import { fingerprintKey, sensitive } from '../src/sensitive/index.ts'
+} from '../src/sources/read/index.ts'
+import { fingerprintKey, sensitive } from '../src/base/sensitive/index.ts'
 
 const PIECE = 'Zq7kanary'
 const SIGNS = [

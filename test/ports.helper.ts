@@ -7,7 +7,7 @@
  */
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
-import { freePorts } from '../src/operations/ports.ts'
+import { freePorts } from '../src/core/runtime/ports.ts'
 
 /** The first of `count` ports in a row that no other test gets. */
 export async function freePort(count = 1): Promise<number> {

@@ -7,7 +7,7 @@ import { KINDS } from './model/entry.ts'
 import { Access } from './pages/access.tsx'
 import { Entries } from './pages/entries.tsx'
 import { EntryPage } from './pages/entry.tsx'
-import { LookUpPage } from './pages/look-up.tsx'
+import { LookupPage } from './pages/lookup.tsx'
 import { isForSignOn, SignIn, SignInForm } from './pages/sign-in.tsx'
 import { Welcome } from './pages/welcome.tsx'
 import { Button } from './parts/controls.tsx'
@@ -15,7 +15,7 @@ import { Dialog } from './parts/dialog.tsx'
 import { useAction, useNow, useRedraw, useWindowEvent } from './parts/hooks.ts'
 import { Keys } from './parts/keys.tsx'
 import { Notice, Trouble } from './parts/notices.tsx'
-import { forget, joinTabs, renewSessions, sessions, signOut, usualEnvironment } from './vault/session.ts'
+import { forget, joinTabs, renewSessions, sessions, signOut, defaultEnvironment } from './vault/session.ts'
 import { ENVIRONMENTS, site } from './vault/site.ts'
 import { MINUTE } from './words.ts'
 
@@ -30,7 +30,7 @@ function screenOf(env: string, [first = '', screen, ...rest]: readonly string[])
     if (kind) return <EntryPage env={env} kind={kind} id={rest.join('/')} project={parameter('project')} />
     if (screen === 'look-up')
       return (
-        <LookUpPage env={env} kind={rest[0] === 'variable' ? 'variable' : 'connection'} id={rest.slice(1).join('/')} />
+        <LookupPage env={env} kind={rest[0] === 'variable' ? 'variable' : 'connection'} id={rest.slice(1).join('/')} />
       )
     if (screen === 'access') return <Access env={env} />
   }
@@ -53,7 +53,7 @@ function Page() {
   useWindowEvent('session', redraw)
   const leaving = useAction()
   const parts = location.pathname.split('/').slice(2).map(unquote)
-  const env = ENVIRONMENTS.find((one) => one === parts[0]) ?? usualEnvironment()
+  const env = ENVIRONMENTS.find((one) => one === parts[0]) ?? defaultEnvironment()
   const tab = parts[1] === 'look-up' || parts[1] === 'access' ? parts[1] : ''
   const place = tab === 'look-up' ? tab : location.pathname
   const main = useRef<HTMLElement>(null)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import type { Connection } from './connection.ts'
 import { formatConnectionJson, parseConnectionJson } from './connection-json.ts'
 

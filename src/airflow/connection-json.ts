@@ -6,7 +6,7 @@
  *
  * It is stricter than Airflow in one point: it refuses a field that must be text and is not, which Airflow passes on.
  */
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import {
   CONNECTION_FIELDS,
   type Connection,

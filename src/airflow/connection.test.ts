@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { isFalsy, normalizeConnType, pythonInt } from './connection.ts'
 
 describe('normalizeConnType', () => {

@@ -5,7 +5,7 @@
  * To code that writes a connection, an absent and an empty field mean the same (`storedConnection` leaves both out).
  * The parsers keep the difference where Airflow makes one.
  */
-import type { Json, Sensitive } from '../sensitive/index.ts'
+import type { Json, Sensitive } from '../base/sensitive/index.ts'
 
 export type JsonObject = Readonly<Record<string, Json>>
 

@@ -12,7 +12,7 @@
  * row; it cannot be seen from the value.
  */
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto'
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 
 export class FernetError extends Error {
   override readonly name = 'FernetError'

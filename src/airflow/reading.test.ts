@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Json, Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { type ProviderGeneration, readStoredConnection, readStoredVariable } from './reading.ts'
 
 type Secret = Readonly<Record<string, Json>>

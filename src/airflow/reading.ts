@@ -13,7 +13,7 @@
  *
  * A connection without a type is not `lost`: Airflow up to 3.3.2 reads it.
  */
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import {
   CONNECTION_FIELDS,
   type Connection,

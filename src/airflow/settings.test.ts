@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { backendKwargs, type SettingsOptions, secretsSettings, shellQuote } from './settings.ts'
 
 const options: SettingsOptions = {

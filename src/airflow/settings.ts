@@ -18,7 +18,7 @@
  * providers, and `use_team_secrets_path`, which only those providers get that know it. The namespace has to be among the
  * keywords, because hvac does not read VAULT_NAMESPACE.
  */
-import type { Json, Sensitive } from '../sensitive/index.ts'
+import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isAtLeast, parseVersion, takesPathLists, versionWarnings } from './versions.ts'
 
 /** Where Airflow finds its Vault, and its secrets there. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { storedConnection, storedVariable } from './stored.ts'
 
 it('stores the eight fields by their names', () => {

@@ -6,7 +6,7 @@
  *
  * Every provider reads these in the same way, except for a port of 0: from 4.7.2 on it counts as no port.
  */
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { type Connection, type ConnectionField, type JsonObject, normalizeConnType } from './connection.ts'
 
 /** Empty fields are left out: an absent field and an empty one mean the same to every hook. */

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { type Json, sensitive } from '../sensitive/index.ts'
+import { type Json, sensitive } from '../base/sensitive/index.ts'
 import type { Connection } from './connection.ts'
 import { AirflowFormatError } from './errors.ts'
 import { formatConnectionUri, parseConnectionUri } from './uri.ts'

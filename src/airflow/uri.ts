@@ -8,7 +8,7 @@
  * model, at least in 3.3.2) differs in one point: it parses query values that are JSON (`?port=1`, `?flag=true`).
  * `formatConnectionUri` writes nothing that the two would read differently.
  */
-import { sensitive, type Sensitive } from '../sensitive/index.ts'
+import { sensitive, type Sensitive } from '../base/sensitive/index.ts'
 import { type Connection, isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from './connection.ts'
 import { AirflowFormatError } from './errors.ts'
 import {

@@ -4,41 +4,27 @@
  * this.
  */
 import { Argument, Option } from 'commander'
-import { ACCESS_COMMAND } from './access/spec.ts'
-import { ADOPT_COMMAND } from './adopt/spec.ts'
-import { parseMebibytes, parsePort, several } from './arguments.ts'
-import { BACKUP_COMMAND } from './backup/spec.ts'
-import { MONITOR_COMMAND } from './monitoring/spec.ts'
-import { CREDENTIALS_COMMAND } from './credentials/spec.ts'
-import { CLUSTER_COMMAND } from './cluster/spec.ts'
-import { DOCTOR_COMMAND } from './doctor/spec.ts'
-import { ENTRY_COMMANDS } from './entries/spec.ts'
-import { ENVIRONMENT_COMMANDS } from './environments/spec.ts'
-import { IMPORT_COMMAND } from './importing/spec.ts'
-import { PEOPLE_COMMAND, UI_COMMAND } from './people/spec.ts'
-import { ROTATE_COMMAND } from './rotation/spec.ts'
-import { AGENT_COMMAND } from './agent/spec.ts'
-import { SERVICE_COMMANDS } from './services/spec.ts'
-import { REVOKE_COMMAND } from './revoking/spec.ts'
-import { SYNC_COMMAND } from './syncing/spec.ts'
-import { CI_COMMAND } from './pipelines/spec.ts'
-import { USES_COMMAND } from './uses/spec.ts'
-import type { Screen } from './screen.ts'
-
-/** The positional argument. A list for a command that takes several (`<file...>`). */
-export type Positional = string | readonly string[] | undefined
-
-export interface CommandSpec {
-  readonly name: string
-  readonly summary: string
-  readonly description: string
-  readonly arguments?: readonly Argument[]
-  readonly options?: readonly Option[]
-  readonly examples: readonly string[]
-  /** Absent for a command that only has subcommands. */
-  readonly run?: (options: never, screen: Screen, argument: Positional) => Promise<number>
-  readonly commands?: readonly CommandSpec[]
-}
+import { ACCESS_COMMAND } from '../features/access/cli/spec.ts'
+import { ADOPT_COMMAND } from '../features/adopt/cli/spec.ts'
+import { parseMebibytes, parsePort, several } from '../terminal/arguments.ts'
+import { BACKUP_COMMAND } from '../features/backup/cli/spec.ts'
+import { MONITOR_COMMAND } from '../features/monitor/cli/spec.ts'
+import { CREDENTIALS_COMMAND } from '../features/credentials/cli/spec.ts'
+import { CLUSTER_COMMAND } from '../features/cluster/cli/spec.ts'
+import { DOCTOR_COMMAND } from '../features/doctor/cli/spec.ts'
+import { ENTRY_COMMANDS } from '../features/entries/cli/spec.ts'
+import { ENVIRONMENT_COMMANDS } from '../features/promote/cli/spec.ts'
+import { IMPORT_COMMAND } from '../features/import/cli/spec.ts'
+import { PEOPLE_COMMAND } from '../features/people/cli/spec.ts'
+import { UI_COMMAND } from '../features/ui/cli/spec.ts'
+import { ROTATE_COMMAND } from '../features/rotate/cli/spec.ts'
+import { AGENT_COMMAND } from '../features/agent/cli/spec.ts'
+import { SERVICE_COMMANDS } from '../features/services/cli/spec.ts'
+import { REVOKE_COMMAND } from '../features/revoke/cli/spec.ts'
+import { SYNC_COMMAND } from '../features/sync/cli/spec.ts'
+import { CI_COMMAND } from '../features/ci/cli/spec.ts'
+import { USES_COMMAND } from '../features/uses/cli/spec.ts'
+import type { CommandSpec } from '../terminal/command.ts'
 
 const port = (): Option =>
   new Option('--port <port>', 'port of the embedded server (default: where Airflow knows it, else 8200)').argParser(
@@ -72,7 +58,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       new Option('--report-to-parent').hideHelp(),
     ],
     examples: ['plenum up', 'plenum up --detach --port 8201', 'plenum up -e prod'],
-    run: async (options, screen) => (await import('./commands/up.ts')).up(options, screen),
+    run: async (options, screen) => (await import('../features/lifecycle/cli/up.ts')).up(options, screen),
   },
   {
     name: 'down',
@@ -80,7 +66,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     description:
       'Stops the embedded server of this environment. Its data stays, encrypted; `plenum up` starts it again.',
     examples: ['plenum down', 'plenum down -e staging'],
-    run: async (options, screen) => (await import('./commands/down.ts')).down(options, screen),
+    run: async (options, screen) => (await import('../features/lifecycle/cli/down.ts')).down(options, screen),
   },
   {
     name: 'plan',
@@ -101,7 +87,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       'plenum plan --json | jq .changes',
       'plenum plan -e prod --exit-code',
     ],
-    run: async (options, screen) => (await import('./commands/plan.ts')).plan(options, screen),
+    run: async (options, screen) => (await import('../features/lifecycle/cli/plan.ts')).plan(options, screen),
   },
   {
     name: 'apply',
@@ -110,7 +96,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       'Shows the plan, asks, and carries it out in parallel, with check-and-set on every write: what somebody else changed meanwhile is reported and not overwritten. Safe to interrupt and to run again.',
     options: [yes(), overwrite(), new Option('--all', 'show every line of a long list'), project(), atOnce()],
     examples: ['plenum apply', 'plenum apply --yes', 'plenum apply --project trading', 'plenum apply -e prod'],
-    run: async (options, screen) => (await import('./commands/apply.ts')).apply(options, screen),
+    run: async (options, screen) => (await import('../features/lifecycle/cli/apply.ts')).apply(options, screen),
   },
   ...ENTRY_COMMANDS,
   DOCTOR_COMMAND,
@@ -142,7 +128,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       sarif(),
     ],
     examples: ['plenum verify', 'plenum verify --airflow ~/airflow/venv/bin/python'],
-    run: async (options, screen) => (await import('./commands/verify.ts')).verify(options, screen),
+    run: async (options, screen) => (await import('../features/lifecycle/cli/verify.ts')).verify(options, screen),
   },
   {
     name: 'airflow',
@@ -172,7 +158,7 @@ export const COMMANDS: readonly CommandSpec[] = [
           'plenum airflow config pod --project trading',
         ],
         run: async (options, screen, format) =>
-          (await import('./commands/airflow-config.ts')).airflowConfig(options, screen, String(format)),
+          (await import('../features/lifecycle/cli/airflow-config.ts')).airflowConfig(options, screen, String(format)),
       },
     ],
   },
@@ -209,7 +195,7 @@ export const COMMANDS: readonly CommandSpec[] = [
         .env('VAULT_LOG_FORMAT'),
     ],
     examples: ['plenum server --data ./vault', 'plenum server -config=vault.hcl', 'plenum server -dev'],
-    run: async (options, screen) => (await import('./commands/server.ts')).server(options, screen),
+    run: async (options, screen) => (await import('../features/server/cli/server.ts')).server(options, screen),
     commands: [
       {
         name: 'generate-root',
@@ -230,7 +216,7 @@ export const COMMANDS: readonly CommandSpec[] = [
           'plenum server generate-root --hub ./hub',
         ],
         run: async (options, screen) =>
-          (await import('./commands/server-generate-root.ts')).generateRoot(options, screen),
+          (await import('../features/server/cli/server-generate-root.ts')).generateRoot(options, screen),
       },
       {
         name: 'status',
@@ -244,7 +230,7 @@ export const COMMANDS: readonly CommandSpec[] = [
           'plenum server status -address=https://vault:8200',
         ],
         run: async (options, screen) =>
-          (await import('./commands/server-status.ts')).serverStatusCommand(options, screen),
+          (await import('../features/server/cli/server-status.ts')).serverStatusCommand(options, screen),
       },
     ],
   },

@@ -4,10 +4,10 @@
  * an exit status. It decides nothing about secrets.
  */
 import { type Command, CommanderError } from 'commander'
-import { describeFailure } from '../operations/failure.ts'
-import { watchOutput } from './output.ts'
+import { describeFailure } from '../base/findings/failure.ts'
+import { watchOutput } from '../terminal/output-failures.ts'
 import { buildProgram, refuseStrayFlags } from './program.ts'
-import { createScreen } from './screen.ts'
+import { createScreen } from '../terminal/screen.ts'
 import { withDoubleDashes } from './single-dash.ts'
 
 const output = watchOutput(process)

@@ -4,11 +4,12 @@
  */
 import tab from '@bomb.sh/tab/commander'
 import { Command, type CommanderError, Option } from 'commander'
-import { COMMANDS, type CommandSpec, type Positional } from './command-tree.ts'
-import { CommandError, describeFailure } from '../operations/failure.ts'
-import { type GlobalOptions, screenOf } from './globals.ts'
+import { COMMANDS } from './command-tree.ts'
+import type { CommandSpec, Positional } from '../terminal/command.ts'
+import { CommandError, describeFailure } from '../base/findings/failure.ts'
+import { type GlobalOptions, screenOf } from '../terminal/globals.ts'
 import { grouped, OTHER_COMMANDS } from './help-groups.ts'
-import { readVersion } from '../operations/version.ts'
+import { readVersion } from '../base/system/version.ts'
 
 /** Called with the exit status of a command that ran to its end. */
 type Finish = (status: number) => void
@@ -98,7 +99,7 @@ function noneOf(commands: readonly CommandSpec[], word: string, above: string): 
 }
 
 /**
- * Turns commander's error about a wrong command line into one in the style of `screen.ts`. Commander has already
+ * Turns commander's error about a wrong command line into one in the style of `terminal/screen.ts`. Commander has already
  * printed help and the version itself, so those errors are passed on.
  */
 function refuse(error: CommanderError, hint: string): never {

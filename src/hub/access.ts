@@ -16,7 +16,6 @@
  * Each reader has a role, and each role a policy of the same name. They are AppRole roles, except where a reader logs in
  * with the identity that its platform gives it.
  */
-import type { Json } from '../sensitive/index.ts'
 import {
   AUTH_MOUNT,
   airflowRules,
@@ -45,38 +44,7 @@ import { branchHeading, branchRules, pipelineRole, pipelinesOf } from './pipelin
 import { admissionSettings } from './platform-login.ts'
 import { policyText, type PolicyRule } from './policy-text.ts'
 import { roleSettings, SETTING_NAMES, tokenSettings } from './role-settings.ts'
-
-export type RolePurpose =
-  | { readonly kind: 'airflow' }
-  | { readonly kind: 'shared' }
-  | OfProject<'project'>
-  | OfProject<'team'>
-  | OfProject<'team-ci'>
-  | { readonly kind: 'ci' }
-  | { readonly kind: 'sync' }
-  | { readonly kind: 'operator' }
-
-interface OfProject<Kind> {
-  readonly kind: Kind
-  readonly project: string
-  /** Default: `project`. */
-  readonly vaultName?: string
-}
-
-export interface HubRole {
-  readonly name: string
-  readonly purpose: RolePurpose
-  readonly policies: readonly string[]
-  /** In Vault's own words, as `GET auth/approle/role/<name>` returns them. */
-  readonly settings: Readonly<Record<string, Json>>
-  /** How it logs in without a credential. Undefined: with AppRole. */
-  readonly login?: PlatformLogin | undefined
-}
-
-/** As much of a role as it takes to compare and write it. */
-export interface VaultRole extends Pick<HubRole, 'name' | 'policies' | 'settings'> {
-  readonly login?: Pick<PlatformLogin, 'kind' | 'mount'> | undefined
-}
+import type { RolePurpose, HubRole, VaultRole } from './role.ts'
 
 export interface HubAccess {
   readonly authMount: 'approle'

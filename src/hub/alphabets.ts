@@ -17,17 +17,17 @@ const ALPHABETS: Readonly<Record<AlphabetName, string>> = {
 }
 
 /** The fewest different characters that an alphabet of one's own may have. */
-export const FEWEST_CHARACTERS: number = 10
+export const MIN_CHARACTERS: number = 10
 
 /** The characters, each once; undefined when the text is neither a name nor an alphabet of enough visible ASCII. */
 export function alphabetOf(text: string): string | undefined {
   if (Object.hasOwn(ALPHABETS, text)) return ALPHABETS[text as AlphabetName]
   const characters = [...new Set(text)].join('')
-  return characters.length >= FEWEST_CHARACTERS && /^[!-~]+$/.test(characters) ? characters : undefined
+  return characters.length >= MIN_CHARACTERS && /^[!-~]+$/.test(characters) ? characters : undefined
 }
 
 /** What `generate: {}` makes. */
-export const USUAL_RECIPE: { readonly length: number; readonly alphabet: string } = {
+export const DEFAULT_RECIPE: { readonly length: number; readonly alphabet: string } = {
   length: 32,
   alphabet: ALPHANUMERIC,
 }

@@ -5,7 +5,7 @@ import type { DeclaredEntry, Hub, Project } from './hub.ts'
 import { newIdsOf } from './people-policies.ts'
 
 /** In characters. With escapes and UTF-8 a part still stays below Vault's 1 MB. */
-const LARGEST_PART = 200_000
+const MAX_PART_SIZE = 200_000
 
 /** Returns its parts, at least one. */
 export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
@@ -13,7 +13,7 @@ export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project):
   let size = 0
   for (const entry of hub.entries.flatMap((one) => (one.project === name ? entryOf(hub, one) : []))) {
     const { length } = JSON.stringify(entry)
-    if (size > 0 && size + length > LARGEST_PART) {
+    if (size > 0 && size + length > MAX_PART_SIZE) {
       parts.push([])
       size = 0
     }

@@ -11,8 +11,8 @@ import {
   storedConnection,
   uriExtraText,
 } from '../airflow/index.ts'
-import type { Json, Sensitive } from '../sensitive/index.ts'
-import { isTooDeep } from '../text/index.ts'
+import type { Json, Sensitive } from '../base/sensitive/index.ts'
+import { isTooDeep } from '../base/text/index.ts'
 import { flattenData } from './entry-data.ts'
 
 /** The field of a declared connection that holds a URI. */

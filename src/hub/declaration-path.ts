@@ -1,5 +1,5 @@
 /** Finds where an entry and its fields are written: in which file, and below which keys. Pure. */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { SECTIONS } from './declare.ts'
 import { splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Hub, WrittenPlace } from './hub.ts'

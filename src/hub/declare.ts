@@ -5,7 +5,7 @@
  * Invariant: the new texts declare what the old ones did, the additions, and nothing else. This is checked by parsing
  * them before they are returned. Entries that cannot stand beside existing ones are left out and listed in `left`.
  */
-import { canonicalJson, type Json } from '../sensitive/index.ts'
+import { canonicalJson, type Json } from '../base/sensitive/index.ts'
 import { type ParsedText, parseText, readDocument } from './document.ts'
 import type { DeclaredEntry } from './hub.ts'
 import { isMapping, type Mapping } from './value.ts'

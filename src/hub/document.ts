@@ -19,8 +19,8 @@ import {
   type Scalar,
   type YAMLMap,
 } from 'yaml'
-import type { Json } from '../sensitive/index.ts'
-import { DEEPEST, oddBlank } from '../text/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
+import { DEEPEST, noBreakSpace } from '../base/text/index.ts'
 import type { Override, Position } from './hub.ts'
 import { type Complaint, type DocPath, Findings, type Spot } from './messages.ts'
 import { hasAnchor, keyText, NodeIndex } from './node-index.ts'
@@ -49,7 +49,7 @@ export interface HubDocument {
 const NO_FILES: ReadonlyMap<string, string> = new Map()
 
 /** Far beyond any hub; keeps aliases from multiplying into gigabytes. */
-const MOST_NODES = 1_000_000
+const MAX_NODES = 1_000_000
 
 /** A text as the YAML library has parsed it. Several readers share it, so none may change it. */
 export interface ParsedText {
@@ -77,8 +77,8 @@ export function readDocument(file: string, { text, document, lines }: ParsedText
   const locate = ({ path, on }: Spot): Position => positionOf(index.offsetOf({ path: path.slice(above.length), on }))
   const findings = new Findings(locate)
   const broken = [...document.errors, ...document.warnings]
-  const odd = broken.length === 0 ? undefined : oddBlank(text)
-  if (odd !== undefined) findings.errorAt(positionOf(odd), [], ODD_BLANK)
+  const odd = broken.length === 0 ? undefined : noBreakSpace(text)
+  if (odd !== undefined) findings.errorAt(positionOf(odd), [], NO_BREAK_SPACE)
   else for (const { code, pos } of broken) findings.errorAt(positionOf(pos[0]), [], describeSyntaxError(code))
   if (broken.length > 0) return { plain: undefined, findings, locate, has: () => false, projectFiles: NO_FILES }
   const reader = new NodeReader(index, findings, positionOf, above)
@@ -116,7 +116,7 @@ class NodeReader {
   }
 
   read(node: Node | null | undefined): Json {
-    if (node === null || node === undefined || this.#nodes > MOST_NODES) return null
+    if (node === null || node === undefined || this.#nodes > MAX_NODES) return null
     const target = this.#index.meet(node)
     if (target === undefined) return this.#refuse('this alias has no anchor above it')
     if (this.#open.has(target)) return this.#refuse('this alias is inside the value that it refers to')
@@ -124,7 +124,7 @@ class NodeReader {
     const before = this.#nodes
     const known = this.#done.get(target)
     this.#nodes += known === undefined ? 1 : known.nodes
-    if (this.#nodes > MOST_NODES) return this.#refuse('aliases make this file too large')
+    if (this.#nodes > MAX_NODES) return this.#refuse('aliases make this file too large')
     if (known !== undefined) return known.value
     if (isScalar(target)) return this.#scalar(target)
     this.#open.add(target)
@@ -196,7 +196,7 @@ class NodeReader {
   }
 }
 
-const ODD_BLANK: Complaint = {
+const NO_BREAK_SPACE: Complaint = {
   code: 'hub-yaml',
   text: 'this is a no-break space, which YAML reads as a letter',
   hint: 'write a normal space instead',

@@ -13,8 +13,7 @@
  *
  * Invariant: values are wrapped as soon as they are read, and a problem names its line and never its text.
  */
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
-import type { EnvSource } from './env-layers.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 
 export interface DotenvValue {
   readonly value: Sensitive<string>
@@ -77,7 +76,7 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
   const values = new Map<string, DotenvValue>()
   const problems: DotenvProblem[] = []
   const bare: number[] = []
-  const reader = new Reader(text.replace(/^\uFEFF/, ''))
+  const reader = new DotenvScanner(text.replace(/^\uFEFF/, ''))
   for (;;) {
     reader.read(SPACE)
     if (reader.atEnd) return { values, problems, bare }
@@ -95,7 +94,7 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
         break
       case 'assignment': {
         const { key, value, expand, lastLine } = statement
-        const lookUp: LookUp = (name) => lookUpIn(name, env, values)
+        const lookUp: Lookup = (name) => lookUpIn(name, env, values)
         const { text: clear, references } = expand ? expandVariables(value, lookUp) : { text: value, references: [] }
         const before = values.get(key)
         const earlier = before === undefined ? [] : [...before.earlier, before.line]
@@ -120,7 +119,7 @@ const NO_ASSIGNMENT = 'this line is not KEY=value and is skipped'
 const UNCLOSED = 'a quote is opened here and never closed; this line is skipped'
 const BEHIND_QUOTE = 'there is text after the closing quote; this line is skipped'
 
-function readStatement(reader: Reader): Statement {
+function readStatement(reader: DotenvScanner): Statement {
   reader.read(EXPORT)
   const name = reader.read(NAME)
   const key = name?.groups?.['quoted'] ?? name?.groups?.['bare']
@@ -138,7 +137,7 @@ function readStatement(reader: Reader): Statement {
   return { kind: 'assignment', key, value, expand: quote !== "'", lastLine }
 }
 
-function readValue(reader: Reader, first: string, afterBlank: boolean): string | undefined {
+function readValue(reader: DotenvScanner, first: string, afterBlank: boolean): string | undefined {
   switch (first) {
     case "'":
       return reader.read(SINGLE_QUOTED)?.groups?.['inner']?.replace(/\\([\\'])/g, '$1')
@@ -154,14 +153,14 @@ function readValue(reader: Reader, first: string, afterBlank: boolean): string |
   }
 }
 
-function readUnquoted(reader: Reader): string | undefined {
+function readUnquoted(reader: DotenvScanner): string | undefined {
   const [line] = reader.read(LINE) ?? []
   return line?.replace(/\s+#.*/, '').trimEnd()
 }
 
-type LookUp = (name: string) => { readonly text: string; readonly from: 'environment' | 'file' } | undefined
+type Lookup = (name: string) => { readonly text: string; readonly from: 'environment' | 'file' } | undefined
 
-function lookUpIn(name: string, env: EnvSource, above: ReadonlyMap<string, DotenvValue>): ReturnType<LookUp> {
+function lookUpIn(name: string, env: EnvSource, above: ReadonlyMap<string, DotenvValue>): ReturnType<Lookup> {
   const set = env.get(name)
   if (set !== undefined) return { text: set, from: 'environment' }
   const text = above.get(name)?.value.reveal()
@@ -170,7 +169,7 @@ function lookUpIn(name: string, env: EnvSource, above: ReadonlyMap<string, Doten
 
 function expandVariables(
   value: string,
-  lookUp: LookUp,
+  lookUp: Lookup,
 ): { readonly text: string; readonly references: readonly DotenvReference[] } {
   const references: DotenvReference[] = []
   let text = ''
@@ -220,7 +219,7 @@ function* referencesIn(value: string): Generator<WrittenReference> {
 }
 
 /** Reads a text from start to end with sticky regular expressions, and counts its lines. */
-class Reader {
+class DotenvScanner {
   readonly #text: string
   #offset = 0
   #line = 1
@@ -250,4 +249,9 @@ class Reader {
     this.#line += match[0].match(/\r\n|[\r\n]/g)?.length ?? 0
     return match
   }
+}
+
+/** The process environment only. */
+export interface EnvSource {
+  get(name: string): string | undefined
 }

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { assembleData, flattenData, joinFieldPath, splitFieldPath } from './index.ts'
 
 const wrapped = (fields: Readonly<Record<string, Json>>): Map<string, Sensitive<Json>> =>

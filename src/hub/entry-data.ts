@@ -10,7 +10,7 @@
  * flattened as it is, so that it can be compared.
  */
 import { isJsonObject } from '../airflow/connection.ts'
-import { exactNumberText, type Json, Sensitive, sensitive } from '../sensitive/index.ts'
+import { exactNumberText, type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
 import { parsePort } from './port.ts'

@@ -5,15 +5,10 @@
  * Invariant: a value that is not valid text is reported as such; a later file does not replace it. Lines that no
  * reference needs may hold anything.
  */
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
-import { decodeText, LARGEST_FILE, textWithGaps } from '../text/index.ts'
-import { type Dotenv, type DotenvValue, parseDotenv } from './dotenv.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { decodeText, MAX_FILE_SIZE, textWithGaps } from '../base/text/index.ts'
+import { type Dotenv, type DotenvValue, parseDotenv, type EnvSource } from './dotenv.ts'
 import { type FileContent, isAscii, lineOfNul } from './file-text.ts'
-
-/** The process environment only. */
-export interface EnvSource {
-  get(name: string): string | undefined
-}
 
 /** Reads env_files and the files of `file` references. */
 export interface HubFiles {
@@ -73,7 +68,7 @@ const GAP = '\uFFFD'
 
 function readEnvFile(path: string, env: EnvSource, source: HubFiles): EnvFile {
   const written = source.read(path)
-  const isTooLarge = written !== undefined && written.length > LARGEST_FILE
+  const isTooLarge = written !== undefined && written.length > MAX_FILE_SIZE
   const whole = { path, badLines: [], isMixed: false, isTooLarge }
   if (written === undefined || isTooLarge) return { ...whole, content: undefined }
   if (typeof written === 'string') return { ...whole, content: parseDotenv(written, env) }

@@ -5,7 +5,7 @@
  * of a secret value: in `{ password: first,rest: x }`, YAML takes `rest` for a key.
  */
 import { CONNECTION_SYNONYMS } from '../airflow/field-synonyms.ts'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import type { DocPath, Findings } from './messages.ts'
 import { KNOWN_KEYS, type MappingKind } from './schema.ts'
 import { nearestWord } from '../airflow/index.ts'

@@ -5,7 +5,7 @@
  * Invariant: no message repeats anything that stands after a colon in the file, because it may be a secret.
  */
 import type { z } from 'zod'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { clearSecret } from './clear-secret.ts'
 import { explainMissing, explainUnknown } from './explain-keys.ts'
 import type { Complaint, DocPath, Findings } from './messages.ts'
@@ -44,13 +44,13 @@ function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findin
   }
 }
 
-type Place = 'text' | 'port' | 'secret' | 'credential'
+type FieldKind = 'text' | 'port' | 'secret' | 'credential'
 
 /**
  * For a path to a value that may be a reference, or to a part of one: which kind of place this is, and how many keys
  * lead to the whole value. Undefined for any other path.
  */
-function valuePlaceAt(path: DocPath): { readonly place: Place; readonly depth: number } | undefined {
+function valuePlaceAt(path: DocPath): { readonly place: FieldKind; readonly depth: number } | undefined {
   const [top, , section, , field, credential] = path
   if (top === 'environments' && section === 'vault') {
     if (field === 'token') return { place: 'credential', depth: 5 }
@@ -66,7 +66,7 @@ function valuePlaceAt(path: DocPath): { readonly place: Place; readonly depth: n
 
 const VALUE_FIELDS: ReadonlySet<string | number> = new Set(['description', 'host', 'login', 'password', 'schema'])
 
-const EXPLAIN_VALUE: Readonly<Record<Place, (raw: Json, path: DocPath, findings: Findings) => void>> = {
+const EXPLAIN_VALUE: Readonly<Record<FieldKind, (raw: Json, path: DocPath, findings: Findings) => void>> = {
   text: (raw, path, findings) => explainValue(raw, path, 'text', findings),
   credential: (raw, path, findings) => explainValue(raw, path, 'credential', findings),
   port: explainPort,

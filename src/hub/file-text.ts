@@ -3,8 +3,8 @@
  *
  * Invariant: content that decoding would change is refused. The message has the number of the line, never its text.
  */
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
-import { decodeText, type Encoding, LARGEST_FILE } from '../text/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { decodeText, type Encoding, MAX_FILE_SIZE } from '../base/text/index.ts'
 
 /** The bytes of a file, or its text where the caller has no bytes. */
 export type FileContent = string | Uint8Array
@@ -38,7 +38,7 @@ export type TextReading = { readonly kind: 'text'; readonly text: string } | NoT
 
 export type ValueReading = { readonly kind: 'value'; readonly value: Sensitive<string> } | NoText
 
-export function readText(content: FileContent, most: number = LARGEST_FILE, encoding?: Encoding): TextReading {
+export function readText(content: FileContent, most: number = MAX_FILE_SIZE, encoding?: Encoding): TextReading {
   if (content.length > most) return { kind: 'too-large', most }
   if (typeof content === 'string') return { kind: 'text', text: content.replace(/^\uFEFF/, '') }
   const { text, badLines } = decodeText({ bytes: content }, encoding)
@@ -54,13 +54,13 @@ export function readText(content: FileContent, most: number = LARGEST_FILE, enco
 /** The value of a `file` reference. */
 export function readFileValue(content: FileContent, { encoding, newline }: FileForm): ValueReading {
   if (encoding === 'base64') {
-    if (content.length > LARGEST_FILE) return { kind: 'too-large', most: LARGEST_FILE }
+    if (content.length > MAX_FILE_SIZE) return { kind: 'too-large', most: MAX_FILE_SIZE }
     // latin1 makes one character of each byte, so that `withoutNewline` works for bytes as well.
     const bytes = Buffer.from(content).toString('latin1')
     const kept = newline === 'drop' ? withoutNewline(bytes) : bytes
     return { kind: 'value', value: sensitive(Buffer.from(kept, 'latin1').toString('base64')) }
   }
-  const reading = readText(content, LARGEST_FILE, encoding)
+  const reading = readText(content, MAX_FILE_SIZE, encoding)
   if (reading.kind !== 'text') return reading
   const { text } = reading
   // OpenSSH refuses a private key without the line break at its end.

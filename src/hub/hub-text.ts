@@ -1,6 +1,6 @@
 /** Decodes the bytes of plenum.yaml, or of a project's own file, or says why that is not possible: they are no text, or too many. Pure. */
 import { basename } from 'node:path'
-import { savingFault } from '../text/index.ts'
+import { savingFault } from '../base/text/index.ts'
 import { describeNoText, type FileContent, readText, saveAsUtf8 } from './file-text.ts'
 import type { HubMessage } from './hub.ts'
 
@@ -8,7 +8,7 @@ import type { HubMessage } from './hub.ts'
  * The most bytes that plenum.yaml may have: some 100,000 connections. Parsing YAML takes a hundred times as much
  * memory.
  */
-export const LARGEST_HUB: number = 16 * 1024 * 1024
+export const MAX_HUB_SIZE: number = 16 * 1024 * 1024
 
 export type HubText =
   | { readonly kind: 'text'; readonly text: string }
@@ -16,7 +16,7 @@ export type HubText =
 
 /** `file` is the absolute path. */
 export function readHubText(file: string, bytes: FileContent): HubText {
-  const reading = readText(bytes, LARGEST_HUB)
+  const reading = readText(bytes, MAX_HUB_SIZE)
   if (reading.kind === 'text') {
     const fault = savingFault(reading.text)
     if (fault === undefined) return reading

@@ -3,9 +3,8 @@
  * which people write it is `WrittenHub` (`written.ts`); nothing after `loadHub` looks at that again.
  */
 import type { AgentRule } from './agent-schema.ts'
-import type { Json, Sensitive } from '../sensitive/index.ts'
+import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { FileForm } from './file-text.ts'
-import type { RotationRule } from './rotation-rule.ts'
 
 /** Where a value comes from. A literal is not secret: rules refuse literals where a secret belongs. */
 export type Reference =
@@ -231,3 +230,16 @@ export type ResolvedField =
   | { readonly kind: 'value'; readonly value: Sensitive<Json> }
   | { readonly kind: 'keep'; readonly make: Extract<Reference, { kind: 'generate' | 'prompt' }> }
   | { readonly kind: 'vault'; readonly path: string; readonly field: string }
+
+export interface RotationRule {
+  readonly by: 'postgres' | 'mysql' | 'generate' | 'command' | 'hand'
+  /** Undefined: only when somebody asks for it. */
+  readonly everyMs: number | undefined
+  /** The old value stays valid at least so long after Vault has the new one. */
+  readonly graceMs: number
+  readonly field: string
+  /** The id of the connection that changes the passwords of `users`. Undefined: the user changes its own. */
+  readonly admin: string | undefined
+  readonly users: readonly string[]
+  readonly command: readonly string[]
+}

@@ -16,17 +16,15 @@ export {
   folderOfPolicy,
   grantPolicies,
   type HubAccess,
-  type HubRole,
   layoutPolicies,
   platformMethods,
   POLICY_MARK,
   projectOfRole,
   roleOf,
-  type RolePurpose,
   shortRoleName,
-  type VaultRole,
   vaultRoles,
 } from './access.ts'
+export type { HubRole, RolePurpose, VaultRole } from './role.ts'
 export {
   type Declaration,
   type DeclaredAddition,
@@ -44,7 +42,8 @@ export { NotEditable } from './yaml-insert.ts'
 export { EXTERNAL_HINT } from './external.ts'
 export { assembleData, flattenData } from './entry-data.ts'
 export { type Dotenv, type DotenvProblem, type DotenvReference, type DotenvValue, parseDotenv } from './dotenv.ts'
-export { type EnvSource, type FileSource, type HubFiles, readEnvLayers } from './env-layers.ts'
+export { type FileSource, type HubFiles, readEnvLayers } from './env-layers.ts'
+export type { EnvSource } from './dotenv.ts'
 export { joinFieldPath, splitFieldPath } from './field-path.ts'
 export type {
   DeclaredEntry,
@@ -65,7 +64,7 @@ export type {
   WrittenPlace,
 } from './hub.ts'
 export { describeNoText, type FileContent, readFileValue } from './file-text.ts'
-export { type HubText, LARGEST_HUB, readHubText } from './hub-text.ts'
+export { type HubText, MAX_HUB_SIZE, readHubText } from './hub-text.ts'
 export { hubJsonSchema, projectJsonSchema } from './json-schema.ts'
 export {
   type EntryPaths,
@@ -152,6 +151,6 @@ export {
   pipelinesOf,
 } from './pipeline-roles.ts'
 export { isPlainName, pipelineKeys } from './rules/pipelines.ts'
-export type { RotationRule } from './rotation-rule.ts'
-export { USUAL_RECIPE } from './alphabets.ts'
+export type { RotationRule } from './hub.ts'
+export { DEFAULT_RECIPE } from './alphabets.ts'
 export { type Denial, denialsIn, hasDenial, withDenial, withoutDenials } from './denials.ts'

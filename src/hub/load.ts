@@ -6,9 +6,10 @@
  * All mistakes are reported together: a part that does not fit is taken out, and the rest is checked further. Only text
  * that is not YAML ends the check early.
  */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { type HubDocument, type ParsedText, parseText, readDocument } from './document.ts'
-import { type EnvSource, type HubFiles, readEnvLayers } from './env-layers.ts'
+import { type HubFiles, readEnvLayers } from './env-layers.ts'
+import type { EnvSource } from './dotenv.ts'
 import { docPath, explainIssues } from './explain.ts'
 import type { HubResult } from './hub.ts'
 import type { Complaint, DocPath } from './messages.ts'
@@ -80,7 +81,7 @@ const STAND_INS: Readonly<Record<string, Json>> = {
 const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'this value is not possible here' }
 
 /** How often parts that do not fit are taken out. Each round finds mistakes that the one before has hidden. */
-const MOST_ROUNDS = 20
+const MAX_ROUNDS = 20
 
 /** The file as far as its structure is right; undefined when nothing is left to check. */
 function readStructure(plain: Json, { findings }: HubDocument): WrittenHub | undefined {
@@ -93,7 +94,7 @@ function readStructure(plain: Json, { findings }: HubDocument): WrittenHub | und
   if (!isMapping(plain)) return undefined
   let issues = first.error.issues
   let rest: Json = structuredClone(plain)
-  for (let round = 0; round < MOST_ROUNDS; round += 1) {
+  for (let round = 0; round < MAX_ROUNDS; round += 1) {
     for (const issue of issues) {
       const path = docPath(issue.path)
       const wrong = issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...path, key]) : [path]

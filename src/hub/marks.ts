@@ -81,7 +81,7 @@ export function copyMarks(hub: string, original: string, version?: number): Cust
   return { [MANAGED_BY]: PLENUM, [HUB]: hub, [COPY_OF]: original, ...written }
 }
 
-/** The keys in which `plenum sync` names versions; `sync/record.ts` says what they mean. */
+/** The keys in which `plenum sync` names versions; `features/sync/model/record.ts` says what they mean. */
 export const SYNC_VERSION = 'sync-version'
 export const SYNC_HELD = 'sync-held'
 export const SYNC_CLAIM: RegExp = /^sync-claim-(?<version>[1-9]\d{0,14})-/

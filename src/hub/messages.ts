@@ -1,11 +1,11 @@
 /**
- * Collects the errors and warnings about plenum.yaml, and formats them for people. Their codes are in `src/findings`.
+ * Collects the errors and warnings about plenum.yaml, and formats them for people. Their codes are in `src/base/findings`.
  *
  * Invariant: a message names keys, paths and variables of the file, never a value that may be secret. What follows the
  * colon of a key is never repeated.
  */
 import { relative } from 'node:path'
-import type { HubMessageCode } from '../findings/index.ts'
+import type { HubMessageCode } from '../base/findings/index.ts'
 import type { Hub, HubMessage, Position, Reference } from './hub.ts'
 
 /** Keys and list indexes from the root of plenum.yaml to a value, also where that stands in a project's own file. */

@@ -7,7 +7,7 @@
  */
 import { dirname, resolve } from 'node:path'
 import { normalizeConnType } from '../airflow/index.ts'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { URI_FIELD } from './connection-uri.ts'
 import type { HubDocument } from './document.ts'
 import { joinFieldPath } from './field-path.ts'

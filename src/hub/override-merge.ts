@@ -5,7 +5,7 @@
  * so two references never mix. A variable is replaced whole, and so is an entry that changes its form (`external`, `uri`,
  * fields). Who shares an entry stays unless the override says otherwise.
  */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Override } from './hub.ts'
 import { SHARING } from './teams-schema.ts'

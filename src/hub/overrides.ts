@@ -3,7 +3,7 @@
  * the same rules hold for an override as for a declaration, and their messages name the line of the override.
  */
 import { dirname, resolve } from 'node:path'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { SECTIONS } from './declare.ts'
 import { type HubDocument, parseText, readDocument } from './document.ts'
 import type { HubFiles } from './env-layers.ts'

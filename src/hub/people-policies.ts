@@ -58,7 +58,7 @@ export function newIdsOf(hub: Hub, project: string): string | null {
 }
 
 /** With more, a policy would near Vault's limit of 1 MB. Such a project needs folders of its own. */
-const MOST_SINGLE_PATHS = 500
+const MAX_SINGLE_PATHS = 500
 
 /** The paths that a project's policies have to name one by one. Undefined when they are too many, and are left out. */
 export function singlePathsOf(hub: Hub, project: string): string[] | undefined {
@@ -66,7 +66,7 @@ export function singlePathsOf(hub: Hub, project: string): string[] | undefined {
   const paths = hub.entries
     .filter((entry) => entry.project === project && entry.kind !== 'secret')
     .flatMap(({ id, path, copies = [] }) => (prefix !== null && id.startsWith(prefix) ? copies : [path, ...copies]))
-  return paths.length > MOST_SINGLE_PATHS ? undefined : paths.sort()
+  return paths.length > MAX_SINGLE_PATHS ? undefined : paths.sort()
 }
 
 export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {

@@ -5,7 +5,7 @@
  * `apply` has the policy of CI, or of the team's CI, and admits only a push or a start by hand on the one branch.
  */
 import { entryRules, namePrefix } from './access-policies.ts'
-import type { VaultRole } from './access.ts'
+import type { VaultRole } from './role.ts'
 import type { DeclaredPipeline, Hub, Pipeline, PipelineScope, VaultTarget } from './hub.ts'
 import { foldersOfProject, vaultNameOf } from './layout.ts'
 import { admissionSettings } from './platform-login.ts'

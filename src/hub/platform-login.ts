@@ -6,7 +6,7 @@
  * that could admit others are given explicitly, also when they are empty, so that a plan notices a role that was changed
  * by hand.
  */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import type { PlatformLogin } from './hub.ts'
 import type { WrittenPlatformLogin, WrittenTexts } from './written.ts'
 

@@ -2,7 +2,7 @@
  * Decides whether work on one project can do without the files of the others. Parsing them takes most of the time in a
  * large hub, and their mistakes would stop a team that cannot mend them. Pure.
  */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { valueAt } from './value.ts'
 
 /** The projects that are read in any case: this one, and those that hold Airflow's own options. */

@@ -3,7 +3,7 @@
  * stood in plenum.yaml. Everything after this step sees one document, whose messages still name the right file.
  */
 import { dirname, resolve } from 'node:path'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { type HubDocument, type ParsedText, parseText, readDocument } from './document.ts'
 import type { HubFiles } from './env-layers.ts'
 import { readHubText } from './hub-text.ts'

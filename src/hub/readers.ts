@@ -1,6 +1,7 @@
 /** The roles with which processes of Airflow read: where each looks, and which entries it is to find. Pure. */
 import { takesPathLists } from '../airflow/index.ts'
-import type { HubAccess, HubRole, RolePurpose } from './access.ts'
+import type { HubAccess } from './access.ts'
+import type { HubRole, RolePurpose } from './role.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 import { type Layout, objectFolder, type ObjectKind, SHARED, vaultNameOf } from './layout.ts'
 

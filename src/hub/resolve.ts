@@ -6,10 +6,11 @@
  * of them, each with its place and the name of its variable.
  */
 import { relative } from 'node:path'
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { NO_URI, readUri, URI_FIELD } from './connection-uri.ts'
 import { isEmpty } from './entry-data.ts'
-import { type EnvLayers, type EnvSource, type HubFiles, readEnvLayers } from './env-layers.ts'
+import { type EnvLayers, type HubFiles, readEnvLayers } from './env-layers.ts'
+import type { EnvSource } from './dotenv.ts'
 import { splitFieldPath } from './field-path.ts'
 import { describeNoText, readFileValue } from './file-text.ts'
 import type { DeclaredEntry, Hub, Position, Reference, ResolvedField } from './hub.ts'

@@ -3,7 +3,7 @@
  * method.
  */
 import { AUTH_MOUNT } from './access-policies.ts'
-import type { VaultRole } from './access.ts'
+import type { VaultRole } from './role.ts'
 
 export interface RolePlace {
   /** Below `auth/`. */

@@ -5,7 +5,7 @@
  * out are those that only narrow a role and that Vault reads back as null or [] (`secret_id_bound_cidrs`,
  * `token_bound_cidrs`: they may be set by hand), and `local_secret_ids`, which cannot be changed.
  */
-import type { RolePurpose } from './access.ts'
+import type { RolePurpose } from './role.ts'
 
 export interface RoleSettings extends TokenSettings {
   readonly bind_secret_id: true

@@ -5,22 +5,10 @@
  * `every`, and in a variable only beside a reference.
  */
 import { z } from 'zod'
-import type { Json } from '../sensitive/index.ts'
-import { durationMs } from '../text/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
+import { durationMs } from '../base/text/index.ts'
 import type { DocPath, Findings } from './messages.ts'
-
-export interface RotationRule {
-  readonly by: 'postgres' | 'mysql' | 'generate' | 'command' | 'hand'
-  /** Undefined: only when somebody asks for it. */
-  readonly everyMs: number | undefined
-  /** The old value stays valid at least so long after Vault has the new one. */
-  readonly graceMs: number
-  readonly field: string
-  /** The id of the connection that changes the passwords of `users`. Undefined: the user changes its own. */
-  readonly admin: string | undefined
-  readonly users: readonly string[]
-  readonly command: readonly string[]
-}
+import type { RotationRule } from './hub.ts'
 
 const name = z.string().regex(/^[^\0\n\r]+$/)
 const time = z.string().refine((text) => durationMs(text) !== undefined)

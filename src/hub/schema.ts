@@ -6,9 +6,9 @@
  * by the rules (`rules/`).
  */
 import { z } from 'zod'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { AGENT, AGENT_KEYS } from './agent-schema.ts'
-import { FEWEST_CHARACTERS, alphabetOf, USUAL_RECIPE } from './alphabets.ts'
+import { MIN_CHARACTERS, alphabetOf, DEFAULT_RECIPE } from './alphabets.ts'
 import { DIFFERENCES } from './differences-schema.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
 import { PIPELINE, PIPELINE_KEYS } from './pipeline-schema.ts'
@@ -20,7 +20,7 @@ import type { WrittenHub, WrittenVaultTarget } from './written.ts'
 
 /** How long a generated value may be, both ends included. */
 export const LENGTH_RANGE = { least: 8, most: 1024 } as const
-export const USUAL_LENGTH: number = USUAL_RECIPE.length
+export const DEFAULT_LENGTH: number = DEFAULT_RECIPE.length
 const VAULT_DEFAULTS: WrittenHub['vault'] = {
   mount: 'secret',
   connections: 'airflow/connections',
@@ -80,16 +80,16 @@ const generate = z
         .int()
         .min(LENGTH_RANGE.least)
         .max(LENGTH_RANGE.most)
-        .default(USUAL_LENGTH)
+        .default(DEFAULT_LENGTH)
         .meta({
-          description: `Characters, from ${LENGTH_RANGE.least} to ${LENGTH_RANGE.most}; ${USUAL_LENGTH} when left out.`,
+          description: `Characters, from ${LENGTH_RANGE.least} to ${LENGTH_RANGE.most}; ${DEFAULT_LENGTH} when left out.`,
         }),
       alphabet: z
         .string()
         .refine((text) => alphabetOf(text) !== undefined)
         .default('alphanumeric')
         .meta({
-          description: `alphanumeric (when left out), hex, base64url, printable, or the characters themselves: at least ${FEWEST_CHARACTERS} different ones, visible ASCII.`,
+          description: `alphanumeric (when left out), hex, base64url, printable, or the characters themselves: at least ${MIN_CHARACTERS} different ones, visible ASCII.`,
           examples: ['alphanumeric', 'hex', 'base64url', 'printable'],
         }),
     }),

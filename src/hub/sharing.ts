@@ -5,7 +5,7 @@
  * only beside one other key that says what its value is.
  */
 import { z } from 'zod'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import type { DeclaredEntry } from './hub.ts'
 import type { DocPath, Findings } from './messages.ts'
 import { SHARING } from './teams-schema.ts'

@@ -5,12 +5,12 @@
 import type { ErrorCode } from 'yaml'
 import type { Complaint } from './messages.ts'
 
-interface Words {
+interface SyntaxMessage {
   readonly text: string
   readonly hint?: string
 }
 
-const WORDS: Readonly<Record<ErrorCode, Words>> = {
+const MESSAGES: Readonly<Record<ErrorCode, SyntaxMessage>> = {
   ALIAS_PROPS: { text: 'an alias cannot have an anchor or a tag of its own' },
   BAD_ALIAS: {
     text: 'this alias is not written correctly, or has no anchor above it',
@@ -52,5 +52,5 @@ const WORDS: Readonly<Record<ErrorCode, Words>> = {
 }
 
 export function describeSyntaxError(code: ErrorCode): Complaint {
-  return { code: 'hub-yaml', ...WORDS[code] }
+  return { code: 'hub-yaml', ...MESSAGES[code] }
 }

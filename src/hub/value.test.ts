@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { Findings } from './messages.ts'
 import { explainIssues } from './explain.ts'
 import { WRITTEN_HUB } from './schema.ts'

@@ -7,12 +7,12 @@
  * mapping has to be a reference, or `{ literal: … }` in the place of a text.
  */
 import { resolve } from 'node:path'
-import type { Json } from '../sensitive/index.ts'
-import { alphabetOf, FEWEST_CHARACTERS } from './alphabets.ts'
+import type { Json } from '../base/sensitive/index.ts'
+import { alphabetOf, MIN_CHARACTERS } from './alphabets.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
 import type { Reference } from './hub.ts'
 import type { Complaint, DocPath } from './messages.ts'
-import { ENV_NAME, LENGTH_RANGE, USUAL_LENGTH } from './schema.ts'
+import { ENV_NAME, LENGTH_RANGE, DEFAULT_LENGTH } from './schema.ts'
 import { nearestWord } from '../airflow/index.ts'
 
 type ReferenceKind = Exclude<Reference['kind'], 'literal'>
@@ -117,9 +117,9 @@ function readList(list: readonly Json[]): ValueReading {
   )
 }
 
-type Reader = (raw: Json, folder: string, hint: string | undefined) => ValueReading
+type ValueReader = (raw: Json, folder: string, hint: string | undefined) => ValueReading
 
-const READERS: Readonly<Record<ReferenceKind, Reader>> = {
+const READERS: Readonly<Record<ReferenceKind, ValueReader>> = {
   env: (name, _, hint) => {
     if (typeof name === 'string' && ENV_NAME.test(name)) return found({ kind: 'env', name })
     return wrong(['env'], 'env needs the name of an environment variable: letters, digits and _, no digit first', hint)
@@ -142,7 +142,7 @@ const READERS: Readonly<Record<ReferenceKind, Reader>> = {
         'generate needs a mapping',
         hint ?? 'write { generate: {} }, or give it length and alphabet',
       )
-    const { length = USUAL_LENGTH, alphabet = 'alphanumeric', ...rest } = raw
+    const { length = DEFAULT_LENGTH, alphabet = 'alphanumeric', ...rest } = raw
     const [unknown] = Object.keys(rest)
     if (unknown !== undefined)
       return wrong(
@@ -165,7 +165,7 @@ const READERS: Readonly<Record<ReferenceKind, Reader>> = {
     if (characters !== undefined) return found({ kind: 'generate', length, alphabet: characters })
     return wrong(
       ['generate', 'alphabet'],
-      `alphabet is alphanumeric, hex, base64url, printable, or at least ${FEWEST_CHARACTERS} different visible ASCII characters`,
+      `alphabet is alphanumeric, hex, base64url, printable, or at least ${MIN_CHARACTERS} different visible ASCII characters`,
     )
   },
   vault: (raw, _, hint) => {

@@ -4,7 +4,7 @@
  */
 import type { AgentRule } from './agent-schema.ts'
 import type { Pipeline } from './hub.ts'
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import type { FileEncoding, LastNewline } from './file-text.ts'
 
 export type WrittenReference =

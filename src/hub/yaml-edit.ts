@@ -5,7 +5,7 @@
  * repeats elsewhere is refused, and not changed in two places.
  */
 import { isCollection, isMap, isPair, isScalar, type Node, type Pair, type YAMLMap } from 'yaml'
-import { canonicalJson, type Json } from '../sensitive/index.ts'
+import { canonicalJson, type Json } from '../base/sensitive/index.ts'
 import { type ParsedText, parseText, readDocument } from './document.ts'
 import { keyText } from './node-index.ts'
 import { isMapping, valueAt } from './value.ts'
@@ -48,14 +48,14 @@ export function renameKey(text: string, keys: Keys, name: string): string {
 
 const ALIASED = 'an anchor, an alias or its layout ties this place to others'
 
-interface Place {
+interface YamlPosition {
   readonly map: YAMLMap
   readonly item: Item
   readonly above: Item | undefined
 }
 
-function find({ document }: ParsedText, keys: Keys): Place | undefined {
-  let place: Place | undefined
+function find({ document }: ParsedText, keys: Keys): YamlPosition | undefined {
+  let place: YamlPosition | undefined
   for (const name of keys) {
     const map: unknown = place === undefined ? document.contents : place.item.value
     if (!isMap(map)) return undefined
@@ -75,7 +75,7 @@ function replaced(text: string, { key, value: old }: Item, value: Json): string 
   return splice(rest, colon, colon, ` ${written}`)
 }
 
-function removed(text: string, { map, item, above }: Place): string {
+function removed(text: string, { map, item, above }: YamlPosition): string {
   const [start, end] = [startOf(item.key), endOf(text, item)]
   const isAlone = map.items.length === 1
   if (map.flow !== true) {

@@ -16,10 +16,10 @@ import {
   type HttpFront,
   type Listener,
   listen,
-  MOST_BODY_BYTES,
+  MAX_BODY_BYTES,
   type TlsRenewal,
 } from './http/index.ts'
-import type { JsonObject } from './json/index.ts'
+import type { JsonObject } from '../base/json/index.ts'
 import { LOCKOUT_SCOPES, userLockoutOfType, type UserLockoutSettings } from './logical/user-lockout.ts'
 import { createMemoryStorage, openLmdbStorage, type PhysicalStorage, type StoredEntry } from './storage/index.ts'
 
@@ -126,7 +126,7 @@ export async function startServer(options: ServerOptions): Promise<EmbeddedServe
   try {
     const local: LocalServer = {
       answer: answerDirectly(core, {
-        maxBodyBytes: MOST_BODY_BYTES,
+        maxBodyBytes: MAX_BODY_BYTES,
         onInternalError,
       }),
     }

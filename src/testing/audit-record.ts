@@ -53,7 +53,7 @@ export interface AuditFilter {
 }
 
 /** The most entries that are kept: some 60 MB. */
-const MOST_ENTRIES = 50_000
+const MAX_ENTRIES = 50_000
 
 export class AuditRecord {
   #lines: string[] = []
@@ -63,7 +63,7 @@ export class AuditRecord {
   take(text: string): void {
     for (const line of text.split('\n')) {
       if (line === '') continue
-      if (this.#lines.length < MOST_ENTRIES) this.#lines.push(line)
+      if (this.#lines.length < MAX_ENTRIES) this.#lines.push(line)
       else this.#lost += 1
     }
   }
@@ -76,7 +76,7 @@ export class AuditRecord {
     if (this.#lost > 0) {
       throw new TestServerError(
         'testing-audit',
-        `the audit log had ${MOST_ENTRIES} entries and ${this.#lost} more, which were not kept: call clearAuditEntries() on the way`,
+        `the audit log had ${MAX_ENTRIES} entries and ${this.#lost} more, which were not kept: call clearAuditEntries() on the way`,
       )
     }
     return this.#lines

@@ -15,7 +15,7 @@ import {
   type Hub,
   type HubFiles,
   HubReferenceError,
-  LARGEST_HUB,
+  MAX_HUB_SIZE,
   loadHub,
   readHubText,
   type Reference,
@@ -23,8 +23,8 @@ import {
   type ResolvedField,
   resolveEntries,
 } from '../hub/index.ts'
-import { type Json, Sensitive, sensitive } from '../sensitive/index.ts'
-import { readBytes } from '../text/index.ts'
+import { type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { readBytes } from '../base/text/index.ts'
 import { TestServerError } from './errors.ts'
 
 /** A path or URL of plenum.yaml or its folder; its text (more than one line); or its content as an object. */
@@ -64,7 +64,7 @@ const NOTHING = { get: () => undefined }
 const PROJECT_FILES: HubFiles = {
   read(path) {
     try {
-      return readBytes(path, LARGEST_HUB)
+      return readBytes(path, MAX_HUB_SIZE)
     } catch (error) {
       if (error instanceof Error && 'syscall' in error) return undefined
       throw error
@@ -90,7 +90,7 @@ function textOf(source: HubSource): { readonly file: string; readonly text: stri
   const file = isFolder ? join(path, HUB_FILE) : path
   let bytes: Uint8Array
   try {
-    bytes = readBytes(file, LARGEST_HUB)
+    bytes = readBytes(file, MAX_HUB_SIZE)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
     throw new TestServerError(

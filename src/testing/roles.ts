@@ -15,7 +15,7 @@ import {
   type RolePurpose,
   shortRoleName,
 } from '../hub/index.ts'
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import {
   appRoleToken,
   generateSecretId,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { emptyHub } from './hub-source.ts'
 import { seedsOf, type TestSecrets } from './secrets.ts'
 

@@ -14,7 +14,7 @@ import {
   storedVariable,
 } from '../airflow/index.ts'
 import { type Hub, type ObjectKind, objectPath, SHARED } from '../hub/index.ts'
-import { type Json, Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { TestServerError } from './errors.ts'
 
 /** JSON in which any value may be wrapped in `Sensitive`. */

@@ -7,8 +7,8 @@
  * written first, as if somebody else had done it.
  */
 import { randomBytes } from 'node:crypto'
-import { applyPlan, readActual } from '../apply/index.ts'
-import { mapBounded } from '../concurrency/index.ts'
+import { applyPlan, readActual } from '../core/apply/index.ts'
+import { mapBounded } from '../base/concurrency/index.ts'
 import {
   assembleData,
   type DeclaredEntry,
@@ -18,8 +18,8 @@ import {
   readersOf,
   type ResolvedEntry,
 } from '../hub/index.ts'
-import { desiredState, makePlan, type Plan } from '../plan/index.ts'
-import { fingerprintKey, type Json, type Sensitive } from '../sensitive/index.ts'
+import { desiredState, makePlan, type Plan } from '../core/plan/index.ts'
+import { fingerprintKey, type Json, type Sensitive } from '../base/sensitive/index.ts'
 import { type VaultClient, writePolicy, writeRole, writeSecret } from '../vault/index.ts'
 import { TestServerError } from './errors.ts'
 import { placeholder } from './hub-source.ts'
@@ -47,16 +47,16 @@ export async function seedServer(
   const others = new Map([...secrets].filter(([path]) => !owned.has(path)))
   if (missing === 'placeholder') addPlaceholders(others, hub, declared, owned)
   if (others.size > 0) {
-    await bringAbout(client, hub, access, [])
+    await applyToServer(client, hub, access, [])
     await mapBounded([...others], AT_ONCE, ([path, data]) => writeSecret(client, hub.vault.mount, path, data, 0))
   }
-  await bringAbout(client, hub, access, declared)
+  await applyToServer(client, hub, access, declared)
 }
 
 const AT_ONCE = 32
 
 /** Does what `plenum apply` does. */
-async function bringAbout(
+async function applyToServer(
   client: VaultClient,
   hub: Hub,
   access: HubAccess,

@@ -1,11 +1,11 @@
 /** Starts a test server, and closes it. Its features (clock, failures, audit entries, roles) have their own files. */
-import { sensitive, type Sensitive } from '../sensitive/index.ts'
+import { sensitive, type Sensitive } from '../base/sensitive/index.ts'
 import { type Core, type LocalServer, startServer } from '../server/index.ts'
 import { enableSecretsEngine, staticToken, type TokenProvider, VaultClient } from '../vault/index.ts'
-import type { VerifyReport } from '../verify/index.ts'
+import type { VerifyReport } from '../core/verify/index.ts'
 import { type AuditEntry, type AuditFilter, AuditRecord } from './audit-record.ts'
 import { createClock, type TestClock } from './clock.ts'
-import type { Equipment, EquipOptions } from './equip.ts'
+import type { Equipment, EquipOptions } from './set-up.ts'
 import { TestServerError } from './errors.ts'
 import { createFailures, type Failure, type FailureOptions } from './failures.ts'
 import type { Patience, TestCredentials } from './roles.ts'
@@ -197,8 +197,8 @@ async function make(core: Core, server: LocalServer, options: TestServerOptions)
   })
   const { hub, secrets, mount = hub === undefined ? 'secret' : null } = options
   if (hub !== undefined || secrets !== undefined) {
-    const { equip } = await import('./equip.ts')
-    return { token, unsealKey, local, equipment: await equip(local, { ...options, mount }) }
+    const { setUpServer } = await import('./set-up.ts')
+    return { token, unsealKey, local, equipment: await setUpServer(local, { ...options, mount }) }
   }
   if (mount !== null) await enableSecretsEngine(local, mount, { type: 'kv', options: { version: '2' } })
   return { token, unsealKey, local, equipment: undefined }

@@ -2,8 +2,8 @@
  * AppRole administration: roles, role-ids and secret-ids. `mount` is the path below `auth/`, mostly `approle`. Vault
  * lower-cases role names. The functions for roles serve the methods Kubernetes and JWT as well. For logging in see `login.ts` and `appRoleToken`.
  */
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
-import { mapBounded } from '../concurrency/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { mapBounded } from '../base/concurrency/index.ts'
 import { ask, askForKeys, type Reply } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'

@@ -1,5 +1,5 @@
 /** The configuration of an auth method such as Kubernetes or JWT. */
-import type { Json, Sensitive } from '../sensitive/index.ts'
+import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { encodeFolder } from './path.ts'

@@ -4,7 +4,7 @@
  */
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readBytes, textWithGaps } from '../text/index.ts'
+import { readBytes, textWithGaps } from '../base/text/index.ts'
 import type { VaultEnvironment } from './environment.ts'
 import { VaultUsageError } from './errors.ts'
 

@@ -1,6 +1,6 @@
 /** The options of a `VaultClient`, and of each of its requests. */
-import type { Pace } from '../concurrency/index.ts'
-import type { Json, Sensitive } from '../sensitive/index.ts'
+import type { Pace } from '../base/concurrency/index.ts'
+import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { Cluster } from './cluster.ts'
 import type { PlainCredentials } from './credentials.ts'
 import type { LocalServer } from './local.ts'

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { afterEach, describe, expect, it } from 'vitest'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { VaultClient } from './client.ts'
 import { newPace } from './paces.ts'
 import { Cluster } from './cluster.ts'

@@ -14,8 +14,8 @@
  * and does not speak HTTP/2. It reads no environment variables or files: `environment.ts` and `certificates.ts` do.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import type { Pace } from '../concurrency/index.ts'
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import type { Pace } from '../base/concurrency/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { badSetting, parseAddress, parseUrl } from './address.ts'
 import type { PlainVaultClientOptions, VaultClientOptions, VaultRequestOptions } from './client-options.ts'
 import { Cluster } from './cluster.ts'

@@ -14,7 +14,7 @@ import { Nodes } from './nodes.ts'
 import { type OwnRequest, OwnWrites, standbysLag } from './own-writes.ts'
 
 /** An election takes up to 16 s with OpenBao's own timing. */
-export const PATIENCE_MS = 30_000
+export const TIMEOUT_MS = 30_000
 
 export class Cluster {
   /** Finds the node to ask when more than one address is known. */
@@ -68,13 +68,13 @@ export class Cluster {
 
   /** Whether a server that once answered has been silent for so long that requests do not wait for it any more. */
   isGivenUp(now: number): boolean {
-    return this.#answered && this.#troubledSince !== undefined && now - this.#troubledSince >= PATIENCE_MS
+    return this.#answered && this.#troubledSince !== undefined && now - this.#troubledSince >= TIMEOUT_MS
   }
 
   /** Whether to wait when no node is active. The time limit counts from the first call. */
   isPatient(now: number): boolean {
     this.#troubledSince ??= now
-    return now - this.#troubledSince < PATIENCE_MS
+    return now - this.#troubledSince < TIMEOUT_MS
   }
 }
 

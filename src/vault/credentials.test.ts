@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { afterEach, describe, expect, it } from 'vitest'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { type Answer, type Asked, type FakeVault, failure, startFakeVault } from './fake-vault.helper.ts'
 import { readFields, staticToken, VaultClient, VaultUsageError } from './index.ts'
 

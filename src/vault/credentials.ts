@@ -4,7 +4,7 @@
  * Plain JavaScript has no compiler that refuses a wrong combination, and an environment variable may not be set. So
  * both are checked here, when the client is created. The error names the options, and never holds a value.
  */
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
 import { appRoleToken, staticToken, type TokenProvider } from './token-providers.ts'
 

@@ -8,7 +8,7 @@
 import { setMaxListeners } from 'node:events'
 
 /** Longest delay of a Node timer, 2^31 - 1 ms. */
-const LONGEST_TIMER_MS = 2_147_483_647
+const MAX_TIMER_MS = 2_147_483_647
 
 export class Deadline {
   readonly #controller = new AbortController()
@@ -23,7 +23,7 @@ export class Deadline {
     this.#endsAt = timeoutMs > 0 ? now + timeoutMs : Number.POSITIVE_INFINITY
     if (timeoutMs > 0) {
       const expire = (): void => this.#controller.abort(new DOMException('the time limit of the call', 'TimeoutError'))
-      this.#timer = setTimeout(expire, Math.min(timeoutMs, LONGEST_TIMER_MS))
+      this.#timer = setTimeout(expire, Math.min(timeoutMs, MAX_TIMER_MS))
     }
     // Many calls under way share one signal. From the eleventh on, Node would print a warning about a leak.
     if (caller !== undefined) setMaxListeners(0, caller)

@@ -5,7 +5,7 @@
  * Invariant: a value of an unexpected type is a VaultError 'vault-malformed-answer', which names the field
  * (`data.metadata.version`) and the type found there, never the value.
  */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { type VaultCall, VaultError } from './errors.ts'
 
 export type JsonRecord = Readonly<Record<string, Json>>

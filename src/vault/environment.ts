@@ -5,7 +5,7 @@
  * An empty variable counts as unset, as in the CLI. Not supported: VAULT_AGENT_ADDR, VAULT_PROXY_ADDR,
  * VAULT_SRV_LOOKUP, VAULT_RATE_LIMIT, VAULT_WRAP_TTL, and OpenBao's BAO_* twins.
  */
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
 
 export interface VaultEnvironment {

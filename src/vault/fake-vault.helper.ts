@@ -1,7 +1,7 @@
 /** A loopback HTTP server for this folder's tests: answers as the test says, and remembers what it was asked. */
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { VaultClient } from './client.ts'
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultError } from './errors.ts'

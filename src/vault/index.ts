@@ -10,8 +10,8 @@
  * but in `readFields` secret values come and go wrapped in `Sensitive`: printing one shows nothing, `reveal()` gives the
  * value.
  */
-export type { Json } from '../sensitive/index.ts'
-export { Sensitive, sensitive } from '../sensitive/index.ts'
+export type { Json } from '../base/sensitive/index.ts'
+export { Sensitive, sensitive } from '../base/sensitive/index.ts'
 export {
   deleteRole,
   destroySecretId,

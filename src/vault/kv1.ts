@@ -5,7 +5,7 @@
  *
  * Left out: writing and deleting. Plenum writes only to version 2, because version 1 has no check-and-set.
  */
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { ask, askForChildren } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { SecretData } from './kv2.ts'

@@ -3,7 +3,7 @@ import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { inMount, readSecret, type SecretRead, type SecretSettings, type SecretVersion } from './kv2.ts'
 
-type Found = Extract<SecretRead, { kind: 'found' }>
+type FoundSecret = Extract<SecretRead, { kind: 'found' }>
 
 /** Reads these versions, with their numbers as they are written. `gone` are those that are deleted or destroyed. */
 export async function readVersions(
@@ -12,8 +12,8 @@ export async function readVersions(
   path: string,
   versions: readonly SecretVersion[],
   signal?: AbortSignal,
-): Promise<{ readonly found: readonly Found[]; readonly gone: readonly number[] }> {
-  const found: Found[] = []
+): Promise<{ readonly found: readonly FoundSecret[]; readonly gone: readonly number[] }> {
+  const found: FoundSecret[] = []
   const gone: number[] = []
   for (const { version, destroyed } of versions) {
     // The time of a deletion may be in the future. Vault's clock decides, so only a read shows whether it is deleted.

@@ -1,5 +1,5 @@
 /** What a token can do with secrets of KV version 2 without reading their values: list them, name their fields, replace some. */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'

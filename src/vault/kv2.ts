@@ -10,13 +10,13 @@
  *
  * `kv2-unread.ts` has what needs no right to read values. Left out: destroying versions and mount settings.
  */
-import { type Bound, mapBounded } from '../concurrency/index.ts'
-import { fingerprint, fingerprintKey, type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Bound, mapBounded } from '../base/concurrency/index.ts'
+import { fingerprint, fingerprintKey, type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask, askForChildren } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field, JsonRecord } from './decode.ts'
 import { VaultError } from './errors.ts'
-import { isLostAnswer, MOST_ATTEMPTS } from './lost-answer.ts'
+import { isLostAnswer, MAX_ATTEMPTS } from './lost-answer.ts'
 import { encodeFolder, encodePath } from './path.ts'
 
 export type SecretData = Sensitive<JsonRecord>
@@ -160,7 +160,7 @@ export async function writeSecret(
       const { version, isOurs } = await lookForOurs(client, mount, path, data, lost, signal)
       if (version === cas + 1 && isOurs) return { version }
       if (version !== cas) throw mismatch(client, mount, path)
-      if (attempt === MOST_ATTEMPTS || !client.repeatsCheckedWrites) throw lost
+      if (attempt === MAX_ATTEMPTS || !client.repeatsCheckedWrites) throw lost
     }
   }
 }

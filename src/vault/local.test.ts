@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sensitive } from '../sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { type LocalServer, staticToken, VaultClient, VaultError } from './index.ts'
 
 const TOKEN = sensitive('s.local')

@@ -2,7 +2,7 @@
  * Logs in to Vault: sends credentials and returns a token. Separate from `approle.ts`, which administers roles with a
  * `VaultClient`: a client needs a token provider first, and that needs only what is here.
  */
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { Field } from './decode.ts'
 import { encodeFolder, encodeName } from './path.ts'
 import type { VaultAnswer } from './refusals.ts'

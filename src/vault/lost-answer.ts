@@ -5,7 +5,7 @@
 import { VaultError } from './errors.ts'
 
 /** When a cluster changes its active node, one answer is lost, and with bad luck a second one. */
-export const MOST_ATTEMPTS = 3
+export const MAX_ATTEMPTS = 3
 
 export function isLostAnswer(error: unknown): error is VaultError {
   return error instanceof VaultError && error.effect === 'unknown'
@@ -17,7 +17,7 @@ export async function againAfterLostAnswer<T>(work: () => Promise<T>): Promise<T
     try {
       return await work()
     } catch (error) {
-      if (!isLostAnswer(error) || attempt === MOST_ATTEMPTS) throw error
+      if (!isLostAnswer(error) || attempt === MAX_ATTEMPTS) throw error
     }
   }
 }

@@ -12,7 +12,7 @@
 export type AskHealth = (address: string, signal: AbortSignal) => Promise<number | undefined>
 
 /** How long a node may take to answer: a frozen process accepts connections and never answers. */
-const LONGEST_LOOK_MS = 2000
+const MAX_LOOK_MS = 2000
 
 const ACTIVE = 200
 /** Standby, and performance standby of Vault Enterprise. */
@@ -51,7 +51,7 @@ function nextOf(addresses: readonly string[], left: string | undefined): string 
 /** Returns the active node as soon as it answers, else the first standby in the order of the addresses. */
 async function findServing(addresses: readonly string[], ask: AskHealth): Promise<string | undefined> {
   const controller = new AbortController()
-  const timer = setTimeout(() => controller.abort(), LONGEST_LOOK_MS)
+  const timer = setTimeout(() => controller.abort(), MAX_LOOK_MS)
   try {
     return await new Promise<string | undefined>((resolve, reject) => {
       const looks = addresses.map(async (address) => {

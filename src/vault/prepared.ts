@@ -1,5 +1,5 @@
 /** Encodes a request for the client, and knows which of its texts no error may repeat. */
-import { exactJsonText, type Json, redactor, Sensitive, sensitive } from '../sensitive/index.ts'
+import { exactJsonText, type Json, redactor, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultCall, VaultMethod } from './errors.ts'
 import { checkEncoded } from './path.ts'

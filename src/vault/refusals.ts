@@ -3,7 +3,7 @@
  *
  * Invariant: error texts of the server pass through `redact` before they get into an error. Data never get into one.
  */
-import { type Json, parseExactJson } from '../sensitive/index.ts'
+import { type Json, parseExactJson } from '../base/sensitive/index.ts'
 import { type VaultCall, type VaultEffect, VaultError, type VaultErrorCode } from './errors.ts'
 
 export interface VaultAnswer {
@@ -21,8 +21,8 @@ export interface RawAnswer {
 }
 
 /** Limits for the server's texts in one error, so that a hostile server or a proxy's page cannot fill the screen. */
-const MOST_TEXTS = 20
-const LONGEST_TEXT = 1000
+const MAX_TEXTS = 20
+const MAX_TEXT_LENGTH = 1000
 
 /** Removes secret values from a text of the server, then cuts it to `longest` characters. */
 export type Redact = (text: string, longest?: number) => string
@@ -46,7 +46,7 @@ export function judgeAnswer(
   const succeeded = raw.status >= 200 && raw.status < 300
   if (succeeded) return { status: raw.status, body: isExact && raw.text !== '' ? parseExactJson(raw.text) : body }
   const given = errorTexts(body)
-  const texts = given.map((text) => redact(text, LONGEST_TEXT))
+  const texts = given.map((text) => redact(text, MAX_TEXT_LENGTH))
   if (raw.status >= 300 && raw.status < 400) throw redirected(raw, call, effect, redact)
   if (raw.status === 404 && texts.length === 0) {
     // Vault answers a PATCH of a missing secret with an empty body.
@@ -144,7 +144,7 @@ function errorTexts(body: Json): string[] {
   const { errors } = body as { readonly [key: string]: Json }
   if (!Array.isArray(errors)) return []
   const texts = (errors as readonly Json[]).filter((text) => typeof text === 'string')
-  return texts.slice(0, MOST_TEXTS).map((text) => text.trim())
+  return texts.slice(0, MAX_TEXTS).map((text) => text.trim())
 }
 
 /** Puts Go's `1 error occurred:\n\t* text` on one line, without its heading. */
@@ -182,7 +182,7 @@ function notVault(raw: RawAnswer, call: VaultCall, effect: VaultEffect): VaultEr
 function redirected(raw: RawAnswer, call: VaultCall, effect: VaultEffect, redact: Redact): VaultError {
   // The query of the address may hold anything, so the error leaves it out.
   const place = raw.location?.replace(/[?#].*$/s, '')
-  const target = place === undefined ? 'nowhere' : JSON.stringify(redact(place, LONGEST_TEXT))
+  const target = place === undefined ? 'nowhere' : JSON.stringify(redact(place, MAX_TEXT_LENGTH))
   const message = `${call.method} ${call.path}: ${call.address} redirects to ${target}, which is not followed: set VAULT_ADDR to the active node or the load balancer`
   return new VaultError('vault-malformed-answer', message, call, { status: raw.status, effect })
 }

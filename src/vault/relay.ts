@@ -25,7 +25,7 @@ export interface Relayed {
   readonly signal: AbortSignal
 }
 
-const MOST_ANSWER_BYTES = 32 * 1024 * 1024
+const MAX_ANSWER_BYTES = 32 * 1024 * 1024
 
 export class Relay {
   readonly #addresses: readonly [string, ...string[]]
@@ -38,7 +38,7 @@ export class Relay {
     this.#addresses = [parseAddress(address), ...otherAddresses.map(parseAddress)]
     this.#options = options
     const tls = { caCert, clientCert, clientKey, tlsServerName, skipVerify }
-    const limits = { connections: CONNECTIONS, connectTimeoutMs: 10_000, maxResponseBytes: MOST_ANSWER_BYTES }
+    const limits = { connections: CONNECTIONS, connectTimeoutMs: 10_000, maxResponseBytes: MAX_ANSWER_BYTES }
     this.#transport = new Transport({ ...tls, ...limits, now: Date.now })
   }
 
@@ -111,7 +111,7 @@ export class Relay {
   #explain({ kind, cause, sent }: ExchangeError): { readonly code: VaultErrorCode; readonly text: string } {
     if (kind === 'aborted') return { code: 'vault-timeout', text: 'it did not answer in time' }
     if (kind === 'too-large')
-      return { code: 'vault-too-large', text: `its answer has more than ${MOST_ANSWER_BYTES} bytes` }
+      return { code: 'vault-too-large', text: `its answer has more than ${MAX_ANSWER_BYTES} bytes` }
     return explainFailure(cause, sent, this.#options.addressFrom)
   }
 }

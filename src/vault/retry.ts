@@ -5,10 +5,10 @@
  * One difference, on purpose: the Go client also sends a write again after its connection broke. Here a write is sent
  * again only when it cannot have arrived.
  */
-import { PATIENCE_MS } from './cluster.ts'
+import { TIMEOUT_MS } from './cluster.ts'
 
 const SHORTEST_WAIT_MS = 1000
-const LONGEST_WAIT_MS = 1500
+const MAX_WAIT_MS = 1500
 
 /**
  * True for 429, for 412 (a standby that has not caught up), and for every 5xx except 501; so also when sealed (503).
@@ -57,7 +57,7 @@ export class Patience {
 
   /** Milliseconds to wait before the next attempt; undefined once the request has waited long enough. */
   next(): number | undefined {
-    if (!this.#has || this.#waited >= PATIENCE_MS) return undefined
+    if (!this.#has || this.#waited >= TIMEOUT_MS) return undefined
     const delay = lookAgainDelay(this.#looks, this.#random())
     this.#looks += 1
     this.#waited += delay
@@ -82,7 +82,7 @@ export function retryDelay(moment: RetryMoment): number {
     const told = parseRetryAfter(moment.retryAfter, moment.now)
     if (told !== undefined) return told
   }
-  return (SHORTEST_WAIT_MS + moment.random * (LONGEST_WAIT_MS - SHORTEST_WAIT_MS)) * (moment.retry + 1)
+  return (SHORTEST_WAIT_MS + moment.random * (MAX_WAIT_MS - SHORTEST_WAIT_MS)) * (moment.retry + 1)
 }
 
 /** `Retry-After` as seconds or as an HTTP date, in milliseconds; undefined when it is absent or makes no sense. */

@@ -1,6 +1,6 @@
 /** Root tokens: a new one for a quorum of shares, and those that are valid now. */
-import { mapBounded } from '../concurrency/index.ts'
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { mapBounded } from '../base/concurrency/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'

@@ -1,5 +1,5 @@
 /** Initialises and unseals a Vault. All requests but one need no token, and work while the Vault is sealed. */
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'

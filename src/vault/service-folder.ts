@@ -3,8 +3,8 @@
  * and which secrets to read, because a service's role may not list them. That file holds no secret.
  */
 import { join } from 'node:path'
-import { sensitive } from '../sensitive/index.ts'
-import { readBytes, textWithGaps } from '../text/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
+import { readBytes, textWithGaps } from '../base/text/index.ts'
 import { readCertificates } from './certificates.ts'
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'

@@ -5,8 +5,8 @@
  */
 import { setMaxListeners } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
-import { mapBounded } from '../concurrency/index.ts'
-import { exactJsonText, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { mapBounded } from '../base/concurrency/index.ts'
+import { exactJsonText, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError, VaultUsageError } from './errors.ts'
 import { inMount, readSecret } from './kv2.ts'
@@ -47,7 +47,7 @@ export interface ServiceSecrets {
 
 const LOGOUT_MS = 2000
 /** Node's timers fire at once for anything longer. */
-const LONGEST_PAUSE_MS = 2 ** 31 - 1
+const MAX_PAUSE_MS = 2 ** 31 - 1
 
 /** Logs in and reads every secret, or throws. It keeps no process alive. @throws {VaultError | VaultUsageError} */
 export async function openSecrets(options: ServiceOptions = {}): Promise<ServiceSecrets> {
@@ -72,7 +72,7 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
   const isOpen = () => closing === undefined
   const untold = new Set<string>()
   const refresh = async () => {
-    await wait(Math.min(refreshMs, LONGEST_PAUSE_MS), undefined, { ref: false })
+    await wait(Math.min(refreshMs, MAX_PAUSE_MS), undefined, { ref: false })
     if (!isOpen()) return
     const fresh = await read()
     for (const name of [...notIn(held, fresh), ...notIn(fresh, held)]) untold.add(name)

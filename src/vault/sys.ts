@@ -6,7 +6,7 @@
  *
  * Left out: tuning, remounting, disabling. Audit devices and quotas are in `safeguards.ts`.
  */
-import type { Json } from '../sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'

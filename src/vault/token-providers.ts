@@ -4,8 +4,8 @@
  * Invariant: however many requests are under way, a provider logs in once at a time, and a 403 leads to at most one new
  * login per token: a denial by policy must not turn into a login per request.
  */
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
-import { readBytes, textWithGaps } from '../text/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { readBytes, textWithGaps } from '../base/text/index.ts'
 import { VaultUsageError } from './errors.ts'
 import {
   type AppRoleCredentials,
@@ -84,7 +84,7 @@ export function platformToken({ mount, role, tokenFile, now }: PlatformTokenOpti
 }
 
 /** How long before its end a token is replaced: a fifth of its life, at most this. */
-const LONGEST_MARGIN_MS = 60_000
+const MAX_MARGIN_MS = 60_000
 
 /** When a new token, got after a 403, is denied within this time too, the policy is the reason: do not log in again. */
 const RELOGIN_PAUSE_MS = 30_000
@@ -137,7 +137,7 @@ class LoginTokens implements TokenProvider {
     const issuedAt = this.#now()
     const { token, leaseSeconds, uses } = await this.#enter(transport)
     const life = leaseSeconds === 0 ? Number.POSITIVE_INFINITY : leaseSeconds * 1000
-    const refreshAt = issuedAt + life - Math.min(LONGEST_MARGIN_MS, life / 5)
+    const refreshAt = issuedAt + life - Math.min(MAX_MARGIN_MS, life / 5)
     const usesLeft = uses === 0 ? Number.POSITIVE_INFINITY : uses
     this.#held = { token, issuedAt, refreshAt, usesLeft, replacesDenied: this.#denied }
     this.#denied = false

@@ -1,5 +1,5 @@
 /** The client's own token. */
-import { type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'

@@ -10,7 +10,7 @@
 import type { Agent, Dispatcher } from 'undici'
 
 /** Takes the place of `maxResponseBytes` for a snapshot. */
-const LARGEST_ARCHIVE = 1024 ** 3
+const MAX_ARCHIVE_SIZE = 1024 ** 3
 
 export interface TransportOptions {
   readonly connections: number
@@ -145,7 +145,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
   ) {
     this.#signal = signal
     this.#wantsArchive = archive === 'wanted'
-    this.#maxBytes = this.#wantsArchive ? LARGEST_ARCHIVE : maxResponseBytes
+    this.#maxBytes = this.#wantsArchive ? MAX_ARCHIVE_SIZE : maxResponseBytes
     this.#now = now
     this.#resolve = resolve
     this.#reject = reject

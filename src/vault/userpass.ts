@@ -1,5 +1,5 @@
 /** The users of a userpass method at `auth/<mount>`, and the tokens of their logins. */
-import type { Json, Sensitive } from '../sensitive/index.ts'
+import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { encodeFolder, encodeName } from './path.ts'

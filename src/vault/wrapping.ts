@@ -1,5 +1,5 @@
 /** Response wrapping: Vault keeps data behind a token that can be used once. */
-import { type Json, type Sensitive, sensitive } from '../sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 

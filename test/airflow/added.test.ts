@@ -1,8 +1,8 @@
 /** A real Airflow reads a connection that was added from a URI, and then its new password. */
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { EntriesHub } from '../integration/entries.helper.ts'
-import { useTeamsTarget } from '../integration/teams.helper.ts'
+import { EntriesHub } from '../support/entries.helper.ts'
+import { useTeamsTarget } from '../support/teams.helper.ts'
 import { startBackend } from './backend.helper.ts'
 
 useTeamsTarget()

@@ -7,7 +7,7 @@
  */
 import { writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
-import type { Json } from '../../src/sensitive/index.ts'
+import type { Json } from '../../src/base/sensitive/index.ts'
 import { freePort } from '../ports.helper.ts'
 import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
 import { startChild, until } from './child.helper.ts'

@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline'
 import { join } from 'node:path'
-import type { Json } from '../../src/sensitive/index.ts'
+import type { Json } from '../../src/base/sensitive/index.ts'
 import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
 import { startChild } from './child.helper.ts'
 

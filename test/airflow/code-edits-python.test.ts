@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { editDagCode } from '../../src/dags/edits/index.ts'
+import { editDagCode } from '../../src/sources/dags/edits/index.ts'
 import { pythonOf, run } from './airflow.helper.ts'
 
 async function python(code: string, input = ''): Promise<string> {

@@ -1,7 +1,7 @@
 /** Real Airflow judges the edits of DAG code: the table of templated arguments, and what tasks get before and after. */
 import { beforeAll, describe, expect, it } from 'vitest'
-import { type CodeEdits, editDagCode, type NeededEntry } from '../../src/dags/edits/index.ts'
-import { OPERATORS } from '../../src/dags/operators.ts'
+import { type CodeEdits, editDagCode, type NeededEntry } from '../../src/sources/dags/edits/index.ts'
+import { OPERATORS } from '../../src/sources/dags/operators.ts'
 import { AIRFLOW_LINES } from './airflow.helper.ts'
 import { runProgram } from './program.helper.ts'
 

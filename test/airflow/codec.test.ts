@@ -12,7 +12,7 @@ import {
   type ProviderGeneration,
   readStoredConnection,
 } from '../../src/airflow/index.ts'
-import { canonicalJson, type Json, Sensitive, sensitive } from '../../src/sensitive/index.ts'
+import { canonicalJson, type Json, Sensitive, sensitive } from '../../src/base/sensitive/index.ts'
 import { AIRFLOW_LINES, type AirflowLine } from './airflow.helper.ts'
 import { foreignSecret, SEED, sample, text, uri, uriConnection } from './generators.helper.ts'
 import { runProgram } from './program.helper.ts'

@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import type { Json } from '../../src/sensitive/index.ts'
+import type { Json } from '../../src/base/sensitive/index.ts'
 import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
 import { startChild } from './child.helper.ts'
 import type { Editor, EnteredConnection, EnteredVariable } from './entered.helper.ts'

@@ -4,8 +4,8 @@
  */
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startMariadb } from '../integration/mariadb.helper.ts'
-import { type RunningDatabase, startPostgres } from '../integration/postgres.helper.ts'
+import { startMariadb } from '../support/mariadb.helper.ts'
+import { type RunningDatabase, startPostgres } from '../support/postgres.helper.ts'
 import { type AirflowLine, environmentOf, pythonOf, run } from './airflow.helper.ts'
 import { runProgram } from './program.helper.ts'
 import { FERNET_KEY, LOTS } from './rows.helper.ts'

@@ -1,8 +1,8 @@
 /** Compares Plenum's list of Airflow's default connections with those that each line of Airflow really creates. */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { parseConnectionJson, parseConnectionUri, storedConnection } from '../../src/airflow/index.ts'
-import { DEFAULT_CONNECTIONS, type Found, isUntouchedDefault } from '../../src/importers/index.ts'
-import { type Json, sensitive } from '../../src/sensitive/index.ts'
+import { DEFAULT_CONNECTIONS, type FoundEntry, isUntouchedDefault } from '../../src/sources/read/index.ts'
+import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import { AIRFLOW_LINES, type AirflowLine } from './airflow.helper.ts'
 import { runProgram } from './program.helper.ts'
 
@@ -30,7 +30,7 @@ beforeAll(async () => {
 
 const ids = (line: AirflowLine): string[] => (made.get(line) ?? []).map(({ conn_id: id }) => id)
 
-function found(connection: Parameters<typeof storedConnection>[0]): Found {
+function found(connection: Parameters<typeof storedConnection>[0]): FoundEntry {
   return {
     kind: 'connection',
     id: connection.connId,

@@ -3,7 +3,7 @@
  * (api-server.helper.ts, commands.helper.ts). Each way goes through Airflow's own code, so that the rows are those that a
  * real hub has.
  */
-import type { Json } from '../../src/sensitive/index.ts'
+import type { Json } from '../../src/base/sensitive/index.ts'
 
 export interface EnteredConnection {
   readonly kind: 'connection'

@@ -5,12 +5,12 @@
 import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { normalizeConnType } from '../../src/airflow/index.ts'
-import { readAirflowExport } from '../../src/importers/airflow-export/index.ts'
-import { pythonPlain } from '../../src/importers/airflow-export/python-plain.ts'
-import type { Found, Reading } from '../../src/importers/found.ts'
-import { readLocatedJson } from '../../src/importers/located-json.ts'
-import type { YamlNode } from '../../src/importers/located-tree.ts'
-import type { Json } from '../../src/sensitive/index.ts'
+import { readAirflowExport } from '../../src/sources/read/airflow-export/index.ts'
+import { pythonPlain } from '../../src/sources/read/airflow-export/python-plain.ts'
+import type { FoundEntry, Reading } from '../../src/sources/read/found.ts'
+import { readLocatedJson } from '../../src/sources/read/located-json.ts'
+import type { YamlNode } from '../../src/sources/read/located-tree.ts'
+import type { Json } from '../../src/base/sensitive/index.ts'
 import { AIRFLOW_LINES } from './airflow.helper.ts'
 import { SEED, sample } from './generators.helper.ts'
 import { runProgram } from './program.helper.ts'
@@ -136,15 +136,15 @@ function fieldsOf(row: ConnectionRow): Record<string, unknown> {
   }
 }
 
-function fieldsFound({ data }: Found): Record<string, unknown> {
+function fieldsFound({ data }: FoundEntry): Record<string, unknown> {
   const { extra = null, ...fields } = data.reveal()
   const text = extra === null || typeof extra === 'string' ? extra : JSON.stringify(extra)
   return { conn_type: '', ...NOTHING, ...fields, extra: extraOf(text) }
 }
 
-const lossy = ({ notes }: Found): string =>
+const lossy = ({ notes }: FoundEntry): string =>
   notes.flatMap(({ kind, text }) => (kind === 'lossy' ? [text] : [])).join('; ')
-const find = (reading: Reading): ReadonlyMap<string, Found> => new Map(reading.found.map((one) => [one.id, one]))
+const find = (reading: Reading): ReadonlyMap<string, FoundEntry> => new Map(reading.found.map((one) => [one.id, one]))
 
 describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
   let exported: Exported
@@ -266,7 +266,7 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
   })
 })
 
-function variableDifferences(row: VariableRow, ours: Found, keepsAll: boolean): string[] {
+function variableDifferences(row: VariableRow, ours: FoundEntry, keepsAll: boolean): string[] {
   const note = lossy(ours)
   const value = String(ours.data.reveal()['value'])
   const isSaid = {

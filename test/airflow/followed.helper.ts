@@ -5,7 +5,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { canonicalJson, type Json } from '../../src/sensitive/index.ts'
+import { canonicalJson, type Json } from '../../src/base/sensitive/index.ts'
 import { readMetadata, type SecretMetadata, type VaultClient } from '../../src/vault/index.ts'
 import type { AirflowLine, Ran } from './airflow.helper.ts'
 import { type Backend, startBackend } from './backend.helper.ts'

@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check'
 import type { Connection } from '../../src/airflow/index.ts'
-import { type Json, sensitive } from '../../src/sensitive/index.ts'
+import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 
 export const SEED: number = Number(process.env['PLENUM_SEED'] ?? 20_261_125)
 

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { sensitive } from '../../src/sensitive/index.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
 import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
 import { type Ran, run } from './airflow.helper.ts'
 

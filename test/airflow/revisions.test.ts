@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { airflowLines } from '../../src/airflow-db/airflow-line.ts'
+import { airflowLines } from '../../src/airflow/db/airflow-line.ts'
 import { AIRFLOW_LINES, type AirflowLine, pythonOf } from './airflow.helper.ts'
 
 /** The pairs of version and head in Airflow's `airflow/utils/db.py`. */

@@ -5,8 +5,8 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Connection, normalizeConnType, storedConnection, storedVariable } from '../../src/airflow/index.ts'
-import { mapBounded } from '../../src/concurrency/index.ts'
-import { canonicalJson, type Json, type Sensitive, sensitive } from '../../src/sensitive/index.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
+import { canonicalJson, type Json, type Sensitive, sensitive } from '../../src/base/sensitive/index.ts'
 import { writeSecret } from '../../src/vault/index.ts'
 import { AIRFLOW_LINES, type AirflowLine } from './airflow.helper.ts'
 import { connection, id, SEED, sample, text } from './generators.helper.ts'

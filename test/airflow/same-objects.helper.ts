@@ -5,7 +5,7 @@
  * types, an empty text is the same as an absent one, and providers from 4.7.2 on take a port of 0 for no port.
  */
 import { normalizeConnType } from '../../src/airflow/index.ts'
-import { canonicalJson, type Json } from '../../src/sensitive/index.ts'
+import { canonicalJson, type Json } from '../../src/base/sensitive/index.ts'
 import type { AirflowLine } from './airflow.helper.ts'
 import { type ProgramOptions, runProgram } from './program.helper.ts'
 

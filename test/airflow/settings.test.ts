@@ -15,7 +15,7 @@ import {
   storedConnection,
   storedVariable,
 } from '../../src/airflow/index.ts'
-import { sensitive } from '../../src/sensitive/index.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
 import { enableAuth, generateSecretId, readRoleId, writePolicy, writeRole, writeSecret } from '../../src/vault/index.ts'
 import { AIRFLOW_LINES, type AirflowLine, pythonOf, run } from './airflow.helper.ts'
 import { openTestVault, type TestVault } from './vault.helper.ts'

@@ -3,7 +3,7 @@
  * PLENUM_TEST_VAULT_TOKEN. Either way in a KV version 2 mount of their own, which is gone afterwards.
  */
 import { randomBytes } from 'node:crypto'
-import { type Sensitive, sensitive } from '../../src/sensitive/index.ts'
+import { type Sensitive, sensitive } from '../../src/base/sensitive/index.ts'
 import { enableSecretsEngine, staticToken, VaultClient } from '../../src/vault/index.ts'
 
 export interface TestVault {

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it, type TestContext } from 'vitest'
-import { type EnvFormat, envText } from '../../src/operations/services/env-text.ts'
-import { variablesOf } from '../../src/operations/services/variables.ts'
-import { sensitive } from '../../src/sensitive/index.ts'
+import { type EnvFormat, envText } from '../../src/features/services/env-text.ts'
+import { variablesOf } from '../../src/features/services/variables.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
 import { prepareCompose } from './programs.helper.ts'
 
 const cwd = mkdtempSync(join(tmpdir(), 'plenum-env-formats-'))

@@ -2,12 +2,12 @@
 import { chmodSync, existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { adopt } from '../../src/operations/adopt/adopt.ts'
+import { adopt } from '../../src/features/adopt/adopt.ts'
 import { pythonOf, run } from '../airflow/airflow.helper.ts'
 import { airflowInService, composeServices, NO_COMPOSE, runInService, startService } from '../airflow/compose.helper.ts'
 import { IS_ROOT } from '../airflow/container.helper.ts'
-import { HUB } from '../integration/adopt-projects.helper.ts'
-import { project, work, YES } from '../integration/adopt.helper.ts'
+import { HUB } from '../features/adopt/projects.helper.ts'
+import { project, work, YES } from '../support/adopt.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
 
 const problem = NO_COMPOSE ?? (existsSync(pythonOf('3.3')) ? undefined : 'Airflow 3.3 is not installed')

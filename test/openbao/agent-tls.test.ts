@@ -9,7 +9,7 @@ import { stringify } from 'yaml'
 import { startChild } from '../airflow/child.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { hubFolder } from '../airflow/hub.helper.ts'
-import { certify } from '../integration/certificate.helper.ts'
+import { certify } from '../support/certificate.helper.ts'
 import { startOpenBao } from './node.helper.ts'
 
 const MAIN = join(import.meta.dirname, '../../dist/cli/main.js')

@@ -13,7 +13,7 @@ import {
   writePolicy,
   writeSecret,
 } from '../../src/vault/index.ts'
-import { field, openTarget, type Target } from '../integration/target.helper.ts'
+import { field, openTarget, type Target } from '../support/target.helper.ts'
 
 let vault: Target
 beforeAll(async () => {

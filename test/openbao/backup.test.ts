@@ -2,19 +2,19 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
-import { readBackupState } from '../../src/backup/index.ts'
-import { fetchBackup } from '../../src/operations/backup/find.ts'
-import { tokensOf } from '../../src/operations/role-login.ts'
-import { findCluster, openNode, using } from '../../src/operations/cluster-keys/nodes.ts'
-import { bringIntoService } from '../../src/operations/cluster-keys/unseal.ts'
-import { writeCredentials } from '../../src/operations/credential-files.ts'
-import { openClient } from '../../src/operations/endpoint.ts'
-import { applyHub, proveBackup, restoreBackup, takeBackup } from '../../src/operations/index.ts'
-import { timerRoles } from '../../src/operations/renewal/timer-roles.ts'
-import { sensitive } from '../../src/sensitive/index.ts'
+import { readBackupState } from '../../src/features/backup/model/index.ts'
+import { fetchBackup } from '../../src/features/backup/find.ts'
+import { tokensOf } from '../../src/core/runtime/role-login.ts'
+import { findCluster, openNode, using } from '../../src/features/cluster/keys/nodes.ts'
+import { putIntoService } from '../../src/features/cluster/keys/unseal.ts'
+import { writeCredentials } from '../../src/core/runtime/credential-files.ts'
+import { openClient } from '../../src/core/runtime/endpoint.ts'
+import { applyHub, proveBackup, restoreBackup, takeBackup } from '../../src/features/index.ts'
+import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
 import * as vault from '../../src/vault/index.ts'
-import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../integration/backup.helper.ts'
-import { newPlace, work } from '../integration/hub-place.helper.ts'
+import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../support/backup.helper.ts'
+import { newPlace, work } from '../support/hub-place.helper.ts'
 import { program } from './node.helper.ts'
 import { startNodes } from './nodes.helper.ts'
 
@@ -37,7 +37,7 @@ async function production(seal: 'static' | 'shamir') {
   const { keys, rootToken } = await using(openNode(cluster, cluster.endpoint.address), (client) =>
     vault.initialize(client, { shares: 3, threshold: 2, recovery: seal === 'static' }),
   )
-  await bringIntoService(cluster, async () => keys)
+  await putIntoService(cluster, async () => keys)
   const temporary = join(place.home, 'tmp')
   mkdirSync(temporary)
   vi.stubEnv('PLENUM_OPENBAO', program).stubEnv('VAULT_TOKEN', rootToken.reveal()).stubEnv('TMPDIR', temporary)

@@ -2,10 +2,10 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { serverConfig } from '../../src/cluster/server-config.ts'
-import { type KeyFile, openKeyFiles } from '../../src/operations/cluster-keys/key-files.ts'
-import { firstRootToken, newRootToken } from '../../src/operations/cluster-keys/root-token.ts'
-import { signIn, signOut } from '../../src/operations/cluster-keys/sign-in.ts'
+import { serverConfig } from '../../src/core/cluster/server-config.ts'
+import { type KeyFile, openKeyFiles } from '../../src/features/cluster/keys/key-files.ts'
+import { firstRootToken, newRootToken } from '../../src/features/cluster/keys/root-token.ts'
+import { signIn, signOut } from '../../src/features/cluster/keys/sign-in.ts'
 import {
   applyHub,
   changeGroup,
@@ -16,10 +16,10 @@ import {
   listCredentials,
   renewCredentials,
   unsealCluster,
-} from '../../src/operations/index.ts'
-import { issueCertificate } from '../../src/operations/issue-certificate.ts'
-import { decryptWith } from '../../src/recipients/index.ts'
-import { sensitive } from '../../src/sensitive/index.ts'
+} from '../../src/features/index.ts'
+import { issueCertificate } from '../../src/base/system/issue-certificate.ts'
+import { decryptWith } from '../../src/base/encryption/index.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
 import { ask } from '../../src/vault/ask.ts'
 import {
   appRoleToken,

@@ -2,9 +2,9 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/operations/index.ts'
+import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/features/index.ts'
 import { failureOf, type KeyedCluster, keyedCluster } from './keys.helper.ts'
-import { firstRootToken } from '../../src/operations/cluster-keys/root-token.ts'
+import { firstRootToken } from '../../src/features/cluster/keys/root-token.ts'
 import { readRaftMembers, staticToken, writePolicy } from '../../src/vault/index.ts'
 
 const PATIENT = { timeout: 100_000, interval: 500 }

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { expect, it, onTestFinished } from 'vitest'
-import { stopRehearsal } from '../../src/operations/cluster/rehearsal.ts'
+import { stopRehearsal } from '../../src/features/cluster/local-cluster.ts'
 import { program } from './node.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
 

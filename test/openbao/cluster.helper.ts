@@ -6,8 +6,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { connect, createServer, type Socket } from 'node:net'
-import { startNode } from '../../src/operations/cluster/node-process.ts'
-import { makeServerFolder } from '../integration/database-process.helper.ts'
+import { startNode } from '../../src/features/cluster/node-process.ts'
+import { makeServerFolder } from '../support/database-process.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { program } from './node.helper.ts'
 

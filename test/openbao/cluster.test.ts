@@ -6,8 +6,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type AirflowTables, endWriters, sqliteTables } from '../integration/airflow-edits.helper.ts'
-import { newPlace, type Place, plenum, work } from '../integration/hub-place.helper.ts'
+import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
+import { newPlace, type Place, plenum, work } from '../support/hub-place.helper.ts'
 import { type Cluster, startCluster } from './cluster.helper.ts'
 
 let cluster: Cluster

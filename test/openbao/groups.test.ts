@@ -11,9 +11,9 @@ import {
   writePolicy,
   writeRole,
 } from '../../src/vault/index.ts'
-import { agreeing, readable, tokenOf } from '../integration/people.helper.ts'
-import { field } from '../integration/target.helper.ts'
-import { TeamsHub, useTeamsTarget } from '../integration/teams.helper.ts'
+import { agreeing, readable, tokenOf } from '../support/people.helper.ts'
+import { field } from '../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { configureOidc, type OidcIssuer, startOidcIssuer } from './oidc.helper.ts'
 
 useTeamsTarget()

@@ -2,10 +2,10 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { liftRevocation, reviewAccess, revoke } from '../../src/index.ts'
-import { Monitor } from '../../src/operations/monitoring/monitor.ts'
+import { Monitor } from '../../src/features/monitor/monitor.ts'
 import { enableAuditDevice } from '../../src/vault/index.ts'
-import { agreeing } from '../integration/people.helper.ts'
-import { TeamsHub, useTeamsTarget } from '../integration/teams.helper.ts'
+import { agreeing } from '../support/people.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 
 useTeamsTarget()
 

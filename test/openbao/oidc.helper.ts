@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import type { Target } from '../integration/target.helper.ts'
+import type { Target } from '../support/target.helper.ts'
 import { makeIssuer } from './platform.helper.ts'
 
 const CLIENT = 'vault'

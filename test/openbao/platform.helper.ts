@@ -4,7 +4,7 @@
  */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { createServer } from 'node:https'
-import type { TestCertificate } from '../integration/certificate.helper.ts'
+import type { TestCertificate } from '../support/certificate.helper.ts'
 
 export interface Issuer {
   /** PEM. */

@@ -10,7 +10,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { parse } from 'yaml'
-import { work } from '../integration/hub-place.helper.ts'
+import { work } from '../support/hub-place.helper.ts'
 import type { Issuer } from './platform.helper.ts'
 
 export type Texts = Readonly<Record<string, string>>

@@ -5,8 +5,8 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { changePerson, type ServedUi } from '../../src/index.ts'
 import { pythonOf } from '../airflow/airflow.helper.ts'
 import { startBackend } from '../airflow/backend.helper.ts'
-import { field } from '../integration/target.helper.ts'
-import { TeamsHub, useTeamsTarget } from '../integration/teams.helper.ts'
+import { field } from '../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { AGREEING, CANARY, serve, useBrowser, visit } from './visitor.helper.ts'
 
 useTeamsTarget()

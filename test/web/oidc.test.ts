@@ -1,8 +1,8 @@
 /** Single sign-on in the browser, with a local issuer. It needs OpenBao, because the embedded server has no OIDC. */
 import { expect, it, onTestFinished } from 'vitest'
 import { changeGroup } from '../../src/index.ts'
-import { field } from '../integration/target.helper.ts'
-import { TeamsHub, useTeamsTarget } from '../integration/teams.helper.ts'
+import { field } from '../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { configureOidc, startOidcIssuer } from '../openbao/oidc.helper.ts'
 import { AGREEING, serve, useBrowser, visit } from './visitor.helper.ts'
 

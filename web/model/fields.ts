@@ -7,7 +7,7 @@ import { providerOf, readStoredConnection, readStoredVariable } from '../../src/
 import { assembleData } from '../../src/hub/entry-data.ts'
 import { joinFieldPath } from '../../src/hub/field-path.ts'
 import { parsePort, PORT_TEXT } from '../../src/hub/port.ts'
-import { exactJsonText, exactNumberText, type Json, parseExactJson, sensitive } from '../../src/sensitive/index.ts'
+import { exactJsonText, exactNumberText, type Json, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
 import type { Entry, Kind } from './entry.ts'
 
 /** By dotted name. Among changes, `null` removes the field. */

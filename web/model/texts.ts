@@ -12,7 +12,7 @@ import {
 import { readUri, URI_HINT } from '../../src/hub/connection-uri.ts'
 import { assembleData } from '../../src/hub/entry-data.ts'
 import type { Reference } from '../../src/hub/hub.ts'
-import { exactJsonText, type Json, parseExactJson, sensitive } from '../../src/sensitive/index.ts'
+import { exactJsonText, type Json, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
 import { type Entry, isDecided, nameOf } from './entry.ts'
 import { dataOf, editOf, type Fields } from './fields.ts'
 

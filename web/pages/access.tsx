@@ -1,6 +1,6 @@
 /** Access: the strongest right of each role, person and group, on the hub's folders or on one entry. */
 import { useMemo } from 'preact/hooks'
-import { grantedBy, rightOn, RIGHTS } from '../../src/access/rights.ts'
+import { grantedBy, rightOn, RIGHTS } from '../../src/core/access/rights.ts'
 import { addressOf, go, parameter, setParameter } from '../address.ts'
 import { type Catalogs, folderOf, type Kind } from '../model/entry.ts'
 import { Search, Select } from '../parts/controls.tsx'
@@ -182,14 +182,14 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
 }
 
 /** Each path is asked for twice, and OpenBao takes 1,000 strings in a request. */
-const MOST_PATHS = 400
+const MAX_PATHS = 400
 
 function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
   const loaded = useLoad(
     () =>
       Promise.all(
         areas.map(async (area) => {
-          const paths = area.paths.slice(0, MOST_PATHS)
+          const paths = area.paths.slice(0, MAX_PATHS)
           const may = await ownRights(
             env,
             paths.flatMap((path) => [kv('data', path), kv('metadata', path)]),

@@ -1,6 +1,6 @@
 /** The rows of Entries: the inventories of all environments side by side, and the filters over them. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { mapBounded } from '../../src/concurrency/index.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { type Attention, attentionOf, declaredType, type Entry, hasOwnFolder, KINDS } from '../model/entry.ts'
 import { ASK_AGAIN_AFTER, type Loaded } from '../parts/hooks.ts'
 import { complete, type Inventory, isIncomplete, isOriginal, type Item } from '../vault/inventory.ts'

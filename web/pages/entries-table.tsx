@@ -5,7 +5,7 @@ import { declaredType, editedIn, nameOf } from '../model/entry.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
 import { Age, Pending, Tag } from '../parts/notices.tsx'
 import { isRefusal } from '../vault/request.ts'
-import { sessions, usualEnvironment } from '../vault/session.ts'
+import { sessions, defaultEnvironment } from '../vault/session.ts'
 import { attentionTo, type Column, type Row, useCompletion } from './entries-rows.ts'
 
 /** Lines above and below the view, so that the keys always find a next one. */
@@ -117,7 +117,7 @@ function Cells({
   const { entry, items } = row
   const notes = items.flatMap((item) => attentionTo(item) ?? [])
   const note = notes.find(({ tone }) => tone === 'bad') ?? notes[0]
-  const usual = usualEnvironment()
+  const usual = defaultEnvironment()
   const env = items.some((item) => item.env === usual) ? usual : (items[0]?.env ?? usual)
   return (
     <>

@@ -1,6 +1,6 @@
 /** Entries: the whole hub in one table, with a column for each environment. No value is read for it. */
 import { useMemo, useState } from 'preact/hooks'
-import { mapBounded } from '../../src/concurrency/index.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
 import { Button, Choice, Search, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useRedraw, useTitle } from '../parts/hooks.ts'
@@ -9,7 +9,7 @@ import { Review } from '../parts/review.tsx'
 import { counterpart, type Seen } from '../vault/catalogs.ts'
 import { readInventory } from '../vault/inventory.ts'
 import { AT_ONCE } from '../vault/kv.ts'
-import { sessions, signedIn, usualEnvironment } from '../vault/session.ts'
+import { sessions, signedIn, defaultEnvironment } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { copying, deleting, takingBack, type Write } from '../vault/writes.ts'
 import { applyCommand, counted } from '../words.ts'
@@ -49,7 +49,7 @@ export function Entries() {
   const [dialog, setDialog] = useState<'new' | 'paste'>()
   const [review, setReview] = useState<Batch>()
   const places = new Map(columns.flatMap(({ env, value }) => (value ? [[env, value.catalogs] as const] : [])))
-  const env = usualEnvironment()
+  const env = defaultEnvironment()
   const finish = ({ verb, writes }: Batch, written: readonly Write[]) => {
     setReview(undefined)
     if (written.length === 0) return
@@ -183,7 +183,7 @@ function Selection({
   onReview: (batch: Batch) => void
   onClear: () => void
 }) {
-  const [env, setEnv] = useState(usualEnvironment)
+  const [env, setEnv] = useState(defaultEnvironment)
   const { run, error, isBusy } = useAction()
   const prepare = (verb: Batch['verb'], writeOf: (seen: Seen) => Write | Promise<Write>) =>
     run(async () =>

@@ -1,7 +1,7 @@
 /** The form of an entry. A field that is set and not shown is empty, so that no placeholder can be saved as its value. */
 import { useId, useState } from 'preact/hooks'
 import { formOf } from '../../src/airflow/connection-types.ts'
-import { generateValue } from '../../src/apply/generate.ts'
+import { generateValue } from '../../src/core/apply/generate.ts'
 import { alphabetOf } from '../../src/hub/alphabets.ts'
 import { joinFieldPath } from '../../src/hub/field-path.ts'
 import type { Reference } from '../../src/hub/hub.ts'
@@ -16,7 +16,7 @@ import { Notice } from '../parts/notices.tsx'
 import { readCatalogs, type Seen } from '../vault/catalogs.ts'
 
 const DOTS = '••••••••'
-const USUAL_RECIPE = { length: 32, alphabet: alphabetOf('alphanumeric') ?? '' }
+const DEFAULT_RECIPE = { length: 32, alphabet: alphabetOf('alphanumeric') ?? '' }
 
 interface FieldsProps {
   readonly seen: Seen
@@ -130,7 +130,7 @@ function FieldLine({ row, seen, shown, edits, mayWrite, onEdits, onReview, onCop
     onEdits(new Map(next === undefined ? [...edits].filter(([one]) => one !== name) : [...edits, [name, next]]))
   const write = (text: string) => put(text === (stored?.text ?? '') ? undefined : { text, isJson })
   const generate = () => {
-    const made = generateValue(source?.kind === 'generate' ? source : USUAL_RECIPE, (bytes) =>
+    const made = generateValue(source?.kind === 'generate' ? source : DEFAULT_RECIPE, (bytes) =>
       crypto.getRandomValues(new Uint8Array(bytes)),
     )
     put({ text: made.reveal(), isJson: false })

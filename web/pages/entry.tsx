@@ -6,7 +6,7 @@
  */
 import { useState } from 'preact/hooks'
 import type { JsonObject } from '../../src/airflow/connection.ts'
-import { exactJsonText } from '../../src/sensitive/index.ts'
+import { exactJsonText } from '../../src/base/sensitive/index.ts'
 import { addressOf, setParameter } from '../address.ts'
 import { attentionOf, declaredType, isDecided, isEditable, type Kind, nameOf, nameProblem } from '../model/entry.ts'
 import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'

@@ -1,6 +1,6 @@
 /** Paste .env: each line says what it becomes, before anything is written. */
 import { useMemo, useState } from 'preact/hooks'
-import { mapBounded } from '../../src/concurrency/index.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { fieldsOf } from '../model/fields.ts'
 import { readPasted } from '../model/paste.ts'
 import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'

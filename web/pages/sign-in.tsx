@@ -5,7 +5,7 @@ import { Button, Choice, Field, Form, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
 import { Command, Pending, Trouble } from '../parts/notices.tsx'
 import { sessions } from '../vault/session.ts'
-import { leaveForIssuer, returnFromIssuer, signIn, takeOver, USUAL_WAYS, type Way, waysOf } from '../vault/sign-in.ts'
+import { leaveForIssuer, returnFromIssuer, signIn, takeOver, DEFAULT_WAYS, type Way, waysOf } from '../vault/sign-in.ts'
 import { ENVIRONMENTS, site } from '../vault/site.ts'
 
 const WAYS = { userpass: 'Password', oidc: 'SSO', token: 'Token', approle: 'AppRole' }
@@ -57,8 +57,8 @@ export function isForSignOn(): boolean {
 
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => waysOf(env))
-  const ways = listed.value ?? USUAL_WAYS
-  const [chosen, setChosen] = useState<Way>(isForSignOn() ? { type: 'oidc', mount: '' } : USUAL_WAYS[0])
+  const ways = listed.value ?? DEFAULT_WAYS
+  const [chosen, setChosen] = useState<Way>(isForSignOn() ? { type: 'oidc', mount: '' } : DEFAULT_WAYS[0])
   const way =
     ways.find(({ mount }) => mount === chosen.mount) ?? ways.find(({ type }) => type === chosen.type) ?? chosen
   const { type, mount } = way

@@ -10,7 +10,7 @@ import { site } from '../vault/site.ts'
 
 const SHORTEST = 12
 /** In bytes. Vault hashes with bcrypt, which takes no more. */
-const LONGEST = 72
+const MAX_PASSWORD_BYTES = 72
 
 type FirstLogin = Record<'username' | 'password', string>
 
@@ -34,8 +34,8 @@ export function Welcome({ env }: { env: string }) {
     )
   }
   const submit = async () => {
-    if (password.length < SHORTEST || new TextEncoder().encode(password).length > LONGEST)
-      throw new Error(`Choose a password of ${SHORTEST} to ${LONGEST} characters.`)
+    if (password.length < SHORTEST || new TextEncoder().encode(password).length > MAX_PASSWORD_BYTES)
+      throw new Error(`Choose a password of ${SHORTEST} to ${MAX_PASSWORD_BYTES} characters.`)
     if (password !== again) throw new Error('The two passwords differ.')
     first.current ??= (await unwrap<FirstLogin>(env, wrapped)).data
     const { username } = first.current

@@ -1,7 +1,7 @@
 /** The choice of the environment and the project in which something new is written. */
 import { useState } from 'preact/hooks'
 import type { Catalogs } from '../model/entry.ts'
-import { usualEnvironment } from '../vault/session.ts'
+import { defaultEnvironment } from '../vault/session.ts'
 import { Select } from './controls.tsx'
 
 /** The catalogs of each environment that has answered. */
@@ -9,7 +9,7 @@ export type Places = ReadonlyMap<string, Catalogs>
 
 export function usePlace(places: Places) {
   const [known] = useState(places)
-  const [wanted, setWanted] = useState(usualEnvironment)
+  const [wanted, setWanted] = useState(defaultEnvironment)
   const [project, setProject] = useState('')
   const place = [...known].find(([name]) => name === wanted) ?? [...known][0]
   if (place === undefined) throw new RangeError('no environment has answered')

@@ -1,9 +1,9 @@
 /** The one door of all writes. It shows what will change, without a value, and afterwards what was not written. */
 import { useState } from 'preact/hooks'
-import { mapBounded } from '../../src/concurrency/index.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { AT_ONCE } from '../vault/kv.ts'
 import { isRefusal } from '../vault/request.ts'
-import { carryOut, type Write } from '../vault/writes.ts'
+import { executeWrite, type Write } from '../vault/writes.ts'
 import { counted } from '../words.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
@@ -27,7 +27,9 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   const close = () => isBusy || onClose(written())
   const save = async () => {
     const failed = new Map<Write, unknown>()
-    await mapBounded(due, AT_ONCE, (write) => carryOut(write).catch((failure: unknown) => failed.set(write, failure)))
+    await mapBounded(due, AT_ONCE, (write) =>
+      executeWrite(write).catch((failure: unknown) => failed.set(write, failure)),
+    )
     if (failed.size === 0) return onClose(due)
     // A PATCH of an entry that was deleted meanwhile gets 404.
     if (onRace && written().length === 0 && [...failed.values()].some((one) => isRefusal(one, 'race', 'absent')))

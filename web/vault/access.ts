@@ -1,6 +1,6 @@
 /** Who holds which policies in a Vault, as far as the person may see it. The server's own code judges the policies. */
-import { aclOf, holderFolders } from '../../src/access/rights.ts'
-import { mapBounded } from '../../src/concurrency/index.ts'
+import { aclOf, holderFolders } from '../../src/core/access/rights.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { AUTH_MOUNT, namePrefix, POLICIES } from '../../src/hub/access-policies.ts'
 import type { Acl } from '../../src/server/policy/acl.ts'
 import { parsePolicy } from '../../src/server/policy/parse.ts'

@@ -1,5 +1,5 @@
 /** The catalogs that the person may read, and the way from an id to its entry. */
-import { mapBounded } from '../../src/concurrency/index.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { type Catalog, catalogFolder, catalogPath } from '../../src/hub/catalog-format.ts'
 import { isCopy } from '../../src/hub/marks.ts'
 import {

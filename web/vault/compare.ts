@@ -1,5 +1,5 @@
 /** Compares an entry between environments. Values become digests at once, under a key that is made for this and forgotten. */
-import { exactJsonText } from '../../src/sensitive/index.ts'
+import { exactJsonText } from '../../src/base/sensitive/index.ts'
 import { changesBetween, type Fields, fieldsOf } from '../model/fields.ts'
 import type { Seen } from './catalogs.ts'
 import { readValues } from './kv.ts'

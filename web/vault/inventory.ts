@@ -2,7 +2,7 @@
  * All entries of one environment: those that are declared, and those in the folders that the person may list. Where the
  * server has no `detailed-metadata`, versions are asked for later, item by item.
  */
-import { mapBounded } from '../../src/concurrency/index.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { SHARED } from '../../src/hub/layout.ts'
 import { isCopy } from '../../src/hub/marks.ts'
 import {

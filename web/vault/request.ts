@@ -1,6 +1,6 @@
 /** One request to the Vault of an environment. A failure becomes a `Refusal`, whose message says what to do. */
 import { parseJsonText } from '../../src/airflow/connection.ts'
-import { exactJsonText, type Json, parseExactJson } from '../../src/sensitive/index.ts'
+import { exactJsonText, type Json, parseExactJson } from '../../src/base/sensitive/index.ts'
 import { site } from './site.ts'
 
 export type Method = 'GET' | 'LIST' | 'POST' | 'PATCH'

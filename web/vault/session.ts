@@ -22,13 +22,13 @@ interface TokenFacts {
   readonly renewable?: boolean
 }
 
-type News = 'who-is-there' | readonly [env: string, session: Session | undefined]
+type SessionMessage = 'who-is-there' | readonly [env: string, session: Session | undefined]
 
 export const sessions = new Map<string, Session>()
 
 // Another hub may be served on this port later. Its tabs must not get these tokens.
 const tabs = new BroadcastChannel(JSON.stringify([site.hub, site.environments]))
-const tell: (news: News) => void = tabs.postMessage.bind(tabs)
+const tell: (news: SessionMessage) => void = tabs.postMessage.bind(tabs)
 
 function keep(env: string, session: Session | undefined): void {
   if (session === undefined) sessions.delete(env)
@@ -44,7 +44,7 @@ function share(env: string, session: Session | undefined): void {
 /** Waits a moment for their answer, so that a new tab does not show the sign-in first. */
 export function joinTabs(): Promise<void> {
   return new Promise((resolve) => {
-    tabs.addEventListener('message', ({ data }: MessageEvent<News>) => {
+    tabs.addEventListener('message', ({ data }: MessageEvent<SessionMessage>) => {
       if (data === 'who-is-there') for (const one of sessions) tell(one)
       else keep(...data)
     })
@@ -57,7 +57,7 @@ export function signedIn(): string[] {
   return ENVIRONMENTS.filter((env) => sessions.has(env))
 }
 
-export function usualEnvironment(): string {
+export function defaultEnvironment(): string {
   return sessions.has(site.environment) ? site.environment : (signedIn()[0] ?? site.environment)
 }
 

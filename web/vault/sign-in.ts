@@ -10,7 +10,7 @@ export interface Way {
   readonly mount: string
 }
 
-export const USUAL_WAYS: readonly [Way, ...Way[]] = [
+export const DEFAULT_WAYS: readonly [Way, ...Way[]] = [
   { type: 'userpass', mount: site.userpass },
   { type: 'oidc', mount: 'oidc' },
   { type: 'token', mount: 'token' },
@@ -23,7 +23,7 @@ export async function waysOf(env: string): Promise<Way[]> {
     expecting('absent', 'denied'),
   )
   const listed = Object.entries(answer?.data.auth ?? {})
-  return USUAL_WAYS.flatMap((usual) => {
+  return DEFAULT_WAYS.flatMap((usual) => {
     const mounts = listed.flatMap(([path, { type }]) => (type === usual.type ? path.slice(0, -1) : []))
     const all = usual.type === 'oidc' && mounts.length > 0 ? mounts : new Set([usual.mount, ...mounts])
     return Array.from(all, (mount) => ({ ...usual, mount }))

@@ -42,7 +42,7 @@ export interface Write {
 }
 
 /** After a failure, a second call goes on where the first one stopped. */
-export async function carryOut({ steps }: Write): Promise<void> {
+export async function executeWrite({ steps }: Write): Promise<void> {
   for (const step of steps) {
     if (!step.isDone) await step.run()
     step.isDone = true

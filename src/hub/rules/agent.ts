@@ -1,6 +1,7 @@
 /** Rule: an agent's times are usable, and each port belongs to one role that only reads. */
-import { durationMs } from '../../text/index.ts'
-import { type RolePurpose, shortRoleName } from '../access.ts'
+import { durationMs } from '../../base/text/index.ts'
+import { shortRoleName } from '../access.ts'
+import type { RolePurpose } from '../role.ts'
 import type { Hub } from '../hub.ts'
 import type { RuleContext } from './rule.ts'
 

@@ -3,7 +3,7 @@
  * everybody, and the declared provider can log in that way.
  */
 import { AirflowVersionError, FIRST_WITH_JWT, logsInWithJwt } from '../../airflow/index.ts'
-import type { Json } from '../../sensitive/index.ts'
+import type { Json } from '../../base/sensitive/index.ts'
 import { AUTH_MOUNT } from '../access-policies.ts'
 import type { PlatformLogin } from '../hub.ts'
 import type { Complaint, DocPath } from '../messages.ts'

@@ -1,6 +1,6 @@
 /** Rule: a connection has a type or a URI, and an external connection has no other keys. */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
-import type { Json } from '../../sensitive/index.ts'
+import type { Json } from '../../base/sensitive/index.ts'
 import { EXTERNAL_WITH_FIELDS } from '../explain.ts'
 import { isMisspelt } from '../explain-keys.ts'
 import { KNOWN_KEYS } from '../schema.ts'

@@ -2,7 +2,7 @@
  * Rule: the settings by which Plenum reaches the Vault of each environment are usable: its addresses, its client
  * certificate and the way to log in. For the embedded server, this is the address where it listens for containers.
  */
-import { isLoopbackHost } from '../../text/index.ts'
+import { isLoopbackHost } from '../../base/text/index.ts'
 import { clearSecret } from '../clear-secret.ts'
 import type { Reference, VaultTarget } from '../hub.ts'
 import type { Complaint, DocPath, Findings } from '../messages.ts'

@@ -4,7 +4,7 @@
  */
 import { checkAgent } from './agent.ts'
 import { checkAirflowAuth } from './airflow-auth.ts'
-import { checkClearSecrets } from './clear-secrets.ts'
+import { checkClearSecrets } from './plaintext-secrets.ts'
 import { checkCollisions } from './collisions.ts'
 import { checkConnections } from './connections.ts'
 import { checkEnvironments } from './environments.ts'

@@ -7,9 +7,9 @@
  * port or a URI where one is needed.
  */
 import { dirname, relative, resolve } from 'node:path'
-import { isSecretName } from '../../detect/index.ts'
-import type { Sensitive } from '../../sensitive/index.ts'
-import { LARGEST_FILE } from '../../text/index.ts'
+import { isSecretName } from '../../airflow/detect/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import { MAX_FILE_SIZE } from '../../base/text/index.ts'
 import { NO_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
 import type { EnvLayers } from '../env-layers.ts'
 import { splitFieldPath } from '../field-path.ts'
@@ -128,7 +128,7 @@ function checkValue(
   if (uri?.kind === 'unreadable') {
     findings.error(spot, { code: 'hub-uri', text: `${what} ${NO_URI}`, hint: uri.hint ?? URI_HINT })
   }
-  if (Buffer.byteLength(text) > LARGEST_VALUE) {
+  if (Buffer.byteLength(text) > MAX_VALUE_SIZE) {
     const large = `${what} holds more than 1 MB, the most that Vault accepts as one value by default`
     findings.warning(spot, { code: 'hub-too-large', text: large })
   }
@@ -147,7 +147,7 @@ function checkValue(
  * The most bytes that Vault accepts as one value by default: the limit of `max_json_string_value_length`, and of
  * entries in its integrated storage.
  */
-const LARGEST_VALUE = 1024 * 1024
+const MAX_VALUE_SIZE = 1024 * 1024
 
 function whereToSet(name: string, { envFiles, folder }: Hub): string {
   const [first] = envFiles
@@ -161,7 +161,7 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
   for (const [index, { path, content, badLines, isMixed, isTooLarge }] of layers.files.entries()) {
     const spot = { path: ['env_files', index], on: 'value' } as const
     if (isTooLarge) {
-      const text = describeNoText({ kind: 'too-large', most: LARGEST_FILE }, relative(draft.hub.folder, path))
+      const text = describeNoText({ kind: 'too-large', most: MAX_FILE_SIZE }, relative(draft.hub.folder, path))
       findings.error(spot, { code: 'hub-too-large', text })
     } else if (content === undefined && isNeeded) {
       // A missing env file is an error only when a variable is missing, too. In CI the process environment may have

@@ -2,9 +2,8 @@
  * Rule: what is rotated lives in Vault alone, so that no apply brings the old value back. And because the operator's timer
  * carries rules out, a team's own file names neither a command nor an administrator.
  */
-import type { DeclaredEntry, Hub } from '../hub.ts'
+import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { isOverridden } from '../override-merge.ts'
-import type { RotationRule } from '../rotation-rule.ts'
 import type { RuleContext } from './rule.ts'
 
 type Wrong = readonly [text: string, hint: string] | undefined

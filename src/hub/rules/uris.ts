@@ -3,8 +3,8 @@
  * no other field, because Airflow would not combine the two. The URIs that references lead to are checked in
  * `references.ts`.
  */
-import { findSecrets } from '../../detect/index.ts'
-import { type Json, type Sensitive, sensitive } from '../../sensitive/index.ts'
+import { findSecrets } from '../../airflow/detect/index.ts'
+import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { clearSecret } from '../clear-secret.ts'
 import { NO_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
 import type { RuleContext } from './rule.ts'

@@ -1,8 +1,8 @@
 /** Has a wrong plenum.yaml for each code. They are in one long table, so that a code without an example shows. */
 import { describe, expect, it } from 'vitest'
-import { LARGEST_FILE } from '../../text/index.ts'
+import { MAX_FILE_SIZE } from '../../base/text/index.ts'
 import { HEAD, ownFile, project, type World } from '../hub-text.helper.ts'
-import { HUB } from '../../findings/hub.ts'
+import { HUB } from '../../base/findings/hub.ts'
 import type { FileContent } from '../file-text.ts'
 import { AT, connection, hub, option, prod, said, secret, variable, withVault } from './one-line.helper.ts'
 
@@ -242,13 +242,13 @@ const WRONG: readonly Case[] = [
     'a file that is too large',
     secret('{ k: { file: f } }'),
     `error hub-too-large at ${AT}.secrets.a.k`,
-    { files: { '/hub/f': new Uint8Array(LARGEST_FILE + 1) } },
+    { files: { '/hub/f': new Uint8Array(MAX_FILE_SIZE + 1) } },
   ],
   [
     'an env file that is too large',
     hub(`${HEAD}env_files: [.env]`),
     'error hub-too-large at env_files[0]',
-    { files: { '/hub/.env': new Uint8Array(LARGEST_FILE + 1) } },
+    { files: { '/hub/.env': new Uint8Array(MAX_FILE_SIZE + 1) } },
   ],
   [
     'a value that is too large for most Vaults',

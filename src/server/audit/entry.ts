@@ -3,7 +3,7 @@
  *
  * Pure: facts and a hasher in, text out. Errors stand in clear, so no error text may hold a submitted value (S10).
  */
-import { type JsonObject, stringifyJson } from '../json/index.ts'
+import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
 import type { AuthBlock, Operation, TokenEntry, WrapInfo } from '../logical/index.ts'
 import { CLEAR, type Hasher } from './hash.ts'

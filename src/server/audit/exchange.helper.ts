@@ -1,5 +1,5 @@
 /** A request and its answer with a secret planted wherever one may stand, for this folder's tests. */
-import { type JsonObject, parseJson } from '../json/index.ts'
+import { type JsonObject, parseJson } from '../../base/json/index.ts'
 import type { AuthBlock, TokenEntry } from '../logical/index.ts'
 import type { AuditedMount, AuditedRequest, AuditedResponse } from './entry.ts'
 

@@ -1,7 +1,14 @@
 import { createHmac } from 'node:crypto'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ExactNumber, type JsonObject, type JsonValue, RawJson, parseJson, stringifyJson } from '../json/index.ts'
+import {
+  ExactNumber,
+  type JsonObject,
+  type JsonValue,
+  RawJson,
+  parseJson,
+  stringifyJson,
+} from '../../base/json/index.ts'
 import { turnsDuring } from '../turns.helper.ts'
 import { createHasher } from './hash.ts'
 

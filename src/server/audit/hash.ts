@@ -7,7 +7,7 @@
 import { createHmac } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import QuickLRU from 'quick-lru'
-import { ExactNumber, type JsonObject, type JsonValue, RawJson, stringifyJson } from '../json/index.ts'
+import { ExactNumber, type JsonObject, type JsonValue, RawJson, stringifyJson } from '../../base/json/index.ts'
 
 export interface Hasher {
   /** `hmac-sha256:<64 hex>` of a text. */
@@ -26,7 +26,7 @@ export const CLEAR: Hasher = { text: (value) => value, json: stringifyJson, prep
 
 /** Short strings come again and again (times, names, ""): their hashes are kept. Counted, not weighed: each is short. */
 const REMEMBERED = 4096
-const LONGEST_REMEMBERED = 64
+const MAX_REMEMBERED_LENGTH = 64
 
 /** So many values are hashed in a millisecond or two. */
 const LONG = 500
@@ -40,7 +40,7 @@ export function createHasher(salt: Buffer): Hasher {
   const known = new WeakMap<object, string>()
 
   function text(value: string): string {
-    if (value.length > LONGEST_REMEMBERED) return hmac(value)
+    if (value.length > MAX_REMEMBERED_LENGTH) return hmac(value)
     const known = short.get(value)
     if (known !== undefined) return known
     const hashed = hmac(value)

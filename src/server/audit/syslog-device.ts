@@ -45,7 +45,7 @@ export interface SyslogDeviceOptions {
 }
 
 /** Longer than any entry that a datagram socket takes: what is too long is refused, never cut. */
-const LONGEST_LINE = 1 << 20
+const MAX_LINE_LENGTH = 1 << 20
 const TIMEOUT_MS = 5000
 
 export function createSyslogDevice({ facility, tag, socket }: SyslogDeviceOptions): AuditSink {
@@ -53,7 +53,7 @@ export function createSyslogDevice({ facility, tag, socket }: SyslogDeviceOption
     `--priority=${facility}.info`,
     `--tag=${tag}`,
     `--id=${process.pid}`,
-    `--size=${LONGEST_LINE}`,
+    `--size=${MAX_LINE_LENGTH}`,
     '--socket-errors=on',
     ...(socket === undefined ? [] : [`--socket=${socket}`]),
   ]

@@ -10,7 +10,7 @@
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { keyCopy } from './key-bytes.ts'
-import { MOST_ENCRYPTIONS, newKeyring, type Rotation, wipe } from './keyring.ts'
+import { MAX_ENCRYPTIONS, newKeyring, type Rotation, wipe } from './keyring.ts'
 import { type ActiveKey, loadKeyring, sealed, storeKeyring, Unsealed } from './unsealed.ts'
 import { createView } from './view.ts'
 
@@ -69,7 +69,7 @@ export interface BarrierOptions {
 const RESERVE_AT_ONCE = 65_536
 
 export function createBarrier(options: BarrierOptions): Barrier {
-  const { lower, random, now, mostEncryptions = MOST_ENCRYPTIONS, reserveAtOnce = RESERVE_AT_ONCE } = options
+  const { lower, random, now, mostEncryptions = MAX_ENCRYPTIONS, reserveAtOnce = RESERVE_AT_ONCE } = options
   let state: Unsealed | undefined
 
   function unsealed(): Unsealed {

@@ -9,13 +9,13 @@ import { LRUCache } from 'lru-cache'
 
 /** In estimated bytes. Engines keep what they have parsed; this spares the decryption of what they have not. */
 const CACHE_BYTES = 16 * 1024 * 1024
-const LARGEST_BYTES = 1024 * 1024
+const MAX_BYTES = 1024 * 1024
 const ENTRY_BYTES = 250
 
 export class Entries {
   readonly #cache = new LRUCache<string, Uint8Array>({
     maxSize: CACHE_BYTES,
-    maxEntrySize: LARGEST_BYTES,
+    maxEntrySize: MAX_BYTES,
     sizeCalculation: (value, path) => ENTRY_BYTES + value.length + path.length,
   })
   readonly #changing = new Map<string, Change>()

@@ -50,9 +50,9 @@ const TERM_BYTES = 4 + 8 + 8 + KEY_BYTES
  * What a key may be used for with random nonces, with room to spare below 2^32, from where on two nonces may be the
  * same.
  */
-export const MOST_ENCRYPTIONS = 3_865_470_566
+export const MAX_ENCRYPTIONS = 3_865_470_566
 
-const ROTATION: Rotation = { enabled: true, maxOperations: MOST_ENCRYPTIONS, interval: 0 }
+const ROTATION: Rotation = { enabled: true, maxOperations: MAX_ENCRYPTIONS, interval: 0 }
 
 export function newKeyring(random: (bytes: number) => Buffer, now: number): Keyring {
   return {

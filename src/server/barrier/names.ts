@@ -26,7 +26,7 @@ const IV_BYTES = 16
  */
 const REMEMBERED = 8192
 /** Of a path, in characters: longer ones are rare, and are encrypted again each time. */
-const LONGEST_REMEMBERED = 256
+const MAX_REMEMBERED_LENGTH = 256
 
 export class Names {
   readonly #macKey: Buffer
@@ -50,7 +50,7 @@ export class Names {
     const folder = slash === -1 ? ROOT : this.storedKey(path.slice(0, slash))
     const name = path.slice(slash + 1)
     const stored = `${folder}/${this.#encrypt(path, name)}`
-    if (path.length <= LONGEST_REMEMBERED) this.#stored.set(path, stored)
+    if (path.length <= MAX_REMEMBERED_LENGTH) this.#stored.set(path, stored)
     return stored
   }
 
@@ -80,7 +80,7 @@ export class Names {
     const segment = isFolder ? name.slice(0, -1) : name
     const stored = storedPrefix + segment
     const clear = this.#clear.get(stored) ?? this.#decrypt(prefix, segment)
-    if (remember && stored.length <= 2 * LONGEST_REMEMBERED) this.#clear.set(stored, clear)
+    if (remember && stored.length <= 2 * MAX_REMEMBERED_LENGTH) this.#clear.set(stored, clear)
     return isFolder ? `${clear}/` : clear
   }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { createMemoryStorage, type Storage } from '../storage/index.ts'
 import { encryptSealed } from './cipher.ts'
 import { code, dump, gated, isZero, makeBarrier, options, put, rootKey, textAt, turn } from './fixture.helper.ts'
-import { createBarrier, MOST_ENCRYPTIONS } from './index.ts'
+import { createBarrier, MAX_ENCRYPTIONS } from './index.ts'
 import { decodeKeyring, encodeKeyring, isNewerKeyring, newKeyring } from './keyring.ts'
 
 const HOUR = 3_600_000
@@ -33,7 +33,7 @@ describe('the stored keyring', () => {
 
   it('of format 1 is read, with the usual rotation', () => {
     expect(decodeKeyring(formatOne(four))).toEqual({
-      rotation: { enabled: true, maxOperations: MOST_ENCRYPTIONS, interval: 0 },
+      rotation: { enabled: true, maxOperations: MAX_ENCRYPTIONS, interval: 0 },
       nameMacKey: four[0],
       nameKey: four[1],
       terms: [

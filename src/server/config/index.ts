@@ -41,7 +41,7 @@ export type LogLevel = (typeof LOG_LEVELS)[number]
 const LOG_FORMATS = ['standard', 'json'] as const
 export type LogFormat = (typeof LOG_FORMATS)[number]
 
-const MOST_MEBIBYTES = 9_999_999
+const MAX_MEBIBYTES = 9_999_999
 
 export type ReadConfig =
   | { readonly kind: 'config'; readonly config: ServerConfig }
@@ -75,7 +75,7 @@ function read(file: Section): ServerConfig {
     pidFile: file.text('pid_file'),
     logLevel: file.choice('log_level', LOG_LEVELS),
     logFormat: file.choice('log_format', LOG_FORMATS),
-    auditReserve: file.whole('audit_reserve', { least: 0, most: MOST_MEBIBYTES }),
+    auditReserve: file.whole('audit_reserve', { least: 0, most: MAX_MEBIBYTES }),
     leaseTtl,
     userLockout: readUserLockouts(file),
     auditFolders: file.texts('audit_folders') ?? [],

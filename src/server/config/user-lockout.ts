@@ -2,15 +2,15 @@
 import {
   LOCKOUT_SCOPES,
   type LockoutScope,
-  type SaidUserLockout,
+  type ConfiguredUserLockout,
   type UserLockoutSettings,
 } from '../logical/user-lockout.ts'
 import type { Section } from './section.ts'
 
-const MOST_FAILURES = 999_999_999
+const MAX_FAILURES = 999_999_999
 
 export function readUserLockouts(file: Section): UserLockoutSettings {
-  const said = new Map<LockoutScope, SaidUserLockout>()
+  const said = new Map<LockoutScope, ConfiguredUserLockout>()
   for (const { label, section } of file.blocks('user_lockout')) {
     const scope = LOCKOUT_SCOPES.find((one) => one === label.toLowerCase())
     const read = readUserLockout(section)
@@ -26,9 +26,9 @@ export function readUserLockouts(file: Section): UserLockoutSettings {
 export function mergeUserLockouts(files: readonly UserLockoutSettings[]): UserLockoutSettings {
   const merged = LOCKOUT_SCOPES.flatMap((scope) => {
     const said = files.flatMap((file) => file[scope] ?? [])
-    const last = <K extends keyof SaidUserLockout>(key: K): SaidUserLockout[K] =>
+    const last = <K extends keyof ConfiguredUserLockout>(key: K): ConfiguredUserLockout[K] =>
       said.map((one) => one[key]).findLast((value) => value !== undefined)
-    const together: SaidUserLockout = {
+    const together: ConfiguredUserLockout = {
       threshold: last('threshold'),
       duration: last('duration'),
       counterReset: last('counterReset'),
@@ -39,9 +39,9 @@ export function mergeUserLockouts(files: readonly UserLockoutSettings[]): UserLo
   return Object.fromEntries(merged)
 }
 
-function readUserLockout(section: Section): SaidUserLockout {
+function readUserLockout(section: Section): ConfiguredUserLockout {
   const read = {
-    threshold: section.whole('lockout_threshold', { least: 1, most: MOST_FAILURES }),
+    threshold: section.whole('lockout_threshold', { least: 1, most: MAX_FAILURES }),
     duration: positive(section, 'lockout_duration'),
     counterReset: positive(section, 'lockout_counter_reset'),
     disabled: section.flag('disable_lockout'),

@@ -26,7 +26,7 @@ import {
 import type { AuditDeviceView, AuditPort } from '../engines/system/index.ts'
 import { invalidRequest } from '../logical/index.ts'
 import type { Storage } from '../storage/index.ts'
-import { Turns } from '../../concurrency/index.ts'
+import { Turns } from '../../base/concurrency/index.ts'
 import type { Report } from './events.ts'
 
 /** Stored at `core/audit`: `{"version":1,"devices":[StoredDevice, ...]}`; the salt in hexadecimal. */

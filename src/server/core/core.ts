@@ -7,7 +7,7 @@
 import { randomFillSync } from 'node:crypto'
 import { createBarrier, keySpace } from '../barrier/index.ts'
 import { CORS_HEADERS, type CorsConfig, type LoggersPort } from '../engines/system/index.ts'
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import { LogicalError } from '../logical/index.ts'
 import type { UserLockoutSettings } from '../logical/user-lockout.ts'
 import { createSeal } from '../seal/index.ts'

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer } from '../index.ts'
-import type { JsonObject, JsonValue } from '../json/index.ts'
+import type { JsonObject, JsonValue } from '../../base/json/index.ts'
 import type { CoreMethod } from './request.ts'
 
 let server: EmbeddedServer

@@ -4,7 +4,7 @@
  *
  * Invariant (S10): an event holds nothing that a client sent, but for the paths of mounts and of audit devices and the names
  * of roles, which an administrator chose; so no log can say a value, a token or what lies below a mount. An `error` is the exception, whose
- * text may hold anything: it is shown only as `cli/serving/reason.ts` lets it through.
+ * text may hold anything: it is shown only as `terminal/error-reason.ts` lets it through.
  */
 import type { AuditEvent, Notice } from '../audit/index.ts'
 import type { LoginFlaw } from '../logical/index.ts'

@@ -1,5 +1,5 @@
 /** One request on its way through the pipeline: what is known of it so far. Steps fill it in; nothing else changes it. */
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import type { Operation, TokenEntry } from '../logical/index.ts'
 import type { Verdict } from '../quota/index.ts'
 import type { Mounted } from './mounts.ts'

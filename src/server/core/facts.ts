@@ -3,7 +3,7 @@ import { arch, cpus, freemem, platform, release, totalmem, uptime } from 'node:o
 import type { AuditBroker, AuditDeviceStatus } from '../audit/index.ts'
 import type { FactsPort } from '../engines/system/index.ts'
 import type { Entities } from '../identity/index.ts'
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import type { TokenStore } from '../token/index.ts'
 import type { Activity } from './activity.ts'
 import type { MountTable } from './mounts.ts'

@@ -3,7 +3,7 @@
  * pipeline is given, and what is noted of it: that it is under way, that it took long, how it ended.
  */
 import { randomUUID } from 'node:crypto'
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import type { Operation } from '../logical/index.ts'
 import type { Activity } from './activity.ts'
 import type { Report } from './events.ts'

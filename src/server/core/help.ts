@@ -3,7 +3,7 @@
  *
  * Pure: a mount and a path in, the answer out. The same as a document for programs is `openapi.ts`.
  */
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import { type Backend, type Field, pathTemplates, type PathShape, unsupportedPath } from '../logical/index.ts'
 import { documentOf, type DescribedMount } from './openapi.ts'
 

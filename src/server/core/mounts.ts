@@ -9,7 +9,7 @@ import { invalidRequest, LogicalError } from '../logical/index.ts'
 import type { Backend } from '../logical/index.ts'
 import { INHERIT, type MountConfig } from '../engines/system/index.ts'
 import type { Storage } from '../storage/index.ts'
-import { Turns } from '../../concurrency/index.ts'
+import { Turns } from '../../base/concurrency/index.ts'
 import type { Report } from './events.ts'
 
 export type MountClass = 'secret' | 'auth' | 'system'

@@ -4,7 +4,7 @@
  * Pure: mounts in, a document out. Who may see a mount is decided by the caller. It says what requests may bring; what
  * answers hold it does not say.
  */
-import type { JsonObject, JsonValue } from '../json/index.ts'
+import type { JsonObject, JsonValue } from '../../base/json/index.ts'
 import {
   type Backend,
   type Field,

@@ -19,7 +19,7 @@ import {
 import type { Exchange } from './exchange.ts'
 import { performLogin } from './login.ts'
 import { issueToken, performRequest, retireSpentToken } from './perform.ts'
-import { dataOf, isReading, type Outcome, toldOf } from './reply.ts'
+import { dataOf, isReading, type Outcome, clientErrorOf } from './reply.ts'
 import type { Session } from './session.ts'
 import { checkWrappingToken, wrapOutcome } from './wrapping.ts'
 
@@ -50,16 +50,12 @@ export const JUDGE: readonly Step[] = [
 /** Runs one request. Never rejects for what a client can cause: that is an outcome of kind `refused`. */
 export async function runPipeline(exchange: Exchange, session: Session): Promise<Outcome | Refused> {
   const refusal = await judge(exchange, session)
-  const outcome = await carryOut(exchange, session, refusal)
+  const outcome = await execute(exchange, session, refusal)
   await retireSpentToken(exchange, session)
   return outcome
 }
 
-async function carryOut(
-  exchange: Exchange,
-  session: Session,
-  refusal: Refused | undefined,
-): Promise<Outcome | Refused> {
+async function execute(exchange: Exchange, session: Session, refusal: Refused | undefined): Promise<Outcome | Refused> {
   const { audit } = session
   if (!audit.enabled) return refusal ?? perform(exchange, session)
   // A flood must not fill the log's disk, unless it was asked for.
@@ -155,5 +151,5 @@ function auditedResponse(outcome: Outcome | Refused, time: number): Recorded {
 
 /** What the log says of an error: the client's text, or nothing in particular for a bug, whose text may hold anything. */
 function errorText(error: unknown): string {
-  return toldOf(error)?.clientText ?? 'internal error'
+  return clientErrorOf(error)?.clientText ?? 'internal error'
 }

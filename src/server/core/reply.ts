@@ -1,6 +1,6 @@
 /** Outcomes as replies: the envelope, 204, 404, and the one place where an error becomes a status. */
 import { BarrierError } from '../barrier/index.ts'
-import { type JsonObject, stringifyJson } from '../json/index.ts'
+import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
 import { type AuthBlock, LogicalError, type LogicalResponse, type Operation, type WrapInfo } from '../logical/index.ts'
 import type { Verdict } from '../quota/index.ts'
@@ -97,7 +97,7 @@ export function isEmptyReply(reply: CoreReply): boolean {
 }
 
 /** What a client is told of an error, and the audit log; `undefined` for a bug, whose text may hold anything. */
-export function toldOf(error: unknown): LogicalError | undefined {
+export function clientErrorOf(error: unknown): LogicalError | undefined {
   if (error instanceof LogicalError) return error
   // A name that no store can hold: the client's doing, wherever it was noticed.
   if (error instanceof StorageKeyError) return new LogicalError('invalid-request', error.message, 'bare')
@@ -110,7 +110,7 @@ export function toldOf(error: unknown): LogicalError | undefined {
 
 /** Every error that nothing can be told of is a bug: a bare 500, the cause told to `report`. */
 export function replyToError(error: unknown, report: (error: unknown) => void): CoreReply {
-  const told = toldOf(error)
+  const told = clientErrorOf(error)
   if (told !== undefined) return { status: told.status, body: `${JSON.stringify({ errors: [told.clientText] })}\n` }
   report(error)
   return {

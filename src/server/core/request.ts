@@ -1,5 +1,5 @@
 /** What the front gives to the core, and what it gets back. */
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import type { ByteStream } from '../logical/index.ts'
 
 export type CoreMethod = 'GET' | 'HEAD' | 'HELP' | 'LIST' | 'SCAN' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'

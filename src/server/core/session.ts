@@ -37,7 +37,7 @@ import {
 } from '../seal/index.ts'
 import { type Storage, keysInSlices, listInSlices } from '../storage/index.ts'
 import { base62, SERVICE_TOKEN_LENGTH, TokenStore, WrappingTokens } from '../token/index.ts'
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import type { Activity } from './activity.ts'
 import { type AuditDevices, type AuditPlace, createAuditDevices } from './audit-devices.ts'
 import type { Report } from './events.ts'

@@ -4,7 +4,7 @@
  * Invariant: a change counts, for everybody, once it is stored and not before; changes take turns.
  */
 import type { Storage } from '../storage/index.ts'
-import { Turns } from '../../concurrency/index.ts'
+import { Turns } from '../../base/concurrency/index.ts'
 
 export interface Setting<T> {
   get(): T

@@ -13,7 +13,7 @@ import { invalidRequest, LogicalError } from '../logical/index.ts'
 import { type Seal, SealError } from '../seal/index.ts'
 import { type Archive, readSnapshot, SnapshotError, writeSnapshot } from '../snapshot/index.ts'
 import { type FrozenStore, type PhysicalStorage, type Replacement, StoreError } from '../storage/index.ts'
-import { toldOf } from './reply.ts'
+import { clientErrorOf } from './reply.ts'
 
 export interface Snapshots extends SnapshotsPort {
   /** Resolves when no content is taking another's place. Never rejects. */
@@ -31,7 +31,7 @@ export interface SnapshotsOptions {
 /** Of what the root key encrypts. */
 const CONTEXT = 'snapshot'
 /** LMDB has room for 126 readers, and without one left nothing can be read or written. */
-const MOST_SAVES = 4
+const MAX_SAVES = 4
 
 export function createSnapshots({ storage, barrier, seal, now, sealServer }: SnapshotsOptions): Snapshots {
   let saving = 0
@@ -39,10 +39,10 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
   let installing: Promise<void> = Promise.resolve()
 
   function refuseCrowd(): void {
-    if (saving < MOST_SAVES) return
+    if (saving < MAX_SAVES) return
     throw new LogicalError(
       'too-many-requests',
-      `${MOST_SAVES} snapshots are being saved at this moment: try again when one is done`,
+      `${MAX_SAVES} snapshots are being saved at this moment: try again when one is done`,
       'bare',
     )
   }
@@ -136,7 +136,7 @@ async function* withReasons(chunks: AsyncGenerator<Uint8Array>): AsyncGenerator<
   try {
     yield* chunks
   } catch (error) {
-    throw forClient(toldOf(error) ?? error)
+    throw forClient(clientErrorOf(error) ?? error)
   }
 }
 

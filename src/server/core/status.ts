@@ -2,7 +2,7 @@
  * The few endpoints that answer without a token, also while sealed: health, init, seal-status, unseal, leader. Raw
  * JSON, no envelope, no audit.
  */
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import { boolField, intField, stringField, stringListField } from '../logical/fields.ts'
 import { invalidRequest, LogicalError } from '../logical/index.ts'
 import { encryptShares, type PgpRecipient, readPgpKeys, type SealStatus } from '../seal/index.ts'

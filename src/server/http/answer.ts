@@ -17,9 +17,9 @@ import type { Listener } from './listener.ts'
 import type { NoteMalformed } from './malformed.ts'
 import { REQUEST_TIMEOUT_MS } from './open.ts'
 import { readHead, refusal } from './request.ts'
-import { MOST_UPLOAD_BYTES, uploadOf } from './upload.ts'
+import { MAX_UPLOAD_BYTES, uploadOf } from './upload.ts'
 
-export const MOST_BODY_BYTES: number = 32 * 1024 * 1024
+export const MAX_BODY_BYTES: number = 32 * 1024 * 1024
 
 export interface Incoming {
   /** LIST, SCAN and HELP by their own names. */
@@ -97,12 +97,12 @@ export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRu
   }
   if (kind === 'upload') {
     // Its arrival is limited, by the listener; what then happens to that much takes as long as it takes.
-    const reply = await core.handle({ ...request, upload: uploadOf(incoming.body, MOST_UPLOAD_BYTES) })
+    const reply = await core.handle({ ...request, upload: uploadOf(incoming.body, MAX_UPLOAD_BYTES) })
     // Read and dropped: a client that is still sending would else see a broken connection and no answer.
     incoming.body.resume()
     return answerOf(reply, listener, extra)
   }
-  const most = listener.maxBodyBytes ?? MOST_BODY_BYTES
+  const most = listener.maxBodyBytes ?? MAX_BODY_BYTES
   const bytes = await readBody(incoming.body, headers['content-length'], most, incoming.budget)
   const body = decodeBody(bytes, request.contentType)
   if (body.kind === 'refused') {

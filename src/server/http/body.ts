@@ -1,7 +1,7 @@
 /** The body of a request: read up to the limit, then decoded into a JSON object. */
 import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
-import { JsonLimitError, type JsonObject, JsonSyntaxError, parseJson } from '../json/index.ts'
+import { JsonLimitError, type JsonObject, JsonSyntaxError, parseJson } from '../../base/json/index.ts'
 
 export type Body =
   | { readonly kind: 'object'; readonly data: JsonObject }

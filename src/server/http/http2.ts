@@ -20,7 +20,7 @@ import {
 import type { Server as SecureServer } from 'node:https'
 import type { Duplex } from 'node:stream'
 import type { Core } from '../core/index.ts'
-import { type Answer, answerOf, answerTo, type ListenerRules, MOST_BODY_BYTES } from './answer.ts'
+import { type Answer, answerOf, answerTo, type ListenerRules, MAX_BODY_BYTES } from './answer.ts'
 import { type BodyBudget, ClientGone } from './body.ts'
 import { INTERNAL_ERROR } from './direct.ts'
 import { IDLE_TIMEOUT_MS, REQUEST_TIMEOUT_MS } from './open.ts'
@@ -29,9 +29,9 @@ import { refusal, refusalFor } from './request.ts'
 import { sendStream } from './stream.ts'
 
 /** Requests at work at once on one connection. Go's servers allow 250, browsers open one connection for each 100. */
-const MOST_AT_WORK = 100
+const MAX_IN_PROGRESS = 100
 /** A header block, unpacked. Tokens are at most half of it. */
-const MOST_HEADER_BYTES = 64 * 1024
+const MAX_HEADER_BYTES = 64 * 1024
 /** How often a connection may reset or overrun: at once, and each second. */
 const RESETS = { atOnce: 200, eachSecond: 20 }
 
@@ -71,7 +71,7 @@ export function speakHttp2(server: SecureServer, options: Http2Options): Http2Si
     maxSessionMemory: 10,
     maxSessionInvalidFrames: 100,
     maxSessionRejectedStreams: 100,
-    settings: { maxConcurrentStreams: MOST_AT_WORK, maxHeaderListSize: MOST_HEADER_BYTES },
+    settings: { maxConcurrentStreams: MAX_IN_PROGRESS, maxHeaderListSize: MAX_HEADER_BYTES },
   })
   // What goes wrong on a connection is its peer's, and the connection is over.
   spoken.on('sessionError', () => undefined)
@@ -82,7 +82,7 @@ export function speakHttp2(server: SecureServer, options: Http2Options): Http2Si
     if (closing) session.close()
     const connection: Connection = {
       session,
-      budget: { left: Math.max(2 * MOST_BODY_BYTES, listener.maxBodyBytes ?? 0) },
+      budget: { left: Math.max(2 * MAX_BODY_BYTES, listener.maxBodyBytes ?? 0) },
       patience: new Patience(RESETS, Date.now()),
       peerAddress: session.socket.remoteAddress ?? '',
       peerPort: session.socket.remotePort ?? 0,
@@ -133,7 +133,7 @@ function accept(
     strike()
     return
   }
-  if (connection.atWork >= MOST_AT_WORK) {
+  if (connection.atWork >= MAX_IN_PROGRESS) {
     stream.close(NGHTTP2_REFUSED_STREAM)
     strike()
     return

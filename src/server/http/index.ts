@@ -1,7 +1,7 @@
 export { answerDirectly, type DirectAnswer, type DirectRequest } from './direct.ts'
 export type { Fault, FaultSource } from './fault.ts'
 export type { ForwardedFor } from './forwarded.ts'
-export { MOST_BODY_BYTES } from './answer.ts'
+export { MAX_BODY_BYTES } from './answer.ts'
 export {
   ListenError,
   type Listener,

@@ -4,7 +4,7 @@
  */
 
 /** Longer decoded paths are refused. In bytes of UTF-8; Vault leaves this to its storage. */
-const LONGEST_PATH = 2048
+const MAX_PATH_LENGTH = 2048
 
 export type CanonicalPath =
   | { readonly kind: 'path'; readonly path: string }
@@ -21,7 +21,7 @@ const PLAIN = /^[\w\-~:@!$&'()*+,;=]+(?:[./][\w\-~:@!$&'()*+,;=]+)*\/?$/
 export function canonicalPath(target: string): CanonicalPath {
   if (!target.startsWith(PREFIX)) return { kind: 'refused', status: 404, text: undefined }
   const raw = target.slice(PREFIX.length)
-  if (raw.length <= LONGEST_PATH && PLAIN.test(raw)) return { kind: 'path', path: raw }
+  if (raw.length <= MAX_PATH_LENGTH && PLAIN.test(raw)) return { kind: 'path', path: raw }
 
   let decoded: string
   try {
@@ -30,7 +30,7 @@ export function canonicalPath(target: string): CanonicalPath {
     if (!(error instanceof URIError)) throw error
     return { kind: 'refused', status: 400, text: undefined }
   }
-  if (Buffer.byteLength(decoded) > LONGEST_PATH) return { kind: 'refused', status: 414, text: 'path is too long' }
+  if (Buffer.byteLength(decoded) > MAX_PATH_LENGTH) return { kind: 'refused', status: 414, text: 'path is too long' }
   if (!isPrintable(decoded)) return { kind: 'refused', status: 400, text: 'path contains unprintable characters' }
   const collapsed = decoded.replace(/\/{2,}/g, '/').replace(/^\//, '')
   for (const segment of collapsed.split('/')) {

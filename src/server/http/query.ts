@@ -1,5 +1,5 @@
 /** The query as request data, and the switches among it that choose the operation. */
-import type { JsonObject, JsonValue } from '../json/json.ts'
+import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 
 export type Query =
   | { readonly kind: 'query'; readonly data: JsonObject; readonly verb: 'LIST' | 'SCAN' | undefined }

@@ -37,7 +37,7 @@ const METHODS: ReadonlyMap<string, CoreMethod> = new Map([
   ['HELP', 'HELP'],
 ])
 const WITH_BODY: ReadonlySet<CoreMethod> = new Set<CoreMethod>(['POST', 'PUT', 'PATCH'])
-const LONGEST_TOKEN = 32 * 1024
+const MAX_TOKEN_LENGTH = 32 * 1024
 
 export const NO_ERRORS = '{"errors":[]}\n'
 
@@ -94,7 +94,7 @@ function tokenOf(headers: IncomingHttpHeaders): string | undefined {
     headerOf(headers, 'x-vault-token') ||
     (authorization?.startsWith('Bearer ') === true ? authorization.slice(7).trim() : '')
   if (token === '') return token
-  return token.length > LONGEST_TOKEN || !/^[\x20-\x7e]*$/.test(token) ? undefined : token
+  return token.length > MAX_TOKEN_LENGTH || !/^[\x20-\x7e]*$/.test(token) ? undefined : token
 }
 
 function headerOf(headers: IncomingHttpHeaders, name: string): string {

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream'
 import { invalidRequest, LogicalError } from '../logical/index.ts'
 
 /** 8 GiB, the most that a snapshot can hold, and what packing it may add. */
-export const MOST_UPLOAD_BYTES: number = 8 * 1024 ** 3 + 64 * 1024 ** 2
+export const MAX_UPLOAD_BYTES: number = 8 * 1024 ** 3 + 64 * 1024 ** 2
 
 /** @throws {LogicalError} 413 beyond `maxBytes`, 400 when the client goes away; while it is read */
 export async function* uploadOf(body: Readable, maxBytes: number): AsyncGenerator<Uint8Array> {

@@ -15,7 +15,7 @@
  */
 import { createHash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import { Turns } from '../../concurrency/index.ts'
+import { Turns } from '../../base/concurrency/index.ts'
 import type { LoginName } from '../logical/index.ts'
 import type { Storage, Write } from '../storage/index.ts'
 

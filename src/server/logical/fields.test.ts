@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../json/json.ts'
+import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import { LogicalError } from './errors.ts'
 import {
   boolField,

@@ -4,7 +4,7 @@
  * Invariant: a value of another type is a 400 that names the field and the wanted type, never the value (S10). Absent
  * and `null` are `undefined`, so an endpoint can tell "not given" from "given as empty".
  */
-import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../json/json.ts'
+import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import { parseDurationSeconds } from './duration.ts'
 import { invalidRequest, type LogicalError } from './errors.ts'
 

@@ -5,7 +5,7 @@
  * Invariant: a backend decides nothing about who may ask. By the time `handle` is called the pipeline has checked the
  * token, the policy and the audit device; a backend cannot be reached around them. It sees paths relative to its mount.
  */
-import type { JsonObject, JsonValue } from '../json/json.ts'
+import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 import type { Description } from './declared-fields.ts'
 
 /** What the caller wants, in Vault's words. `create` is an update of something that the existence check says is absent. `scan` is OpenBao's: a list of the whole tree. */

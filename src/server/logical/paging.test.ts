@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import { boundedPageFields, pageFields } from './paging.ts'
 
 const fields = (data: JsonObject): unknown => boundedPageFields(data, 10)

@@ -1,5 +1,5 @@
 /** `after` and `limit` of a list or scan, as OpenBao has them. */
-import type { JsonObject } from '../json/json.ts'
+import type { JsonObject } from '../../base/json/json.ts'
 import { intField, stringField } from './fields.ts'
 
 /** `limit` 0 sets no bound; so do negative ones, and `max`, which stands for as many as a policy allows. */

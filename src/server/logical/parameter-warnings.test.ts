@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { JsonObject } from '../json/index.ts'
+import type { JsonObject } from '../../base/json/index.ts'
 import type { LogicalRequest, LogicalResponse, Operation } from './logical.ts'
 import { type Route, router } from './routes.ts'
 

@@ -4,7 +4,7 @@
  * Invariant: warnings hold names, never values: they stand in the audit log in clear. An answer without a body stays one:
  * no client sees 200 where it expects 204, or 404 with an envelope where it expects one without.
  */
-import type { JsonObject } from '../json/json.ts'
+import type { JsonObject } from '../../base/json/json.ts'
 import { type Description, PAGE_FIELDS } from './declared-fields.ts'
 import type { LogicalRequest, LogicalResponse } from './logical.ts'
 

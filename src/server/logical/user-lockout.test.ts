@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest'
 import {
   DEFAULT_USER_LOCKOUT,
   effectiveUserLockout,
-  type SaidUserLockout,
+  type ConfiguredUserLockout,
   UNTUNED_USER_LOCKOUT,
   type UserLockoutSettings,
 } from './user-lockout.ts'
 
-const NOTHING: SaidUserLockout = {
+const NOTHING: ConfiguredUserLockout = {
   threshold: undefined,
   duration: undefined,
   counterReset: undefined,

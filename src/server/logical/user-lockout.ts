@@ -32,10 +32,10 @@ export const LOCKOUT_SCOPES = ['all', 'userpass', 'approle', 'ldap'] as const
 export type LockoutScope = (typeof LOCKOUT_SCOPES)[number]
 
 /** What a configuration says for one scope. Numbers are more than 0. */
-export type SaidUserLockout = { readonly [K in keyof UserLockoutConfig]: UserLockoutConfig[K] | undefined }
+export type ConfiguredUserLockout = { readonly [K in keyof UserLockoutConfig]: UserLockoutConfig[K] | undefined }
 
 /** What the server was started with. */
-export type UserLockoutSettings = { readonly [S in LockoutScope]?: SaidUserLockout | undefined }
+export type UserLockoutSettings = { readonly [S in LockoutScope]?: ConfiguredUserLockout | undefined }
 
 /** What holds for auth methods of a type, where their mount is not tuned. */
 export function userLockoutOfType(type: string, settings: UserLockoutSettings): UserLockoutConfig {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { JsonObject } from '../json/json.ts'
+import type { JsonObject } from '../../base/json/json.ts'
 import { type AccessRequest, compileAcl, type Decision } from './acl.ts'
 import { parsePolicy } from './parse.ts'
 import { comparePrecedence, matchesSegments, parsePattern, type PathPattern, patternKey } from './pattern.ts'

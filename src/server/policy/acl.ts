@@ -12,7 +12,7 @@
  * It does not know which paths need sudo: an allowed decision says whether the caller has it, the pipeline asks. It does
  * not enforce `mfa_methods`.
  */
-import type { JsonObject } from '../json/json.ts'
+import type { JsonObject } from '../../base/json/json.ts'
 import type { Operation } from '../logical/logical.ts'
 import { type MergedRule, mergePolicies } from './merge.ts'
 import { judgeParameters } from './parameters.ts'

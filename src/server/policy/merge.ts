@@ -3,7 +3,7 @@
  *
  * Invariant: the order of the policies does not matter, and `deny` in any of them leaves nothing but `deny`.
  */
-import type { JsonValue } from '../json/json.ts'
+import type { JsonValue } from '../../base/json/json.ts'
 import { parsePattern, type PathPattern, patternKey } from './pattern.ts'
 import type { Capability, PathRule, Policy } from './policy.ts'
 import { expandTemplate, type TemplateSubject } from './template.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../json/json.ts'
+import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import { judgeParameters, type ParameterVerdict } from './parameters.ts'
 import { parsePolicy } from './parse.ts'
 import { ruleText } from './rules.helper.ts'

@@ -7,7 +7,7 @@
  * A value matches as a whole, or element by element when it is a list or a string with commas: denied when any element
  * is, allowed when every element is. Vault does that from 1.20 on, OpenBao looks at the whole value only.
  */
-import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../json/json.ts'
+import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import type { ParameterRules } from './policy.ts'
 
 export type ParameterVerdict = 'allowed' | 'parameter-missing' | 'parameter-denied'

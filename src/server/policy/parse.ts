@@ -7,7 +7,7 @@
  * Stricter than OpenBao where its HCL1 reader guesses: a key that stands twice in one rule is an error (it would keep
  * only one of the two), and a `path` without a path of its own is an error.
  */
-import { byteLength } from '../json/byte-length.ts'
+import { byteLength } from '../../base/json/byte-length.ts'
 import {
   HclSyntaxError,
   parseSyntax,

@@ -17,13 +17,13 @@ interface CharsetRule {
   readonly minChars: number
 }
 
-const LEAST = 4
-const MOST = 100
+const MIN_LENGTH = 4
+const MAX_LENGTH = 100
 /** Distinct characters of all rules. */
-const MOST_CHARACTERS = 1000
-const MOST_RULES = 100
+const MAX_CHARACTERS = 1000
+const MAX_RULES = 100
 /** In characters: whoever may ask for a password makes the server read the policy. */
-const LONGEST = 64 * 1024
+const MAX_POLICY_LENGTH = 64 * 1024
 const DRAWS = 50
 
 /** What is wrong with a policy, for whoever wrote it. */
@@ -33,7 +33,7 @@ export class PasswordPolicyError extends Error {
 
 /** HCL or JSON: `length`, and blocks `rule "charset"` with `charset` and `min-chars`. @throws {PasswordPolicyError} */
 export function parsePasswordPolicy(text: string): PasswordPolicy {
-  if (text.length > LONGEST) refuse(`invalid password policy: longer than ${LONGEST} characters`)
+  if (text.length > MAX_POLICY_LENGTH) refuse(`invalid password policy: longer than ${MAX_POLICY_LENGTH} characters`)
   const document = readSyntax(text)
   let length: number | undefined
   const rules: CharsetRule[] = []
@@ -42,15 +42,15 @@ export function parsePasswordPolicy(text: string): PasswordPolicy {
     else if (entry.key === 'rule') rules.push(...objectsOf(entry.value).flatMap(readRule))
     else refuse(`unknown key ${JSON.stringify(entry.key)}`)
   }
-  if (length === undefined || length < LEAST || length > MOST)
-    refuse(`passwords must be between ${LEAST} and ${MOST} characters`)
+  if (length === undefined || length < MIN_LENGTH || length > MAX_LENGTH)
+    refuse(`passwords must be between ${MIN_LENGTH} and ${MAX_LENGTH} characters`)
   if (rules.length === 0) refuse('invalid password policy: no charset specified')
-  if (rules.length > MOST_RULES) refuse(`invalid password policy: more than ${MOST_RULES} rules`)
+  if (rules.length > MAX_RULES) refuse(`invalid password policy: more than ${MAX_RULES} rules`)
   const least = rules.reduce((sum, { minChars }) => sum + minChars, 0)
   if (least > length)
     refuse(`invalid password policy: specified rules require at least ${least} characters but ${length} is specified`)
-  if (unionOf(rules).length > MOST_CHARACTERS)
-    refuse(`invalid password policy: more than ${MOST_CHARACTERS} different characters`)
+  if (unionOf(rules).length > MAX_CHARACTERS)
+    refuse(`invalid password policy: more than ${MAX_CHARACTERS} different characters`)
   return { length, rules }
 }
 

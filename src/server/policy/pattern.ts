@@ -4,7 +4,7 @@
  * `*` counts only as the last character; `+` only as a whole segment. A path with a segment that merely starts with `+`
  * is filed with the wildcards, as Vault does, and still compares literally.
  */
-import { byteLength } from '../json/byte-length.ts'
+import { byteLength } from '../../base/json/byte-length.ts'
 export type Segment = { readonly literal: string } | { readonly any: true }
 
 /** `text` is the path as written without leading slash and without the closing `*`. */

@@ -1,5 +1,5 @@
 /** What a parsed policy is. Made by `parse.ts`, compiled by `acl.ts`; nothing else looks at policy text. */
-import type { JsonValue } from '../json/json.ts'
+import type { JsonValue } from '../../base/json/json.ts'
 import type { PathPattern } from './pattern.ts'
 import type { PathTemplate } from './template.ts'
 

@@ -2,7 +2,7 @@
  * The body of one `path` block -> a rule without its path. One function per key, in one table: a key that is not there
  * is an error.
  */
-import { ExactNumber, type JsonObject, type JsonValue } from '../json/json.ts'
+import { ExactNumber, type JsonObject, type JsonValue } from '../../base/json/json.ts'
 import { parseDurationSeconds } from '../logical/duration.ts'
 import { parseInstant } from './instant.ts'
 import { CAPABILITIES, type Capability, NO_PARAMETERS, type PathRule } from './policy.ts'

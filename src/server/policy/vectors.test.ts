@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { JsonObject, JsonValue } from '../json/json.ts'
+import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 import { type AccessOperation, type Acl, compileAcl, RootPolicyError } from './acl.ts'
 import { mergePolicies } from './merge.ts'
 import { parsePolicy } from './parse.ts'

@@ -29,11 +29,11 @@ export interface Taken {
 }
 
 /** Clients remembered for one limit. Beyond that the one unseen for longest starts anew. */
-const MOST_CLIENTS = 100_000
+const MAX_CLIENTS = 100_000
 
 export class Limiter {
   readonly #limit: Limit
-  readonly #clients = new LRUCache<string, Bucket>({ max: MOST_CLIENTS })
+  readonly #clients = new LRUCache<string, Bucket>({ max: MAX_CLIENTS })
 
   constructor(limit: Limit) {
     this.#limit = limit

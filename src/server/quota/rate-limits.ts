@@ -8,7 +8,7 @@
  * Rules are one stored document; counters live in memory and begin anew with the session or when a rule is written.
  * Not here: limits by role, which Vault has for logins.
  */
-import { Turns } from '../../concurrency/index.ts'
+import { Turns } from '../../base/concurrency/index.ts'
 import { invalidRequest } from '../logical/index.ts'
 import type { Storage } from '../storage/index.ts'
 import { type Limit, Limiter } from './bucket.ts'

@@ -6,7 +6,7 @@
  * A store is initialised when this entry is there; it is written last, or in one commit with all the rest. Whoever
  * changes it can keep the store from being unsealed and learns nothing: the shares alone decide.
  */
-import { parseRecord } from '../json/index.ts'
+import { parseRecord } from '../../base/json/index.ts'
 import { invalidRequest } from '../logical/index.ts'
 
 export const SEAL_CONFIG_KEY = 'core/seal-config'
@@ -18,7 +18,7 @@ export interface SealConfig {
 }
 
 const VERSION = 1
-const MOST_SHARES = 255
+const MAX_SHARES = 255
 
 /** @throws {LogicalError} 400 with Vault's texts */
 export function checkShares(
@@ -29,7 +29,7 @@ export function checkShares(
   if (!(shares >= 1)) throw refuse('shares must be at least one')
   if (!(threshold >= 1)) throw refuse('threshold must be at least one')
   if (shares > 1 && threshold === 1) throw refuse('threshold must be greater than one for multiple shares')
-  if (shares > MOST_SHARES) throw refuse('shares must be less than 256')
+  if (shares > MAX_SHARES) throw refuse('shares must be less than 256')
   if (threshold > shares) throw refuse('threshold cannot be larger than shares')
 }
 
@@ -63,6 +63,6 @@ export function decodeSealConfig(bytes: Uint8Array): SealConfig | undefined {
     Number.isInteger(threshold) &&
     threshold >= 1 &&
     threshold <= shares &&
-    shares <= MOST_SHARES
+    shares <= MAX_SHARES
   return sound ? { shares, threshold, storeId } : undefined
 }

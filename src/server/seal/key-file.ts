@@ -24,7 +24,7 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { keySpace } from '../barrier/index.ts'
-import { parseRecord } from '../json/index.ts'
+import { parseRecord } from '../../base/json/index.ts'
 
 export type KeyFileErrorCode =
   | 'key-file-missing'
@@ -47,7 +47,7 @@ export class KeyFileError extends Error {
 const FORMAT = 'plenum-unseal-key'
 const VERSION = 1
 const KEY_BYTES = 32
-const LARGEST_FILE = 4096
+const MAX_FILE_SIZE = 4096
 const OTHERS = 0o077
 const KEY_FIELD = Buffer.from('"key"')
 const ZERO = 0x30
@@ -177,7 +177,7 @@ function readPrivate(path: string): Buffer {
   const file = openForReading(path)
   try {
     const { mode, uid, size } = fstatSync(file)
-    if ((mode & constants.S_IFMT) !== constants.S_IFREG || size > LARGEST_FILE) {
+    if ((mode & constants.S_IFMT) !== constants.S_IFREG || size > MAX_FILE_SIZE) {
       throw new KeyFileError('key-file-corrupt', `${path} is not a key file`)
     }
     const self = process.getuid?.()

@@ -47,7 +47,7 @@ interface OpenPgpKey {
 }
 
 /** In characters. A key with the signatures of hundreds of people has less. */
-const LONGEST = 1024 * 1024
+const MAX_KEY_LENGTH = 1024 * 1024
 const ARMOR = /^\s*-----BEGIN PGP /
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
 
@@ -118,7 +118,7 @@ interface Reading {
 async function readKey(text: string, { which, prefix, openPgp, date }: Reading): Promise<OpenPgpKey> {
   const decoding = `${prefix}error decoding given PGP key`
   const parsing = `${prefix}error parsing given PGP key`
-  if (text.length > LONGEST) throw refusal(decoding, which, `is longer than ${LONGEST} characters`)
+  if (text.length > MAX_KEY_LENGTH) throw refusal(decoding, which, `is longer than ${MAX_KEY_LENGTH} characters`)
   const armored = ARMOR.test(text)
   const base64 = armored ? '' : text.replaceAll(/\s/g, '')
   if (!armored && (base64 === '' || !BASE64.test(base64)))

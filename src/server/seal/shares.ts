@@ -8,8 +8,8 @@ import { combine, split } from 'shamir-secret-sharing'
 import { keyCopy } from '../barrier/index.ts'
 import { invalidRequest } from '../logical/index.ts'
 
-const SHORTEST = 16
-const LONGEST = 33
+const MIN_SHARE_BYTES = 16
+const MAX_SHARE_BYTES = 33
 
 export async function splitKey(
   key: Buffer,
@@ -52,12 +52,14 @@ function takeOver(bytes: Uint8Array): Buffer {
 /** Hex when that gives a key of the right size, else base64. @throws {LogicalError} 400 with Vault's texts */
 export function decodeShare(text: string): Buffer {
   const hex = /^(?:[0-9a-f]{2})+$/i.test(text) ? Buffer.from(text, 'hex') : undefined
-  if (hex !== undefined && hex.length >= SHORTEST && hex.length <= LONGEST) return hex
+  if (hex !== undefined && hex.length >= MIN_SHARE_BYTES && hex.length <= MAX_SHARE_BYTES) return hex
   if (!/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text)) {
     throw invalidRequest("'key' must be a valid hex or base64 string")
   }
   const key = Buffer.from(text, 'base64')
-  if (key.length < SHORTEST) throw invalidRequest(`invalid key: key is shorter than minimum ${SHORTEST} bytes`)
-  if (key.length > LONGEST) throw invalidRequest(`invalid key: key is longer than maximum ${LONGEST} bytes`)
+  if (key.length < MIN_SHARE_BYTES)
+    throw invalidRequest(`invalid key: key is shorter than minimum ${MIN_SHARE_BYTES} bytes`)
+  if (key.length > MAX_SHARE_BYTES)
+    throw invalidRequest(`invalid key: key is longer than maximum ${MAX_SHARE_BYTES} bytes`)
   return key
 }

@@ -3,7 +3,7 @@
  *
  *     {"format":"plenum-snapshot","version":1,"created":"<RFC 3339>","store":{"version":3,"id":"<uuid>"},"entries":n}
  */
-import { parseRecord } from '../json/index.ts'
+import { parseRecord } from '../../base/json/index.ts'
 import { OLDEST_STORE_VERSION, STORE_VERSION } from '../storage/index.ts'
 import { damaged, SnapshotError } from './errors.ts'
 

@@ -13,7 +13,7 @@ import { ByteSource } from './byte-source.ts'
 import { damaged, SnapshotError } from './errors.ts'
 import { decodeManifest, type Manifest, META, SEALED_SUMS, STATE, SUMS, sumsText } from './manifest.ts'
 import { RecordReader } from './records.ts'
-import { BLOCK, LARGEST_FILE, paddingOf, parseHeader } from './tar.ts'
+import { BLOCK, MAX_FILE_SIZE, paddingOf, parseHeader } from './tar.ts'
 
 export interface Archive {
   readonly manifest: Manifest
@@ -23,7 +23,7 @@ export interface Archive {
 }
 
 /** Of every file but `state.bin`, and of the zeros at the end. */
-const LARGEST_SMALL_FILE = 64 * 1024
+const MAX_SMALL_FILE_SIZE = 64 * 1024
 /** Bytes that are handed on together: a store syncs its disk for each lot. */
 const LOT_BYTES = 4 * 1024 * 1024
 
@@ -55,7 +55,7 @@ async function readFiles(
   const right = sumsText({ [META]: createHash('sha256').update(meta).digest('hex'), [STATE]: state.sum })
   if (sums.toString('latin1') !== right) throw damaged(`${SUMS} does not agree with the files`)
   const sealedSums = await smallFile(source, SEALED_SUMS)
-  if (!(await source.endsInZeros(LARGEST_SMALL_FILE))) throw damaged(`more follows behind ${SEALED_SUMS}`)
+  if (!(await source.endsInZeros(MAX_SMALL_FILE_SIZE))) throw damaged(`more follows behind ${SEALED_SUMS}`)
   return { manifest, sums, sealedSums }
 }
 
@@ -63,7 +63,7 @@ async function readState(
   source: ByteSource,
   add: (entries: readonly StoredEntry[]) => Promise<void>,
 ): Promise<{ readonly entries: number; readonly sum: string }> {
-  const size = await fileSize(source, STATE, LARGEST_FILE)
+  const size = await fileSize(source, STATE, MAX_FILE_SIZE)
   const hash = createHash('sha256')
   const records = new RecordReader()
   let lot: StoredEntry[] = []
@@ -84,7 +84,7 @@ async function readState(
 }
 
 async function smallFile(source: ByteSource, name: string): Promise<Buffer> {
-  const size = await fileSize(source, name, LARGEST_SMALL_FILE)
+  const size = await fileSize(source, name, MAX_SMALL_FILE_SIZE)
   const content = await source.takeWhole(size)
   await skipPadding(source, size)
   return content

@@ -5,12 +5,12 @@
  *
  * Pure. Whoever reads them does not believe the lengths: none may be larger than what a store takes.
  */
-import { checkKey, compareKeys, LONGEST_KEY, type StoredEntry } from '../storage/index.ts'
+import { checkKey, compareKeys, MAX_KEY_LENGTH, type StoredEntry } from '../storage/index.ts'
 import { damaged } from './errors.ts'
 
 const HEAD_BYTES = 8
 /** Larger than anything that a request can bring, and it has to fit into memory. */
-const LARGEST_VALUE = 256 * 1024 * 1024
+const MAX_VALUE_SIZE = 256 * 1024 * 1024
 
 export function recordBytes({ key, value }: StoredEntry): number {
   return HEAD_BYTES + Buffer.byteLength(key) + value.length
@@ -86,6 +86,6 @@ function sizeOf(bytes: Buffer): number | undefined {
   if (bytes.length < HEAD_BYTES) return undefined
   const name = bytes.readUInt32BE(0)
   const value = bytes.readUInt32BE(4)
-  if (name > LONGEST_KEY || value > LARGEST_VALUE) throw damaged('state.bin holds an entry that is too large')
+  if (name > MAX_KEY_LENGTH || value > MAX_VALUE_SIZE) throw damaged('state.bin holds an entry that is too large')
   return HEAD_BYTES + name + value
 }

@@ -9,7 +9,7 @@
  */
 export const BLOCK = 512
 /** The largest number of 11 octal digits: 8 GiB less one byte. */
-export const LARGEST_FILE = 0o77777777777
+export const MAX_FILE_SIZE = 0o77777777777
 
 const END_BYTES = 2 * BLOCK
 const SUM_AT = 148

@@ -18,7 +18,7 @@ import type { FrozenStore } from '../storage/index.ts'
 import { SnapshotError } from './errors.ts'
 import { encodeManifest, META, SEALED_SUMS, STATE, SUMS, sumsText } from './manifest.ts'
 import { encodeRecords, recordBytes } from './records.ts'
-import { archiveEnd, fileHeader, LARGEST_FILE, paddingOf } from './tar.ts'
+import { archiveEnd, fileHeader, MAX_FILE_SIZE, paddingOf } from './tar.ts'
 
 export interface SnapshotSource {
   /** Called when the first byte is asked for. */
@@ -51,7 +51,7 @@ async function* archiveOf({ freeze, seal, storeId, now }: SnapshotSource): Async
   try {
     const created = now()
     const { entries, bytes } = await measure(frozen)
-    if (bytes > LARGEST_FILE) {
+    if (bytes > MAX_FILE_SIZE) {
       throw new SnapshotError(
         'snapshot-too-large',
         'the store is larger than the 8 GiB that a snapshot can hold: stop the server and copy its folder',

@@ -32,7 +32,7 @@ const OTHER_FLAGS = 0xfffe
 const NO_ROOT = 0xffff_ffff_ffff_ffffn
 const DEEPEST = 32
 /** A header that tells of more is damaged. */
-const MOST_BYTES = 2 ** 40
+const MAX_BYTES = 2 ** 40
 
 interface Tree {
   readonly root: bigint
@@ -93,7 +93,7 @@ class Pages {
     const inTurns = even === odd - 1n || even === odd + 1n || (even === 0n && odd === 0n)
     if (!inTurns || even % 2n !== 0n) throw this.#corrupt('its two headers disagree')
     this.newest = odd > even ? second : first
-    if (this.newest.lastPage * first.pageSize > MOST_BYTES) throw this.#corrupt('its header is not that of a store')
+    if (this.newest.lastPage * first.pageSize > MAX_BYTES) throw this.#corrupt('its header is not that of a store')
     this.#seen = new Uint8Array(this.newest.lastPage + 1)
   }
 

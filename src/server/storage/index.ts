@@ -14,7 +14,7 @@ export {
   checkKey,
   checkPrefix,
   compareKeys,
-  LONGEST_KEY,
+  MAX_KEY_LENGTH,
   type Storage,
   sortKeys,
   StorageKeyError,

@@ -52,22 +52,22 @@ export class StorageKeyError extends Error {
 }
 
 /** Bytes of UTF-8: what LMDB takes with pages of 4 KiB. The same for every storage, so that a test in memory finds it. */
-export const LONGEST_KEY = 1978
+export const MAX_KEY_LENGTH = 1978
 
 const SLASH = 0x2f
 const DOT = 0x2e
 
 /**
  * @throws {StorageKeyError} for an empty key, a leading or trailing slash, an empty, `.` or `..` segment, a NUL, a lone
- * surrogate, and a key of more than `LONGEST_KEY` bytes
+ * surrogate, and a key of more than `MAX_KEY_LENGTH` bytes
  */
 export function checkKey(key: string): void {
   if (key === '') throw new StorageKeyError('empty storage key')
   if (key.includes('\0')) throw new StorageKeyError('storage key holds a NUL')
   // It would be stored as U+FFFD, and two keys would become one.
   if (!key.isWellFormed()) throw new StorageKeyError('storage key is not well-formed Unicode')
-  if (key.length * 3 > LONGEST_KEY && Buffer.byteLength(key) > LONGEST_KEY) {
-    throw new StorageKeyError(`storage key is longer than ${LONGEST_KEY} bytes`)
+  if (key.length * 3 > MAX_KEY_LENGTH && Buffer.byteLength(key) > MAX_KEY_LENGTH) {
+    throw new StorageKeyError(`storage key is longer than ${MAX_KEY_LENGTH} bytes`)
   }
   checkSegments(key)
 }

@@ -26,7 +26,7 @@ import { planRenewal, type Renewal, type RenewalTerms } from './renewal.ts'
 import { Salt } from './salt.ts'
 import { tidyTokens } from './tidy.ts'
 import { BATCH_PREFIX, newAccessor, newServiceToken } from './token-text.ts'
-import { Turns } from '../../concurrency/index.ts'
+import { Turns } from '../../base/concurrency/index.ts'
 
 export interface IssuedToken {
   /** In clear: this is the only time it can be had. */

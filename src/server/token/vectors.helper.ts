@@ -6,7 +6,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { JsonValue } from '../json/json.ts'
+import type { JsonValue } from '../../base/json/json.ts'
 import type { LeaseTtl } from './ttl.ts'
 
 interface Named {

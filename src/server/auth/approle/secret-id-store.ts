@@ -7,7 +7,7 @@
 import { LRUCache } from 'lru-cache'
 import { internalError } from '../../logical/index.ts'
 import { type Storage, namesInSlices, sortInSlices, type Write } from '../../storage/index.ts'
-import { Turns } from '../../../concurrency/index.ts'
+import { Turns } from '../../../base/concurrency/index.ts'
 import type { Salt } from '../../token/index.ts'
 import { keyedName } from './keyed-name.ts'
 import type { Role } from './role.ts'

@@ -5,7 +5,7 @@
  * The cache follows each commit. A role's name is part of its key: the barrier hides it.
  */
 import { LRUCache } from 'lru-cache'
-import { Turns } from '../../../concurrency/index.ts'
+import { Turns } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import { decodeTokenRole, encodeTokenRole, type TokenRole } from './role.ts'
 

@@ -109,7 +109,10 @@ describe('a password', () => {
   })
 
   it('S1: of nobody costs one hash as well, and never matches', async () => {
-    const work = vi.spyOn(await import('../../../concurrency/index.ts').then(({ Turns }) => Turns.prototype), 'run')
+    const work = vi.spyOn(
+      await import('../../../base/concurrency/index.ts').then(({ Turns }) => Turns.prototype),
+      'run',
+    )
     try {
       expect(await passwordMatches(PASSWORD, undefined, COST)).toBe(false)
       await passwordMatches(PASSWORD, await hashPassword(PASSWORD, COST, random), COST)

@@ -7,7 +7,7 @@
  * Vault keeps bcrypt hashes. Node has no bcrypt; such a hash can therefore not be brought here.
  */
 import { scrypt, timingSafeEqual } from 'node:crypto'
-import { Turns } from '../../../concurrency/index.ts'
+import { Turns } from '../../../base/concurrency/index.ts'
 
 /** Of scrypt: `n` a power of two; it needs 128 * n * r bytes. */
 export interface PasswordCost {

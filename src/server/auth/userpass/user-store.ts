@@ -3,7 +3,7 @@
  *
  * Invariant: changes of one user come one after the other, so what is decided about the old state holds for the new one.
  */
-import { Turns } from '../../../concurrency/index.ts'
+import { Turns } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import { decodeUser, encodeUser, type User } from './user.ts'
 

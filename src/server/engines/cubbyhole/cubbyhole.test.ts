@@ -3,7 +3,7 @@
  * `token/kept.test.ts`.
  */
 import { describe, expect, it } from 'vitest'
-import { parseJson, stringifyJson } from '../../json/index.ts'
+import { parseJson, stringifyJson } from '../../../base/json/index.ts'
 import { type Backend, type JsonObject, LogicalError, type Operation, type TokenEntry } from '../../logical/index.ts'
 import { createMemoryStorage, MarkedEntryError, type Storage } from '../../storage/index.ts'
 import { createCubbyhole } from './index.ts'

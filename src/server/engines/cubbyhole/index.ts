@@ -8,7 +8,7 @@
  *     <id of the token>/secret/<path>   the object, JSON, UTF-8; marked entries (`storage/marked.ts`)
  *     <id of the token>/mark/<path>
  */
-import { type JsonObject, parseJson, stringifyJson } from '../../json/index.ts'
+import { type JsonObject, parseJson, stringifyJson } from '../../../base/json/index.ts'
 import {
   type Backend,
   invalidRequest,

@@ -1,5 +1,5 @@
 /** Drives the engine as the pipeline does: existence check, then the operation. */
-import { parseJson, stringifyJson } from '../../json/index.ts'
+import { parseJson, stringifyJson } from '../../../base/json/index.ts'
 import {
   type Backend,
   type JsonObject,

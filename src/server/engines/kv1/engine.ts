@@ -8,7 +8,7 @@
  *
  * Left out: leases. `lease_duration` is a hint of the secret's own, or the mount's default, and nothing expires.
  */
-import { type JsonObject, stringifyJson } from '../../json/index.ts'
+import { type JsonObject, stringifyJson } from '../../../base/json/index.ts'
 import { signedDurationField } from '../../logical/fields.ts'
 import { pageFields } from '../../logical/paging.ts'
 import {

@@ -1,6 +1,6 @@
 /** Secrets in storage (`unversioned.ts` says how they lie there), and a cache of what was read last. */
 import { LRUCache } from 'lru-cache'
-import { type JsonObject, parseJson } from '../../json/index.ts'
+import { type JsonObject, parseJson } from '../../../base/json/index.ts'
 import type { MarkedEntries, Storage } from '../../storage/index.ts'
 import { secretEntries } from './unversioned.ts'
 

@@ -1,5 +1,5 @@
 /** Versions, keys and settings as the API shows them. Members in the order in which Vault sorts them. */
-import type { JsonObject } from '../../json/index.ts'
+import type { JsonObject } from '../../../base/json/index.ts'
 import type { KeyMetadata, MountConfig } from './versions.ts'
 
 /** `undefined` for a version that the key does not have. */

@@ -1,7 +1,7 @@
 /** `custom_metadata`: what may be in it, and Vault's own texts for what may not. Names are shown, values never. */
-import type { JsonObject, JsonValue } from '../../json/index.ts'
+import type { JsonObject, JsonValue } from '../../../base/json/index.ts'
 import { invalidRequest } from '../../logical/index.ts'
-import { ExactNumber } from '../../json/index.ts'
+import { ExactNumber } from '../../../base/json/index.ts'
 
 const MAX_KEYS = 64
 const MAX_KEY_BYTES = 128

@@ -4,7 +4,7 @@
  * A read of the newest version is what a server does most: it finds the key in the cache and hands out the answer that
  * it made the last time, until the key changes or its time comes.
  */
-import { JsonLimitError, type JsonObject, parseJson, RawJson, stringifyJson } from '../../json/index.ts'
+import { JsonLimitError, type JsonObject, parseJson, RawJson, stringifyJson } from '../../../base/json/index.ts'
 import { intField, objectField } from '../../logical/fields.ts'
 import {
   type Description,
@@ -101,7 +101,7 @@ function read(
   return response
 }
 
-interface Found {
+interface StoredVersion {
   readonly state: KeyState
   readonly version: number
   /** `undefined` when the version is deleted or destroyed. */
@@ -110,7 +110,7 @@ interface Found {
 }
 
 /** `wanted` 0 is the newest version. `undefined` for a key or a version that is not there. */
-function find(engine: Engine, path: string, wanted: number): Found | undefined {
+function find(engine: Engine, path: string, wanted: number): StoredVersion | undefined {
   const chosen = (meta: KeyMetadata) => (wanted === 0 ? meta.currentVersion : wanted)
   const opened = engine.keys.open(path, (meta) => (isLive(meta, chosen(meta), engine) ? chosen(meta) : undefined))
   if (opened === undefined) return undefined

@@ -1,5 +1,5 @@
 /** Drives the engine as the pipeline does: existence check, then the operation, the answer in plain JSON. */
-import { type JsonObject, parseJson, stringifyJson } from '../../json/index.ts'
+import { type JsonObject, parseJson, stringifyJson } from '../../../base/json/index.ts'
 import { type Backend, LogicalError, type LogicalResponse, type Operation } from '../../logical/index.ts'
 import { createMemoryStorage, type Storage } from '../../storage/index.ts'
 import { createKv2 } from './index.ts'

@@ -23,7 +23,7 @@ import { KeyStore } from './key-store.ts'
 import { DETAILED_METADATA, detailedMetadataOperations, METADATA, metadataOperations } from './metadata-paths.ts'
 import { MountConfigStore } from './mount-config.ts'
 import type { Engine, Operations } from './operations.ts'
-import { Turns } from '../../../concurrency/index.ts'
+import { Turns } from '../../../base/concurrency/index.ts'
 import { type Unversioned, Upgrade } from './upgrade.ts'
 import { DELETE, deleteOperations, DESTROY, destroyOperations, UNDELETE, undeleteOperations } from './version-paths.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { RawJson } from '../../json/index.ts'
+import { RawJson } from '../../../base/json/index.ts'
 import type { LogicalResponse } from '../../logical/index.ts'
 import { createMemoryStorage, type Storage } from '../../storage/index.ts'
 import { KvStorageError } from './codec.ts'

@@ -10,7 +10,7 @@
  */
 import { LRUCache } from 'lru-cache'
 import QuickLRU from 'quick-lru'
-import { parseJson, RawJson } from '../../json/index.ts'
+import { parseJson, RawJson } from '../../../base/json/index.ts'
 import { type Storage, listInSlices, type Write } from '../../storage/index.ts'
 import {
   decodeMark,

@@ -1,6 +1,6 @@
 /** What KV version 2 answers about versions, keys and settings, one test for each rule. Runs on every storage. */
 import { afterAll, describe, expect, it } from 'vitest'
-import { stringifyJson } from '../../json/index.ts'
+import { stringifyJson } from '../../../base/json/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import { type Driver, openDriver, TIME, version } from './driver.helper.ts'
 

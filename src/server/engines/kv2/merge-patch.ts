@@ -1,5 +1,5 @@
 /** JSON Merge Patch (RFC 7396) on documents, and the skeleton of a document. Pure: what is given is never changed. */
-import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../json/index.ts'
+import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../../base/json/index.ts'
 
 /** Objects merge, null takes a member away, everything else replaces. */
 function mergePatch(target: JsonValue, patch: JsonValue): JsonValue {

@@ -1,7 +1,7 @@
 /** The mount's own settings, as they lie at `config`: read once, kept, replaced after each durable write. */
 import type { Storage } from '../../storage/index.ts'
 import { CONFIG_KEY, decodeConfig, encodeConfig } from './codec.ts'
-import { Turns } from '../../../concurrency/index.ts'
+import { Turns } from '../../../base/concurrency/index.ts'
 import { DEFAULT_CONFIG, type MountConfig } from './versions.ts'
 
 export class MountConfigStore {

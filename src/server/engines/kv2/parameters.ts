@@ -1,5 +1,5 @@
 /** The request fields that only this engine has. None of the errors names a submitted value (S10). */
-import { ExactNumber, type JsonValue } from '../../json/index.ts'
+import { ExactNumber, type JsonValue } from '../../../base/json/index.ts'
 import { intField, objectField } from '../../logical/fields.ts'
 import { invalidRequest, type JsonObject } from '../../logical/index.ts'
 import type { Cas } from './versions.ts'

@@ -14,7 +14,7 @@ interface Migration {
 }
 
 /** Nobody asks for older ones. */
-const MOST_KEPT = 1000
+const MAX_KEPT = 1000
 const OWN = /^(?:sys|cubbyhole|identity|auth\/token)\/$/
 
 export function remountRoutes(host: SystemHost): Route[] {
@@ -32,7 +32,7 @@ export function remountRoutes(host: SystemHost): Route[] {
     const id = host.uuid()
     done.set(id, { from, to })
     const [oldest] = done.keys()
-    if (done.size > MOST_KEPT && oldest !== undefined) done.delete(oldest)
+    if (done.size > MAX_KEPT && oldest !== undefined) done.delete(oldest)
     return {
       kind: 'data',
       data: { migration_id: id },

@@ -4,8 +4,8 @@ import { formatInstant, goDuration } from '../../logical/duration.ts'
 import { boolField, durationField, intField } from '../../logical/fields.ts'
 import type { KeysPort } from './host.ts'
 
-const FEWEST_OPERATIONS = 1_000_000
-const MOST_OPERATIONS = 3_865_470_566
+const MIN_OPERATIONS = 1_000_000
+const MAX_OPERATIONS = 3_865_470_566
 /** Seconds. */
 const SHORTEST_INTERVAL = 24 * 3600
 
@@ -62,8 +62,8 @@ async function writeConfig(keys: KeysPort, { data }: LogicalRequest): Promise<Lo
   const enabled = boolField(data, 'enabled') ?? now.enabled
   if (interval !== 0 && interval < SHORTEST_INTERVAL)
     throw invalidRequest(`interval must be greater or equal to ${goDuration(SHORTEST_INTERVAL)}`)
-  if (maxOperations < FEWEST_OPERATIONS || maxOperations > MOST_OPERATIONS)
-    throw invalidRequest(`max_operations must be in the range [${FEWEST_OPERATIONS},${MOST_OPERATIONS}]`)
+  if (maxOperations < MIN_OPERATIONS || maxOperations > MAX_OPERATIONS)
+    throw invalidRequest(`max_operations must be in the range [${MIN_OPERATIONS},${MAX_OPERATIONS}]`)
   await keys.setRotation({ enabled, maxOperations, interval: interval * 1000 })
   return { kind: 'none' }
 }

@@ -11,7 +11,7 @@ import { intField, stringField } from '../../logical/fields.ts'
 import type { ToolsPort } from './host.ts'
 
 const DEFAULT_BYTES = 32
-const MOST_BYTES = 128 * 1024
+const MAX_BYTES = 128 * 1024
 
 /** Vault's names and Node's. */
 const DIGESTS: ReadonlyMap<string, string> = new Map([
@@ -60,7 +60,7 @@ function random(tools: ToolsPort, { data }: LogicalRequest, parameters: PathPara
   const bytes =
     (parameters['urlbytes'] === undefined ? intField(data, 'bytes') : Number(parameters['urlbytes'])) ?? DEFAULT_BYTES
   if (bytes < 1) throw invalidRequest("'bytes' cannot be less than 1")
-  if (bytes > MOST_BYTES) throw invalidRequest(`'bytes' should be less than ${MOST_BYTES}`)
+  if (bytes > MAX_BYTES) throw invalidRequest(`'bytes' should be less than ${MAX_BYTES}`)
   const encoding = encodingOf(data, 'base64')
   const source = parameters['source'] ?? (stringField(data, 'source') || 'platform')
   if (source !== 'platform' && source !== 'seal' && source !== 'all')

@@ -1,0 +1,32 @@
+/**
+ * Reads and changes Airflow's own database: finds it, looks at its tables, and gives their rows as they are stored,
+ * encrypted ones too. PostgreSQL, MySQL and SQLite behave alike. `importers/airflow-db` decrypts the rows and
+ * interprets them.
+ *
+ * Invariant: a database that is opened for reading is not changed. Each change names the row as it was read, and is
+ * refused when the row has changed since.
+ */
+export { EMPTIED_DESCRIPTION, emptiedColumns, isEmptied } from './emptied-row.ts'
+export type {
+  AirflowDatabase,
+  Columns,
+  DatabaseDescription,
+  DatabaseIdentity,
+  DatabaseOptions,
+  RawRow,
+  RowChange,
+  TableName,
+} from './database.ts'
+export { type DatabaseKind, type DatabaseTarget, parseDsn, type ServerDsn } from './dsn.ts'
+export { mysqlTls, postgresTls } from './dsn-tls.ts'
+export type { Session } from './engine.ts'
+export { AirflowDatabaseError } from './errors.ts'
+export {
+  type AirflowHomeOptions,
+  type AirflowSettingsFound,
+  airflowHomeSettings,
+  type EnvLike,
+} from './home-settings.ts'
+export { NOTIFY_CHANNEL, NOTIFY_SQL } from './notify.ts'
+export { openAirflowDatabase } from './open.ts'
+export { onServer } from './statements.ts'

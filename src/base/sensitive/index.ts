@@ -1,0 +1,10 @@
+/**
+ * Secret values in memory: `Sensitive` refuses to be printed; fingerprints compare such values, and `redactor` removes
+ * them from text.
+ */
+export { exactJsonText, exactNumberText, parseExactJson } from './exact-json.ts'
+export { canonicalJson, type Fingerprint, type FingerprintKey, fingerprint, fingerprintKey } from './fingerprint.ts'
+export type { Json } from './exact-json.ts'
+export { redactor } from './redact.ts'
+export { Sensitive, sensitive } from './sensitive.ts'
+export { visible } from './visible.ts'

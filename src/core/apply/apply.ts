@@ -1,0 +1,126 @@
+/**
+ * Carries out a plan: writes to Vault what the plan says, and deletes what it says. This is the only bulk writer.
+ *
+ * The work is done in stages: mount and auth method, policies, roles, moves, entries, copies, then deletions.
+ * Inside a stage a limited number of changes run in parallel. When a change fails, the changes that depend on it are
+ * skipped, and all others go on. Each change is either finished or not begun: an interruption
+ * waits for those under way.
+ */
+import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
+import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, rolePlaceOf } from '../../hub/index.ts'
+import { type Address, addressOf, type Change, entryMarks, idOf, type Plan, type ResourceKind } from '../plan/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { deleteObject } from './delete.ts'
+import { Gate } from './gate.ts'
+import { placesOf } from './locate.ts'
+import { type AnswerBook, askForAnswers, type Prompt } from './prompts.ts'
+import { type ApplyReport, type ChangeResult, failed, type Outcome, resultOf } from './report.ts'
+import { inWaves, type Sources, sourcesOf } from './waves.ts'
+import { type EntryWriter, markEntry, writeEntry } from './write-entry.ts'
+import { writePlace } from './write-placement.ts'
+import { notDeclared, type SettingsWriter, writeSettings } from './write-settings.ts'
+
+export interface ApplyOptions {
+  readonly client: VaultClient
+  readonly hub: Hub
+  readonly access: HubAccess
+  /** The resolved entries of the hub that the plan was made for. */
+  readonly resolved: readonly ResolvedEntry[]
+  /** Changes under way at once. */
+  readonly concurrency: Bound
+  /** Bytes of a cryptographic generator, for `generate`. */
+  readonly random: (bytes: number) => Buffer
+  /** Called before the first write, one question at a time. Without it `prompt` values that are needed fail. */
+  readonly prompt?: Prompt | undefined
+  readonly onResult?: ((result: ChangeResult) => void) | undefined
+  readonly onProgress?: ((done: number, total: number) => void) | undefined
+  /** Once it aborts, nothing more is begun. What is under way is finished. */
+  readonly signal?: AbortSignal | undefined
+  /** Has no effect: the client waits for a new mount. */
+  readonly sleep?: ((ms: number) => Promise<void>) | undefined
+}
+
+/** Never rejects because of a change: the report says what became of each. */
+export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<ApplyReport> {
+  const { concurrency, onResult, onProgress, prompt, signal } = options
+  const resolved = new Map(options.resolved.map((one) => [addressOf(one.entry.kind, one.entry.id), one]))
+  const sources = sourcesOf(plan.changes, resolved)
+  const results = new Map<Change, ChangeResult>()
+  const gate = new Gate({ access: options.access, hub: options.hub, sources, plan, signal })
+  const answers = await askForAnswers(plan.changes, resolved, prompt, signal)
+  const carryOut = executor(options, resolved, answers)
+  for (const stage of stagesOf(options.hub, plan.changes, sources)) {
+    await mapBounded(stage, concurrency, async (change) => {
+      const closed = gate.reasonToSkip(change)
+      const outcome: Outcome = closed === undefined ? await carryOut(change) : { status: 'skipped', reason: closed }
+      gate.note(change, outcome)
+      const result = resultOf(change, outcome)
+      results.set(change, result)
+      onResult?.(result)
+      onProgress?.(results.size, plan.changes.length)
+    })
+  }
+  return { results: plan.changes.map((change) => results.get(change)).filter((result) => result !== undefined) }
+}
+
+const FIRST_STAGES: readonly (readonly ResourceKind[])[] = [['mount', 'auth'], ['policy'], ['role']]
+const ENTRIES: readonly ResourceKind[] = ['connection', 'variable', 'secret']
+/** A role is deleted before its policies, because they show that the role is Plenum's. */
+const LAST_STAGES: readonly (readonly ResourceKind[])[] = [ENTRIES, ['role'], ['policy']]
+
+function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Change[][] {
+  const writes = changes.filter(({ action }) => action !== 'delete')
+  // A pipeline's roles go first, because the operator's policy loses the right to them together with the pipeline.
+  const isEarly = ({ action, kind, address }: Change): boolean =>
+    action === 'delete' && kind === 'role' && isPipelineRole(hub, rolePlaceOf(idOf(address)).name)
+  const deletions = changes.filter((change) => change.action === 'delete' && !isEarly(change))
+  const of = (all: readonly Change[], kinds: readonly ResourceKind[]): Change[] =>
+    all.filter(({ kind }) => kinds.includes(kind))
+  const at = (kind: 'move' | 'copy' | undefined): Change[] => writes.filter(({ place }) => place?.kind === kind)
+  return [
+    changes.filter(isEarly),
+    ...FIRST_STAGES.map((kinds) => of(writes, kinds)),
+    at('move'),
+    ...inWaves(of(at(undefined), ENTRIES), sources),
+    at('copy'),
+    ...LAST_STAGES.map((kinds) => of(deletions, kinds)),
+  ]
+}
+
+function executor(
+  options: ApplyOptions,
+  resolved: ReadonlyMap<Address, ResolvedEntry>,
+  answers: AnswerBook,
+): (change: Change) => Promise<Outcome> {
+  const { client, hub, access, random } = options
+  const settings: SettingsWriter = { client, hub, access }
+  const entries: EntryWriter = {
+    client,
+    mount: hub.vault.mount,
+    places: placesOf(hub),
+    random,
+    marksOf: (one) => entryMarks(hub, one),
+  }
+  /** The version that each moved entry has at its new path. A change of its fields follows that one. */
+  const moved = new Map<Address, number | undefined>()
+  return async (planned) => {
+    if (planned.action === 'delete') return deleteObject(planned, { client, hub })
+    const { kind, address, place, cas } = planned
+    if (place?.kind === 'move' || place?.kind === 'copy') {
+      // While a hub moves, the first copy is the one in its owner's folder. An undeclared entry has no other.
+      const [first = place.path] = resolved.get(address)?.entry.copies ?? []
+      const withHistory = place.kind === 'move' || (hub.teams === 'moving' && place.path === first)
+      const outcome = await writePlace(place, cas, { client, hub, withHistory })
+      if (place.kind === 'move' && outcome.status === 'applied') moved.set(address, outcome.version)
+      return outcome
+    }
+    const change = { ...planned, cas: moved.get(address) ?? cas }
+    if (kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role') {
+      return writeSettings(kind, change, settings)
+    }
+    const one = resolved.get(change.address)
+    if (one === undefined) return failed(notDeclared(change.address))
+    if (change.action === 'mark') return markEntry(change, one, entries)
+    return writeEntry(change, one, answers.of(change.address), entries)
+  }
+}

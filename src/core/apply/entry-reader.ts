@@ -1,0 +1,149 @@
+/** Reads one path of Vault into the form in which the plan compares it. Values become fingerprints and are not kept. */
+import {
+  flattenData,
+  foldersOfProject,
+  type Hub,
+  isBroughtIn,
+  isCopy,
+  isMarked,
+  isMarkedFor,
+  objectPath,
+  pathsOfObject,
+  PROJECT,
+  projectFolder,
+  projectNamed,
+} from '../../hub/index.ts'
+import { type ActualEntry, addressOf, type DesiredEntry } from '../plan/index.ts'
+import { type Fingerprint, fingerprint } from '../../base/sensitive/index.ts'
+import {
+  readSecret,
+  readSecretVersions,
+  type SecretData,
+  type SecretRead,
+  type VaultClient,
+} from '../../vault/index.ts'
+import { locate, type Located, type EntryFolder } from './locate.ts'
+import type { ReadActualOptions } from './read-options.ts'
+import { foldFields } from './source.ts'
+import type { SourceBook } from './sourced-fields.ts'
+
+interface ReaderOptions extends Pick<ReadActualOptions, 'hub' | 'key' | 'undeclared' | 'exactNumbers' | 'signal'> {
+  readonly places: readonly EntryFolder[]
+  readonly sources: SourceBook
+  /** Whether this Vault has team folders, or is to get them. */
+  readonly hasTeams: boolean
+}
+
+export function projectIn({ undeclared }: Pick<ReadActualOptions, 'undeclared'>): string | undefined {
+  return typeof undeclared === 'object' ? undeclared.project : undefined
+}
+
+export class EntryReader {
+  readonly #client: VaultClient
+  readonly #options: ReaderOptions
+
+  constructor(client: VaultClient, options: ReaderOptions) {
+    this.#client = client
+    this.#options = options
+  }
+
+  /** `path` is that of the entry, of a copy, or one that it had before. */
+  async declared(entry: DesiredEntry, path: string): Promise<ActualEntry | undefined> {
+    const { hub, exactNumbers = false, signal } = this.#options
+    const { kind, address } = entry
+    const read = await readSecret(this.#client, hub.vault.mount, path, {
+      exactNumbers: exactNumbers && kind === 'secret',
+      signal,
+    })
+    if (read.kind === 'absent') return undefined
+    const { version, customMetadata: metadata } = read
+    const common = { kind, address, path, version, metadata, managed: isMarkedFor(metadata, hub.name) }
+    if (read.kind === 'deleted') return { ...common, deleted: true, fields: new Map(), changedAt: read.changedAt }
+    if (!isCopy(metadata)) this.#options.sources.note(entry.path, read.data)
+    return {
+      ...common,
+      digest: this.#digest(read),
+      deleted: false,
+      fields: this.#fingerprints(entry, read.data),
+      changedAt: read.createdAt,
+    }
+  }
+
+  /** `isStranger`: whether nobody declares what is in one of the hub's folders. Else it is only the source of a value. */
+  async undeclared(path: string, isStranger: boolean): Promise<ActualEntry | undefined> {
+    const entry = isStranger ? await this.#stranger(path) : undefined
+    if (this.#options.sources.has(path)) {
+      const { hub, signal } = this.#options
+      const read = await readSecret(this.#client, hub.vault.mount, path, { signal })
+      if (read.kind === 'found') this.#options.sources.note(path, read.data)
+    }
+    return entry
+  }
+
+  /**
+   * Reads an entry that the hub does not declare. Its metadata shows whose it is. Only if it is Plenum's, and so may
+   * have to be deleted, is its newest version read, to see whether that is deleted already.
+   */
+  async #stranger(path: string): Promise<ActualEntry | undefined> {
+    const { hub, signal } = this.#options
+    const located = locate(this.#options.places, path)
+    const read = await readSecretVersions(this.#client, hub.vault.mount, path, signal)
+    if (located === undefined || read === undefined || read.currentVersion === 0) return undefined
+    const { kind, id } = located
+    const metadata = read.customMetadata
+    const managed = isMarkedFor(metadata, hub.name)
+    const project = projectIn(this.#options)
+    if (project !== undefined && !isOfProject(hub, project, path, metadata)) return undefined
+    const secret = managed ? await readSecret(this.#client, hub.vault.mount, path, { signal }) : undefined
+    if (secret?.kind === 'absent') return undefined
+    const version = secret?.version ?? read.currentVersion
+    const newest = read.versions.at(-1)
+    const isGone = newest?.destroyed === true || (newest?.deletedAt ?? Number.POSITIVE_INFINITY) <= Date.now()
+    const deleted = secret?.kind === 'deleted'
+    const address = addressOf(kind, id)
+    const belongs = this.#options.hasTeams && !isGone ? belongingOf(hub, located, metadata) : undefined
+    const digest = secret && this.#digest(secret)
+    return {
+      kind,
+      address,
+      path,
+      version,
+      deleted,
+      fields: new Map(),
+      metadata,
+      managed,
+      changedAt: read.updatedAt,
+      digest,
+      belongs,
+    }
+  }
+
+  #digest(read: SecretRead): Fingerprint | undefined {
+    return this.#options.hasTeams && read.kind === 'found' ? fingerprint(read.data, this.#options.key) : undefined
+  }
+
+  #fingerprints({ kind, external, fields }: DesiredEntry, data: SecretData): Map<string, Fingerprint> {
+    if (external) return new Map()
+    const taken = [...fields].filter(([, field]) => field.kind === 'same').map(([name]) => name)
+    const found = foldFields(flattenData(kind, data), taken)
+    return new Map([...found].map(([name, value]) => [name, fingerprint(value, this.#options.key)]))
+  }
+}
+
+/** By its place, where the project has a folder of its own, else by its mark. Copies are their owners' business. */
+function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
+  const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]
+  if (own.some((folder) => path.startsWith(`${folder}/`))) return !isCopy(metadata)
+  return isMarkedFor(metadata, hub.name) && projectNamed(hub, metadata[PROJECT]) === project
+}
+
+/** Where an entry belongs that nobody declares. Undefined when it stays where it is, or is deleted. */
+function belongingOf(hub: Hub, { kind, id, team }: Located, metadata: ActualEntry['metadata']): ActualEntry['belongs'] {
+  if (kind === 'secret') return undefined
+  const isKept = isMarkedFor(metadata, hub.name) && isBroughtIn(metadata)
+  if (isKept && hub.teams === undefined) return { path: objectPath(hub.vault, kind, id) }
+  // The folder counts before the mark, which a team could write to plant an entry in the folder of another.
+  const project = isKept ? projectNamed(hub, team ?? metadata[PROJECT]) : undefined
+  if (project !== undefined) return pathsOfObject(hub, kind, { id, project })
+  return hub.teams === 'moving' && (isKept || !isMarked(metadata)) ? 'nowhere' : undefined
+}

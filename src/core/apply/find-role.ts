@@ -1,0 +1,7 @@
+/** Finds the declared role that an address of a plan means. */
+import { type HubAccess, placeOfRole, roleIdOf, type VaultRole, vaultRoles } from '../../hub/index.ts'
+import { type Address, idOf } from '../plan/index.ts'
+
+export function roleAt(access: HubAccess, address: Address): VaultRole | undefined {
+  return vaultRoles(access).find((role) => roleIdOf(placeOfRole(role)) === idOf(address))
+}

@@ -1,0 +1,34 @@
+/**
+ * Makes random values for `generate`. Every character of the alphabet is equally likely, however many there are.
+ *
+ * For this a random byte is used only if it is below the largest multiple of the number of characters. Otherwise the
+ * first characters would be more likely than the others.
+ */
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { ApplyError } from './errors.ts'
+
+interface Recipe {
+  readonly length: number
+  /** The characters themselves, 2 to 256 of them. */
+  readonly alphabet: string
+}
+
+export function generateValue({ length, alphabet }: Recipe, random: (bytes: number) => Uint8Array): Sensitive<string> {
+  const characters = [...new Set(alphabet)]
+  if (characters.length < 2 || characters.length > 256) {
+    throw new ApplyError(
+      'apply-alphabet',
+      `a value cannot be made of ${characters.length} different characters: 2 to 256 are possible`,
+    )
+  }
+  const limit = 256 - (256 % characters.length)
+  let value = ''
+  for (let made = 0; made < length; ) {
+    for (const byte of random(length - made)) {
+      if (byte >= limit) continue
+      value += characters[byte % characters.length]
+      made += 1
+    }
+  }
+  return sensitive(value)
+}

@@ -1,0 +1,90 @@
+/**
+ * Writes what people need who have no plenum.yaml at hand: each project's catalog, and the policies for people. Both
+ * follow from the file alone and give nobody access by themselves, so they are no part of a plan.
+ */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import {
+  catalogFolder,
+  catalogOf,
+  catalogPath,
+  grantPolicies,
+  type Hub,
+  isGrantPolicy,
+  vaultNameOf,
+} from '../../hub/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import {
+  againAfterLostAnswer,
+  deletePolicy,
+  deleteSecret,
+  listAllSecrets,
+  listPolicies,
+  readPolicy,
+  readSecret,
+  type VaultClient,
+  VaultError,
+  writePolicy,
+  writeSecret,
+} from '../../vault/index.ts'
+import { isMarkedPolicy } from './read-access.ts'
+
+/** With `project` only its catalog is written. @throws {VaultError} */
+export async function publishCatalogs(
+  client: VaultClient,
+  hub: Hub,
+  project: string | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const { mount } = hub.vault
+  const wanted = new Map(
+    hub.projects
+      .filter(({ name }) => project === undefined || name === project)
+      .flatMap((one) =>
+        catalogOf(hub, one).map((part, index) => [
+          catalogPath(hub.name, vaultNameOf(hub, one.name), index + 1),
+          JSON.stringify(part),
+        ]),
+      ),
+  )
+  await mapBounded([...wanted], client.pace, async ([path, json]) => {
+    const there = await readSecret(client, mount, path, { signal })
+    if (there.kind === 'found' && there.data.reveal()['json'] === json) return
+    try {
+      await writeSecret(client, mount, path, sensitive({ json }), there.kind === 'absent' ? 0 : there.version, signal)
+    } catch (error) {
+      // Another apply has written it in this moment, and its catalog is as good as ours.
+      if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
+    }
+  })
+  if (project !== undefined) return
+  const folder = catalogFolder(hub.name)
+  for (const name of await listAllSecrets(client, mount, folder, { concurrency: client.pace, signal })) {
+    const path = `${folder}/${name}`
+    if (!wanted.has(path) && (await readSecret(client, mount, path, { signal })).kind === 'found')
+      await againAfterLostAnswer(() => deleteSecret(client, mount, path, signal))
+  }
+}
+
+/** Returns the names that somebody else's policies have, which stay as they are. @throws {VaultError} */
+export async function publishPolicies(
+  client: VaultClient,
+  hub: Hub,
+  project: string | undefined,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const wanted = grantPolicies(hub, project)
+  const listed = (await listPolicies(client, signal)).filter((name) =>
+    project === undefined ? isGrantPolicy(hub, name) : wanted.has(name),
+  )
+  const taken = await mapBounded([...new Set([...wanted.keys(), ...listed])], client.pace, async (name) => {
+    const text = wanted.get(name)
+    const there = listed.includes(name) ? await readPolicy(client, name, signal) : undefined
+    if (there !== undefined && !isMarkedPolicy(hub, there)) return text === undefined ? [] : [name]
+    if (there?.trimEnd() !== text?.trimEnd())
+      await againAfterLostAnswer(() =>
+        text === undefined ? deletePolicy(client, name, signal) : writePolicy(client, name, text, signal),
+      )
+    return []
+  })
+  return taken.flat()
+}

@@ -1,0 +1,86 @@
+/**
+ * Reads the entries below the hub's three folders, and those that `vault` references name anywhere in the mount.
+ *
+ * The folders are listed first: an entry that does not exist then costs no request of its own, so that a first apply of
+ * 10,000 entries reads almost nothing.
+ *
+ * For one project, its own entries are read, and of those that no project declares the metadata, which says whose they
+ * are. What other projects declare costs nothing but its line in the list of the common folder, and not even that where
+ * teams are apart.
+ */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { foldersOfProject } from '../../hub/index.ts'
+import { type Actual, type Address, addressOf, type Desired, type DesiredEntry } from '../plan/index.ts'
+import { listAllSecrets, type VaultClient } from '../../vault/index.ts'
+import { EntryReader, projectIn } from './entry-reader.ts'
+import type { Hidden } from './unreadable.ts'
+import { locate, placesOf } from './locate.ts'
+import type { ReadActualOptions } from './read-options.ts'
+import { SourceBook } from './sourced-fields.ts'
+
+/** `teams` are the names of the team folders, those of former teams too. */
+export async function readEntries(
+  client: VaultClient,
+  hidden: Hidden,
+  teams: readonly string[],
+  options: ReadActualOptions,
+): Promise<Actual[]> {
+  const { desired, hub, key, concurrency, onProgress } = options
+  const places = placesOf(hub, teams)
+  const entries = desired.filter(isEntry)
+  const byPath = new Map(entries.flatMap((entry) => [entry.path, ...(entry.copies ?? [])].map((path) => [path, entry])))
+  const byAddress = new Map<Address | undefined, DesiredEntry>(entries.map((entry) => [entry.address, entry]))
+  const addressAt = (path: string): Address | undefined => {
+    const located = locate(places, path)
+    return located && addressOf(located.kind, located.id)
+  }
+  const sources = new SourceBook(entries, places, key)
+  const project = projectIn(options)
+  const folders = project === undefined ? placesOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, project)
+  const listed = await listPaths(client, folders, [...byPath.keys()], hidden, options)
+  const outside = [...byPath.keys()].filter((path) => !folders.some((folder) => path.startsWith(`${folder}/`)))
+  const ofOthers = new Set<Address | undefined>(
+    hub.entries.flatMap((one) => (project === undefined || one.project === project ? [] : addressOf(one.kind, one.id))),
+  )
+  const reader = new EntryReader(client, { ...options, places, sources, hasTeams: teams.length > 0 })
+  const reads = [...new Set([...listed, ...outside, ...sources.paths])].flatMap((path) => {
+    const entry = byPath.get(path) ?? byAddress.get(addressAt(path))
+    if (entry !== undefined) return [() => reader.declared(entry, path)]
+    const isStranger = listed.has(path) && !ofOthers.has(addressAt(path))
+    const isWanted = sources.has(path) || (options.undeclared !== 'ignored' && isStranger)
+    return isWanted ? [() => reader.undeclared(path, isStranger)] : []
+  })
+  let done = 0
+  const read = await mapBounded(reads, concurrency, async (one) => {
+    const found = await one()
+    done += 1
+    onProgress?.(done, reads.length)
+    return found
+  })
+  return [...read.filter((entry) => entry !== undefined), ...sources.found()]
+}
+
+async function listPaths(
+  client: VaultClient,
+  folders: readonly string[],
+  declared: readonly string[],
+  hidden: Hidden,
+  { hub, concurrency, signal }: ReadActualOptions,
+): Promise<ReadonlySet<string>> {
+  const paths = new Set<string>()
+  for (const folder of folders) {
+    const list = () => listAllSecrets(client, hub.vault.mount, folder, { concurrency, signal })
+    const below = await hidden.look(`folder:${folder}`, list)
+    // A token that may not list may still be allowed to read what is declared.
+    const found =
+      below === 'hidden'
+        ? declared.filter((path) => path.startsWith(`${folder}/`))
+        : below.map((path) => `${folder}/${path}`)
+    for (const path of found) paths.add(path)
+  }
+  return paths
+}
+
+function isEntry(one: Desired): one is DesiredEntry {
+  return one.kind === 'connection' || one.kind === 'variable' || one.kind === 'secret'
+}

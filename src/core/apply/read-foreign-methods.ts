@@ -1,0 +1,38 @@
+/**
+ * Reads the auth methods, besides AppRole, in which the hub has roles: whether each is enabled, and configured. Plenum
+ * does neither.
+ */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { platformMethods } from '../../hub/index.ts'
+import { type ActualSettings, addressOf } from '../plan/index.ts'
+import { isAuthConfigured, type VaultClient } from '../../vault/index.ts'
+import { authAt } from './find-auth-method.ts'
+import { type Hidden, unlessDenied } from './unreadable.ts'
+import type { ReadActualOptions } from './read-options.ts'
+
+export interface ForeignMethods {
+  readonly found: readonly ActualSettings[]
+  /** Those that may have roles. */
+  readonly mounts: readonly string[]
+}
+
+export async function readForeignMethods(
+  client: VaultClient,
+  hidden: Hidden,
+  { access, concurrency, signal }: ReadActualOptions,
+): Promise<ForeignMethods> {
+  const read = await mapBounded(platformMethods(access), concurrency, async ({ mount, kind }) => {
+    const address = addressOf('auth', mount)
+    const method = await hidden.look(address, () => authAt(client, mount, signal))
+    if (method === 'hidden') return { found: [], mounts: [mount] }
+    if (method === undefined) return { found: [], mounts: [] }
+    // One plugin serves both types, and its roles are the same.
+    const type = method.type === 'oidc' ? 'jwt' : method.type
+    const isRight = type === kind
+    // A token that may not read the configuration may still read the roles.
+    const configured = isRight && (await unlessDenied(() => isAuthConfigured(client, mount, signal))) !== false
+    const found: ActualSettings = { kind: 'auth', address, settings: { type, configured }, managed: false }
+    return { found: [found], mounts: isRight ? [mount] : [] }
+  })
+  return { found: read.flatMap(({ found }) => found), mounts: read.flatMap(({ mounts }) => mounts) }
+}

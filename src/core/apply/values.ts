@@ -1,0 +1,83 @@
+/**
+ * Puts the data of one entry together, right before it is written: exact values, values to keep, values to generate or
+ * that the user was asked for, and values from another entry. The result is not kept after the write.
+ */
+import { assembleData, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
+import type { EntryKind } from '../plan/index.ts'
+import type { Json, Sensitive } from '../../base/sensitive/index.ts'
+import { readSecret, type SecretData, type VaultClient } from '../../vault/index.ts'
+import { ApplyError } from './errors.ts'
+import { generateValue } from './generate.ts'
+import type { EntryFolder } from './locate.ts'
+import { sourceField } from './source.ts'
+
+export interface ValueSources {
+  readonly client: VaultClient
+  readonly mount: string
+  readonly places: readonly EntryFolder[]
+  readonly random: (bytes: number) => Buffer
+}
+
+interface Given {
+  /** The fields in Vault at the version that the write follows. */
+  readonly present: ReadonlyMap<string, Sensitive<Json>>
+  /** Answers to `prompt`, by field. */
+  readonly answers: ReadonlyMap<string, Sensitive<string>>
+}
+
+/** Throws ApplyError, or the VaultError of reading a source. */
+export async function entryData(
+  { entry, fields }: ResolvedEntry,
+  given: Given,
+  sources: ValueSources,
+): Promise<SecretData> {
+  const values = new Map<string, Sensitive<Json>>()
+  for (const [name, field] of fields) values.set(name, await fieldValue(entry.kind, name, field, given, sources))
+  return assembleData(entry.kind, values)
+}
+
+async function fieldValue(
+  kind: EntryKind,
+  name: string,
+  field: ResolvedField,
+  { present, answers }: Given,
+  sources: ValueSources,
+): Promise<Sensitive<Json>> {
+  if (field.kind === 'value') return field.value
+  if (field.kind === 'vault') return readSource(kind, name, field, sources)
+  const kept = present.get(name)
+  if (kept !== undefined) return kept
+  if (field.make.kind === 'generate') return generateValue(field.make, sources.random)
+  const answer = answers.get(name)
+  if (answer !== undefined) return answer
+  throw new ApplyError('apply-no-prompt', `${name} has to be entered by hand, but Plenum cannot ask for it here`)
+}
+
+async function readSource(
+  kind: EntryKind,
+  name: string,
+  { path, field }: { readonly path: string; readonly field: string },
+  { client, mount, places }: ValueSources,
+): Promise<Sensitive<Json>> {
+  const read = await readSecret(client, mount, path)
+  const value = read.kind === 'found' ? sourceField(places, path, read.data, field) : undefined
+  if (value === undefined) {
+    const text = `${name} is copied from field ${field} of ${path}, but Vault has no such field: write it there first`
+    throw new ApplyError('apply-no-source', text)
+  }
+  if (!isUsable(kind, name, value.reveal())) {
+    const text = `${name} is copied from field ${field} of ${path}, but Airflow cannot use that value as ${name}`
+    throw new ApplyError('apply-source-type', text)
+  }
+  return value
+}
+
+/**
+ * Whether the field may have this value. Airflow wants text in the fields of a connection, and a number as its port. A
+ * variable and the keys of an `extra` take any JSON.
+ */
+function isUsable(kind: EntryKind, name: string, value: Json): boolean {
+  if (kind !== 'connection' || name.startsWith('extra.')) return true
+  if (name === 'port') return typeof value === 'number' || (typeof value === 'string' && /^\d{1,5}$/.test(value.trim()))
+  return typeof value === 'string'
+}

@@ -1,0 +1,47 @@
+/** The role of a backup that runs with nobody there, and the fewest rights that it can work with. */
+import { AUTH_MOUNT, type Hub, policyText, TIMER, timerRoleName } from '../../hub/index.ts'
+import { statePath } from './state.ts'
+
+/** A scratch server listens on loopback, so the secret_id that opens it is good for no other address. */
+export const SCRATCH_CIDR = '127.0.0.1/32'
+
+/** The name of the AppRole and of its policy. Its credential files are those of the hub's role `backup`. */
+export function backupRole(hub: Hub): string {
+  return timerRoleName(hub, TIMER.backup)
+}
+
+/** The text of the policy. */
+export function backupPolicy(hub: Hub): string {
+  const { mount } = hub.vault
+  const role = `auth/${AUTH_MOUNT}/role/${backupRole(hub)}`
+  return policyText(
+    [`Backups of the hub ${hub.name}, and their proof.`],
+    [
+      {
+        path: { exact: 'sys/storage/raft/snapshot' },
+        capabilities: ['read', 'sudo'],
+        why: 'take a snapshot, never restore one',
+      },
+      { path: { below: `${mount}/metadata` }, capabilities: ['read', 'list'], why: 'a proof compares every entry' },
+      { path: { below: `${mount}/data` }, capabilities: ['read'], why: 'and every version' },
+      {
+        path: { exact: `${mount}/data/${statePath(hub)}` },
+        capabilities: ['create', 'read', 'update'],
+        why: 'the record of backups',
+      },
+      { path: { exact: `${role}/role-id` }, capabilities: ['read'], why: 'the login that opens a backup later' },
+      {
+        path: { exact: `${role}/secret-id` },
+        capabilities: ['update'],
+        parameters: { cidr_list: SCRATCH_CIDR },
+        required: ['cidr_list'],
+        why: 'its secret_id, made just before the snapshot and for loopback alone',
+      },
+      {
+        path: { exact: `${role}/secret-id-accessor/destroy` },
+        capabilities: ['update'],
+        why: 'and destroyed right after it',
+      },
+    ],
+  )
+}

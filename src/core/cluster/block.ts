@@ -1,0 +1,53 @@
+/** Reads a block of a server's configuration the way the server does: in HCL or JSON, with `"true"` and `1` for true. */
+import type { Position, SyntaxEntry, SyntaxNode } from '../../server/hcl/index.ts'
+
+export interface Block {
+  readonly at: Position
+  readonly entries: readonly SyntaxEntry[]
+}
+
+/** The blocks at this path of keys and labels, in which `*` is any label. */
+export function blocks(block: Block, ...[key, ...rest]: readonly string[]): Block[] {
+  if (key === undefined) return [block]
+  return block.entries
+    .filter((entry) => key === '*' || entry.key.toLowerCase() === key)
+    .flatMap(({ value, at }) =>
+      (value.kind === 'list' ? value.items : [value]).flatMap((item) =>
+        item.kind === 'object' ? blocks({ at, entries: item.entries }, ...rest) : [],
+      ),
+    )
+}
+
+/** Where the key is, or the block if it lacks the key. */
+export function placeOf(block: Block, key: string): Position {
+  return (entryOf(block, key) ?? block).at
+}
+
+/** Empty if the key is missing. */
+export function textOf(block: Block, key: string): string {
+  const entry = entryOf(block, key)
+  return entry === undefined ? '' : leavesOf(entry.value).join(',')
+}
+
+/** Undefined if the key is missing. */
+export function flagOf(block: Block, key: string): boolean | undefined {
+  const text = textOf(block, key)
+  return text === '' ? undefined : !/^(?:0|f|false)$/i.test(text)
+}
+
+/** A text that is equal for blocks that say the same, in whatever order and form. */
+export function meaningOf(all: readonly Block[]): string {
+  return JSON.stringify(all.flatMap((block) => leavesOf({ kind: 'object', ...block })).sort())
+}
+
+function entryOf({ entries }: Block, key: string): SyntaxEntry | undefined {
+  return entries.findLast((entry) => entry.key.toLowerCase() === key)
+}
+
+function leavesOf(node: SyntaxNode): string[] {
+  if (node.kind === 'null') return []
+  if (node.kind === 'list') return node.items.flatMap(leavesOf)
+  if (node.kind !== 'object') return [node.kind === 'number' ? node.text : String(node.value)]
+  if (node.entries.length === 0) return ['{}']
+  return node.entries.flatMap(({ key, value }) => leavesOf(value).map((leaf) => `${key}=${leaf}`))
+}

@@ -1,0 +1,114 @@
+/**
+ * The text of a node's `server.hcl`. Its paths count from the node's folder, which is the server's working directory:
+ * so the same text runs under systemd and in a rehearsal, and the audit blocks are equal on all nodes, as they must be.
+ */
+import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
+
+export const NOT_RUN = "Written from HashiCorp's documentation. NOT RUN against HashiCorp Vault."
+
+/** The longest lifetime that a hub relies on: 90 days, of the secret_id of its pipeline. */
+export const MAX_HOURS = 2160
+
+/** In the image, the node's folder is /openbao/config, and these two beside it belong to the server's user. */
+const FOLDERS = { systemd: { data: 'data', logs: 'logs' }, compose: { data: '../file', logs: '../logs' } }
+
+/** A server answers while one device can write, so the second one does not need the disk of the first. */
+export function auditDevices(platform: ClusterDescription['platform']): ClusterDescription['audit'] {
+  return [
+    { name: 'file', type: 'file', options: { file_path: `${FOLDERS[platform].logs}/audit.log`, mode: '0600' } },
+    { name: 'stdout', type: 'file', options: { file_path: 'stdout' } },
+  ]
+}
+
+export function serverConfig(cluster: ClusterDescription, node: ClusterNode): string {
+  const isBao = cluster.server === 'openbao'
+  const { hostname } = new URL(node.address)
+  const port = portOf(node.address)
+  const everywhere = hostOf(node.address).includes(':') ? '[::]' : '0.0.0.0'
+  const bound = isOnLoopback(node) && cluster.platform !== 'compose' ? hostname : everywhere
+  const peers = cluster.nodes.filter(({ name }) => name !== node.name)
+  const parts = [
+    [
+      '# Start the server in the folder of this file. After a change, run `plenum cluster check`.',
+      ...(isBao ? [] : [`# ${NOT_RUN}`]),
+      ...settings({
+        api_addr: node.address,
+        cluster_addr: `https://${hostname}:${port + 1}`,
+        default_lease_ttl: '1h',
+        max_lease_ttl: `${MAX_HOURS}h`,
+        ...(isBao ? {} : { disable_mlock: true }),
+      }),
+    ],
+    block('storage "raft"', [
+      ...settings({ path: FOLDERS[cluster.platform].data, node_id: node.name, performance_multiplier: 1 }),
+      // A new node votes as soon as it has proved stable, and not up to ten seconds later.
+      ...(peers.length === 0 ? [] : settings({ autopilot_reconcile_interval: '2s' })),
+      ...peers.flatMap(({ address }) =>
+        block('retry_join', settings({ leader_api_addr: address, leader_ca_cert_file: 'ca.pem' })),
+      ),
+    ]),
+    block(
+      'listener "tcp"',
+      settings({
+        address: `${bound}:${port}`,
+        tls_cert_file: 'node.pem',
+        tls_key_file: 'node.key',
+        ...(isBao ? { tls_auto_reload: true } : {}),
+      }),
+    ),
+    sealBlock(cluster.seal),
+    block('telemetry', settings({ prometheus_retention_time: '24h', disable_hostname: true })),
+    ...(isBao ? cluster.audit : []).map(({ name, type, options }) =>
+      block(`audit "${type}" "${name}"`, block('options', settings(options))),
+    ),
+    cluster.platform === 'compose' ? firstAdministrator() : [],
+  ]
+  return parts.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n')
+}
+
+/**
+ * One node on loopback that opens a backup. It gives a root token for shares alone.
+ * Without audit blocks, it drops the devices that the snapshot's own configuration declared. A text is a `seal` block.
+ */
+export function scratchConfig(port: number, seal: ClusterDescription['seal'] | string): string {
+  const listener = { address: `127.0.0.1:${port}`, tls_disable: true, disable_unauthed_generate_root_endpoints: false }
+  return [
+    ...settings({ api_addr: `http://${listener.address}`, cluster_addr: `https://127.0.0.1:${port + 1}` }),
+    ...block('storage "raft"', settings({ path: 'data', node_id: 'scratch', performance_multiplier: 1 })),
+    ...block('listener "tcp"', settings(listener)),
+    ...(typeof seal === 'string' ? [seal] : sealBlock(seal)),
+    '',
+  ].join('\n')
+}
+
+function sealBlock(seal: ClusterDescription['seal']): string[] {
+  if (seal.kind === 'shamir') return []
+  if (seal.kind === 'static')
+    return block('seal "static"', settings({ current_key_id: seal.keyId, current_key: 'file://seal.key' }))
+  const ca = seal.hasCa ? { tls_ca_cert: 'transit-ca.pem' } : {}
+  return block('seal "transit"', settings({ address: seal.address, mount_path: seal.mount, key_name: seal.key, ...ca }))
+}
+
+/** As little as lets somebody in: a store whose self-initialisation fails never unseals again. */
+function firstAdministrator(): string[] {
+  const request = (name: string, path: string, data: readonly string[]): string[] =>
+    block(`request "${name}"`, [...settings({ operation: 'update', path }), ...block('data =', data)])
+  const policy = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }'
+  return block('initialize "admin"', [
+    ...request('policy', 'sys/policies/acl/cluster-admin', settings({ policy })),
+    ...request('method', 'sys/auth/userpass', settings({ type: 'userpass' })),
+    ...request('user', 'auth/userpass/users/admin', [
+      'token_policies = ["cluster-admin"]',
+      ...block('password =', settings({ eval_type: 'string', eval_source: 'file', path: 'admin.password' })),
+    ]),
+  ])
+}
+
+function block(head: string, lines: readonly string[]): string[] {
+  return [`${head} {`, ...lines.map((line) => `  ${line}`), '}']
+}
+
+function settings(values: Readonly<Record<string, string | number | boolean>>): string[] {
+  const width = Math.max(...Object.keys(values).map((key) => key.length))
+  return Object.entries(values).map(([key, value]) => `${key.padEnd(width)} = ${JSON.stringify(value)}`)
+}

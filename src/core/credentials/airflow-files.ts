@@ -1,0 +1,289 @@
+/**
+ * Writes the files that Airflow needs to read its secrets from Vault: its settings, which hold no secret, and the file
+ * with the backend's keyword arguments that the settings point to. That one has mode 0600, because it holds
+ * credentials.
+ */
+import { existsSync, lchownSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import {
+  type AirflowSettings,
+  backendKwargs,
+  type ComposeService,
+  indirectOption,
+  type KwargsOptions,
+  platformKwargsText,
+  type PodTemplate,
+  renderSettings,
+  type SettingsOptions,
+  secretsSettings,
+} from '../../airflow/index.ts'
+import {
+  centralReader,
+  foldersAsked,
+  type HubRole,
+  KUBERNETES_TOKEN,
+  optionKey,
+  placeOfRole,
+  shortRoleName,
+} from '../../hub/index.ts'
+import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { MOUNTED, writeContainerFolder } from '../runtime/container-folder.ts'
+import { type ContainerEndpoint, HOST_OF_CONTAINERS } from '../runtime/container-listener.ts'
+import type { CredentialFiles, Credentials } from '../runtime/credential-files.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { prepareRunFolder } from '../runtime/run-folder.ts'
+import { type Endpoint, isLoopback } from '../runtime/endpoint.ts'
+
+/** Where Airflow finds its Vault. */
+export interface AirflowEndpoint
+  extends Pick<Endpoint, 'address' | 'airflowAddress' | 'namespace' | 'caCertFile' | 'containers'> {
+  readonly connection: Pick<
+    Endpoint['connection'],
+    'caCert' | 'clientCert' | 'clientKey' | 'otherAddresses' | 'skipVerify'
+  >
+  /** The addresses of the cluster's nodes, if Vault was asked for them. */
+  readonly nodes?: readonly string[]
+}
+
+export function airflowCredentialFiles(hub: OpenHub, role: HubRole): CredentialFiles {
+  return hub.run.credentials(hub.environment, shortRoleName(role))
+}
+
+/** The file with a reader's settings. Only the role that reads for all teams has it outside of its own folder. */
+export function settingsFile(hub: OpenHub, role: HubRole): string {
+  return role.purpose.kind === 'airflow'
+    ? hub.run.airflowEnv(hub.environment)
+    : airflowCredentialFiles(hub, role).settings
+}
+
+export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
+  const options = settingsOptions(hub, role, endpoint)
+  const { settings, warnings } = secretsSettings(options)
+  const reach =
+    options.agentPort === undefined
+      ? oneNodeWarnings(endpoint)
+      : [
+          `Airflow reads at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each of its machines`,
+        ]
+  const lost = lostOptionWarnings(Object.keys(process.env), hub.hub.airflow.options)
+  return { settings, warnings: [...warnings, ...reach, ...lost] }
+}
+
+/**
+ * The settings for an Airflow that runs in a container, and how to run that container. The folder with the credentials
+ * is mounted at the same path as on this machine, so that every path in the settings is right in the container too.
+ */
+export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): ComposeService {
+  const files = airflowCredentialFiles(hub, role)
+  const options = settingsOptions(hub, role, endpoint)
+  if (options.agentPort !== undefined)
+    return { settings: secretsSettings(options), user: undefined, mounts: [], host: undefined, sharesNetwork: true }
+  const listens = listensForContainers(hub)
+  const { caCert, clientCert, platform } = options
+  // Without a credential the folder is only needed for the certificates that Plenum has put there.
+  const needsFolder = platform === undefined || caCert === files.authority || clientCert !== undefined
+  return {
+    settings: secretsSettings({ ...options, kwargsFile: listens ? files.containerKwargs : files.kwargs }),
+    // Only this user may read the mounted files.
+    user: process.getuid?.(),
+    mounts: [
+      ...(needsFolder ? [files.folder] : []),
+      ...(caCert === undefined || caCert === files.authority ? [] : [caCert]),
+      // The folder, because a fresh token is a new file in the old one's place.
+      ...(platform === undefined ? [] : [dirname(platform.tokenFile)]),
+    ],
+    host: listens ? HOST_OF_CONTAINERS : undefined,
+    sharesNetwork: !listens && isLoopback(options.address),
+  }
+}
+
+/** The settings for an Airflow in a pod, and what that pod has to have. */
+export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): Omit<PodTemplate, 'command'> {
+  const options = settingsOptions(hub, role, endpoint)
+  const { login } = role
+  const accounts =
+    login?.kind === 'jwt'
+      ? login.claims.get('sub')?.flatMap((subject) => /^system:serviceaccount:[^:]+:(.+)$/.exec(subject)?.[1] ?? [])
+      : login?.serviceAccounts
+  // A JWT whose subject is no service account comes from another issuer than the cluster.
+  const isProjected = login !== undefined && login.tokenFile !== KUBERNETES_TOKEN && (accounts?.length ?? 0) > 0
+  return {
+    role: role.name,
+    settings: secretsSettings(options),
+    files: [login === undefined ? options.kwargsFile : undefined, options.caCert, options.clientCert].filter(
+      (file): file is string => file !== undefined && options.agentPort === undefined,
+    ),
+    serviceAccount: accounts?.find((name) => !name.includes('*')),
+    token: isProjected
+      ? { folder: dirname(login.tokenFile), name: basename(login.tokenFile), audience: login.audience }
+      : undefined,
+  }
+}
+
+function listensForContainers({ target }: OpenHub): boolean {
+  return target.kind === 'embedded' && (target.listen !== undefined || target.containers === true)
+}
+
+/** Writes Airflow's keyword arguments with the address for containers. */
+function writeContainerFiles(
+  hub: OpenHub,
+  role: HubRole,
+  { address }: ContainerEndpoint,
+  credentials: Pick<KwargsOptions, 'roleId' | 'secretId'>,
+): void {
+  const files = airflowCredentialFiles(hub, role)
+  const endpoint = { address, namespace: undefined, caCertFile: files.authority, connection: {} }
+  const kwargs = backendKwargs({ ...settingsOptions(hub, role, endpoint), ...credentials })
+  writePrivateFile(files.containerKwargs, kwargs.reveal())
+}
+
+/** Writes the folder that the containers of an adopted project mount, or removes it where the hub has none. */
+function writeMountedFiles(
+  hub: OpenHub,
+  role: HubRole,
+  endpoint: AirflowEndpoint,
+  credentials: Credentials | undefined,
+): void {
+  const files = airflowCredentialFiles(hub, role)
+  if (hub.target.containers !== true || credentials === undefined)
+    return rmSync(files.mounted, { recursive: true, force: true })
+  const options = { ...settingsOptions(hub, role, endpoint), ...credentials }
+  if (hub.target.kind === 'remote') return writeContainerFolder(files.mounted, options)
+  // A server that was started for one command does not listen for containers. `plenum up` writes the files then.
+  if (endpoint.containers !== undefined)
+    writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.authority })
+}
+
+/** The settings for containers that mount the folder of `core/runtime/container-folder.ts`. */
+export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
+  return secretsSettings({ ...settingsOptions(hub, role, endpoint), kwargsFile: `${MOUNTED.target}/${MOUNTED.kwargs}` })
+}
+
+/**
+ * Warns about environment variables such as `AIRFLOW__CORE__FERNET_KEY_SECRET`: they make Airflow look for that option
+ * in its secrets backend, where it finds nothing unless plenum.yaml declares the option. Pure.
+ */
+export function lostOptionWarnings(names: readonly string[], declared: ReadonlyMap<string, string>): string[] {
+  return names.flatMap((name) => {
+    const { section, key } = /^AIRFLOW__(?<section>.+?)__(?<key>.+)$/.exec(name)?.groups ?? {}
+    const indirect = indirectOption(`${section}.${key}`.toLowerCase())
+    if (indirect?.from !== 'backend' || declared.has(indirect.option)) return []
+    return [
+      `${name} is set, and with these settings Airflow finds nothing there: name the secret that has ${indirect.option} below airflow.options of plenum.yaml`,
+    ]
+  })
+}
+
+/** The keyword arguments that were written last. Empty if there is no such file. */
+export function writtenKwargs(hub: OpenHub, role: HubRole): Sensitive<Readonly<Record<string, Json>>> {
+  const { kwargs } = airflowCredentialFiles(hub, role)
+  if (!existsSync(kwargs)) return sensitive({})
+  return sensitive(JSON.parse(readFileSync(kwargs, 'utf8')) as Readonly<Record<string, Json>>)
+}
+
+/** The keyword arguments that Airflow has with these settings: their own, or else those of the file. */
+export function expectedKwargs(
+  hub: OpenHub,
+  role: HubRole,
+  { settings }: AirflowSettings,
+): ReturnType<typeof writtenKwargs> {
+  const inline = settings.find(({ key }) => key === 'backend_kwargs')
+  return inline === undefined ? writtenKwargs(hub, role) : sensitive(JSON.parse(inline.value) as Record<string, Json>)
+}
+
+/**
+ * Warns if Airflow gets the address of only one node of a cluster. Whoever sets `airflow_address` chose it on purpose
+ * and gets no warning.
+ */
+function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: AirflowEndpoint): string[] {
+  const hasOthers = (connection.otherAddresses ?? []).length > 0
+  if (airflowAddress !== undefined || !(hasOthers || (nodes.length > 1 && nodes.includes(address)))) return []
+  return [
+    `Airflow is given ${address}, the address of one node: when that node is down, no task gets its secrets. Put a name or a load balancer in front of all nodes, and write it as airflow_address in plenum.yaml`,
+  ]
+}
+
+/**
+ * Writes all these files and returns the settings. Without `credentials` Airflow logs in with the identity that its
+ * platform gives it. An Airflow that was started with the settings for AppRole still reads the kwargs file, and so moves
+ * to the new login by itself.
+ */
+export function writeAirflowFiles(
+  hub: OpenHub,
+  role: HubRole,
+  endpoint: AirflowEndpoint,
+  credentials: Credentials | undefined,
+): AirflowSettings {
+  const files = airflowCredentialFiles(hub, role)
+  makePrivateFolder(files.folder)
+  const { caCert } = endpoint.connection
+  if (caCert !== undefined && endpoint.caCertFile === undefined) writePrivateFile(files.authority, caCert)
+  writeClientCertificate(files, endpoint)
+  const options = settingsOptions(hub, role, endpoint)
+  if (credentials !== undefined) {
+    writePrivateFile(files.kwargs, backendKwargs({ ...options, ...credentials }).reveal())
+  } else if (options.platform !== undefined) {
+    writePrivateFile(files.kwargs, platformKwargsText(options, options.platform))
+    for (const old of [files.roleId, files.secretId]) rmSync(old, { force: true })
+  }
+  if (endpoint.containers !== undefined && credentials !== undefined)
+    writeContainerFiles(hub, role, endpoint.containers, credentials)
+  else if (!listensForContainers(hub)) rmSync(files.containerKwargs, { force: true })
+  writeMountedFiles(hub, role, endpoint, credentials)
+  const settings = airflowSettings(hub, role, endpoint)
+  prepareRunFolder(hub.run)
+  const central = role.purpose.kind === centralReader(hub.hub).kind ? [hub.run.airflowEnv(hub.environment)] : []
+  for (const file of new Set([settingsFile(hub, role), ...central]))
+    writePrivateFile(file, renderSettings(settings, 'env'))
+  giveToOwner(files)
+  return settings
+}
+
+/** Returns whether there is one. */
+export function writeClientCertificate(files: CredentialFiles, { connection }: AirflowEndpoint): boolean {
+  const { clientCert, clientKey } = connection
+  if (clientCert === undefined || clientKey === undefined) return false
+  writePrivateFile(files.certificate, `${clientCert.trimEnd()}\n${clientKey.trimEnd()}\n`)
+  return true
+}
+
+/** Where root has given the folder to the user of Airflow's containers, what Airflow reads in it is that user's too. */
+function giveToOwner({ folder, kwargs, containerKwargs, authority, certificate }: CredentialFiles): void {
+  const { uid, gid } = statSync(folder)
+  if (process.getuid?.() !== 0 || uid === 0) return
+  for (const file of [kwargs, containerKwargs, authority, certificate]) if (existsSync(file)) lchownSync(file, uid, gid)
+}
+
+function settingsOptions(
+  hub: OpenHub,
+  role: HubRole,
+  { address, airflowAddress = address, namespace, caCertFile, connection }: AirflowEndpoint,
+): SettingsOptions {
+  const { airflow, vault } = hub.hub
+  const files = airflowCredentialFiles(hub, role)
+  // Python reads certificates from a single file. If they came as a folder or as text, `writeAirflowFiles` puts them
+  // into one.
+  const caCert = caCertFile ?? (connection.caCert === undefined ? undefined : files.authority)
+  return {
+    airflowVersion: airflow.version,
+    providerVersion: airflow.provider,
+    address: airflowAddress,
+    mount: vault.mount,
+    connectionsPath: foldersAsked(hub.hub, role.purpose, 'connection'),
+    variablesPath: foldersAsked(hub.hub, role.purpose, 'variable'),
+    isWorkerLocal: role.purpose.kind === 'team',
+    authMount: placeOfRole(role).mount,
+    kwargsFile: files.kwargs,
+    agentPort: hub.target.agent?.ports[shortRoleName(role)],
+    options: [...airflow.options].map(([option, secret]) => ({ option, key: optionKey(hub.hub, secret) })),
+    ...(airflow.options.size === 0 ? {} : { configPath: vault.projects }),
+    ...(role.login === undefined
+      ? {}
+      : { platform: { kind: role.login.kind, role: role.name, tokenFile: role.login.tokenFile } }),
+    ...(namespace === undefined ? {} : { namespace }),
+    ...(caCert === undefined ? {} : { caCert }),
+    ...(connection.clientCert === undefined ? {} : { clientCert: files.certificate }),
+    ...(connection.skipVerify === true ? { skipVerify: true } : {}),
+  }
+}

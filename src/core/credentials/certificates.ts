@@ -1,0 +1,45 @@
+/** The certificates of an environment that lie in files: those that plenum.yaml names, and those of its cluster's folder. */
+import { X509Certificate } from 'node:crypto'
+import { join } from 'node:path'
+import { readClusterFolder, readIfThere } from '../cluster/folder.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+
+export interface CertificateFile {
+  /** `authority`, `client`, or the name of a node. */
+  readonly owner: string
+  readonly file: string
+  readonly createdAt: number
+  readonly expiresAt: number
+  readonly isOfNode: boolean
+}
+
+/** @throws {CommandError} */
+export function certificateFiles({ hub, target, environment }: OpenHub): CertificateFile[] {
+  if (target.kind === 'embedded') return []
+  const cluster = readClusterFolder({ hub: hub.file, environment })
+  return [
+    ...[...new Set([target.caCert, cluster?.caFile])].flatMap((file) =>
+      // A bundle keeps an old authority beside its successor.
+      read('authority', file)
+        .toSorted((a, b) => b.expiresAt - a.expiresAt)
+        .slice(0, 1),
+    ),
+    ...read('client', target.clientCert).slice(0, 1),
+    ...(cluster?.nodes.flatMap(({ name }) => read(name, join(cluster.path, name, 'node.pem'), true).slice(0, 1)) ?? []),
+  ]
+}
+
+function read(owner: string, file: string | undefined, isOfNode = false): CertificateFile[] {
+  if (file === undefined) return []
+  const blocks = readIfThere(file)?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+  try {
+    return blocks.map((block) => {
+      const { validFrom, validTo } = new X509Certificate(block)
+      return { owner, file, createdAt: Date.parse(validFrom), expiresAt: Date.parse(validTo), isOfNode }
+    })
+  } catch (cause) {
+    const message = `${shown(file)} has a certificate that cannot be read`
+    throw new CommandError('cluster-certificate-unusable', message, { hint: 'replace the file', cause })
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * Writes what the readers of a hub's secrets need on this machine: the credentials of every role that needs some,
+ * and Airflow's settings.
+ */
+import type { AirflowSettings } from '../../airflow/index.ts'
+import { centralReader, type HubAccess, type HubRole, readersOf, roleOf, shortRoleName } from '../../hub/index.ts'
+import { nodeAddresses, type VaultClient } from '../../vault/index.ts'
+import { writeAgentFiles } from './agent-files.ts'
+import { writeAirflowFiles } from './airflow-files.ts'
+import { type IssuedCredentials, issueCredentials, requireCredentials } from './credentials.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { rememberPort } from '../runtime/ports.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { prepareRunFolder } from '../runtime/run-folder.ts'
+import { writeServiceFiles } from './service-file.ts'
+import type { Endpoint } from '../runtime/endpoint.ts'
+
+export interface EquippedReaders {
+  readonly credentials: IssuedCredentials
+  readonly settings: AirflowSettings
+}
+
+export async function writeReaderCredentials(
+  hub: OpenHub,
+  access: HubAccess,
+  {
+    endpoint,
+    client,
+    signal,
+  }: { readonly endpoint: Endpoint; readonly client: VaultClient; readonly signal: AbortSignal },
+): Promise<EquippedReaders> {
+  prepareRunFolder(hub.run)
+  const { storeId } = endpoint
+  const now = Date.now()
+  const credentials = await issueCredentials({ client, hub, access, storeId, concurrency: client.pace, now, signal })
+  if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
+  const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
+  if (endpoint.containers !== undefined) writeAuthority(hub, access, endpoint.containers.authority)
+  writeServiceFiles(hub, endpoint)
+  writeAgentFiles(hub, access, endpoint)
+  const equip = (role: HubRole): AirflowSettings => {
+    const own = role.login === undefined ? requireCredentials(hub, role, storeId) : undefined
+    return writeAirflowFiles(hub, role, { ...endpoint, nodes }, own)
+  }
+  const central = roleOf(access, centralReader(hub.hub))
+  for (const role of readersOf(access)) if (role !== central) equip(role)
+  return { credentials, settings: equip(central) }
+}
+
+/** Gives Airflow the certificate with which a container checks the embedded server. */
+function writeAuthority(hub: OpenHub, access: HubAccess, authority: string): void {
+  for (const role of readersOf(access)) {
+    const files = hub.run.credentials(hub.environment, shortRoleName(role))
+    makePrivateFolder(files.folder)
+    writePrivateFile(files.authority, authority)
+  }
+}

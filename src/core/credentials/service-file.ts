@@ -1,0 +1,87 @@
+/** Writes `service.json` into each project's credential folder: what a service needs to know of plenum.yaml. */
+import { basename, dirname, join, relative } from 'node:path'
+import { type Hub, projectFolder, shortRoleName, vaultNameOf } from '../../hub/index.ts'
+import { type FolderVault, readServiceFile, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
+import type { CredentialFiles } from '../runtime/credential-files.ts'
+import type { Endpoint } from '../runtime/endpoint.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { Observer } from '../runtime/observer.ts'
+import { type HubOptions, type OpenHub, openHub, requireProject } from '../runtime/open-hub.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { stampAsRead } from './stamp.ts'
+
+export function writeServiceFiles(hub: OpenHub, endpoint: Endpoint): void {
+  for (const { name } of hub.hub.projects) {
+    const files = filesOf(hub, name)
+    write(files.folder, { format: 1, ...prepareFolder(files, endpoint), ...declared(hub.hub, name) })
+  }
+}
+
+/** Makes a credential folder with Vault's authority in it, and says how its holder finds Vault. */
+export function prepareFolder({ folder, authority }: CredentialFiles, endpoint: Endpoint): FolderVault {
+  const { kind, address, airflowAddress = address, namespace, connection, containers } = endpoint
+  const addresses = kind === 'embedded' ? [airflowAddress] : [address, ...(connection.otherAddresses ?? [])]
+  const pem = containers?.authority ?? connection.caCert
+  makePrivateFolder(folder)
+  if (pem !== undefined) writePrivateFile(authority, pem)
+  return { addresses, namespace, authority: pem && basename(authority) }
+}
+
+/** Brings a project's file up to date with plenum.yaml, and returns its folder. */
+export function updateServiceFile(options: HubOptions, given: string | undefined, observer: Observer): string {
+  const hub = openHub(options, observer, 'unchecked')
+  const names = hub.hub.projects.map(({ name }) => name)
+  const project = given ?? (names.length === 1 ? names[0] : undefined)
+  if (project === undefined)
+    throw new CommandError('call-wrong', 'the project is not named', {
+      hint: `choose one with --project: ${names.join(', ')}`,
+      status: 2,
+    })
+  requireProject(hub.hub, project)
+  const { folder } = filesOf(hub, project)
+  write(folder, { ...readServiceFile(folder), ...declared(hub.hub, project) })
+  return folder
+}
+
+function declared(hub: Hub, project: string): Omit<ServiceFile, 'format' | 'addresses'> {
+  const path = projectFolder(hub, project)
+  const secrets = hub.entries
+    .filter((entry) => entry.kind === 'secret' && entry.project === project)
+    .map((entry) => ({ name: entry.path.slice(path.length + 1), fields: [...entry.fields] }))
+  const files = new Set([hub.file, hub.projects.find(({ name }) => name === project)?.file ?? hub.file])
+  const sources = [...files].map((file) => relative(dirname(hub.file), file))
+  return {
+    mount: hub.vault.mount,
+    path,
+    secrets: secrets.map(({ name }) => name),
+    binary: secrets.flatMap(({ name, fields }) =>
+      fields.flatMap(([field, from]) =>
+        from.kind === 'file' && from.encoding === 'base64' ? [`${name}.${field}`] : [],
+      ),
+    ),
+    withheld: loginVariables(hub),
+    sources,
+    stamp: stampAsRead(dirname(hub.file), sources),
+    isOnlyProject: hub.projects.length === 1 && hub.onlyFor === undefined,
+  }
+}
+
+function loginVariables({ environments }: Hub): string[] {
+  return [...environments.values()]
+    .flatMap((target) => (target.kind === 'remote' ? [target.auth] : []))
+    .flatMap((auth) =>
+      auth.kind === 'token' ? [auth.token] : auth.kind === 'approle' ? [auth.roleId, auth.secretId] : [],
+    )
+    .flatMap((reference) => (reference.kind === 'env' ? [reference.name] : []))
+}
+
+function filesOf({ hub, run, environment }: OpenHub, project: string): CredentialFiles {
+  return run.credentials(
+    environment,
+    shortRoleName({ purpose: { kind: 'project', project: vaultNameOf(hub, project) } }),
+  )
+}
+
+function write(folder: string, file: ServiceFile): void {
+  writePrivateFile(join(folder, SERVICE_FILE), `${JSON.stringify(file, undefined, 2)}\n`)
+}

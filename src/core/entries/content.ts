@@ -1,0 +1,147 @@
+/**
+ * The fields of an entry by their dotted names, in whatever form Vault stores them. For a token that may not read values
+ * each field is `UNREAD`, so that the same code changes both.
+ */
+import {
+  isJsonObject,
+  type JsonObject,
+  parseJsonText,
+  providerOf,
+  readStoredConnection,
+  readStoredVariable,
+} from '../../airflow/index.ts'
+import { unlessDenied } from '../apply/index.ts'
+import { assembleData, flattenData, type Hub, joinFieldPath, readUri, splitFieldPath } from '../../hub/index.ts'
+import {
+  canonicalJson,
+  exactJsonText,
+  type Json,
+  parseExactJson,
+  type Sensitive,
+  sensitive,
+  visible,
+} from '../../base/sensitive/index.ts'
+import { readSecret, readSubkeys, type SecretData } from '../../vault/index.ts'
+import { denied, type Entry, isLive, type Kind, versionOf } from './entry.ts'
+import type { Session } from './find.ts'
+
+export type Value = Sensitive<Json>
+export type Values = ReadonlyMap<string, Value>
+/** `undefined` removes the field. */
+export type Changes = ReadonlyMap<string, Value | undefined>
+
+/** Stands for a value that was not read, and is known by its identity. It is never written. */
+export const UNREAD: Value = sensitive('unread')
+
+export interface Content {
+  readonly fields: Values
+  /** As it is stored. Undefined when the token may not read it. */
+  readonly data: SecretData | undefined
+}
+
+/** Undefined when Vault has no value. @throws {CommandError | VaultError} */
+export async function readContent(session: Session, entry: Entry): Promise<Content | undefined> {
+  if (!isLive(entry.stored)) return undefined
+  const { hub, client, mount, signal } = session
+  const read = await unlessDenied(() =>
+    readSecret(client, mount, entry.path, { version: versionOf(entry), exactNumbers: true, signal }),
+  )
+  if (read !== 'hidden')
+    return read.kind === 'found' ? { data: read.data, fields: fieldsOf(entry, read.data) } : undefined
+  const names = await readNames(session, entry)
+  if (names === 'hidden') throw denied(hub, entry, 'read')
+  return names
+}
+
+export async function readNames(
+  { client, mount, signal }: Session,
+  { kind, path }: Pick<Entry, 'kind' | 'path'>,
+): Promise<Content | 'hidden' | undefined> {
+  const keys = await unlessDenied(() => readSubkeys(client, mount, path, signal))
+  if (keys === undefined || keys === 'hidden') return keys
+  return {
+    data: undefined,
+    fields: new Map([...flattenData(kind, sensitive(keys)).keys()].map((name) => [name, UNREAD])),
+  }
+}
+
+/** A connection that is stored as a URI, and an `extra` that is stored as text, are taken apart. */
+export function fieldsOf({ kind, id }: Pick<Entry, 'kind' | 'id'>, data: SecretData): Values {
+  if (kind !== 'connection') return flattenData(kind, data)
+  const { conn_uri: first, uri: second, ...rest } = data.reveal()
+  const uri = first ?? second
+  const isOnlyUri = typeof uri === 'string' && Object.keys(rest).every((key) => key === 'description')
+  const reading = isOnlyUri ? readUri(id, sensitive(uri)) : undefined
+  const record =
+    reading?.kind === 'fields' ? { ...rest, ...assembleData(kind, reading.fields).reveal() } : data.reveal()
+  const extra = typeof record['extra'] === 'string' ? objectIn(record['extra']) : undefined
+  return flattenData(kind, sensitive(extra === undefined ? record : { ...record, extra }))
+}
+
+/** The JSON object in a text, with its numbers as they are written. */
+export function objectIn(text: string): JsonObject | undefined {
+  return isJsonObject(parseJsonText(text)?.value) ? (parseExactJson(text) as JsonObject) : undefined
+}
+
+export function withChanges(fields: Values, changes: Changes): Values {
+  return new Map(
+    [...new Map([...fields, ...changes])].flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, value] as const],
+    ),
+  )
+}
+
+/** The changes that put `fields` in the place of all that have these names. */
+export function replacing(names: Iterable<string>, fields: Values): Changes {
+  return new Map([...[...names].map((name) => [name, undefined] as const), ...fields])
+}
+
+export function differences(before: Values, after: Values): Changes {
+  return new Map([...replacing(before.keys(), after)].filter(([name, value]) => !isSame(before.get(name), value)))
+}
+
+export function isSame(a: Value | undefined, b: Value | undefined): boolean {
+  if (a === undefined || b === undefined || a === UNREAD || b === UNREAD) return a === b
+  return canonicalJson(a.reveal()) === canonicalJson(b.reveal())
+}
+
+/** The JSON merge patch from one set of fields to another. A mapping that loses all of its keys is removed whole. */
+export function patchOf(before: Values, after: Values): SecretData {
+  const tree = (names: readonly string[][], depth: number): JsonObject =>
+    Object.fromEntries(
+      names.map((keys) => {
+        const name = joinFieldPath(keys.slice(0, depth + 1))
+        const isMapping = [...after.keys()].some((other) => other.startsWith(`${name}.`))
+        const below = names.filter((other) => other[depth] === keys[depth] && other.length > depth + 1)
+        return [keys[depth], isMapping ? tree(below, depth + 1) : (after.get(name)?.reveal() ?? null)]
+      }),
+    )
+  return sensitive(tree([...differences(before, after).keys()].map(splitFieldPath), 0))
+}
+
+export function textOf(value: Value): Sensitive<string> {
+  return value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear)))
+}
+
+/** Why Airflow would not get the entry. Of values that were not read only the names are judged. */
+export function lossOf(
+  hub: Hub,
+  { kind, id }: Pick<Entry, 'kind' | 'id'>,
+  { data, fields }: Content,
+): string | undefined {
+  if (kind === 'secret') return undefined
+  const stored = (data ?? withStandIns(kind, fields)).map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
+  const reading =
+    kind === 'variable'
+      ? readStoredVariable(stored)
+      : readStoredConnection(id, stored, providerOf(hub.airflow.provider).generation)
+  return reading.kind === 'lost' ? visible(reading.reason) : undefined
+}
+
+function withStandIns(kind: Kind, fields: Values): SecretData {
+  const standIn = (name: string): Value => sensitive(name === 'port' ? 1 : name === 'extra' ? '{}' : 'generic://')
+  return assembleData(
+    kind,
+    new Map([...fields].map(([name, value]) => [name, value === UNREAD ? standIn(name) : value])),
+  )
+}

@@ -1,0 +1,89 @@
+/** One entry as the everyday commands see it: what plenum.yaml declares, beside what Vault knows of its versions. */
+import { locate, placesOf } from '../apply/index.ts'
+import {
+  type DeclaredEntry,
+  type Hub,
+  isCopy,
+  pathsOfObject,
+  PROJECT,
+  projectNamed,
+  teamFolders,
+  writtenVersion,
+} from '../../hub/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+
+export type Kind = DeclaredEntry['kind']
+export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
+
+export interface Entry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path' | 'copies'> {
+  readonly project: string | undefined
+  readonly declared: DeclaredEntry | undefined
+  readonly stored: SecretVersions | undefined
+}
+
+export function declaredEntry(declared: DeclaredEntry, stored: SecretVersions | undefined): Entry {
+  const { kind, id, path, copies, project } = declared
+  return { kind, id, path, copies, project, declared, stored }
+}
+
+/** Empty for a copy, which is no entry of its own. */
+export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions): Entry[] {
+  const located = locate(placesOf(hub, teamFolders(hub)), path)
+  if (located === undefined || isCopy(stored.customMetadata) || stored.currentVersion === 0) return []
+  const { kind, id, team } = located
+  const project = projectNamed(hub, kind === 'secret' ? id.split('/')[0] : (team ?? stored.customMetadata[PROJECT]))
+  const entry = { kind, id, path, project, declared: undefined, stored }
+  if (project === undefined) return [entry]
+  if (kind === 'secret') return [{ ...entry, id: id.replace(/^[^/]+/, project) }]
+  const usual = pathsOfObject(hub, kind, { id, project })
+  return [usual.path === path ? { ...entry, ...usual } : entry]
+}
+
+export function stateOf({ destroyed, deletedAt }: SecretVersion): 'kept' | 'deleted' | 'destroyed' {
+  if (destroyed) return 'destroyed'
+  // Vault's clock may be a little ahead of this one.
+  return deletedAt !== undefined && deletedAt <= Date.now() + 60_000 ? 'deleted' : 'kept'
+}
+
+export function isLive(stored: SecretVersions | undefined): boolean {
+  const newest = stored?.versions.at(-1)
+  return newest !== undefined && stateOf(newest) === 'kept'
+}
+
+/** Whether Plenum wrote the newest version. */
+export function isInSync(stored: SecretVersions | undefined): boolean {
+  return stored !== undefined && writtenVersion(stored.customMetadata) === stored.currentVersion
+}
+
+export function versionOf({ stored }: Pick<Entry, 'stored'>): number {
+  return stored?.currentVersion ?? 0
+}
+
+export function titleOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
+  return `${kind} ${visible(id)}`
+}
+
+/** The declared fields that copy their value from this entry. */
+export function copiersOf(
+  hub: Hub,
+  { path }: Pick<Entry, 'path'>,
+): { readonly entry: DeclaredEntry; readonly field: string; readonly from: string }[] {
+  return hub.entries.flatMap((entry) =>
+    [...entry.fields].flatMap(([field, one]) =>
+      one.kind === 'vault' && one.path === path ? { entry, field, from: one.field } : [],
+    ),
+  )
+}
+
+export function denied(
+  hub: Hub,
+  entry: Pick<Entry, 'kind' | 'id' | 'project'>,
+  what: 'see' | 'read' | 'write',
+): CommandError {
+  const owner = hub.projects.find(({ name }) => name === entry.project)?.owner ?? "the hub's operator"
+  return new CommandError('entry-denied', `this token may not ${what} ${titleOf(entry)}`, {
+    hint: `ask ${owner} for access; if the token has ended, sign in again`,
+  })
+}

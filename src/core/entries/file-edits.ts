@@ -1,0 +1,149 @@
+/** Collects edits of a hub's files in memory, so that the hub can be checked and the person asked before one is written. */
+import { accessSync, constants, existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { type Hub, type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
+import { encodeLike, textWithGaps } from '../../base/text/index.ts'
+import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
+import { type OpenHub, problemOf, shown } from '../runtime/open-hub.ts'
+import { writePublicFile } from '../../base/system/public-files.ts'
+
+export class FileEdits {
+  readonly #open: OpenHub
+  /** Undefined for a file that was not there. */
+  readonly #before = new Map<string, Buffer | undefined>()
+  readonly #after = new Map<string, Buffer>()
+  readonly #written: string[] = []
+  #result: OpenHub | undefined
+
+  constructor(open: OpenHub) {
+    this.#open = open
+    this.#result = open
+  }
+
+  get paths(): string[] {
+    return [...this.#after.keys()]
+  }
+
+  get changesDeclarations(): boolean {
+    return this.paths.some((path) => !this.#open.hub.envFiles.includes(path))
+  }
+
+  bytes(path: string): Buffer {
+    if (!this.#before.has(path)) this.#before.set(path, onDisk(path))
+    return this.#after.get(path) ?? this.#before.get(path) ?? Buffer.alloc(0)
+  }
+
+  text(path: string): string {
+    return textWithGaps({ bytes: this.bytes(path) })
+  }
+
+  /** @throws {CommandError} if the file is read-only. */
+  replace(path: string, bytes: Buffer): void {
+    if (bytes.equals(this.bytes(path))) return
+    requireWritable(path)
+    this.#after.set(path, bytes)
+    this.#result = undefined
+  }
+
+  /** Keeps the file's encoding. @throws {CommandError} */
+  edit(path: string, change: (text: string) => string): void {
+    try {
+      this.replace(path, encodeLike({ bytes: this.bytes(path) }, change(this.text(path))))
+    } catch (error) {
+      throw error instanceof NotEditable ? notEditable(path, error.message) : error
+    }
+  }
+
+  /** The hub as it is with the edits. @throws {ProblemsError} if they break a rule of plenum.yaml. */
+  result(): OpenHub {
+    this.#result ??= this.#load()
+    return this.#result
+  }
+
+  /** The hub with the edits in each other environment. Empty where all declare the same. @throws {ProblemsError} */
+  elsewhere(): Map<string, Hub> {
+    return new Map(this.#differing().map((name) => [name, this.#hubIn(name, this.result().files)]))
+  }
+
+  /** @throws {CommandError} if somebody has edited one of the files since it was read. */
+  write(): void {
+    for (const [path, bytes] of this.#after) {
+      if (!isEqual(onDisk(path), this.#before.get(path)))
+        throw new CommandError('entry-race', `${shown(path)} was edited at the same time, so nothing was saved`, {
+          hint: 'run it again',
+        })
+      writePublicFile(path, bytes, 0o600)
+      this.#written.push(path)
+    }
+  }
+
+  /** Undoes `write`, except in a file that somebody has edited since. */
+  takeBack(): void {
+    for (const path of this.#written.splice(0).filter((one) => isEqual(onDisk(one), this.#after.get(one)))) {
+      const before = this.#before.get(path)
+      if (before === undefined) rmSync(path)
+      else writePublicFile(path, before)
+    }
+  }
+
+  #load(): OpenHub {
+    const open = this.#open
+    const files: HubFiles = { read: (path) => this.#after.get(path) ?? open.files.read(path) }
+    if (!this.changesDeclarations) return { ...open, files }
+    const hub = this.#hubIn(open.environment, files)
+    // An override of another environment may not fit to the edited declaration.
+    for (const other of this.#differing()) this.#hubIn(other, files)
+    return { ...open, files, hub }
+  }
+
+  #differing(): string[] {
+    const { hub, environment } = this.#open
+    return hub.overrides === undefined ? [] : [...hub.environments.keys()].filter((name) => name !== environment)
+  }
+
+  #hubIn(environment: string, files: HubFiles): Hub {
+    const {
+      hub: { file },
+      env,
+    } = this.#open
+    const loaded = loadHub({ file, text: this.text(file), env, files, references: 'unchecked', environment })
+    if (loaded.kind === 'hub') return loaded.hub
+    throw new ProblemsError(
+      loaded.errors.map(problemOf).map(({ code, message, hint }) => ({
+        code,
+        hint,
+        message: `nothing was saved, because it would give ${message}`,
+      })),
+    )
+  }
+}
+
+export function notEditable(path: string, why: string): CommandError {
+  return new CommandError('entry-not-editable', `${shown(path)} cannot be changed in place: ${why}`, {
+    hint: 'edit the file, and run `plenum apply`',
+  })
+}
+
+/** A new file is renamed over the old one, which the mode of the old one would not prevent. */
+function requireWritable(path: string): void {
+  const refusal = (cause?: unknown) =>
+    new CommandError('file-unwritable', `${shown(path)} is read-only, so nothing was saved`, {
+      hint: 'make the file and its folder writable, and try again',
+      cause,
+    })
+  const isThere = existsSync(path)
+  if (isThere && (statSync(path).mode & 0o222) === 0) throw refusal()
+  try {
+    for (const one of isThere ? [path, dirname(realpathSync(path))] : [dirname(path)]) accessSync(one, constants.W_OK)
+  } catch (cause) {
+    throw refusal(cause)
+  }
+}
+
+function onDisk(path: string): Buffer | undefined {
+  return existsSync(path) ? readFileSync(path) : undefined
+}
+
+function isEqual(a: Buffer | undefined, b: Buffer | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : a.equals(b)
+}

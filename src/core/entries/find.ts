@@ -1,0 +1,138 @@
+/** Finds the entry that somebody names: in plenum.yaml, else in the hub's folders of Vault. No value is read for that. */
+import { checkConnectionId, checkVariableKey, nearestWord, shellQuote } from '../../airflow/index.ts'
+import { unlessDenied } from '../apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { objectPath, optionKey, teamFolders } from '../../hub/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
+import type { Endpoint } from '../runtime/endpoint.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { Observer } from '../runtime/observer.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { withVault } from '../runtime/with-vault.ts'
+import { declaredEntry, denied, type Entry, isLive, type Kind, KINDS, titleOf, undeclaredEntry } from './entry.ts'
+import { readInventory } from './inventory.ts'
+
+export interface EntryOptions {
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+/** A hub with its Vault at hand. */
+export interface Session extends OpenHub, EntryOptions {
+  readonly endpoint: Endpoint
+  readonly client: VaultClient
+  readonly mount: string
+}
+
+export function inSession<T>(
+  hub: OpenHub,
+  { observer, signal }: EntryOptions,
+  purpose: 'look' | 'change',
+  work: (session: Session) => Promise<T>,
+): Promise<T> {
+  return withVault({
+    hub,
+    observer,
+    isLook: purpose === 'look',
+    needsFirst: true,
+    work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
+  })
+}
+
+/** A name is an id, or `variable:id` where entries of two kinds have it. */
+export function parseName(name: string): { readonly kind: Kind | undefined; readonly id: string } {
+  const kind = KINDS.find((one) => name.startsWith(`${one}:`))
+  return { kind, id: kind === undefined ? name : name.slice(kind.length + 1) }
+}
+
+/** The name for a command that is to be copied. */
+export function nameOf({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind' | 'id'>): string {
+  return shellQuote(hub.entries.some((one) => one.id === id && one.kind !== kind) ? `${kind}:${id}` : id)
+}
+
+/** @throws {CommandError | VaultError} */
+export async function findEntry(session: Session, name: string): Promise<Entry> {
+  const found = await entryNamed(session, name)
+  if (found !== undefined) return found
+  const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
+  const { id } = parseName(name)
+  const ids = known.map((one) => one.id)
+  const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
+  throw new CommandError('entry-unknown', `there is no entry ${visible(name)} in ${session.environment}`, {
+    hint: nearest === undefined ? '`plenum list` shows what there is' : `did you mean ${visible(nearest)}?`,
+  })
+}
+
+/** Also finds one that is deleted, or only declared. @throws {CommandError | VaultError} */
+export async function entryNamed(session: Session, name: string): Promise<Entry | undefined> {
+  const { hub, client, mount, signal } = session
+  const { kind, id } = parseName(name)
+  const kinds = kind === undefined ? KINDS : [kind]
+  const look = (path: string) => unlessDenied(() => readSecretVersions(client, mount, path, signal))
+  const declared = theOnly(hub.entries.filter((one) => one.id === id && kinds.includes(one.kind)))
+  if (declared !== undefined) {
+    const stored = await look(declared.path)
+    if (stored === 'hidden') throw denied(hub, declared, 'see')
+    return declaredEntry(declared, stored)
+  }
+  if (id.split('/').some((part) => ['', '.', '..'].includes(part))) return undefined
+  const teams = [undefined, ...teamFolders(hub)]
+  const paths = kinds.flatMap((one) =>
+    one === 'secret'
+      ? `${hub.vault.projects}/${optionKey(hub, id)}`
+      : teams.map((team) => objectPath(hub.vault, one, id, team)),
+  )
+  const found = await mapBounded(paths, client.pace, async (path) => {
+    const stored = await look(path)
+    return stored === 'hidden' || stored === undefined
+      ? []
+      : undeclaredEntry(hub, path, stored).filter((one) => one.id === id)
+  })
+  const newestFirst = found.flat().sort((a, b) => (b.stored?.updatedAt ?? 0) - (a.stored?.updatedAt ?? 0))
+  return theOnly(newestFirst.filter(({ stored }) => isLive(stored))) ?? newestFirst[0]
+}
+
+/** The error for an entry that has no value in Vault. */
+export function missing(session: Session, entry: Entry): CommandError {
+  const { kind, stored, declared } = entry
+  const name = nameOf(session, entry)
+  const writer =
+    declared?.external === false ? 'apply' : kind === 'secret' ? `set ${name} FIELD` : `add ${kind} ${entry.id}`
+  const isDeleted = stored?.versions.at(-1)?.destroyed === false
+  return new CommandError(
+    'entry-missing',
+    `${titleOf(entry)} is ${isDeleted ? 'deleted' : 'not'} in the Vault of ${session.environment}`,
+    {
+      hint: isDeleted
+        ? `\`plenum restore ${name} ${stored.currentVersion}\` brings it back`
+        : `\`plenum ${writer}\` writes it`,
+    },
+  )
+}
+
+/** Returns what is known under an id that is to be written. @throws {CommandError} if it is no id, or has a value. */
+export async function requireFree(session: Session, kind: Kind, id: string): Promise<Entry | undefined> {
+  const finding = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
+  // The hint of a connection repeats the id, which may be a URI in the wrong place.
+  if (finding?.severity === 'error')
+    throw new CommandError('call-wrong', finding.text, { hint: 'use letters, digits, "_", "." and "-"', status: 2 })
+  const known = await entryNamed(session, `${kind}:${id}`)
+  if (known !== undefined && isLive(known.stored)) throw taken(session, known)
+  return known
+}
+
+export function taken(session: Session, entry: Entry): CommandError {
+  const hint = isLive(entry.stored)
+    ? `\`plenum edit ${nameOf(session, entry)}\` changes it`
+    : missing(session, entry).hint
+  return new CommandError('entry-exists', `${titleOf(entry)} exists already`, { hint: `${hint}; or choose another id` })
+}
+
+function theOnly<One extends Pick<Entry, 'kind' | 'id'>>(found: readonly One[]): One | undefined {
+  if (found.length < 2) return found[0]
+  const names = [...new Set(found.map(({ kind, id }) => visible(`${kind}:${id}`)))]
+  const hint =
+    names.length > 1 ? `write ${names.join(' or ')}` : 'several teams have it: declare one as external in its project'
+  throw new CommandError('call-wrong', `${found.length} entries have this id`, { hint, status: 2 })
+}

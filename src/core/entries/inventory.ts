@@ -1,0 +1,93 @@
+/** Reads the metadata of all entries that the token may see, with as few requests as the server and its rights allow. */
+import { placesOf, unlessDenied } from '../apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { foldersOfProject, type Hub } from '../../hub/index.ts'
+import {
+  listAllSecrets,
+  listSecretVersions,
+  readSecretVersions,
+  type SecretVersions,
+  type VaultClient,
+  VaultError,
+} from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { declaredEntry, type Entry, undeclaredEntry } from './entry.ts'
+
+interface Reading {
+  readonly hub: Hub
+  readonly client: VaultClient
+  readonly signal: AbortSignal
+}
+
+/** By path. A path that the token may not see is left out. */
+type Seen = Map<string, SecretVersions | undefined>
+
+/** Deleted entries are among them. @throws {CommandError | VaultError} */
+export async function readInventory(reading: Reading): Promise<Entry[]> {
+  const { hub } = reading
+  const seen: Seen = new Map()
+  const listed: string[] = []
+  const isListed = (path: string): boolean => listed.some((folder) => path.startsWith(folder))
+  const folders = [
+    ...placesOf(hub).map(({ folder }) => folder),
+    ...hub.projects.flatMap(({ name }) => foldersOfProject(hub, name)),
+  ]
+  for (const folder of new Set(folders)) {
+    if (isListed(folder)) continue
+    const below = await unlessDenied(() => readFolder(reading, folder))
+    if (below === 'hidden') continue
+    listed.push(`${folder}/`)
+    for (const [path, stored] of below) seen.set(path, stored)
+  }
+  const declared = new Set(hub.entries.map(({ path }) => path))
+  for (const [path, stored] of await readEach(
+    reading,
+    [...declared].filter((one) => !isListed(one)),
+  ))
+    seen.set(path, stored)
+  if (listed.length === 0 && seen.size === 0)
+    throw new CommandError('entry-denied', `this token may see nothing of hub ${hub.name}`, {
+      hint: "ask the hub's operator for access; if the token has ended, sign in again",
+    })
+  return [
+    ...hub.entries
+      .filter(({ path }) => seen.has(path) || isListed(path))
+      .map((one) => declaredEntry(one, seen.get(one.path))),
+    ...[...seen].flatMap(([path, stored]) =>
+      stored === undefined || declared.has(path) ? [] : undeclaredEntry(hub, path, stored),
+    ),
+  ]
+}
+
+/** How a server refuses one list with all metadata, although it may give names and single entries. */
+const NO_DETAILS: readonly string[] = [
+  'vault-denied',
+  'vault-not-found',
+  'vault-unsupported',
+  'vault-too-large',
+  'vault-malformed-answer',
+]
+
+async function readFolder(reading: Reading, folder: string): Promise<Seen> {
+  const { hub, client, signal } = reading
+  try {
+    const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
+    // A server without this list may answer as for an empty folder.
+    if (detailed.size > 0) return detailed
+  } catch (error) {
+    if (!(error instanceof VaultError) || !NO_DETAILS.includes(error.code)) throw error
+  }
+  const names = await listAllSecrets(client, hub.vault.mount, folder, { concurrency: client.pace, signal })
+  return readEach(
+    reading,
+    names.map((name) => `${folder}/${name}`),
+  )
+}
+
+async function readEach({ hub, client, signal }: Reading, paths: readonly string[]): Promise<Seen> {
+  const read = await mapBounded(paths, client.pace, async (path) => {
+    const stored = await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal))
+    return stored === 'hidden' ? [] : [[path, stored] as const]
+  })
+  return new Map(read.flat())
+}

@@ -1,0 +1,174 @@
+/**
+ * Carries new values of a declared entry to the places that decide them, so that the next apply agrees with Vault.
+ *
+ * | the field is         | its new value goes to                                                      |
+ * |----------------------|----------------------------------------------------------------------------|
+ * | written out, or new  | plenum.yaml; a secret goes to Vault alone, and the file gets a `prompt`    |
+ * | `env`                | the file of `env_files`                                                    |
+ * | `generate`, `prompt` | Vault alone                                                                |
+ * | `file`, `vault`      | nowhere: it is refused                                                     |
+ *
+ * A field that the environment overrides is changed in its override.
+ *
+ * Invariant: the edited files are read again, and have to give exactly the new values.
+ */
+import { formatConnectionUri, isJsonObject, parseConnectionJson, parseJsonText } from '../../airflow/index.ts'
+import {
+  assembleData,
+  decidingPath,
+  type DeclaredEntry,
+  type Hub,
+  HubReferenceError,
+  isOverridden,
+  joinFieldPath,
+  type ResolvedField,
+  resolveEntry,
+  setValue,
+  URI_FIELD,
+  valuePath,
+  writtenAt,
+} from '../../hub/index.ts'
+import { exactJsonText, type Json, visible } from '../../base/sensitive/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import { type Changes, isSame, textOf, type Value, withChanges } from './content.ts'
+import { declaredEntry, type Entry, titleOf } from './entry.ts'
+import { assignVariable, isOpenToGit } from './env-files.ts'
+import { type FileEdits, notEditable } from './file-edits.ts'
+import { mayPublish } from './secrecy.ts'
+import { sourceOf } from './summary.ts'
+
+export interface SourceChange {
+  readonly open: OpenHub
+  readonly edits: FileEdits
+  readonly declared: DeclaredEntry
+  /** The type of a connection. */
+  readonly type: string
+  /** Gets what the person should know. */
+  readonly notes: string[]
+}
+
+/** Returns where each field was changed. @throws {CommandError | ProblemsError} */
+export function changeSources(change: SourceChange, changes: Changes): Map<string, string> {
+  const { open, edits, declared } = change
+  const due = [...changes].filter(([field, value]) => !agrees(open, declared, field, value))
+  // What is removed goes first, because a new field may lie below it.
+  due.sort(([, a], [, b]) => Number(a !== undefined) - Number(b !== undefined))
+  const inUri = new Map(due.filter(([field]) => deciderOf(declared, field) !== field))
+  const uriPlace = inUri.size === 0 ? '' : changeUri(change, inUri)
+  const places = new Map(
+    due.map(([field, value]) => {
+      const isPublic = value === undefined || mayPublish(declaredEntry(declared, undefined), change.type, field, value)
+      return [field, inUri.has(field) ? uriPlace : changeSource(change, field, value, isPublic)]
+    }),
+  )
+  const after = edits.result()
+  const now = declarationIn(after, declared)
+  const wrong = [...changes].find(([field, value]) => now === undefined || !agrees(after, now, field, value))
+  if (wrong !== undefined || String(now?.sharedWith) !== String(declared.sharedWith))
+    throw notEditable(
+      edits.paths[0] ?? declared.at.file,
+      `${visible(wrong?.[0] ?? 'the entry')} would not read back as it was entered`,
+    )
+  return places
+}
+
+export function declarationIn({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind' | 'id'>): DeclaredEntry | undefined {
+  return hub.entries.find((one) => one.kind === kind && one.id === id)
+}
+
+/** Whether an apply would leave this value, or the absence of one, as it is. */
+export function agrees(open: OpenHub, declared: DeclaredEntry, field: string, value: Value | undefined): boolean {
+  const resolved = resolveOne(open, declared, field)
+  const wanted = resolved?.get(field)
+  if (wanted === undefined) return resolved !== undefined && value === undefined
+  return wanted.kind === 'value' ? isSame(wanted.value, value) : wanted.kind === 'keep' && value !== undefined
+}
+
+/** Follows the one reference that decides a field. Undefined when it leads nowhere, which is no obstacle to setting it. */
+export function resolveOne(
+  open: OpenHub,
+  declared: DeclaredEntry,
+  field: string,
+): ReadonlyMap<string, ResolvedField> | undefined {
+  const fields = new Map([...declared.fields].filter(([name]) => name === deciderOf(declared, field)))
+  try {
+    return resolveEntry({ ...declared, fields }, open).fields
+  } catch (error) {
+    if (error instanceof HubReferenceError) return undefined
+    throw error
+  }
+}
+
+/** The keys from the top of its file to the value of a field. */
+export function fieldKeys(hub: Hub, text: string, declared: DeclaredEntry, field: string): string[] {
+  const { keys } = decidingPath(hub, declared, field)
+  return [...keys, ...valuePath(declared, writtenAt(text, keys) ?? null, field)]
+}
+
+function deciderOf({ kind, fields }: DeclaredEntry, field: string): string {
+  return kind === 'connection' && fields.has(URI_FIELD) && field !== 'description' ? URI_FIELD : field
+}
+
+function changeUri(change: SourceChange, changes: Changes): string {
+  const { open, declared, type } = change
+  const resolved = resolveOne(open, declared, URI_FIELD) ?? resolveEntry(declared, open).fields
+  const before = [...resolved].flatMap(([name, one]) => (one.kind === 'value' ? [[name, one.value] as const] : []))
+  const fields = withChanges(new Map(before), changes)
+  const isPublic = [...fields].every(([name, value]) =>
+    mayPublish(declaredEntry(declared, undefined), type, name, value),
+  )
+  if (!isPublic && declared.fields.get(URI_FIELD)?.kind === 'literal')
+    throw notEditable(declared.at.file, 'its uri may not hold a secret, and has to become  uri: { env: NAME }')
+  const uri = formatConnectionUri(parseConnectionJson(declared.id, textOf(assembleData('connection', fields))))
+  return changeSource(change, URI_FIELD, uri, isPublic)
+}
+
+function changeSource(
+  { open, edits, declared, notes }: SourceChange,
+  field: string,
+  value: Value | undefined,
+  isPublic: boolean,
+): string {
+  const reference = declared.fields.get(field)
+  if (value !== undefined && reference?.kind === 'env') {
+    const file = assignVariable(open, edits, reference.name, textOf(value), !isPublic)
+    if (!isPublic && isOpenToGit(file)) notes.push(`git does not ignore ${shown(file)}: add it to .gitignore`)
+    return `${reference.name} in ${shown(file)}`
+  }
+  if (value !== undefined && (reference?.kind === 'file' || reference?.kind === 'vault')) {
+    const source = sourceOf(open.hub, declaredEntry(declared, undefined), field)
+    throw new CommandError('entry-decided-elsewhere', `${field} of ${titleOf(declared)} comes from ${source}`, {
+      hint: 'change it there, and run `plenum apply`',
+    })
+  }
+  const { file, keys: entryKeys } = decidingPath(open.hub, declared, field)
+  edits.edit(file, (text) => {
+    const keys = fieldKeys(open.hub, text, declared, field)
+    if (value !== undefined && isPublic) return setValue(text, keys, literalOf(declared, value, writtenAt(text, keys)))
+    const outer = keys.at(-1) === 'literal' ? keys.slice(0, -1) : keys
+    return value === undefined
+      ? without(text, outer, entryKeys.length, declared)
+      : setValue(text, outer, { prompt: `${field} of ${declared.id}` })
+  })
+  const place = isOverridden(declared, field) ? `${shown(file)} (overrides of ${open.environment})` : shown(file)
+  return isPublic ? place : `Vault alone; ${place} gets { prompt: … }`
+}
+
+/** A variable that is written as a number or a mapping stays so, where that gives the same text. */
+function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined): Json {
+  const clear = JSON.parse(exactJsonText(value.reveal())) as Json
+  if (kind !== 'variable' || typeof old === 'string' || typeof clear !== 'string') return clear
+  const parsed = parseJsonText(clear)?.value ?? clear
+  return typeof parsed === typeof old && JSON.stringify(parsed) === clear ? parsed : clear
+}
+
+/** Also removes the mappings inside of the entry that would be left empty. */
+function without(text: string, keys: readonly string[], entryDepth: number, declared: DeclaredEntry): string {
+  // Without its override, the field would have the value that the project declares.
+  if (declared.override?.parts?.get(joinFieldPath(keys.slice(entryDepth))) === true) return setValue(text, keys, null)
+  const above = keys.slice(0, -1)
+  const around = writtenAt(text, above)
+  const isLast = above.length > entryDepth && isJsonObject(around) && Object.keys(around).length === 1
+  return isLast ? without(text, above, entryDepth, declared) : setValue(text, keys, undefined)
+}

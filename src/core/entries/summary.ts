@@ -1,0 +1,70 @@
+/** Sums an entry up without a value: where its fields come from, its version, and what needs somebody. Pure. */
+import { relative } from 'node:path'
+import {
+  describeReference,
+  type Hub,
+  isBroughtIn,
+  isMarkedFor,
+  isOverridden,
+  type Reference,
+  SOURCE,
+  URI_FIELD,
+} from '../../hub/index.ts'
+import { type Entry, isInSync, isLive, type Kind } from './entry.ts'
+
+export interface EntrySummary {
+  readonly kind: Kind
+  readonly id: string
+  readonly project: string | null
+  readonly path: string
+  readonly isDeclared: boolean
+  /** `plenum.yaml`, `$NAME`, `generated`, `Vault` and so on, each once. */
+  readonly sources: readonly string[]
+  readonly version: number | null
+  /** ISO 8601. */
+  readonly writtenAt: string | null
+  /** Null where the server does not record it. */
+  readonly writtenBy: string | null
+  /** What needs somebody. */
+  readonly problem: string | null
+}
+
+/** `loss` is why Airflow would not get it. */
+export function summaryOf(hub: Hub, entry: Entry, loss: string | undefined): EntrySummary {
+  const { kind, id, project = null, path, declared, stored } = entry
+  const newest = stored?.versions.at(-1)
+  const fields = declared?.external === false ? [...declared.fields.keys()] : ['']
+  return {
+    kind,
+    id,
+    project,
+    path,
+    isDeclared: declared !== undefined,
+    sources: [...new Set(fields.map((field) => sourceOf(hub, entry, field)))],
+    version: newest?.version ?? null,
+    writtenAt: newest === undefined ? null : new Date(newest.createdAt).toISOString(),
+    writtenBy: newest?.createdBy ?? null,
+    problem: loss === undefined ? problemOf(hub, entry) : `Airflow does not get it: ${loss}`,
+  }
+}
+
+export function sourceOf(hub: Hub, { declared, stored }: Entry, field: string): string {
+  const reference: Reference | undefined = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
+  if (declared === undefined || reference === undefined)
+    return stored?.customMetadata[SOURCE] === 'sync' ? "Airflow's database" : 'Vault'
+  if (reference.kind !== 'literal') return describeReference(reference, hub)
+  if (isOverridden(declared, field)) return `overrides of ${declared.override?.environment}`
+  return declared.at.file === hub.file ? 'plenum.yaml' : relative(hub.folder, declared.at.file)
+}
+
+/** Whether an apply deletes the entry unless it is declared. */
+export function needsDeclaration(hub: Hub, { stored }: Entry): boolean {
+  return stored !== undefined && isMarkedFor(stored.customMetadata, hub.name) && !isBroughtIn(stored.customMetadata)
+}
+
+function problemOf(hub: Hub, entry: Entry): string | null {
+  const { declared, stored } = entry
+  if (!isLive(stored)) return stored === undefined ? 'missing in Vault' : 'deleted in Vault'
+  if (declared === undefined) return needsDeclaration(hub, entry) ? 'not declared: the next apply deletes it' : null
+  return declared.external || isInSync(stored) ? null : 'changed in Vault since the last apply'
+}

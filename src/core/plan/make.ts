@@ -1,0 +1,194 @@
+/**
+ * Makes the plan: compares what the hub declares with what Vault has. Pure and synchronous: equal inputs give equal
+ * plans, to the byte.
+ *
+ * An entry, policy or role that the hub does not declare is deleted when this hub's mark is on it, and otherwise only
+ * listed. It is kept when a declared entry still copies a value from it, or when an import or sync brought it. Mounts
+ * and auth methods are never deleted, because others may use them.
+ */
+import { isBroughtIn, rolePlaceOf } from '../../hub/index.ts'
+import { addressOf, idOf } from './address.ts'
+import { type EntryChanges, judgeEntries } from './entries.ts'
+import { compareText, inExecutionOrder, inOrder } from './order.ts'
+import type {
+  Actual,
+  ActualEntry,
+  ActualSettings,
+  ActualSource,
+  Address,
+  Blocked,
+  Change,
+  Desired,
+  DesiredEntry,
+  DesiredSettings,
+  Plan,
+  PlanOptions,
+  Shadow,
+} from './plan.ts'
+import { judgeSettings } from './settings.ts'
+import { groupsOf, standInOf, withPlaces } from './team-folders.ts'
+import type { Judged } from './verdict.ts'
+
+export function makePlan(desired: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
+  const groups = groupsOf(desired.filter(isDesiredEntry), actual.filter(isEntry))
+  const originals = [...actual.filter((one) => !isEntry(one)), ...groups.flatMap(standInOf)]
+  return withPlaces(planOriginals(desired, originals, options), groups, options.overwrite)
+}
+
+function planOriginals(all: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
+  const hidden = new Set(actual.filter((one) => one.kind === 'hidden').map(({ address }) => address))
+  const desired = all.filter(({ address }) => !hidden.has(address))
+  const found = actual.filter((one) => isEntry(one) || isSettings(one))
+  const judged = judgeAll(desired, actual, options.overwrite)
+  const rest = undeclared(desired, found, options.usedByOthers)
+  const changes = pick(judged, ({ verdict }) => (verdict.kind === 'change' ? verdict.change : undefined))
+  return {
+    formatVersion: 1,
+    changes: inExecutionOrder([...changes, ...rest.deletions]),
+    unchanged: judged.filter(({ verdict }) => verdict.kind === 'unchanged').length,
+    drifted: pick(judged, ({ verdict }) => (verdict.kind === 'drift' ? verdict.drift : undefined)),
+    blocked: inOrder([
+      ...pick(judged, ({ verdict }) => (verdict.kind === 'blocked' ? verdict.blocked : undefined)),
+      ...rest.blocked,
+    ]),
+    unmanaged: rest.unmanaged,
+    missing: pick(judged, ({ one, verdict }) => (verdict.kind === 'missing' ? one.address : undefined)),
+    shadowing: [...options.shadowing].sort(compareShadows),
+    hidden: [...hidden].sort(compareText),
+  }
+}
+
+/** Whether Vault has what plenum.yaml says: there is nothing to change, and nothing that prevents a change. */
+export function isEmptyPlan(plan: Plan): boolean {
+  return [plan.changes, plan.drifted, plan.blocked, plan.missing].every((list) => list.length === 0)
+}
+
+function judgeAll(desired: readonly Desired[], actual: readonly Actual[], overwrite: boolean): Judged[] {
+  const there = new Map(actual.filter(isSettings).map((one) => [one.address, one]))
+  const settings = inOrder(desired.filter(isDesiredSettings)).map((one): Judged => {
+    return { one, verdict: judgeSettings(one, there.get(one.address), overwrite) }
+  })
+  const blocked = new Set(
+    pick(settings, ({ verdict }) => (verdict.kind === 'blocked' ? verdict.blocked.address : undefined)),
+  )
+  // Where a mount or an auth method is of another type, nothing below it was read, so nothing there can be compared.
+  const reachable = settings.filter(({ one }) => one.kind !== 'role' || !blocked.has(authOf(one)))
+  if ([...blocked].some((address) => address.startsWith('mount:'))) return reachable
+  const found: EntryChanges = {
+    entries: new Map(actual.filter(isEntry).map((one) => [one.path, one])),
+    sources: new Map(actual.filter(isSource).map((one) => [one.address, one])),
+  }
+  return [...reachable, ...judgeEntries(inOrder(desired.filter(isDesiredEntry)), found, overwrite)]
+}
+
+/** The auth method in which a role lies. */
+function authOf({ address }: { readonly address: Address }): Address {
+  return addressOf('auth', rolePlaceOf(idOf(address)).mount)
+}
+
+interface Undeclared {
+  readonly deletions: readonly Change[]
+  readonly blocked: readonly Blocked[]
+  readonly unmanaged: readonly Address[]
+}
+
+function undeclared(
+  desired: readonly Desired[],
+  found: readonly (ActualEntry | ActualSettings)[],
+  usedByOthers: PlanOptions['usedByOthers'] = new Map(),
+): Undeclared {
+  const declared = new Set(desired.map(({ address }) => address))
+  const rest = inOrder(found).filter((one) => !declared.has(one.address) && isThere(one))
+  const removable = rest.filter(({ kind }) => kind !== 'mount' && kind !== 'auth')
+  const inUse = rolesInUse(desired, found)
+  const isOurs = (one: ActualEntry | ActualSettings): boolean => isRemovable(one) && !inUse.has(one.address)
+  const managed = removable.filter(isOurs)
+  const users = new Map([...usedByOthers, ...usersOf(desired)])
+  return {
+    deletions: managed.filter((one) => userOf(one, users) === undefined).map(deletion),
+    blocked: pick(managed, (one) => stillUsed(one, userOf(one, users))),
+    unmanaged: removable.filter((one) => !isOurs(one)).map(({ address }) => address),
+  }
+}
+
+/**
+ * Whether Plenum may delete it when nobody declares it. An entry that an import or sync brought may have no other copy,
+ * and is kept.
+ */
+function isRemovable(one: ActualEntry | ActualSettings): boolean {
+  return one.managed && !(isEntry(one) && isBroughtIn(one.metadata))
+}
+
+/**
+ * The roles whose reader is to log in with another auth method, in which its role is still missing. A reader that runs
+ * keeps its access until it has the new settings; the next plan deletes the old role.
+ */
+function rolesInUse(
+  desired: readonly Desired[],
+  found: readonly (ActualEntry | ActualSettings)[],
+): ReadonlySet<Address> {
+  const there = new Set(found.map(({ address }) => address))
+  const missing = desired.filter(({ kind, address }) => kind === 'role' && !there.has(address))
+  const names = new Set(missing.map(({ address }) => rolePlaceOf(idOf(address)).name))
+  const roles = found.filter(({ kind, address }) => kind === 'role' && names.has(rolePlaceOf(idOf(address)).name))
+  return new Set(roles.map(({ address }) => address))
+}
+
+function deletion(one: ActualEntry | ActualSettings): Change {
+  const { kind, address } = one
+  return { action: 'delete', kind, address, cas: isEntry(one) ? one.version : 0, fields: [] }
+}
+
+/** For each path, the first declared entry that takes a value from there. */
+function usersOf(desired: readonly Desired[]): ReadonlyMap<string, Address> {
+  const users = new Map<string, Address>()
+  for (const { address, fields } of inOrder(desired.filter(isDesiredEntry))) {
+    for (const field of fields.values()) {
+      if (field.kind === 'same' && !users.has(field.path)) users.set(field.path, address)
+    }
+  }
+  return users
+}
+
+function userOf(one: ActualEntry | ActualSettings, users: ReadonlyMap<string, Address>): Address | undefined {
+  return isEntry(one) ? users.get(one.path) : undefined
+}
+
+function stillUsed({ kind, address }: ActualEntry | ActualSettings, user: Address | undefined): Blocked | undefined {
+  if (user === undefined) return undefined
+  const text = `no longer declared, and not deleted: ${user} copies a value from it`
+  return { kind, address, text, hint: 'declare it again, or first copy the value from elsewhere' }
+}
+
+/** An entry whose newest version is deleted counts as gone. Its metadata stays, so that it can be undeleted. */
+function isThere(one: ActualEntry | ActualSettings): boolean {
+  return !isEntry(one) || !one.deleted
+}
+
+function pick<T, R>(items: readonly T[], take: (item: T) => R | undefined): R[] {
+  return items.map(take).filter((taken): taken is R => taken !== undefined)
+}
+
+function compareShadows(a: Shadow, b: Shadow): number {
+  return compareText(a.address, b.address) || compareText(a.variable, b.variable) || compareText(a.where, b.where)
+}
+
+function isDesiredSettings(one: Desired): one is DesiredSettings {
+  return one.kind === 'mount' || one.kind === 'auth' || one.kind === 'policy' || one.kind === 'role'
+}
+
+function isDesiredEntry(one: Desired): one is DesiredEntry {
+  return !isDesiredSettings(one)
+}
+
+function isSettings(one: Actual): one is ActualSettings {
+  return one.kind === 'mount' || one.kind === 'auth' || one.kind === 'policy' || one.kind === 'role'
+}
+
+function isSource(one: Actual): one is ActualSource {
+  return one.kind === 'source'
+}
+
+function isEntry(one: Actual): one is ActualEntry {
+  return one.kind === 'connection' || one.kind === 'variable' || one.kind === 'secret'
+}

@@ -1,0 +1,36 @@
+/**
+ * The order of things in every plan: first what others need (a mount before its entries), then by address in code-unit
+ * order. Deletions go the other way round, so that a role is deleted before its policy: the policy is how Plenum
+ * recognises the role as its own.
+ */
+import type { Address, Change, ResourceKind } from './plan.ts'
+
+const RANK: Readonly<Record<ResourceKind, number>> = {
+  mount: 0,
+  auth: 1,
+  policy: 2,
+  role: 3,
+  connection: 4,
+  variable: 5,
+  secret: 6,
+}
+
+interface Placed {
+  readonly kind: ResourceKind
+  readonly address: Address
+}
+
+export function inOrder<T extends Placed>(items: Iterable<T>): T[] {
+  return [...items].sort((a, b) => RANK[a.kind] - RANK[b.kind] || compareText(a.address, b.address))
+}
+
+export function inExecutionOrder(changes: Iterable<Change>): Change[] {
+  const all = [...changes]
+  const deletions = all.filter(({ action }) => action === 'delete')
+  deletions.sort((a, b) => RANK[b.kind] - RANK[a.kind] || compareText(a.address, b.address))
+  return [...inOrder(all.filter(({ action }) => action !== 'delete')), ...deletions]
+}
+
+export function compareText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0
+}

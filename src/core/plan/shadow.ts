@@ -1,0 +1,32 @@
+/**
+ * Finds declared connections and variables that an environment variable holds as well.
+ *
+ * Airflow asks Vault first, so such a copy is not used until Vault cannot be reached; then Airflow silently uses the
+ * old value. Only the names of variables are looked at, never their values.
+ */
+import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
+import { type DeclaredEntry, type EnvSource, type Hub, type HubFiles, readEnvLayers } from '../../hub/index.ts'
+import { addressOf } from './address.ts'
+import type { Shadow } from './plan.ts'
+
+export function shadowsOf(hub: Hub, env: EnvSource, files: HubFiles): Shadow[] {
+  const places = readEnvLayers(hub.envFiles, env, files).files
+  return hub.entries.flatMap((entry): Shadow[] => {
+    const variable = envName(entry)
+    if (variable === undefined) return []
+    const where = places
+      .filter(({ content }) => content?.values.has(variable) === true)
+      .map(({ path }) => shortPath(hub, path))
+    if (env.get(variable) !== undefined) where.unshift('the environment')
+    return where.map((place) => ({ address: addressOf(entry.kind, entry.id), variable, where: place }))
+  })
+}
+
+function envName({ kind, id }: DeclaredEntry): string | undefined {
+  if (kind === 'connection') return connectionEnvName(id)
+  return kind === 'variable' ? variableEnvName(id) : undefined
+}
+
+function shortPath(hub: Hub, path: string): string {
+  return path.startsWith(`${hub.folder}/`) ? path.slice(hub.folder.length + 1) : path
+}

@@ -1,0 +1,16 @@
+/** Finds out which entries of a hub other projects copy values from, so that a plan of one project deletes none of them. */
+import type { Hub } from '../../hub/index.ts'
+import { addressOf } from './address.ts'
+import type { PlanOptions } from './plan.ts'
+
+export function usedByOthers({ entries }: Hub, project: string): NonNullable<PlanOptions['usedByOthers']> {
+  return new Map(
+    entries
+      .filter((entry) => entry.project !== project)
+      .flatMap(({ kind, id, fields }) =>
+        [...fields.values()].flatMap((field) =>
+          field.kind === 'vault' ? [[field.path, addressOf(kind, id)] as const] : [],
+        ),
+      ),
+  )
+}

@@ -1,0 +1,146 @@
+/** The words of each line of a plan. `render.ts` aligns and colours the rows. */
+import { EXTERNAL_HINT, MANAGED_BY, WRITTEN_VERSION } from '../../hub/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import {
+  type ActualHidden,
+  type Address,
+  type Blocked,
+  type Change,
+  type Drift,
+  type FieldChange,
+  type Shadow,
+} from './plan.ts'
+
+export interface Row {
+  readonly sign: string
+  readonly tone: 'good' | 'bad' | 'warn' | 'dim'
+  readonly kind: string
+  readonly id: string
+  readonly text: string
+  /** A remark in brackets after the text. */
+  readonly note: string
+  /** What to do, on lines of its own. */
+  readonly hint: string
+}
+
+/** Fields named on one line. */
+const MAX_FIELDS = 6
+
+export function changeRow(change: Change, all: boolean): Row {
+  const row = { ...named(change.address), hint: originsText(change), ...CHANGE_ROWS[change.action](change, all) }
+  const { place } = change
+  if (place === undefined || place.kind === 'original') return row
+  if (place.kind === 'move')
+    return { ...row, sign: '>', text: visible(`moves from ${place.from} to ${place.path}`), note: '' }
+  const text = visible(place.kind === 'copy' ? `copy at ${place.path}` : `no longer needed at ${place.path}`)
+  return { ...row, text, note: place.kind === 'copy' ? '' : row.note }
+}
+
+/** A line for each place: `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD)`. */
+function originsText({ origins = [] }: Change): string {
+  const lines = new Map<string, string[]>()
+  for (const { field, at, overrides, reference } of origins) {
+    const place = overrides === null ? at : `the overrides of ${overrides}, ${at}`
+    lines.set(place, [...(lines.get(place) ?? []), reference === null ? field : `${field} (${reference})`])
+  }
+  return [...lines].map(([place, fields]) => visible(`from ${place}: ${fields.join(', ')}`)).join('\n')
+}
+
+type ChangeRow = Omit<Row, 'kind' | 'id' | 'hint'>
+
+const CHANGE_ROWS: Readonly<Record<Change['action'], (change: Change, all: boolean) => ChangeRow>> = {
+  create: ({ cas }) => ({ sign: '+', tone: 'good', text: '', note: cas > 0 ? `(version ${cas} was deleted)` : '' }),
+  update: ({ cas, fields }, all) => {
+    const note = cas > 0 ? `(version ${cas} -> ${cas + 1})` : ''
+    return { sign: '~', tone: 'warn', text: fieldsText(fields, all), note }
+  },
+  mark: ({ cas, fields }) => ({
+    sign: '=',
+    tone: 'dim',
+    text: markText(fields),
+    note: cas > 0 ? `(version ${cas})` : '',
+  }),
+  delete: ({ cas }) => {
+    const note = cas > 0 ? `(version ${cas}, can be undeleted)` : ''
+    return { sign: '-', tone: 'bad', text: 'no longer declared', note }
+  },
+}
+
+export function driftRow(drift: Drift, now: number, all: boolean): Row {
+  const fields = drift.fields.length === 0 ? '' : `: ${fieldsText(drift.fields, all)}`
+  const note = drift.version === 0 ? '' : `(version ${drift.version}, ${ageText(now - drift.changedAt)})`
+  return {
+    ...named(drift.address),
+    sign: '!',
+    tone: 'warn',
+    text: `${drift.path === undefined ? '' : `${visible(drift.path)}: `}${DRIFT_TEXT[drift.reason]}${fields}`,
+    note,
+    hint: '',
+  }
+}
+
+const DRIFT_TEXT: Readonly<Record<Drift['reason'], string>> = {
+  changed: 'changed in Vault since Plenum wrote it',
+  foreign: 'not made by Plenum, and differs',
+  'other-hub': 'made by Plenum for another hub',
+}
+
+export function blockedRow({ address, text, hint }: Blocked): Row {
+  return { ...named(address), sign: 'x', tone: 'bad', text: visible(text), note: '', hint: visible(hint) }
+}
+
+export function missingRow(address: Address): Row {
+  const text = 'declared as external, and not in Vault'
+  return { ...named(address), sign: 'x', tone: 'bad', text, note: '', hint: EXTERNAL_HINT }
+}
+
+export function shadowRow({ address, variable, where }: Shadow): Row {
+  const text = visible(`${variable} is also set in ${where}: Airflow uses that value when Vault fails`)
+  return { ...named(address), sign: '!', tone: 'warn', text, note: '', hint: '' }
+}
+
+export function unmanagedRow(address: Address): Row {
+  const text = 'plenum.yaml does not declare it: left alone'
+  return { ...named(address), sign: '?', tone: 'dim', text, note: '', hint: '' }
+}
+
+export function hiddenRow(address: ActualHidden['address']): Row {
+  const text = address.startsWith('folder:')
+    ? 'this token may not list it: only what is declared was looked at'
+    : 'this token may not read it: left out'
+  return { ...named(address), sign: '?', tone: 'warn', text, note: '', hint: '' }
+}
+
+function named(address: ActualHidden['address']): { readonly kind: string; readonly id: string } {
+  const colon = address.indexOf(':')
+  return { kind: address.slice(0, colon), id: address.slice(colon + 1) }
+}
+
+/** `password changed; extra.read_only added` */
+function fieldsText(fields: readonly FieldChange[], all: boolean): string {
+  const named = all ? fields : fields.slice(0, MAX_FIELDS)
+  const rest = fields.length - named.length
+  const texts = named.map(({ field, change }) => `${visible(field)} ${change}`)
+  return [...texts, ...(rest === 0 ? [] : [`${rest} more`])].join('; ')
+}
+
+function markText(fields: readonly FieldChange[]): string {
+  if (fields.some(({ field }) => field === MANAGED_BY)) return "already as declared: marked as Plenum's"
+  if (fields.every(({ field }) => field === WRITTEN_VERSION)) return 'completes an interrupted apply'
+  return fieldsText(
+    fields.filter(({ field }) => field !== WRITTEN_VERSION),
+    true,
+  )
+}
+
+function ageText(ms: number): string {
+  const units: readonly (readonly [number, string])[] = [
+    [86_400_000, 'day'],
+    [3_600_000, 'hour'],
+    [60_000, 'minute'],
+  ]
+  const unit = units.find(([size]) => ms >= size)
+  if (unit === undefined) return 'just now'
+  const count = Math.floor(ms / unit[0])
+  return `${count} ${unit[1]}${count === 1 ? '' : 's'} ago`
+}

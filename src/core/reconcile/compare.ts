@@ -1,0 +1,89 @@
+/**
+ * Compares what plenum.yaml declares with what Vault has, and makes the plan from the differences. Reads Vault, changes
+ * nothing.
+ */
+import { readActual } from '../apply/index.ts'
+import { type HubAccess, hubOfProject, type ResolvedEntry } from '../../hub/index.ts'
+import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers, withOrigins } from '../plan/index.ts'
+import { fingerprintKey } from '../../base/sensitive/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { type OpenHub, openHub } from '../runtime/open-hub.ts'
+import { beginStep, type Observer, silent } from '../runtime/observer.ts'
+import { withoutOperatorsPart } from './publish.ts'
+import { withoutRevoked } from '../credentials/revocation-guards.ts'
+import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
+
+export interface ComparisonOptions {
+  readonly access: HubAccess
+  readonly resolved: readonly ResolvedEntry[]
+  readonly client: VaultClient
+  readonly overwrite: boolean
+  readonly atOnce?: boolean | undefined
+  readonly observer: Observer
+  readonly signal: AbortSignal
+  /**
+   * For an import: looks only at the entries in `resolved`, so that nothing else in the hub is deleted. Default false.
+   */
+  readonly partial?: boolean
+  /** Only this project is compared. `access` and `resolved` are of it alone. */
+  readonly project?: string | undefined
+}
+
+export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
+  const plan = await compareSafely(hub, options)
+  return options.partial !== true && hub.hub.overrides?.has(hub.environment) === true
+    ? withOrigins(plan, hub.hub)
+    : plan
+}
+
+/** Deletes nothing because the files of other teams were left out. */
+async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
+  const { onlyFor, file } = hub.hub
+  if (onlyFor !== undefined && onlyFor !== options.project)
+    throw new RangeError(`this hub was opened for project ${onlyFor} alone, and a plan would delete what others have`)
+  const plan = await compare(hub, options)
+  if (onlyFor === undefined || plan.changes.every(({ action }) => action !== 'delete')) return plan
+  // Only the files of other teams say whether one has taken the entry over, or copies a value from it.
+  return compare(openHub({ hub: file, environment: hub.environment }, silent, { project: onlyFor }), options)
+}
+
+async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
+  const { access, resolved, client, overwrite, observer, signal, partial = false, project } = options
+  const key = fingerprintKey()
+  const desired = desiredState(hub.hub, access, resolved, key)
+  const progress = beginStep(observer, 'read Vault')
+  try {
+    if (partial || project !== undefined) await requireLayoutApplied(hub.hub, client, signal)
+    if (project !== undefined) await requireSameIsolation(hub.hub, access, client, signal)
+    const actual = await readActual(client, {
+      hub: hub.hub,
+      access,
+      key,
+      desired,
+      concurrency: client.pace,
+      undeclared: partial ? 'ignored' : project === undefined ? 'read' : { project },
+      exactNumbers: partial,
+      onProgress: (done, total) => progress.update(done, total),
+      signal,
+    })
+    if (project !== undefined) {
+      const shadowing = shadowsOf(hubOfProject(hub.hub, project), hub.env, hub.files)
+      const plan = makePlan(desired, actual, { overwrite, shadowing, usedByOthers: usedByOthers(hub.hub, project) })
+      return withoutRevoked(plan, actual, observer)
+    }
+    if (!partial) {
+      const plan = makePlan(desired, actual, { overwrite, shadowing: shadowsOf(hub.hub, hub.env, hub.files) })
+      if (options.atOnce !== true) requireNoInterruption(hub.hub, plan)
+      return await withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
+    }
+    const wanted = new Set<string>(desired.map(({ address }) => address))
+    const plan = makePlan(
+      desired,
+      actual.filter(({ address }) => wanted.has(address)),
+      { overwrite, shadowing: [] },
+    )
+    return await withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
+  } finally {
+    progress.end()
+  }
+}

@@ -1,0 +1,60 @@
+/** Carries out a plan and sums up the result as plain data, which can be shown here or sent to another process. */
+import { randomBytes } from 'node:crypto'
+import { applyPlan, type ChangeResult } from '../apply/index.ts'
+import type { HubAccess, ResolvedEntry } from '../../hub/index.ts'
+import type { Plan } from '../plan/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { describeFailure } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { beginStep, type Observer } from '../runtime/observer.ts'
+import type { NotDone, ApplyResult } from '../apply/result.ts'
+
+export interface ExecuteOptions {
+  readonly access: HubAccess
+  readonly resolved: readonly ResolvedEntry[]
+  readonly client: VaultClient
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOptions): Promise<ApplyResult> {
+  const { access, resolved, client, observer, signal } = options
+  const progress = beginStep(observer, 'apply')
+  const started = performance.now()
+  try {
+    const { results } = await applyPlan(plan, {
+      client,
+      hub: hub.hub,
+      access,
+      resolved,
+      concurrency: client.pace,
+      random: randomBytes,
+      ...(observer.person === undefined ? {} : { prompt: observer.person.askSecret }),
+      onProgress: (done, total) => progress.update(done, total),
+      signal,
+    })
+    return sumUp(results, performance.now() - started, signal.aborted)
+  } finally {
+    progress.end()
+  }
+}
+
+/** Pure. */
+export function sumUp(results: readonly ChangeResult[], milliseconds: number, interrupted: boolean): ApplyResult {
+  const notDone = results.flatMap((result): NotDone[] => {
+    const { action, address, status } = result
+    if (status === 'applied' || (status === 'skipped' && interrupted)) return []
+    return [{ action, address, status, ...describeResult(result) }]
+  })
+  const done = results.filter(({ status }) => status === 'applied').map(({ action, address }) => ({ action, address }))
+  return { done, notDone, left: results.length - done.length - notDone.length, milliseconds: Math.round(milliseconds) }
+}
+
+function describeResult({ reason, error, status }: ChangeResult): {
+  readonly text: string
+  readonly hint: string | undefined
+} {
+  if (error === undefined) return { text: reason ?? status, hint: undefined }
+  const [problem] = describeFailure(error).problems
+  return { text: reason ?? problem?.message ?? error.message, hint: problem?.hint }
+}

@@ -1,0 +1,110 @@
+/**
+ * Compares a hub with its Vault, or one project of it: `planHub` shows what would change, `applyHub` changes it.
+ */
+import {
+  accessOf,
+  accessOfProject,
+  type HubAccess,
+  hubOfProject,
+  type ResolvedEntry,
+  resolveEntries,
+} from '../../hub/index.ts'
+import { isEmptyPlan, type Plan } from '../plan/index.ts'
+import { executePlan } from './execute-plan.ts'
+import { type ApplyResult, NOTHING_DONE } from '../apply/result.ts'
+import { compareWithVault } from './compare.ts'
+import type { Observer } from '../runtime/observer.ts'
+import type { Approve } from '../runtime/approve.ts'
+import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
+import { publishAfter } from './publish.ts'
+import { warnOfEndings } from '../credentials/expiry-warnings.ts'
+import { type VaultWork, withVault } from '../runtime/with-vault.ts'
+
+export interface PlanHubOptions {
+  /**
+   * Also overwrite what somebody else changed in Vault since Plenum wrote it, or what was there before. Default false.
+   */
+  readonly overwrite?: boolean | undefined
+  /** Also change the walls between teams in a way that takes secrets from running tasks. Default false. */
+  readonly atOnce?: boolean | undefined
+  /**
+   * Only this project: its references are followed, its entries, policy and role are compared, and nothing of others is
+   * changed. Open the hub with `{ project }`, and values that others miss are no error. Default: the whole hub.
+   */
+  readonly project?: string | undefined
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+/** Changes nothing. @throws {HubReferenceError | CommandError | VaultError} */
+export async function planHub(hub: OpenHub, options: PlanHubOptions): Promise<Plan> {
+  const { overwrite = false, atOnce, project, observer, signal } = options
+  const wanted = wantedOf(hub, project)
+  return withVault({
+    hub,
+    observer,
+    isLook: true,
+    needsFirst: true,
+    async work({ storeId }, client) {
+      await warnOfEndings(hub, wanted.access, storeId, observer)
+      return compareWithVault(hub, { ...wanted, client, overwrite, atOnce, observer, signal })
+    },
+  })
+}
+
+interface Wanted {
+  readonly access: HubAccess
+  readonly resolved: readonly ResolvedEntry[]
+  readonly project: string | undefined
+}
+
+function wantedOf(hub: OpenHub, project: string | undefined): Wanted {
+  const access = accessOf(hub.hub, hub.target)
+  if (project === undefined) return { access, resolved: resolveEntries(hub), project }
+  requireProject(hub.hub, project)
+  const resolved = resolveEntries({ ...hub, hub: hubOfProject(hub.hub, project) })
+  return { access: accessOfProject(access, project), resolved, project }
+}
+
+export interface ApplyHubOptions extends PlanHubOptions {
+  readonly approve: Approve
+  /** Makes the client. Default: the operator's. */
+  readonly enter?: VaultWork<Applied>['enter']
+}
+
+export interface Applied {
+  readonly plan: Plan
+  /** Undefined when the plan was not approved. */
+  readonly applied: ApplyResult | undefined
+}
+
+/** Reports the plan, asks, and carries it out. @throws {HubReferenceError | CommandError | VaultError} */
+export async function applyHub(hub: OpenHub, options: ApplyHubOptions): Promise<Applied> {
+  const { overwrite = false, atOnce, project, observer, signal, approve } = options
+  const wanted = { ...wantedOf(hub, project), observer, signal }
+  return withVault({
+    hub,
+    observer,
+    needsFirst: true,
+    enter: options.enter,
+    async work(endpoint, client) {
+      const plan = await compareWithVault(hub, { ...wanted, client, overwrite, atOnce })
+      observer.tell({ kind: 'planned', plan })
+      const isIdle = plan.changes.length === 0
+      if (!isIdle && !(await approve(plan, endpoint))) return { plan, applied: undefined }
+      const applied = isIdle ? NOTHING_DONE : await executePlan(hub, plan, { ...wanted, client })
+      await publishAfter(hub.hub, plan, applied, { ...wanted, client })
+      return { plan, applied }
+    },
+  })
+}
+
+/** Whether the plan found something that applying it does not change: drift, or what is blocked or missing. */
+export function leavesAlone(plan: Plan): boolean {
+  return !isEmptyPlan({ ...plan, changes: [] })
+}
+
+/** Whether Vault now has all that plenum.yaml says. */
+export function isApplied({ plan, applied }: Applied): boolean {
+  return applied?.notDone.length === 0 && applied.left === 0 && !leavesAlone(plan)
+}

@@ -1,0 +1,83 @@
+/**
+ * Brings the catalogs and the policies for people up to date after an apply. A token that may not do so fails nothing:
+ * the CI of a hub from before the web page works as it did, and says what is left to the operator.
+ */
+import { publishCatalogs, publishPolicies, unlessDenied } from '../apply/index.ts'
+import { type Hub, type HubAccess, namePrefix } from '../../hub/index.ts'
+import { type Actual, idOf, type Plan } from '../plan/index.ts'
+import { capabilitiesSelf, type VaultClient } from '../../vault/index.ts'
+import type { ApplyResult } from '../apply/result.ts'
+import { type Observer, warn } from '../runtime/observer.ts'
+
+export interface PublishOptions {
+  readonly client: VaultClient
+  /** Default: the whole hub. */
+  readonly project?: string | undefined
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+/** @throws {VaultError} */
+export async function publishHub(hub: Hub, { client, project, observer, signal }: PublishOptions): Promise<void> {
+  const catalogs = await unlessDenied(() => publishCatalogs(client, hub, project, signal))
+  // With teams apart, no policy changes with the entries of one project.
+  const taken =
+    project !== undefined && hub.teams === 'apart'
+      ? []
+      : await unlessDenied(() => publishPolicies(client, hub, project, signal))
+  const left = [
+    ...(catalogs === 'hidden' ? ['the catalog for the web page'] : []),
+    ...(taken === 'hidden' ? ['the policies for people'] : []),
+  ]
+  if (left.length > 0) leaveToOperator(left.join(' and '), observer)
+  for (const name of taken === 'hidden' ? [] : taken)
+    warn(
+      observer,
+      `policy ${name} was not made by Plenum, and is left alone`,
+      'rename it, so that people can get this right',
+    )
+}
+
+/** Does nothing after an apply that failed or was interrupted, whose own report counts. @throws {VaultError} */
+export async function publishAfter(
+  hub: Hub,
+  { blocked }: Plan,
+  { notDone }: ApplyResult,
+  options: PublishOptions,
+): Promise<void> {
+  const hasFailed = notDone.some(({ status }) => status === 'failed') || blocked.some(({ kind }) => kind === 'mount')
+  if (!hasFailed && !options.signal.aborted) await publishHub(hub, options)
+}
+
+/** Takes the policies of CI and operator out of a plan, where they only get further rules and this token may not write them. */
+export async function withoutOperatorsPart(
+  hub: Hub,
+  plan: Plan,
+  actual: readonly Actual[],
+  { access, client, observer, signal }: PublishOptions & { readonly access: HubAccess },
+): Promise<Plan> {
+  const names = ['ci', 'operator'].map((role) => `${namePrefix(hub)}${role}`)
+  const grown = plan.changes.filter(({ kind, address }) => {
+    if (kind !== 'policy' || !names.includes(idOf(address))) return false
+    const there = actual.find((one) => one.address === address)
+    const rules = there?.kind === 'policy' ? there.settings['rules'] : undefined
+    return typeof rules === 'string' && access.policies.get(idOf(address))?.startsWith(rules.trimEnd()) === true
+  })
+  const pathOf = ({ address }: Plan['changes'][number]): string => `sys/policies/acl/${idOf(address)}`
+  const rights = await unlessDenied(() => capabilitiesSelf(client, grown.map(pathOf), signal))
+  const left = grown.filter(
+    (one) => rights !== 'hidden' && !rights.get(pathOf(one))?.some((right) => right === 'update' || right === 'root'),
+  )
+  if (left.length === 0) return plan
+  leaveToOperator(`new rules in ${left.map(({ address }) => `policy ${idOf(address)}`).join(' and ')}`, observer)
+  return { ...plan, changes: plan.changes.filter((one) => !left.includes(one)) }
+}
+
+function leaveToOperator(what: string, observer: Observer): void {
+  warn(
+    observer,
+    `this token may not write ${what}`,
+    "the operator's next `plenum apply` does it",
+    'apply-left-to-operator',
+  )
+}

@@ -1,0 +1,68 @@
+/**
+ * Gives what is wrong in a plan, a verification or an error as `Finding`s, the form that imports and sync have too. A
+ * program can then show all of them in one way. What is about an entry stands at its declaration.
+ */
+import type { Finding, FindingCode } from '../../base/findings/index.ts'
+import type { Hub } from '../../hub/index.ts'
+import { blockedRow, driftRow, missingRow, type Plan, shadowRow } from '../plan/index.ts'
+import { problemsOf } from '../verify/index.ts'
+import { describeFailure, type Problem } from '../../base/findings/failure.ts'
+import { shown } from '../runtime/open-hub.ts'
+import type { Verified } from './verify-hub.ts'
+
+export function findingsOfPlan(hub: Hub, { drifted, blocked, missing, shadowing }: Plan): Finding[] {
+  return located(hub, [
+    ...drifted.map((one): ReportedFinding => ({ ...driftRow(one, one.changedAt, true), code: 'plan-drifted' })),
+    ...blocked.map((one): ReportedFinding => ({ ...blockedRow(one), code: 'plan-blocked' })),
+    ...missing.map((one): ReportedFinding => ({ ...missingRow(one), code: 'plan-missing' })),
+    ...shadowing.map((one): ReportedFinding => ({ ...shadowRow(one), code: 'plan-shadowed', isWarning: true })),
+  ])
+}
+
+export function findingsOfVerification(hub: Hub, { report, real }: Verified): Finding[] {
+  const own = problemsOf(report).map(({ name: id, mark, ...line }): ReportedFinding => {
+    return { ...line, id, code: line.kind === 'role' ? 'verify-role' : 'verify-lookup', isWarning: mark === '!' }
+  })
+  const differences = (real?.findings ?? []).flatMap(({ kind, id, difference }) =>
+    difference === undefined ? [] : { kind, id, text: `the real VaultBackend: ${difference}` },
+  )
+  const causes = (real?.causes ?? []).map((cause) => ({ ...cause, kind: 'hub', id: hub.name }))
+  return located(hub, [
+    ...own,
+    ...[...differences, ...causes].map((one): ReportedFinding => ({ ...one, code: 'verify-backend' })),
+  ])
+}
+
+/** For anything that an operation has thrown. Each mistake in plenum.yaml is a finding of its own. */
+export function findingsOfError(error: unknown): Finding[] {
+  return describeFailure(error).problems.map((problem) => findingOfProblem(problem, 'error'))
+}
+
+export function findingOfProblem({ code, message, hint, at }: Problem, severity: Finding['severity']): Finding {
+  const where = whereOf(at)
+  const text = message.startsWith(`${where}: `) ? message.slice(where.length + 2) : message
+  return { code: code as FindingCode, severity, where, at, id: undefined, text, hint }
+}
+
+interface ReportedFinding {
+  readonly code: FindingCode
+  readonly kind: string
+  readonly id: string
+  readonly text: string
+  readonly hint?: string | undefined
+  readonly isWarning?: boolean
+}
+
+/** What has no declaration of its own, such as a role, stands at the top of plenum.yaml. */
+function located({ entries, file }: Hub, found: readonly ReportedFinding[]): Finding[] {
+  const places = new Map(entries.map(({ kind, id, at }) => [`${kind} ${id}`, at]))
+  return found.map(({ code, kind, id, text, hint, isWarning = false }) => {
+    const at = places.get(`${kind} ${id}`) ?? { file, line: 1, column: 1 }
+    const severity = isWarning ? 'warning' : 'error'
+    return { code, severity, where: whereOf(at), at, id, text: `${kind} ${id}: ${text}`, hint: hint || undefined }
+  })
+}
+
+function whereOf(at: Finding['at']): string {
+  return at === undefined ? '' : `${shown(at.file)}:${at.line}:${at.column}`
+}

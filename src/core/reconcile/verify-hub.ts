@@ -1,0 +1,143 @@
+/**
+ * Verifies a hub: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may. On
+ * request a real Airflow makes the same look-ups.
+ */
+import { accessOf, type HubAccess, type HubRole, readersOf, roleOf, centralReader } from '../../hub/index.ts'
+import { fingerprintKey, type FingerprintKey } from '../../base/sensitive/index.ts'
+import { noToken } from '../../vault/index.ts'
+import {
+  type Cause,
+  causesOf,
+  compareReal,
+  lostOptionCauses,
+  type RealFinding,
+  type VerifyReport,
+} from '../verify/index.ts'
+import { airflowSettings, settingsFile, expectedKwargs } from '../credentials/airflow-files.ts'
+import { type Observer, warn } from '../runtime/observer.ts'
+import { type OpenHub, requireProject, shown } from '../runtime/open-hub.ts'
+import { openClient, type Endpoint } from '../runtime/endpoint.ts'
+import { warnOfEndings } from '../credentials/expiry-warnings.ts'
+import { verifyWithCredentials } from './verify-roles.ts'
+import { withVault } from '../runtime/with-vault.ts'
+
+export interface VerifyHubOptions {
+  /** Path of a Python interpreter that has Airflow. If given, its secrets backend makes the look-ups too. */
+  readonly python?: string | undefined
+  /** Only what this project declares, and who may read it. Default: the whole hub. */
+  readonly project?: string | undefined
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+export interface Verified {
+  readonly report: VerifyReport
+  /** Undefined if no interpreter was named. */
+  readonly real: RealReport | undefined
+}
+
+/** What the secrets backend of a real Airflow found in the same look-ups. */
+export interface RealReport {
+  readonly airflow: string
+  readonly provider: string
+  readonly findings: readonly RealFinding[]
+  /** What is wrong in its settings, so that it does not find something. */
+  readonly causes: readonly Cause[]
+}
+
+/** @throws {CommandError | VaultError} */
+export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Promise<Verified> {
+  const { python, project, observer, signal } = options
+  if (project !== undefined) requireProject(hub.hub, project)
+  const access = accessOf(hub.hub, hub.target)
+  const key = fingerprintKey()
+  return withVault({
+    hub,
+    observer,
+    // The real backend asks over HTTP, which a server in memory does not serve.
+    isLook: python === undefined,
+    needsFirst: true,
+    // No token here, because each role logs in with its own credentials.
+    enter: (endpoint) => openClient(endpoint, noToken),
+    async work(endpoint) {
+      await warnOfEndings(hub, access, endpoint.storeId, observer)
+      const report = await verifyWithCredentials(hub, { access, endpoint, observer, key, project, signal })
+      const real =
+        python === undefined ? undefined : await compareWithReal(hub, { access, endpoint, python, report, key, signal })
+      if (real !== undefined) warnOfOtherVersions(real, hub, observer)
+      return { report, real }
+    },
+  })
+}
+
+/** Whether no problem was found, neither by Plenum nor by the real Airflow. */
+export function isVerified({ report, real }: Verified): boolean {
+  if (!report.ok) return false
+  if (real === undefined) return true
+  return real.causes.length === 0 && real.findings.every(({ difference }) => difference === undefined)
+}
+
+interface RealOptions {
+  readonly access: HubAccess
+  readonly endpoint: Endpoint
+  readonly python: string
+  readonly report: VerifyReport
+  readonly key: FingerprintKey
+  readonly signal: AbortSignal
+}
+
+/** Starts Python once for each role that has look-ups, because one process of Airflow has one backend. */
+async function compareWithReal(hub: OpenHub, options: RealOptions): Promise<RealReport> {
+  const { access, report } = options
+  const asking = new Set(report.lookups.map(({ role }) => role))
+  const [first = roleOf(access, centralReader(hub.hub)), ...others] = readersOf(access).filter(({ name }) =>
+    asking.has(name),
+  )
+  let all = await compareOneRole(hub, first, options)
+  for (const role of others) {
+    const { findings, causes } = await compareOneRole(hub, role, options)
+    all = { ...all, findings: [...all.findings, ...findings], causes: [...all.causes, ...causes] }
+  }
+  return all
+}
+
+async function compareOneRole(
+  hub: OpenHub,
+  role: HubRole,
+  { endpoint, python, report, key, signal }: RealOptions,
+): Promise<RealReport> {
+  const lookups = report.lookups.filter((one) => (one.role ?? role.name) === role.name)
+  const { askRealBackend } = await import('./real-backend.ts')
+  const settings = airflowSettings(hub, role, endpoint)
+  const { airflow, provider, asked, outcomes } = await askRealBackend({
+    python,
+    settings,
+    kwargs: expectedKwargs(hub, role, settings),
+    lookups,
+    key,
+    signal,
+  })
+  const findings = compareReal(lookups, outcomes)
+  const isSame = findings.every(({ difference }) => difference === undefined)
+  return {
+    airflow,
+    provider,
+    findings,
+    causes: [...(isSame ? [] : causesOf(asked, shown(settingsFile(hub, role)))), ...lostOptionCauses(asked)],
+  }
+}
+
+/** A declared `4.8` stands for every 4.8.x. */
+function isOfLine(version: string, declared: string): boolean {
+  return version === declared || version.startsWith(`${declared}.`)
+}
+
+function warnOfOtherVersions({ airflow, provider }: RealReport, { hub }: OpenHub, observer: Observer): void {
+  const { airflow: declared } = hub
+  if (isOfLine(airflow, declared.version) && isOfLine(provider, declared.provider)) return
+  warn(
+    observer,
+    `that interpreter has Airflow ${airflow} and provider ${provider}; ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,
+    'declare what runs, or name the interpreter that runs',
+  )
+}

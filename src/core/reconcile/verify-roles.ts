@@ -1,0 +1,174 @@
+/** Verifies a hub with the credentials on this machine: each look-up is made as the role that makes it in practice. */
+import { accessSync, constants } from 'node:fs'
+import { type HubAccess, type HubRole, platformMethods, type PlatformLogin } from '../../hub/index.ts'
+import type { FingerprintKey } from '../../base/sensitive/index.ts'
+import {
+  health,
+  lookupSecretId,
+  noToken,
+  platformToken,
+  readRole,
+  readRoleId,
+  type VaultClient,
+  VaultError,
+} from '../../vault/index.ts'
+import { Elsewhere, type RoleFacts, type VerifyReport, verifyHub } from '../verify/index.ts'
+import { borrowCredentials } from '../credentials/borrowed-credentials.ts'
+import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
+import { newCredentialsHint, requireCredentials } from '../credentials/credentials.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import { openClient, openOperator, type Endpoint } from '../runtime/endpoint.ts'
+import { beginStep, type Observer } from '../runtime/observer.ts'
+import { isRoleRevoked } from '../credentials/revocation-guards.ts'
+import { tokensOf } from '../runtime/role-login.ts'
+import { roleFiles } from '../credentials/roles.ts'
+
+export interface VerificationOptions {
+  readonly access: HubAccess
+  readonly endpoint: Endpoint
+  readonly observer: Observer
+  readonly key?: FingerprintKey
+  /** Only what concerns this project. Default: the whole hub. */
+  readonly project?: string | undefined
+  readonly signal: AbortSignal
+}
+
+/** Errors that mean that no server answered. */
+const SILENCE: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeout', 'vault-tls'])
+
+/**
+ * Fails if the server does not answer, so that there is one message about that instead of one for each role. Any answer
+ * will do, even an error: the checks of the roles judge it.
+ */
+async function requireAnswer(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
+  const client = openClient(endpoint, noToken)
+  try {
+    await health(client, signal)
+  } catch (error) {
+    if (!(error instanceof VaultError) || SILENCE.has(error.code)) throw error
+  } finally {
+    await client.close()
+  }
+}
+
+export async function verifyWithCredentials(
+  hub: OpenHub,
+  { access, endpoint, observer, key, project, signal }: VerificationOptions,
+): Promise<VerifyReport> {
+  await requireAnswer(endpoint, signal)
+  const borrowed = await borrowCredentials(hub, { access, endpoint, project, signal })
+  const progress = beginStep(observer, 'verify')
+  try {
+    return await verifyHub({
+      hub: hub.hub,
+      access,
+      project,
+      concurrency: endpoint.connection.pace,
+      clientFor: (role) =>
+        (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, endpoint })) ??
+        openAsRole(hub, role, { access, endpoint }, borrowed.get(role)),
+      factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, endpoint }, signal)),
+      newCredentialsHint: newCredentialsHint(hub, endpoint.storeId),
+      ...(key === undefined ? {} : { key }),
+      onProgress: (done, total) => progress.update(done, total),
+      signal,
+    })
+  } finally {
+    progress.end()
+  }
+}
+
+/**
+ * What Vault knows about a role and its credentials, asked as the operator. Undefined if there is no operator's token
+ * here, or if it may not read this.
+ */
+async function factsOf(
+  hub: OpenHub,
+  role: HubRole,
+  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
+  signal: AbortSignal,
+): Promise<RoleFacts | undefined> {
+  if (role.login !== undefined) return undefined
+  const { roleId, secretId } = requireCredentials(hub, role, endpoint.storeId)
+  let operator: VaultClient | undefined
+  try {
+    operator = openOperator(hub, endpoint)
+    const settings = await readRole(operator, access.authMount, role.name, signal)
+    if (settings === undefined) return { settings, isItsRoleId: false, secretId: undefined }
+    return {
+      settings,
+      isItsRoleId: (await readRoleId(operator, access.authMount, role.name, signal)) === roleId,
+      secretId: await lookupSecretId(operator, access.authMount, role.name, secretId, signal),
+      isRevoked: await isRoleRevoked(operator, role.name, signal),
+    }
+  } catch (error) {
+    // Then only the answer to the role's login says whether its credentials work.
+    if (error instanceof VaultError || error instanceof CommandError) return undefined
+    throw error
+  } finally {
+    await operator?.close()
+  }
+}
+
+/**
+ * Says where a role can log in, if this machine has not what it logs in with. Only in an environment whose Airflow logs
+ * in with the identity that its platform gives it: there no single machine has to have everything.
+ */
+export function elsewhereOf(
+  hub: OpenHub,
+  role: HubRole,
+  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
+): Elsewhere | undefined {
+  const { login } = role
+  if (login !== undefined)
+    return isReadable(login.tokenFile)
+      ? undefined
+      : new Elsewhere(`${login.tokenFile} cannot be read here`, whereAirflowIs(hub, login))
+  if (platformMethods(access).length === 0) return undefined
+  const files = roleFiles(hub, role, endpoint.storeId)
+  if (files === undefined || readCredentials(files) !== undefined) return undefined
+  return new Elsewhere(`${shown(files.folder)} has no credentials`, 'verify it where `plenum up` has written them')
+}
+
+function whereAirflowIs({ environment }: OpenHub, login: PlatformLogin): string {
+  const call = `run \`plenum verify -e ${environment}\` `
+  return login.kind === 'kubernetes'
+    ? `${call}in a pod with service account ${login.serviceAccounts.join(' or ')} in namespace ${login.namespaces.join(' or ')}`
+    : `${call}where Airflow runs, which has that file`
+}
+
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** A client that logs in as this role does. @throws {CommandError} if what it logs in with is not here. */
+export function openAsRole(
+  hub: OpenHub,
+  role: HubRole,
+  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
+  credentials?: Credentials,
+): VaultClient {
+  const { login } = role
+  if (login !== undefined) {
+    const { mount, tokenFile } = login
+    if (!isReadable(tokenFile))
+      throw new CommandError(
+        'platform-token-missing',
+        `${tokenFile} cannot be read here: ${role.name} logs in with it`,
+        {
+          hint: whereAirflowIs(hub, login),
+        },
+      )
+    return openClient(endpoint, platformToken({ mount, role: role.name, tokenFile, now: Date.now }))
+  }
+  return openClient(
+    endpoint,
+    tokensOf(credentials ?? requireCredentials(hub, role, endpoint.storeId), access.authMount),
+  )
+}

@@ -1,0 +1,38 @@
+/**
+ * Writes the folder that Airflow's containers mount, at the same path in every container and on every machine.
+ *
+ * Invariant: it is readable by any user, and is inside a private folder. So no other user of this machine reaches it,
+ * while a container, whose mount begins below that folder, reads it whichever user it runs as.
+ */
+import { chmodSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { backendKwargs, type KwargsOptions } from '../../airflow/index.ts'
+import { readsKwargsCommand } from '../../airflow/settings.ts'
+import { writePrivateFile } from '../../base/system/private-files.ts'
+
+export const MOUNTED = {
+  /** The path of the folder in a container. */
+  target: '/run/plenum',
+  kwargs: 'backend_kwargs.json',
+  /** The same as an env file, for an Airflow that cannot read them from a file. */
+  envFile: 'backend_kwargs.env',
+} as const
+
+/** The certificates that `options` name are copied into the folder. */
+export function writeContainerFolder(folder: string, options: KwargsOptions): void {
+  mkdirSync(folder, { recursive: true })
+  chmodSync(folder, 0o755)
+  const write = (name: string, text: string): string => {
+    writePrivateFile(join(folder, name), text, 0o644)
+    return `${MOUNTED.target}/${name}`
+  }
+  const copy = (name: string, file: string | undefined): string | undefined =>
+    file === undefined ? undefined : write(name, readFileSync(file, 'utf8'))
+  const certificates = { caCert: copy('ca.pem', options.caCert), clientCert: copy('client.pem', options.clientCert) }
+  const kwargs = backendKwargs({ ...options, ...certificates }).reveal()
+  write(MOUNTED.kwargs, kwargs)
+  if (readsKwargsCommand(options.airflowVersion)) return
+  // Compose takes a single-quoted value as it is.
+  const line = JSON.stringify(JSON.parse(kwargs)).replaceAll("'", String.raw`\u0027`)
+  write(MOUNTED.envFile, `AIRFLOW__SECRETS__BACKEND_KWARGS='${line}'\n`)
+}

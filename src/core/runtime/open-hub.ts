@@ -1,0 +1,187 @@
+/**
+ * Opens the hub that a command works on: finds plenum.yaml, reads it and the files and variables that it refers to, and
+ * reports every mistake in it. The only place where `hub/` gets access to the environment variables and the disk.
+ */
+import { existsSync, statSync } from 'node:fs'
+import { relative } from 'node:path'
+import {
+  type Declaration,
+  type EnvSource,
+  type Hub,
+  type HubFiles,
+  type HubMessage,
+  MAX_HUB_SIZE,
+  loadHub,
+  type ReferenceCheck,
+  readHubText,
+  type VaultTarget,
+} from '../../hub/index.ts'
+import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { type ConfigFolder, configFolder } from './config-folder.ts'
+import { CommandError, type Problem, ProblemsError, systemHint } from '../../base/findings/failure.ts'
+import { findHub, type FoundHub } from './find-hub.ts'
+import { type RunFolder, runFolder, runPath } from './run-folder.ts'
+import { findStores, type Stores } from './stores.ts'
+import type { Observer } from './observer.ts'
+
+export * from './find-hub.ts'
+
+/** Which hub, and which of its environments. */
+export interface HubOptions {
+  /** The folder of plenum.yaml, or the file. Default: the nearest one upwards. */
+  readonly hub?: string | undefined
+  readonly environment: string
+}
+
+/** A hub with the environment that the command asked for, and the folders that go with it. */
+export interface OpenHub {
+  readonly hub: Hub
+  readonly environment: string
+  readonly target: VaultTarget
+  readonly env: EnvSource
+  readonly files: HubFiles
+  readonly run: RunFolder
+  readonly stores: Stores
+  readonly config: ConfigFolder
+}
+
+/**
+ * What `hub/` may read: environment variables and files. A file that does not exist or cannot be read gives
+ * `undefined`.
+ */
+const PROCESS_ENV: EnvSource = { get: (name) => process.env[name] }
+const DISK: HubFiles = {
+  read: readFile,
+  isFolder: (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true,
+}
+
+/**
+ * `references` is `unchecked` for commands that need no values: verifying, showing settings. `{ project }` is for work on
+ * one project, which needs no values of others.
+ * @throws {ProblemsError} with every error of the file. Warnings go to the observer.
+ */
+export function openHub(options: HubOptions, observer: Observer, references: ReferenceCheck = 'required'): OpenHub {
+  const found = findHub(options.hub)
+  return openHubText(found, readHubFile(found.file), options, observer, references)
+}
+
+/** The references that a plan of this project needs, or of the whole hub when there is none. */
+export function referencesOf(project: string | undefined): ReferenceCheck {
+  return project === undefined ? 'required' : { project, alone: true }
+}
+
+/** Like `openHub`, for texts that are not written to their files yet. @throws {ProblemsError} */
+export function openHubText(
+  { file, folder }: FoundHub,
+  text: string | Pick<Declaration, 'parsed' | 'projectTexts'>,
+  options: Pick<HubOptions, 'environment'>,
+  observer: Observer,
+  references: ReferenceCheck,
+): OpenHub {
+  const texts = typeof text === 'string' ? { text } : { text: text.parsed, projectTexts: text.projectTexts }
+  const { environment } = options
+  const result = loadHub({ file, ...texts, env: PROCESS_ENV, files: DISK, references, environment })
+  for (const { message: text, ...problem } of result.warnings.map(problemOf))
+    observer.tell({ kind: 'warning', text, ...problem })
+  if (result.kind === 'errors') throw new ProblemsError(result.errors.map(problemOf))
+  const { hub } = result
+  if (typeof references === 'object') requireProject(hub, references.project)
+  const target = hub.environments.get(environment)
+  if (target === undefined) throw unknownEnvironment(hub, environment)
+  const stores = findStores(runPath(folder), embeddedOf(hub))
+  const run = runFolder(folder, environment, stores.first)
+  return { hub, environment, target, env: PROCESS_ENV, files: DISK, run, stores, config: configFolder() }
+}
+
+/**
+ * Finds the folder of an environment's embedded server. Works even if plenum.yaml has mistakes, so that nobody has to
+ * correct them just to stop a server. `dev` is the default of `-e`: in a hub without `dev` it means the first
+ * environment.
+ * @throws {CommandError} if the hub does not have the environment
+ */
+export function findRun({ hub: given, environment }: HubOptions): RunFolder {
+  const { file, folder } = findHub(given)
+  const text = textWithGaps({ bytes: readFile(file) ?? Buffer.alloc(0) })
+  const result = loadHub({ file, text, env: PROCESS_ENV, files: DISK, references: 'unchecked', environment })
+  const hub = result.kind === 'errors' ? undefined : result.hub
+  const { first } = findStores(runPath(folder), hub === undefined ? [] : embeddedOf(hub))
+  const run = runFolder(folder, environment, first)
+  if (hub?.environments.has(environment) ?? existsSync(run.home)) return run
+  if (environment === 'dev') return runFolder(folder, first, first)
+  if (hub !== undefined) throw unknownEnvironment(hub, environment)
+  return run
+}
+
+/** Names of the embedded environments, in the order of plenum.yaml. */
+export function embeddedOf({ environments }: Hub): string[] {
+  return [...environments].flatMap(([name, { kind }]) => (kind === 'embedded' ? [name] : []))
+}
+
+/** The command line for this environment: `plenum up`, `plenum up -e staging`. */
+export function callFor(command: 'up' | 'down', { environment }: Pick<OpenHub, 'environment'>): string {
+  return environment === 'dev' ? `plenum ${command}` : `plenum ${command} -e ${environment}`
+}
+
+/** A path for messages: relative to the current folder if that is shorter. */
+export function shown(path: string, from: string = process.cwd()): string {
+  const way = relative(from, path)
+  return way === '' ? '.' : way.length < path.length ? way : path
+}
+
+/** @throws {ProblemsError | CommandError} */
+export function readHubFile(file: string): string {
+  const read = readHubText(file, bytesOf(file))
+  if (read.kind === 'error') throw new ProblemsError([problemOf(read.error)])
+  return read.text
+}
+
+function bytesOf(file: string): Buffer {
+  try {
+    return readBytes(file, MAX_HUB_SIZE)
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause)
+    throw new CommandError('hub-unreadable', `${shown(file)} cannot be read: ${why}`, {
+      hint: systemHint(cause) ?? 'see who owns it and what its permissions allow',
+      cause,
+    })
+  }
+}
+
+function readFile(path: string): Buffer | undefined {
+  try {
+    return readBytes(path)
+  } catch (error) {
+    // `hub/` reports the reference that needs this file, with its line in plenum.yaml.
+    if (error instanceof Error && 'syscall' in error) return undefined
+    throw error
+  }
+}
+
+export function problemOf({ code, at, path, text, hint }: HubMessage): Problem {
+  const where = `${shown(at.file)}:${at.line}:${at.column}`
+  return { code, message: path === '' ? `${where}: ${text}` : `${where}: ${path}: ${text}`, hint, at }
+}
+
+/** @throws {CommandError} if the hub has no project of this name */
+export function requireProject({ file, projects }: Hub, project: string): void {
+  if (projects.some(({ name }) => name === project)) return
+  throw new CommandError('project-unknown', `${shown(file)} has no project ${JSON.stringify(project)}`, {
+    hint: `it has: ${projects.map(({ name }) => name).join(', ')}; choose one with --project`,
+    status: 2,
+  })
+}
+
+function unknownEnvironment(hub: Hub, environment: string): CommandError {
+  const known = [...hub.environments.keys()]
+  return new CommandError(
+    'environment-unknown',
+    `${shown(hub.file)} has no environment ${JSON.stringify(environment)}`,
+    {
+      hint:
+        known.length === 0
+          ? `declare it:  environments: { ${environment}: { vault: embedded } }`
+          : `it has: ${known.join(', ')}; choose one with -e`,
+      status: 2,
+    },
+  )
+}

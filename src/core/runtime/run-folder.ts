@@ -1,0 +1,83 @@
+/**
+ * The folder `.plenum` beside plenum.yaml: what `plenum up` leaves for Airflow, services and other commands.
+ *
+ *   .plenum/
+ *     .gitignore                     *: the folder ignores itself
+ *     stores.json                    which environment has which store, see stores.ts
+ *     vault/                         the embedded server's store, encrypted; its key is not here
+ *     audit.log                      the embedded server's audit file
+ *     server.json                    the running server: its pid, address, store id and folder
+ *     server.log                     what `up --detach` prints
+ *     port                           where Airflow was told that the embedded server listens
+ *     environments/<env>/            the same five, vault/ to port, for every other embedded environment
+ *     removed/                       the files that declared what `plenum remove` took out; no secret in them
+ *     airflow.env                    Airflow's settings in environment dev; no secret in it
+ *     airflow.<env>.env              the same for every other environment
+ *     credentials/<env>/<role>/      role_id, secret_id (0600); for airflow also backend_kwargs.json, for a project service.json
+ *
+ * Folders are 0700 and files 0600, whatever the umask says.
+ */
+import { appendFileSync, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { ignoreFilesOf, ignoresRunFolder } from './docker-ignore.ts'
+import { type CredentialFiles, credentialFiles } from './credential-files.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+
+export interface RunFolder {
+  readonly path: string
+  /** The folder of this environment's embedded server, with its store, logs and `server.json`. */
+  readonly home: string
+  readonly vault: string
+  readonly auditLog: string
+  readonly serverFile: string
+  readonly serverLog: string
+  readonly portFile: string
+  airflowEnv(environment: string): string
+  credentials(environment: string, role: string): CredentialFiles
+}
+
+/** `first` is the environment whose server has its files in `.plenum` itself. */
+export function runFolder(hubFolder: string, environment: string, first: string): RunFolder {
+  const path = runPath(hubFolder)
+  const home = environment === first ? path : join(path, 'environments', environment)
+  return {
+    path,
+    home,
+    vault: join(home, 'vault'),
+    auditLog: join(home, 'audit.log'),
+    serverFile: join(home, 'server.json'),
+    serverLog: join(home, 'server.log'),
+    portFile: join(home, 'port'),
+    airflowEnv: (name) => join(path, name === 'dev' ? 'airflow.env' : `airflow.${name}.env`),
+    credentials: (name, role) => credentialFiles(join(path, 'credentials', name, role)),
+  }
+}
+
+export function runPath(hubFolder: string): string {
+  return join(hubFolder, '.plenum')
+}
+
+export function prepareRunFolder(folder: RunFolder): void {
+  if (!existsSync(folder.path)) keepOutOfImages(dirname(folder.path))
+  makePrivateFolder(folder.path)
+  writePrivateFile(join(folder.path, '.gitignore'), '*\n')
+}
+
+/** Docker does not read `.gitignore`, so `COPY . .` would put the store and all credentials into the image. */
+function keepOutOfImages(hubFolder: string): void {
+  const names = existsSync(hubFolder) ? readdirSync(hubFolder) : []
+  for (const name of ignoreFilesOf(names, names.includes('.dockerignore'))) {
+    const path = join(hubFolder, name)
+    // A link may lead out of the project.
+    if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) continue
+    const text = existsSync(path) ? readFileSync(path, 'utf8') : ''
+    const end = text.includes('\r\n') ? '\r\n' : '\n'
+    if (!ignoresRunFolder(text)) appendFileSync(path, `${/[^\n]$/.test(text) ? end : ''}.plenum${end}`)
+  }
+}
+
+/** Makes the folders that an embedded server needs. */
+export function prepareHome(folder: RunFolder): void {
+  prepareRunFolder(folder)
+  makePrivateFolder(folder.home)
+}

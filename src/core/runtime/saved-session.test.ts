@@ -1,0 +1,31 @@
+import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { configFolder } from './config-folder.ts'
+import { readSession, saveSession } from './saved-session.ts'
+
+const home = mkdtempSync(join(tmpdir(), 'plenum-session-'))
+const user = { config: configFolder({ env: {}, home }) }
+const at = (address: string, ...otherAddresses: string[]) => ({ connection: { address, otherAddresses } })
+const PLACE = at('https://a', 'https://b')
+const FILE = join(user.config.path, 'sessions/491316ba34bb0a02c0e7560e9e803f56b2000f3efed199a5dc1e2f59c2f44c32.json')
+mkdirSync(dirname(FILE), { recursive: true })
+afterAll(() => rmSync(home, { recursive: true }))
+
+it('opens a session of version 1, at its own addresses alone', () => {
+  writeFileSync(FILE, '{"version":1,"token":"canary","expiresAt":9999999999999}')
+  const places = [PLACE, at('https://b', 'https://a'), at('https://a', 'https://b', 'https://c'), at('https://c')]
+  expect(places.map((place) => readSession(user, place)?.reveal())).toEqual(['canary', 'canary', undefined, undefined])
+})
+
+it.each(['canary', '{"version":2,"token":"canary","expiresAt":1}'])('refuses %s without quoting it', (text) => {
+  writeFileSync(FILE, text)
+  expect(() => readSession(user, PLACE)).toThrow(/^\S+ is not a session of version 1$/)
+})
+
+it('keeps a session private, and not beyond its time', () => {
+  saveSession(user, PLACE, sensitive('canary'), Date.now() - 1)
+  expect([statSync(FILE).mode & 0o777, readSession(user, PLACE)]).toEqual([0o600, undefined])
+})

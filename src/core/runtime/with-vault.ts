@@ -1,0 +1,71 @@
+/**
+ * Runs work that needs a hub's Vault. If the environment's embedded server does not run, it is started for this work
+ * and stopped afterwards. Work that only reads gets a copy of the store in memory instead, which needs no port.
+ */
+import type { VaultClient } from '../../vault/index.ts'
+import type { OpenHub } from './open-hub.ts'
+import { addressAt, settlePort } from './ports.ts'
+import { findRunning } from './running.ts'
+import { openOperator, type Endpoint, endpointOf } from './endpoint.ts'
+import type { Observer } from './observer.ts'
+
+export interface VaultWork<T> {
+  readonly hub: OpenHub
+  /** The port of the embedded server, when it has to be started. Default: where it listened before. */
+  readonly port?: number | undefined
+  readonly observer: Observer
+  /** The work only reads, and writes nothing to Vault. Default false. */
+  readonly isLook?: boolean | undefined
+  /**
+   * Fail if the server of the hub's first environment does not run, instead of starting it. The servers of other
+   * environments are started all the same: in older versions these environments used the first one's server, and needed
+   * none of their own. Default false.
+   */
+  readonly needsFirst?: boolean | undefined
+  /**
+   * Makes the client for a server that runs already. Default: the operator's client. May return one with fewer rights.
+   */
+  readonly enter?: ((endpoint: Endpoint) => VaultClient | undefined) | undefined
+  /** Has the `VAULT_*` variables that count. Default: those of the process. */
+  readonly env?: NodeJS.ProcessEnv
+  readonly work: (endpoint: Endpoint, client: VaultClient) => Promise<T>
+}
+
+export async function withVault<T>(options: VaultWork<T>): Promise<T> {
+  const { hub, enter, work, env } = options
+  if (await mustStart(options)) {
+    const embedded = await start(options)
+    try {
+      return await embedded.asRoot((client) => work(embedded.endpoint, client))
+    } finally {
+      await embedded.close()
+    }
+  }
+  const endpoint = await endpointOf(hub, env)
+  const client = enter?.(endpoint) ?? openOperator(hub, endpoint, env)
+  try {
+    return await work(endpoint, client)
+  } finally {
+    await client.close()
+  }
+}
+
+async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unknown>, 'work'>) {
+  const { lookInto, startEmbedded } = await import('./embedded.ts')
+  if (isLook) return lookInto(hub, observer)
+  const usual = await settlePort(hub, undefined, observer)
+  const embedded = await startEmbedded(hub, port ?? usual, observer)
+  return { ...embedded, endpoint: { ...embedded.endpoint, airflowAddress: addressAt(usual) } }
+}
+
+/** Not if VAULT_ADDR is set, because then every command but `up` uses that Vault. */
+async function mustStart({
+  hub,
+  needsFirst = false,
+  env = process.env,
+}: Omit<VaultWork<unknown>, 'work'>): Promise<boolean> {
+  const { VAULT_ADDR } = env
+  if (hub.target.kind !== 'embedded' || (VAULT_ADDR !== undefined && VAULT_ADDR !== '')) return false
+  if (needsFirst && hub.environment === hub.stores.first) return false
+  return (await findRunning(hub.run)) === undefined
+}

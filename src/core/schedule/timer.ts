@@ -1,0 +1,112 @@
+/** Makes the files that run one command again and again: a systemd timer, a cron entry or a Kubernetes CronJob. Pure. */
+import { stringify } from 'yaml'
+import { shellQuote } from '../../airflow/index.ts'
+import { type Period, PERIODS, type Scheduler } from './periods.ts'
+
+export interface Timer {
+  /** Lower-case letters, digits and hyphens, which every scheduler takes for a name. */
+  readonly name: string
+  readonly summary: string
+  readonly every: Period
+  /** The words that start Plenum on this machine. They are absolute, because a timer has another PATH. */
+  readonly program: readonly string[]
+  readonly args: readonly string[]
+  readonly folder: string
+  readonly user: string
+  /** Settings that are no secrets. Secrets come from a file or a Kubernetes Secret that the user makes. */
+  readonly env: Readonly<Record<string, string>>
+  /** For Kubernetes: an image that has `plenum` on its PATH. */
+  readonly image?: string | undefined
+}
+
+/** The texts by their file names. */
+export function timerFiles(scheduler: Scheduler, timer: Timer): Readonly<Record<string, string>> {
+  switch (scheduler) {
+    case 'systemd':
+      return { [`${timer.name}.service`]: service(timer), [`${timer.name}.timer`]: systemdTimer(timer) }
+    case 'cron':
+      // Debian's cron ignores a file whose name has a dot.
+      return { [timer.name]: cronEntry(timer) }
+    case 'kubernetes':
+      return { [`${timer.name}.yaml`]: cronJob(timer) }
+  }
+}
+
+/** Returns false for a line break, which would end the entry, and for a backslash, on which the crons disagree. */
+export function isSchedulable({ program, args, folder, user, env }: Timer): boolean {
+  return ![...program, ...args, folder, user, ...Object.values(env)].some((text) => /[\p{Cc}\\]/u.test(text))
+}
+
+export function variablesFile(name: string): string {
+  return `/etc/plenum/${name}.env`
+}
+
+const unitText = (text: string): string => text.replaceAll('%', '%%')
+const unitWord = (text: string): string =>
+  /^[\w./:=@-]+$/.test(text) ? text : `"${unitText(text).replaceAll('"', '\\"')}"`
+
+function service({ name, summary, program, args, folder, user, env }: Timer): string {
+  const settings = Object.entries(env).map(([key, value]) => `Environment=${unitWord(`${key}=${value}`)}\n`)
+  return `[Unit]
+Description=${unitText(summary)}
+Wants=network-online.target
+After=network-online.target
+
+[Service]
+Type=oneshot
+User=${unitText(user)}
+WorkingDirectory=${unitText(folder)}
+${settings.join('')}EnvironmentFile=-${variablesFile(name)}
+ExecStart=${[...program, ...args].map((word) => unitWord(word).replaceAll('$', () => '$$')).join(' ')}
+`
+}
+
+function systemdTimer({ summary, every }: Timer): string {
+  return `[Unit]
+Description=${unitText(summary)}
+
+[Timer]
+OnCalendar=${PERIODS[every].calendar}
+# A run that was missed while the machine was off follows its start.
+Persistent=true
+
+[Install]
+WantedBy=timers.target
+`
+}
+
+function cronEntry({ name, summary, every, program, args, folder, user, env }: Timer): string {
+  const file = variablesFile(name)
+  const settings = Object.entries(env).map(([key, value]) => `${key}=${shellQuote(value)}`)
+  const call = [...settings, ...[...program, ...args].map(shellQuote)].join(' ')
+  const line = `set -a; [ ! -e ${file} ] || . ${file}; cd ${shellQuote(folder)} && ${call}`
+  return `# ${summary}\n${PERIODS[every].cron} ${user} ${line.replaceAll('%', '\\%')}\n`
+}
+
+function cronJob({ name, summary, every, args, image }: Timer): string {
+  const container = {
+    name: 'plenum',
+    image,
+    command: ['plenum'],
+    // Kubernetes would put a variable in the place of $(NAME).
+    args: args.map((word) => word.replaceAll('$', () => '$$')),
+    workingDir: '/hub',
+    envFrom: [{ secretRef: { name, optional: true } }],
+    volumeMounts: [{ name: 'hub', mountPath: '/hub' }],
+    securityContext: { runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+  }
+  const pod = {
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    containers: [container],
+    volumes: [{ name: 'hub', persistentVolumeClaim: { claimName: 'plenum-hub' } }],
+  }
+  const spec = {
+    schedule: PERIODS[every].cron,
+    concurrencyPolicy: 'Forbid',
+    jobTemplate: { spec: { backoffLimit: 1, template: { spec: pod } } },
+  }
+  // Kubernetes reads YAML 1.1, in which a bare `no` is a boolean.
+  const text = stringify({ apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name }, spec }, { version: '1.1' })
+  return `# ${summary}\n${text}`
+}

@@ -1,0 +1,65 @@
+/** Writes the files of a timer into `schedule/` of the hub. Installing them needs root, and is left to the user. */
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { userInfo } from 'node:os'
+import { dirname, join } from 'node:path'
+import type { Scheduler } from './periods.ts'
+import { isSchedulable, type Timer, timerFiles } from './timer.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { writePublicFile } from '../../base/system/public-files.ts'
+
+export interface WrittenSchedule {
+  readonly name: string
+  readonly files: readonly string[]
+  /** Copies of the files that were there with another text. */
+  readonly kept: readonly string[]
+}
+
+/** Variables that say where things are. The timer gets them, so that it finds what this command found. */
+const PLACES = ['XDG_CONFIG_HOME', 'PLENUM_OPENBAO', 'VAULT_ADDR', 'VAULT_CACERT', 'VAULT_NAMESPACE']
+
+/** Kubernetes refuses a CronJob with a longer name. */
+const MAX_NAME_LENGTH = 52
+
+/** @throws {CommandError} */
+export function scheduleJob(
+  hub: OpenHub,
+  scheduler: Scheduler,
+  job: Omit<Timer, 'folder' | 'user' | 'env'>,
+): WrittenSchedule {
+  const name = timerName(`plenum-${job.name}-${hub.hub.name}-${hub.environment}`)
+  const env = Object.fromEntries(PLACES.flatMap((key) => (process.env[key] ? [[key, process.env[key]]] : [])))
+  const timer = { ...job, name, env, folder: process.cwd(), user: userInfo().username }
+  if (scheduler === 'kubernetes' && job.image === undefined)
+    throw new CommandError('call-wrong', 'a CronJob needs --image', {
+      hint: 'name an image of yours that has plenum on its PATH and a numeric user other than root',
+      status: 2,
+    })
+  if (!isSchedulable(timer))
+    throw new CommandError('call-wrong', 'a path or an argument has a backslash or a line break', {
+      hint: 'a timer cannot pass that on: choose another name',
+      status: 2,
+    })
+  const folder = join(dirname(hub.hub.file), 'schedule')
+  mkdirSync(folder, { recursive: true })
+  const kept: string[] = []
+  const files = Object.entries(timerFiles(scheduler, timer)).map(([base, text]) => {
+    const file = join(folder, base)
+    const before = existsSync(file) ? readFileSync(file, 'utf8') : text
+    if (before !== text) {
+      writePublicFile(`${file}.before`, before)
+      kept.push(`${file}.before`)
+    }
+    writePublicFile(file, text)
+    return file
+  })
+  return { name, files, kept }
+}
+
+/** A name that has to be changed ends with a digest, so that two hubs never share a timer. */
+function timerName(wanted: string): string {
+  const name = wanted.toLowerCase().replaceAll(/[^a-z\d]+/g, '-')
+  if (name === wanted && name.length <= MAX_NAME_LENGTH) return name
+  return `${name.slice(0, MAX_NAME_LENGTH - 7)}-${createHash('sha256').update(wanted).digest('hex').slice(0, 6)}`
+}

@@ -1,0 +1,100 @@
+/**
+ * Makes one look-up as Airflow does: the request of its VaultBackend, with Airflow's role, and the provider's reading
+ * of the answer. The declared version of the provider decides whether it succeeds. When the other generation of
+ * providers could not read the entry, that is only a warning; it matters because hubs upgrade.
+ */
+import {
+  type AirflowReading,
+  type ProviderGeneration,
+  readStoredConnection,
+  readStoredVariable,
+} from '../../airflow/index.ts'
+import { type DeclaredEntry, foldersAsked, type Hub, type HubRole, isMeantFor } from '../../hub/index.ts'
+import type { FingerprintKey } from '../../base/sensitive/index.ts'
+import { readSecret, type SecretData, type VaultClient, VaultError } from '../../vault/index.ts'
+import { digestsOf } from './digest.ts'
+import type { Lookup, LookupOutcome } from './findings.ts'
+
+interface PlannedLookup extends Lookup {
+  readonly path: string
+  /** Paths that Airflow asks first, and where it should find nothing. */
+  readonly before?: readonly string[]
+}
+
+/** Every connection, variable and option that this role is to get, also those that somebody else writes. */
+export function lookupsOf(hub: Hub, { name, purpose }: HubRole): PlannedLookup[] {
+  const { entries, vault, airflow } = hub
+  const lookup = (kind: Lookup['kind'], id: string, entry: DeclaredEntry): PlannedLookup => {
+    const { project, external, copies = [] } = entry
+    const asked = kind === 'option' ? [] : foldersAsked(hub, purpose, kind).map((folder) => `${folder}/${id}`)
+    const path = asked.find((one) => one === entry.path || copies.includes(one)) ?? entry.path
+    const before = asked.slice(0, asked.indexOf(path))
+    const role = hub.teams === undefined ? {} : { role: name }
+    return { kind, id, project, path, before, request: `${vault.mount}/data/${path}`, external, ...role }
+  }
+  const secrets = new Map(entries.flatMap((entry) => (entry.kind === 'secret' ? [[entry.id, entry]] : [])))
+  return [
+    ...entries.flatMap((entry) =>
+      entry.kind === 'secret' || !isMeantFor(purpose, entry) ? [] : [lookup(entry.kind, entry.id, entry)],
+    ),
+    ...[...airflow.options].flatMap(([option, secret]) => {
+      const entry = secrets.get(secret)
+      return entry === undefined ? [] : [lookup('option', option, entry)]
+    }),
+  ]
+}
+
+export interface LookupOptions {
+  readonly mount: string
+  readonly generation: ProviderGeneration
+  readonly key: FingerprintKey | undefined
+  readonly signal: AbortSignal | undefined
+}
+
+export async function makeLookup(
+  client: VaultClient,
+  lookup: PlannedLookup,
+  options: LookupOptions,
+): Promise<LookupOutcome> {
+  const { mount, generation, key, signal } = options
+  try {
+    for (const path of lookup.before ?? []) {
+      const first = await readSecret(client, mount, path, { signal })
+      if (first.kind === 'found') return judgeStored(lookup, first.data, generation, key)
+    }
+    const read = await readSecret(client, mount, lookup.path, { signal })
+    if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
+    return judgeStored(lookup, read.data, generation, key)
+  } catch (error) {
+    if (!(error instanceof VaultError)) throw error
+    return error.code === 'vault-denied' ? { kind: 'denied' } : { kind: 'failed', text: error.message }
+  }
+}
+
+/** What Airflow gets from a stored entry. Pure. */
+export function judgeStored(
+  lookup: Lookup,
+  data: SecretData,
+  generation: ProviderGeneration,
+  key: FingerprintKey | undefined,
+): LookupOutcome {
+  const reading = readAs(lookup, data, generation)
+  if (reading.kind === 'lost') return { kind: 'lost', reason: reading.reason }
+  const other = readAs(lookup, data, OTHER[generation].generation)
+  return {
+    kind: 'resolved',
+    digests: key === undefined ? {} : digestsOf(reading, key),
+    warning: other.kind === 'lost' ? `${OTHER[generation].providers} would lose it: ${other.reason}` : undefined,
+  }
+}
+
+const OTHER: Readonly<
+  Record<ProviderGeneration, { readonly generation: ProviderGeneration; readonly providers: string }>
+> = {
+  constructor: { generation: 'json', providers: 'providers from 4.7.2 on' },
+  json: { generation: 'constructor', providers: 'providers up to 4.7.1' },
+}
+
+function readAs({ kind, id }: Lookup, data: SecretData, generation: ProviderGeneration): AirflowReading {
+  return kind === 'connection' ? readStoredConnection(id, data, generation) : readStoredVariable(data)
+}

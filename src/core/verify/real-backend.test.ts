@@ -1,0 +1,156 @@
+/** Tests how the answers of a real Airflow's secrets backend are read and compared with Plenum's own look-ups. */
+import { describe, expect, it } from 'vitest'
+import { fingerprint, fingerprintKey, sensitive } from '../../base/sensitive/index.ts'
+import type { LookupFinding } from './findings.ts'
+import { type AskedBackend, compareReal, parseRealAnswer, realBackendInput } from './real-backend.ts'
+import { causesOf, lostOptionCauses } from './real-backend-causes.ts'
+
+const lookup = (id: string, outcome: LookupFinding['outcome']): LookupFinding => ({
+  kind: 'connection',
+  id,
+  project: 'p',
+  request: `secret/data/airflow/connections/${id}`,
+  outcome,
+})
+const resolved = (digests: Record<string, string>): LookupFinding['outcome'] => ({
+  kind: 'resolved',
+  digests,
+  warning: undefined,
+})
+const line = (record: object): string => `plenum-answer:${JSON.stringify(record)}`
+
+const ASKED: AskedBackend = {
+  backend: 'a.VaultBackend',
+  isVault: true,
+  backendFrom: 'AIRFLOW__SECRETS__BACKEND',
+  kwargsFrom: 'AIRFLOW__SECRETS__BACKEND_KWARGS_CMD',
+  differing: [],
+  host: 'vault.example.com',
+  proxy: undefined,
+  variables: [],
+  lostOptions: [],
+}
+
+describe('the answer of the real backend', () => {
+  it('is read among whatever Airflow prints', () => {
+    const answer = parseRealAnswer(
+      [
+        '[2026-01-31] {x.py} INFO - plugins',
+        line({ kind: 'versions', airflow: '3.3.2', provider: '4.8.4' }),
+        line({ kind: 'asked', ...ASKED, backendFrom: null }),
+        'noise plenum-answer:{}',
+        line({ kind: 'connection', id: 'a', digests: { host: 'd1' } }),
+        line({ kind: 'variable', id: 'a', digests: null }),
+        line({ kind: 'variable', id: 'b', error: 'VaultError' }),
+        'plenum-answer:not json',
+      ].join('\n'),
+    )
+    expect(answer).toEqual({
+      kind: 'answers',
+      airflow: '3.3.2',
+      provider: '4.8.4',
+      asked: { ...ASKED, backendFrom: undefined, proxy: undefined },
+      outcomes: new Map([
+        ['connection:a', { kind: 'found', digests: { host: 'd1' } }],
+        ['variable:a', { kind: 'missing' }],
+        ['variable:b', { kind: 'raised', error: 'VaultError' }],
+      ]),
+    })
+  })
+
+  it('is broken without versions, and when the program says so', () => {
+    expect(parseRealAnswer('Traceback').kind).toBe('broken')
+    expect(parseRealAnswer(line({ kind: 'broken', reason: 'VaultError', kwargsFrom: 'X' }))).toEqual({
+      kind: 'broken',
+      reason: 'VaultError',
+      kwargsFrom: 'X',
+    })
+  })
+})
+
+describe('the comparison', () => {
+  const differences = (
+    outcome: LookupFinding['outcome'],
+    real: Parameters<typeof compareReal>[1] extends ReadonlyMap<string, infer T> ? T | undefined : never,
+  ) =>
+    compareReal([lookup('a', outcome)], real === undefined ? new Map() : new Map([['connection:a', real]]))[0]
+      ?.difference
+
+  it('holds when every field has the same digest', () => {
+    expect(
+      differences(resolved({ host: '1', port: '2' }), { kind: 'found', digests: { port: '2', host: '1' } }),
+    ).toBeUndefined()
+  })
+
+  it('names fields that differ, and those that only one has', () => {
+    expect(differences(resolved({ host: '1', login: 'x' }), { kind: 'found', digests: { host: '2', port: '3' } })).toBe(
+      'it gets a different host, login, port',
+    )
+  })
+
+  it('fails when the real backend gets nothing, raises or is silent', () => {
+    expect(differences(resolved({}), { kind: 'missing' })).toBe('it finds nothing')
+    expect(differences(resolved({}), { kind: 'raised', error: 'ValueError' })).toBe('it raises ValueError')
+    expect(differences(resolved({}), undefined)).toBe('it gave no answer')
+  })
+
+  it('finds no difference when neither gets a value, and one when only the real backend does', () => {
+    expect(differences({ kind: 'denied' }, { kind: 'raised', error: 'Forbidden' })).toBeUndefined()
+    expect(differences({ kind: 'lost', reason: 'x' }, { kind: 'found', digests: {} })).toBe(
+      'it finds a value, but Plenum does not',
+    )
+  })
+})
+
+it('the input has the look-ups, the settings, and only digests of the keyword arguments', () => {
+  const key = fingerprintKey(Buffer.alloc(32, 1))
+  const input: unknown = JSON.parse(
+    realBackendInput({
+      lookups: [lookup('a', { kind: 'denied' })],
+      key,
+      settings: { settings: [{ section: 'secrets', key: 'backend', value: 'X' }], warnings: [] },
+      kwargs: sensitive({ secret_id: 'planted' }),
+    }),
+  )
+  expect(input).toEqual({
+    key: '01'.repeat(32),
+    lookups: [{ kind: 'connection', id: 'a' }],
+    settings: { AIRFLOW__SECRETS__BACKEND: 'X' },
+    kwargs: { secret_id: fingerprint(sensitive('planted'), key) },
+  })
+})
+
+describe('the causes', () => {
+  const texts = (asked: Partial<AskedBackend>): readonly string[] =>
+    causesOf({ ...ASKED, ...asked }, '.plenum/airflow.env').map(({ text }) => text)
+
+  it.each<[Partial<AskedBackend>, string]>([
+    [
+      { isVault: false, backend: 'a.Other', differing: ['url'] },
+      'AIRFLOW__SECRETS__BACKEND names a.Other, which is not VaultBackend',
+    ],
+    [
+      { differing: ['role_id', 'url'] },
+      'AIRFLOW__SECRETS__BACKEND_KWARGS_CMD has other keyword arguments than Plenum wrote: role_id, url',
+    ],
+    [{ proxy: 'https_proxy' }, 'https_proxy sends its requests for vault.example.com to a proxy'],
+    [{ variables: ['VAULT_CACERT'] }, 'VAULT_CACERT decides what its keyword arguments leave open'],
+    [
+      { variables: ['VAULT_ADDR', 'VAULT_CACERT'] },
+      'VAULT_ADDR, VAULT_CACERT decide what its keyword arguments leave open',
+    ],
+  ])('%j: %s', (asked, expected) => {
+    expect(texts(asked)).toEqual([expected])
+  })
+
+  it('are also options that it does not find', () => {
+    const asked = { ...ASKED, lostOptions: ['AIRFLOW__CORE__FERNET_KEY_SECRET'] }
+    expect(lostOptionCauses(asked).map(({ text }) => text)).toEqual([
+      'AIRFLOW__CORE__FERNET_KEY_SECRET names a secret that Airflow does not find in Vault: it uses a default instead',
+    ])
+  })
+
+  it('are none where all is as Plenum wrote it', () => {
+    expect(texts({})).toEqual([])
+  })
+})

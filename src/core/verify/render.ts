@@ -1,0 +1,175 @@
+/** Turns the report of a verification into text for people, and into a JSON document. Pure. */
+import type { Json } from '../../base/sensitive/index.ts'
+import type { LookupFinding, LookupOutcome, VerifyReport } from './findings.ts'
+import { deniedHint, missingHint } from './hints.ts'
+
+/** What the command line paints with; no other colour is used. */
+export interface VerifyPaint {
+  readonly bad: (text: string) => string
+  readonly warn: (text: string) => string
+  readonly dim: (text: string) => string
+}
+
+interface Line {
+  readonly mark: 'x' | '!'
+  readonly kind: string
+  readonly name: string
+  readonly text: string
+  readonly hint: string | undefined
+}
+
+/** One line for each finding, with a hint below it, and the totals at the end. */
+export function renderVerify(report: VerifyReport, paint: VerifyPaint): string {
+  return [...findingLines(report, paint), ...verifySums(report)].join('\n')
+}
+
+/** `11 of 11 look-ups resolve …`, `3 of 3 projects read their own secrets and nothing else`. */
+export function verifySums({ lookups, isolation, provider }: VerifyReport): string[] {
+  const resolved = lookups.filter(({ outcome }) => outcome.kind === 'resolved').length
+  const elsewhere = lookups.filter(
+    ({ outcome }) => outcome.kind === 'untried' && outcome.elsewhere !== undefined,
+  ).length
+  const sums = [
+    lookups.length === 0
+      ? 'no connection or variable is declared'
+      : elsewhere > 0
+        ? `${elsewhere} of ${lookups.length} look-ups were not tried: Airflow cannot log in from this machine`
+        : `${resolved} of ${lookups.length} look-ups resolve as Airflow makes them (provider ${provider}, ${lookups[0]?.role === undefined ? 'role airflow' : 'each with the role of its reader'})`,
+  ]
+  const projects = new Map<string, boolean>()
+  for (const { subject, problem } of isolation) {
+    if (subject.kind === 'project')
+      projects.set(subject.project, (projects.get(subject.project) ?? true) && problem === undefined)
+  }
+  const well = [...projects.values()].filter((good) => good).length
+  if (projects.size > 0)
+    sums.push(
+      `${well} of ${projects.size} ${projects.size === 1 ? 'project reads its' : 'projects read their'} own secrets and nothing else`,
+    )
+  return [...sums, ...isolationTotals(isolation)]
+}
+
+function isolationTotals(isolation: VerifyReport['isolation']): string[] {
+  const broken = new Set(isolation.flatMap(({ role, problem }) => (problem === undefined ? [] : role)))
+  const rolesOf = (kind: string): string[] => [
+    ...new Set(isolation.flatMap(({ role, subject }) => (subject.kind === kind ? role : []))),
+  ]
+  const sum = (kind: string, what: string): string[] => {
+    const roles = rolesOf(kind)
+    return roles.length === 0 ? [] : [`${roles.filter((role) => !broken.has(role)).length} of ${roles.length} ${what}`]
+  }
+  const isMoving = rolesOf('team').length > 0 && rolesOf('airflow').length > 0
+  return [
+    ...sum('team', "teams' roles read nothing of others but what is shared"),
+    ...sum('team-ci', "teams' pipelines are kept out of the folders of others"),
+    ...rolesOf('shared').flatMap((role) =>
+      broken.has(role) ? [] : "the API server's role reads only what is shared with all",
+    ),
+    ...(isMoving ? ['the hub is moving: role airflow still reads everything'] : []),
+  ]
+}
+
+/** What is wrong, before it is aligned and coloured. */
+export function problemsOf(report: VerifyReport): Line[] {
+  return [
+    ...report.lookups.flatMap((lookup) => lookupLine(lookup, lookup.role ?? report.role)),
+    ...isolationLines(report),
+  ]
+}
+
+/** Lines for what is wrong, and nothing else. */
+export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
+  const lines = problemsOf(report)
+  const kindWidth = Math.max(10, ...lines.map(({ kind }) => kind.length))
+  const nameWidth = Math.max(0, ...lines.map(({ name }) => name.length))
+  const indent = ' '.repeat(2 + kindWidth + 2 + nameWidth + 2)
+  return lines.flatMap(({ mark, kind, name, text, hint }, index) => {
+    const line = `${mark === 'x' ? paint.bad(mark) : paint.warn(mark)} ${kind.padEnd(kindWidth)}  ${name.padEnd(nameWidth)}  ${text}`
+    // A hint that helps several lines in a row is given once, below the last.
+    if (hint === undefined || hint === lines[index + 1]?.hint) return [line]
+    return [line, ...hint.split('\n').map((part) => `${indent}${paint.dim(part)}`)]
+  })
+}
+
+export function verifyDocument({ provider, role, lookups, isolation, ok }: VerifyReport): Json {
+  return {
+    ok,
+    provider,
+    role,
+    lookups: lookups.map(({ kind, id, project, request, role, outcome }) => ({
+      kind,
+      id,
+      project,
+      request,
+      ...(role === undefined ? {} : { role }),
+      outcome: outcomeDocument(outcome),
+    })),
+    isolation: {
+      checks: isolation.length,
+      problems: isolation.flatMap(({ role, expected, request, problem }) =>
+        problem === undefined ? [] : [{ role, expected, request, text: problem.text, hint: problem.hint ?? null }],
+      ),
+    },
+  }
+}
+
+function outcomeDocument(outcome: LookupOutcome): Json {
+  switch (outcome.kind) {
+    case 'resolved':
+      return { kind: 'resolved', warning: outcome.warning ?? null }
+    case 'missing':
+      return { kind: 'missing', deleted: outcome.deleted }
+    case 'lost':
+      return { kind: 'lost', reason: outcome.reason }
+    case 'failed':
+      return { kind: 'failed', text: outcome.text }
+    case 'denied':
+      return { kind: 'denied' }
+    case 'untried':
+      return outcome.elsewhere === undefined ? { kind: 'untried' } : { kind: 'untried', elsewhere: outcome.elsewhere }
+  }
+}
+
+function lookupLine({ kind, id, request, external = false, outcome }: LookupFinding, role: string): Line[] {
+  const line = (mark: Line['mark'], text: string, hint?: string): Line[] => [{ mark, kind, name: id, text, hint }]
+  switch (outcome.kind) {
+    case 'resolved':
+      return outcome.warning === undefined
+        ? []
+        : line(
+            '!',
+            outcome.warning,
+            external ? EXTERNAL_FORM : '`plenum apply --overwrite` writes a form that both can read',
+          )
+    case 'missing': {
+      const text = `404 on ${request}${outcome.deleted ? ': its newest version is deleted' : ''}`
+      return line('x', text, missingHint(external))
+    }
+    case 'denied':
+      return line('x', `403 on ${request} as role ${role}`, deniedHint(role))
+    case 'lost':
+      return line(
+        'x',
+        `it is in Vault and Airflow cannot read it: ${outcome.reason}`,
+        external
+          ? EXTERNAL_FORM
+          : 'Airflow says it is not defined; `plenum plan` shows what differs, `plenum apply --overwrite` writes it again',
+      )
+    case 'failed':
+      return line('x', outcome.text)
+    case 'untried':
+      return outcome.elsewhere === undefined ? [] : line('!', 'not tried from this machine', outcome.elsewhere)
+  }
+}
+
+/** The hint for an `external` entry. plenum.yaml has no value for it, so only whoever writes it can correct it. */
+const EXTERNAL_FORM =
+  'it is declared external: whoever writes it has to write another form, or import it with --overwrite'
+
+function isolationLines({ isolation }: VerifyReport): Line[] {
+  return isolation.flatMap(({ role, problem, isUntried }): Line[] =>
+    problem === undefined
+      ? []
+      : [{ mark: isUntried === true ? '!' : 'x', kind: 'role', name: role, text: problem.text, hint: problem.hint }],
+  )
+}

@@ -1,0 +1,195 @@
+/**
+ * Verifies a hub: its secrets reach those who need them, and nobody else. This is proved by the same requests that
+ * Airflow and the projects' services will make, with their own credentials.
+ *
+ * Invariant: the requests use no rights of Plenum's own and write nothing. Apart from logins there is one request for
+ * each look-up, as VaultBackend makes it.
+ *
+ * Values are not compared with plenum.yaml, which `plan` does. So none of the references in that file is needed.
+ */
+import { providerOf } from '../../airflow/index.ts'
+import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
+import {
+  type Hub,
+  type HubAccess,
+  hubOfProject,
+  type HubRole,
+  isReader,
+  placeOfRole,
+  readerOfProject,
+  roleOf,
+} from '../../hub/index.ts'
+import { type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
+import { type VaultClient, VaultError } from '../../vault/index.ts'
+import { type Check, checksOf, tryCheck } from './checks.ts'
+import { differingFields } from './digest.ts'
+import type { IsolationFinding, LookupFinding, VerifyReport } from './findings.ts'
+import { explainRefusedLogin, refusedTokenHint, type RoleFacts } from './refused-login.ts'
+import { lookupsOf, makeLookup } from './lookup.ts'
+
+export interface VerifyOptions {
+  readonly hub: Hub
+  readonly access: HubAccess
+  /** Only this project's look-ups are made, and only its services' role is checked beside Airflow's. Default: all. */
+  readonly project?: string | undefined
+  /**
+   * Makes a client that logs in as this role, or says why only another machine can. Called once for each role; the
+   * client is closed here.
+   */
+  readonly clientFor: (role: HubRole) => VaultClient | Elsewhere
+  /** Reads what explains a refused login, where that may be read. Default: nothing is read. */
+  readonly factsOf?: ((role: HubRole) => Promise<RoleFacts | undefined>) | undefined
+  /** The hint when a role's credentials are refused. Default: `plenum up`. */
+  readonly newCredentialsHint?: string | undefined
+  /** Requests under way at once. */
+  readonly concurrency: Bound
+  /** The key for digests of what Airflow gets, which can then be compared. Default: no digests are made. */
+  readonly key?: FingerprintKey | undefined
+  readonly onProgress?: ((done: number, total: number) => void) | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Why a role cannot log in from this machine, and where to verify it. */
+export class Elsewhere {
+  readonly text: string
+  readonly hint: string
+
+  constructor(text: string, hint: string) {
+    this.text = text
+    this.hint = hint
+  }
+}
+
+/** A role, what came of its first check, and what is left to do when it could log in. */
+interface Entered {
+  readonly role: HubRole
+  readonly first: IsolationFinding
+  readonly inside: { readonly client: VaultClient; readonly rest: readonly Check[] } | undefined
+  /** Where it can log in, when that is not here. */
+  readonly elsewhere?: string
+}
+
+export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
+  const { hub, access, project, concurrency, clientFor } = options
+  const clients: VaultClient[] = []
+  try {
+    // All clients first: a role without credentials stops everything before a request is made.
+    const roles = [...checksOf(hub, access, project)].map(([role, checks]) => {
+      const client = clientFor(role)
+      if (!(client instanceof Elsewhere)) clients.push(client)
+      return { role, client, checks }
+    })
+    const entered = await mapBounded(roles, concurrency, async ({ role, client, checks }) =>
+      client instanceof Elsewhere ? leaveOut(role, client, checks) : enter(role, client, checks, options),
+    )
+    return await verifyEntered(entered, options)
+  } finally {
+    await Promise.all(clients.map((client) => client.close()))
+  }
+}
+
+async function verifyEntered(entered: readonly Entered[], options: VerifyOptions): Promise<VerifyReport> {
+  const { hub, project, concurrency, signal } = options
+  // Copies are compared with their originals by digests.
+  const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
+  const readers = entered.filter(({ role }) => isReader(role.purpose))
+  const part = project === undefined ? hub : hubOfProject(hub, project)
+  const declared = readers.flatMap((reader) => lookupsOf(part, reader.role).map((lookup) => ({ reader, lookup })))
+  const checks = entered.flatMap(({ inside }) =>
+    inside === undefined ? [] : inside.rest.map((check) => ({ client: inside.client, check })),
+  )
+  const total = declared.length + checks.length
+  let done = 0
+  const count = <T>(result: T): T => {
+    done += 1
+    options.onProgress?.(done, total)
+    return result
+  }
+
+  const { generation, version } = providerOf(hub.airflow.provider)
+  const made = await mapBounded(declared, concurrency, async ({ reader, lookup }): Promise<LookupFinding> => {
+    const { inside, elsewhere } = reader
+    const { path: _path, before: _before, ...shown } = lookup
+    if (inside === undefined) return count({ ...shown, outcome: { kind: 'untried', elsewhere } })
+    const outcome = await makeLookup(inside.client, lookup, { mount: hub.vault.mount, generation, key, signal })
+    return count({ ...shown, outcome })
+  })
+  const lookups = comparedWithOriginals(made, options)
+  const rest = await mapBounded(checks, concurrency, async ({ client, check }) =>
+    count(await tryCheck(client, check, loginPathOf(check.role), signal)),
+  )
+  const isolation = [...entered.map(({ first }) => first), ...rest]
+  return {
+    provider: version,
+    role: readers[0]?.role.name ?? '',
+    lookups,
+    isolation,
+    ok:
+      lookups.every(({ outcome }) => outcome.kind === 'resolved') &&
+      isolation.every(({ problem }) => problem === undefined),
+  }
+}
+
+/** A look-up that gives something else than the original has failed: its copy is old, or another entry hides it. */
+function comparedWithOriginals(
+  lookups: readonly LookupFinding[],
+  { hub, access }: VerifyOptions,
+): readonly LookupFinding[] {
+  if (hub.teams === undefined) return lookups
+  const owners = new Map(hub.projects.map(({ name }) => [name, roleOf(access, readerOfProject(hub, name)).name]))
+  const originals = new Map(
+    lookups.flatMap((one) => (one.role === owners.get(one.project) ? [[`${one.kind}:${one.id}`, one.outcome]] : [])),
+  )
+  return lookups.map((one) => {
+    const original = originals.get(`${one.kind}:${one.id}`)
+    if (one.outcome.kind !== 'resolved' || original?.kind !== 'resolved') return one
+    const fields = differingFields(original.digests, one.outcome.digests)
+    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: \`plenum apply\` renews its copy`
+    return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
+  })
+}
+
+/**
+ * Makes the first check of a role, which also logs in. If the login fails, the other checks of the role are not made.
+ */
+async function enter(
+  role: HubRole,
+  client: VaultClient,
+  [first, ...rest]: readonly Check[],
+  { factsOf, newCredentialsHint = '`plenum up` issues new ones', signal }: VerifyOptions,
+): Promise<Entered> {
+  const loginPath = loginPathOf(role)
+  if (first === undefined) throw new Error(`no checks for role ${role.name}`)
+  try {
+    return { role, first: await tryCheck(client, first, loginPath, signal), inside: { client, rest } }
+  } catch (error) {
+    if (!(error instanceof VaultError)) throw error
+    const isRefused = error.code === 'vault-denied' || error.code === 'vault-bad-request'
+    if (role.login !== undefined) {
+      const hint = isRefused ? refusedTokenHint(role.login) : undefined
+      const problem = { text: `cannot log in: ${error.message}`, hint }
+      return { role, first: loginFinding(role, first, problem), inside: undefined }
+    }
+    const why = explainRefusedLogin(error, isRefused ? await factsOf?.(role) : undefined)
+    const problem = {
+      text: `cannot log in: ${why === undefined ? error.message : `${why.text} (Vault says ${error.status ?? ''})`}`,
+      hint:
+        why?.wantsNewCredentials === true ? `its role_id or secret_id is not good: ${newCredentialsHint}` : undefined,
+    }
+    return { role, first: loginFinding(role, first, problem), inside: undefined }
+  }
+}
+
+function leaveOut(role: HubRole, { text, hint }: Elsewhere, [first]: readonly Check[]): Entered {
+  if (first === undefined) throw new Error(`no checks for role ${role.name}`)
+  const problem = { text: `its rights were not tried from this machine: ${text}`, hint }
+  return { role, first: { ...loginFinding(role, first, problem), isUntried: true }, inside: undefined, elsewhere: hint }
+}
+
+function loginFinding(role: HubRole, { subject }: Check, problem: IsolationFinding['problem']): IsolationFinding {
+  return { role: role.name, subject, expected: 'login', request: `POST ${loginPathOf(role)}`, problem }
+}
+
+function loginPathOf(role: HubRole): string {
+  return `auth/${placeOfRole(role).mount}/login`
+}

@@ -1,0 +1,71 @@
+/** `plenum access` and `plenum access review`. */
+import { instant } from '../model/coverage.ts'
+import { grantRows } from '../model/report.ts'
+import { RIGHTS } from '../../../core/access/rights.ts'
+import { requireRecentReview, reviewAccess, type ReviewOptions } from '../review.ts'
+import { showAccess } from '../show.ts'
+import { openHub, shown } from '../../../core/runtime/open-hub.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { keepHeapSmall } from '../../../terminal/heap.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { table } from '../../../terminal/table.ts'
+
+type ReviewFlags = ScheduleOptions & Omit<ReviewOptions, 'observer' | 'signal'> & { readonly check?: boolean }
+
+export async function access(options: GlobalOptions, screen: Screen, wanted: string | undefined): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const found = await interruptible((signal) => showAccess(hub, wanted, { observer: screen, signal }))
+  const rows = found.holders.flatMap(({ kind, name, entries, policies }) => {
+    const who = `${kind} ${name}`
+    if (wanted !== undefined)
+      return entries.map((one) => [who, one.right, `${one.kind} ${one.id}`, one.policies.join(', ')])
+    const counts = RIGHTS.map((right) => String(entries.filter((one) => one.right === right).length))
+    return [[who, ...counts, policies.join(', ')]]
+  })
+  if (rows.length === 0) screen.say('no right on an entry was found')
+  print([['who', ...(wanted === undefined ? RIGHTS : ['right', 'entry']), 'policies'], ...rows], screen)
+  screen.document(found)
+  return 0
+}
+
+export async function review(flags: ReviewFlags, screen: Screen): Promise<number> {
+  const hub = openHub(flags, screen, 'unchecked')
+  if (flags.schedule !== undefined) {
+    const job = flags.check
+      ? { name: 'review-check', summary: 'Check whether an access review is due' }
+      : { name: 'review', summary: 'Review access to the hub' }
+    return writeSchedule(job, flags, screen)
+  }
+  if (flags.check) {
+    const last = await interruptible((signal) => requireRecentReview(hub, { observer: screen, signal }))
+    const gaps = last.isCovered ? '' : ', with gaps in its logs'
+    screen.print(`the last review was at ${instant(last.at)}${gaps}; the next is due at ${instant(last.dueAt)}`)
+    screen.document(last)
+    return 0
+  }
+  keepHeapSmall()
+  const done = await interruptible((signal) => reviewAccess(hub, { ...flags, observer: screen, signal }))
+  const having = (verdict: string) => done.grants.filter((one) => one.verdict === verdict)
+  print(grantRows([...having('unused'), ...having('unproven')]), screen)
+  const counts = ['used', 'kept', 'unproven', 'unused'].map((verdict) => `${having(verdict).length} ${verdict}`)
+  screen.say(`${done.requests} requests since ${instant(done.since)}; grants: ${counts.join(', ')}`)
+  screen.say(`the report is in ${shown(done.folder)}`)
+  if (done.readsLeftOut > 0)
+    screen.warn(`the table of reads is full, and lacks ${done.readsLeftOut}`, 'review a shorter period')
+  screen.document(done)
+  if (done.gaps.length === 0) return 0
+  const hint = 'add the missing files, shorten the period with --since, or allow for idle times with --max-silence'
+  screen.fail(
+    'the logs do not cover the period, so no grant is shown to be unused',
+    [...done.gaps, hint].join('\n'),
+    'access-log-gaps',
+  )
+  return 1
+}
+
+function print([head = [], ...rows]: readonly (readonly string[])[], screen: Screen): void {
+  if (rows.length === 0) return
+  for (const line of table([head.map((title) => title.toUpperCase()), ...rows])) screen.print(line)
+}

@@ -1,0 +1,62 @@
+/** Reads who holds which policies in a hub's Vault, and notes what the token may not see. */
+import { type Granted, widestAcl } from './model/holders.ts'
+import { holderFolders } from '../../core/access/rights.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { POLICIES } from '../../hub/access-policies.ts'
+import { namePrefix } from '../../hub/index.ts'
+import { parsePolicy } from '../../server/policy/parse.ts'
+import { PolicySyntaxError } from '../../server/policy/syntax-error.ts'
+import { listHolders, readHeldPolicies } from '../../vault/holders.ts'
+import { readAuthMounts, readPolicy, VaultError } from '../../vault/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { warn } from '../../core/runtime/observer.ts'
+
+const CLOSED: readonly string[] = ['vault-denied', 'vault-unsupported']
+
+/** Holders that are known to have nothing to do with the hub are left out. */
+export async function readGranted(session: Session): Promise<Granted & { readonly unseen: readonly string[] }> {
+  const { hub, client, signal, mount, observer } = session
+  const unseen: string[] = []
+  const noting = (path: string) => (error: unknown) => {
+    if (error instanceof VaultError && error.code === 'vault-not-found') return []
+    if (!(error instanceof PolicySyntaxError || (error instanceof VaultError && CLOSED.includes(error.code))))
+      throw error
+    unseen.push(path)
+    return []
+  }
+  const folders = holderFolders(await readAuthMounts(client, signal))
+  const named = await mapBounded(folders, client.pace, async ({ folder, kind }) =>
+    (await listHolders(client, folder, signal).catch(noting(folder))).map((name) => ({ kind, name, folder })),
+  )
+  const all = await mapBounded(named.flat(), client.pace, async ({ kind, name, folder }) => {
+    const path = `${folder}/${name}`
+    const policies: string[] = await readHeldPolicies(client, path, signal).catch(noting(path))
+    return { kind, name, path, policies }
+  })
+  const parsed = await mapBounded([...new Set(all.flatMap((one) => one.policies))], client.pace, (name) =>
+    readPolicy(client, name, signal)
+      .then((text) => [parsePolicy(name, text ?? '')])
+      .catch(noting(`${POLICIES}/${name}`)),
+  )
+  const policies = new Map(parsed.flat().map((policy) => [policy.name, policy]))
+  const templated = [...policies.values()]
+    .filter(({ name, rules }) => name !== 'default' && rules.some(({ path }) => path.kind === 'template'))
+    .map(({ name }) => name)
+  unseen.push(...templated.map((name) => `${POLICIES}/${name}`))
+  const mayMatter = (name: string) =>
+    name.startsWith(namePrefix(hub)) || templated.includes(name) || (name !== 'default' && !policies.has(name))
+  const holders = all.filter(
+    (one) =>
+      one.policies.some(mayMatter) ||
+      widestAcl({ holders: all, policies }, one.policies, Date.now()).canSee(`${mount}/`),
+  )
+  unseen.sort()
+  if (unseen.length > 0)
+    warn(
+      observer,
+      `these could not be read or judged, and may grant more: ${unseen.join(', ')}`,
+      "an administrator's token reads them all",
+      'access-unseen',
+    )
+  return { holders, policies, unseen }
+}

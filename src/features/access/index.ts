@@ -1,0 +1,2 @@
+/** What other features use of `access`. */
+export { readLastReview } from './last-review.ts'

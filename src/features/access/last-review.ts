@@ -1,0 +1,45 @@
+/** The record of a hub's last access review in its Vault, for the reminder and for whoever watches the hub. */
+import { z } from 'zod'
+import { type Hub, ownFolder } from '../../hub/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { readSecret, type VaultClient, writeSecret } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+
+/** Times are Unix milliseconds. */
+export interface LastReview {
+  readonly at: number
+  readonly dueAt: number
+  /** Whether the logs covered the period. */
+  readonly isCovered: boolean
+  /** How many grants could go. */
+  readonly unused: number
+}
+
+const STORED = z.object({
+  version: z.literal(1),
+  last: z.object({ at: z.number(), dueAt: z.number(), isCovered: z.boolean(), unused: z.number() }),
+})
+
+const pathOf = (hub: Hub) => `${ownFolder(hub)}/access-review`
+
+/** Undefined before the first review. */
+export async function readLastReview(client: VaultClient, hub: Hub): Promise<LastReview | undefined> {
+  return (await read(client, hub)).last
+}
+
+/** A review with gaps does not put off the date on which the next is due, and a short one does not bring it forward. */
+export async function recordReview(client: VaultClient, hub: Hub, review: LastReview): Promise<void> {
+  const { last, cas } = await read(client, hub)
+  const dueAt = review.isCovered ? Math.max(review.dueAt, last?.dueAt ?? 0) : (last?.dueAt ?? review.dueAt)
+  await writeSecret(client, hub.vault.mount, pathOf(hub), sensitive({ version: 1, last: { ...review, dueAt } }), cas)
+}
+
+async function read(client: VaultClient, hub: Hub): Promise<{ last?: LastReview; cas: number }> {
+  const found = await readSecret(client, hub.vault.mount, pathOf(hub))
+  if (found.kind !== 'found') return { cas: found.kind === 'absent' ? 0 : found.version }
+  const { data } = STORED.safeParse(found.data.reveal())
+  if (data !== undefined) return { last: data.last, cas: found.version }
+  throw new CommandError('access-record-format', `${hub.vault.mount}/${pathOf(hub)} is no record of version 1`, {
+    hint: 'use the newer Plenum that wrote it, or delete the record',
+  })
+}

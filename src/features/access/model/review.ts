@@ -1,0 +1,94 @@
+/** One pass over the logs: which grants were used, who read what, and every reason to doubt that the logs are whole. */
+import {
+  type AuditLog,
+  type AuditRecord,
+  findLogs,
+  isOfNamespace,
+  lossesOf,
+  readAuditLogs,
+} from '../../../core/audit-log/index.ts'
+import { Coverage, type ReviewPeriod } from './coverage.ts'
+import type { Granted } from './holders.ts'
+import { Usage } from './usage.ts'
+
+export interface EntryReads {
+  readonly who: string
+  readonly path: string
+  reads: number
+  denied: number
+  /** Unix milliseconds. */
+  first: number
+  last: number
+}
+
+interface Survey extends ReviewPeriod {
+  readonly logs: readonly AuditLog[]
+  readonly nodes: number
+  /** Reads below this path of this namespace are counted. */
+  readonly below: string
+  readonly namespace: string | undefined
+  /** The accessors of the Vault's mounts, which tell its logs from those of another environment. */
+  readonly accessors: ReadonlySet<string>
+  readonly signal: AbortSignal
+  readonly progress: (bytes: number) => void
+}
+
+export interface Surveyed {
+  readonly requests: number
+  /** Why the logs do not cover the period. Empty if they do. */
+  readonly gaps: readonly string[]
+  readonly reads: readonly EntryReads[]
+  /** Reads that found no room in `reads`. They count for the verdicts all the same. */
+  readonly readsLeftOut: number
+}
+
+const MAX_ROWS = 50_000
+
+export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surveyed & { readonly usage: Usage }> {
+  const { logs, nodes, since, below, namespace, accessors, signal, progress } = survey
+  const usage = new Usage(granted, survey.until)
+  const reads = new Map<string, EntryReads>()
+  const gaps = logs.length < nodes ? [`there are logs of ${logs.length} of the ${nodes} nodes`] : []
+  let requests = 0
+  let readsLeftOut = 0
+
+  function countRead({ who: { kind, name }, path, time, outcome, isProbe }: AuditRecord): void {
+    const who = name === '' ? 'unknown' : `${kind} ${name}${isProbe ? ' (marked as monitor)' : ''}`
+    const key = `${who}\n${path}`
+    const known = reads.get(key)
+    const row = known ?? { who, path, reads: 0, denied: 0, first: time, last: time }
+    if (known === undefined && reads.size === MAX_ROWS) readsLeftOut += 1
+    else if (known === undefined) reads.set(key, row)
+    row[outcome === 'ok' ? 'reads' : 'denied'] += 1
+    row.first = Math.min(row.first, time)
+    row.last = Math.max(row.last, time)
+  }
+
+  for (const found of logs) {
+    // It may have been rotated while the logs before it were read.
+    const [log = found] = findLogs(found.name)
+    const coverage = new Coverage()
+    const faults = new Set<string>()
+    const mounts = new Set<'own' | 'other'>()
+    const visit = (record: AuditRecord) => {
+      const { time, operation, path, outcome, mountAccessor } = record
+      coverage.add(time)
+      if (time < since) return
+      requests += 1
+      usage.add(record)
+      if (mountAccessor) mounts.add(accessors.has(mountAccessor) ? 'own' : 'other')
+      if (operation === 'delete' && outcome === 'ok' && path.startsWith('sys/audit/'))
+        faults.add('shows that an audit device was turned off')
+      const isRead = operation === 'read' && (outcome === 'ok' || outcome === 'denied')
+      if (isRead && path.startsWith(below) && isOfNamespace(record, namespace)) countRead(record)
+    }
+    const { damaged } = await readAuditLogs([log], visit, { signal, progress })
+    if (mounts.has('other') && !mounts.has('own')) faults.add('names no mount of this Vault')
+    gaps.push(
+      ...[...coverage.gaps(survey), ...faults].map((text) => `${log.name} ${text}`),
+      ...lossesOf([log], damaged),
+    )
+  }
+  const sorted = [...reads.keys()].sort().flatMap((key) => reads.get(key) ?? [])
+  return { usage, requests, gaps, reads: sorted, readsLeftOut }
+}

@@ -1,0 +1,135 @@
+/**
+ * Finds the grants that the requests of a log need. Each rule is compiled as a policy of its own that allows everything,
+ * so the server's decision names the rules that decide a path.
+ *
+ * Invariant: in doubt a grant counts as used. A request is judged with the policies that its token had, and again with
+ * those that its holder has today.
+ */
+import type { AuditCaller, AuditRecord } from '../../../core/audit-log/index.ts'
+import type { Acl } from '../../../server/policy/acl.ts'
+import type { Capability, PathRule } from '../../../server/policy/policy.ts'
+import { type Granted, type PolicyHolder, withoutConditions } from './holders.ts'
+import { aclOf, grantedBy } from '../../../core/access/rights.ts'
+
+interface Caller {
+  readonly acls: readonly Acl[]
+  /** The last uses of every holder that the caller may be. */
+  readonly uses: readonly Map<string, number>[]
+}
+
+const FINDS: ReadonlySet<Capability> = new Set(['read', 'list'])
+const KEPT_CALLERS = 500
+const WRITES = new Set(['create', 'update', 'patch'])
+
+/** Whether a write creates or updates depends on what is there, so the two are one grant. */
+const useOf = (operation: string): string => (operation === 'create' ? 'update' : operation)
+
+/** The key of a token's metadata that names a holder. A log does not name the others. */
+const NAMED_BY: Readonly<Record<string, string>> = { AppRole: 'role_name', person: 'username' }
+
+export class Usage {
+  readonly #granted: Granted
+  readonly #rules: readonly { policy: string; rule: PathRule; gives: ReadonlySet<string>; helps: boolean }[]
+  readonly #ofRule = new Map<PathRule, Map<string, number>>()
+  readonly #ofHolder: ReadonlyMap<PolicyHolder, Map<string, number>>
+  readonly #callers = new Map<string, Caller>()
+  readonly #written: Map<string, boolean>
+  readonly #now: number
+
+  constructor(granted: Granted, now: number) {
+    const { holders, policies } = granted
+    this.#granted = granted
+    this.#now = now
+    this.#rules = [...policies.values()].flatMap(({ name, rules }) =>
+      rules
+        .filter(({ capabilities }) => !capabilities.has('deny'))
+        .map((rule) => ({
+          policy: name,
+          rule,
+          gives: new Set([...rule.capabilities].map(useOf)),
+          // A request that another policy allows on the same path may depend on these.
+          helps: rule.capabilities.has('sudo') || rule.parameters.allowed.size + rule.minWrappingTtl > 0,
+        })),
+    )
+    for (const { rule } of this.#rules) this.#ofRule.set(rule, new Map())
+    this.#ofHolder = new Map(holders.map((holder) => [holder, new Map()]))
+    const paths = [...holders.flatMap(holderPaths), ...[...policies.keys()].flatMap(policyPaths)]
+    this.#written = new Map(paths.map((path) => [path, false]))
+  }
+
+  add({ who, operation, path, time, outcome, isLogin, isProbe }: AuditRecord): void {
+    if (outcome === 'denied' || isLogin || (isProbe && operation === 'read')) return
+    if (WRITES.has(operation)) {
+      const written = writtenPath(path)
+      if (this.#written.has(written)) this.#written.set(written, true)
+    }
+    const { acls, uses } = this.#caller(who)
+    const use = useOf(operation)
+    for (const acl of acls) {
+      for (const index of grantedBy(acl, use === 'list' || use === 'scan' ? 'list' : 'read', path)) {
+        const found = this.#rules[Number(index)]
+        if (found === undefined || !(found.helps || found.gives.has(use))) continue
+        advance(this.#ofRule.get(found.rule), use, time)
+        for (const last of uses) advance(last, found.policy, time)
+      }
+    }
+  }
+
+  lastOfHolder(holder: PolicyHolder, policy: string): number | undefined {
+    return this.#ofHolder.get(holder)?.get(policy)
+  }
+
+  /** A log does not say whether a request needed sudo, so every use of its rule counts. */
+  lastOfRule(rule: PathRule, capability: Capability): number | undefined {
+    const uses = this.#ofRule.get(rule)
+    return capability === 'sudo' && uses?.size ? Math.max(...uses.values()) : uses?.get(useOf(capability))
+  }
+
+  /** Whether the grant may be younger than the period. */
+  wasWritten(policy: string, holder?: PolicyHolder): boolean {
+    return [...policyPaths(policy), ...(holder ? holderPaths(holder) : [])].some((path) => this.#written.get(path))
+  }
+
+  #caller(who: AuditCaller): Caller {
+    const key = `${who.kind}\n${who.name}\n${nameIn(who, 'role_name')}\n${who.policies.join('\n')}`
+    const known = this.#callers.get(key)
+    if (known !== undefined) return known
+    const { holders } = this.#granted
+    const named = holders.filter(({ kind, name }) => nameIn(who, NAMED_BY[kind]) === name.toLowerCase())
+    const unnamed = holders.filter(({ kind }) => NAMED_BY[kind] === undefined)
+    const isOtherLogin = named.length === 0 && who.kind !== 'token' && nameIn(who, 'role_name') === ''
+    const today = (isOtherLogin ? unnamed : named).flatMap(({ policies }) => [policies, [...policies, ...who.policies]])
+    const sets = new Map([who.policies, ...today].map((names) => [[...new Set(names)].sort().join('\n'), names]))
+    const caller = {
+      acls: [...sets.values()].map((names) => this.#compile(names)),
+      // A token that no login made may be the child of anybody's.
+      uses: (who.kind === 'token' ? holders : [...named, ...unnamed]).flatMap((one) => this.#ofHolder.get(one) ?? []),
+    }
+    if (this.#callers.size === KEPT_CALLERS) this.#callers.clear()
+    this.#callers.set(key, caller)
+    return caller
+  }
+
+  #compile(names: readonly string[]): Acl {
+    const single = this.#rules.flatMap(({ policy, rule }, index) =>
+      names.includes(policy)
+        ? { name: String(index), rules: [{ ...withoutConditions(rule), capabilities: FINDS }], warnings: [] }
+        : [],
+    )
+    return aclOf(single, this.#now)
+  }
+}
+
+function nameIn({ metadata }: AuditCaller, key: string | undefined): string {
+  const name = key === undefined ? undefined : metadata[key]
+  return typeof name === 'string' ? name.toLowerCase() : ''
+}
+
+function advance(times: Map<string, number> | undefined, key: string, time: number): void {
+  if (time > (times?.get(key) ?? 0)) times?.set(key, time)
+}
+
+const policyPaths = (name: string) => [`sys/policies/acl/${name}`, `sys/policy/${name}`]
+const holderPaths = ({ path }: PolicyHolder) => [path, `${path}/policies`].map(writtenPath)
+/** Groups are also written by id, or with their name hashed in the body. So a write to one counts for all. */
+const writtenPath = (path: string) => path.toLowerCase().replace(/^(identity\/group)\/.*/, '$1')

@@ -1,0 +1,109 @@
+/** Compares what Vault grants with what its audit logs show, writes the report, and records that this was done. */
+import { statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { instant } from './model/coverage.ts'
+import { type AccessReview, reportFiles } from './model/report.ts'
+import { surveyLogs } from './model/review.ts'
+import { judgeGrants } from './model/verdicts.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { type Hub, namePrefix, personPolicyPrefix } from '../../hub/index.ts'
+import { readMountAccessors } from '../../vault/sys.ts'
+import { findAuditLogs } from '../../core/audit-log/find.ts'
+import { type EntryOptions, inSession } from '../../core/entries/find.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { beginStep, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
+import { readGranted } from './granted.ts'
+import { type LastReview, readLastReview, recordReview } from './last-review.ts'
+
+export interface ReviewOptions extends EntryOptions {
+  /** Unix milliseconds. Default: 90 days ago. */
+  readonly since?: number | undefined
+  /** For how many milliseconds a node may be silent without that being a gap in its log. */
+  readonly maxSilence?: number | undefined
+  readonly auditLog?: readonly string[] | undefined
+  /** Each report gets a new folder in this one. Default: `reviews` in `.plenum`. */
+  readonly out?: string | undefined
+}
+
+const QUARTER = 90 * 86_400_000
+const MEBIBYTE = 2 ** 20
+
+/** It takes no grant away. @throws {CommandError | VaultError} */
+export async function reviewAccess(
+  open: OpenHub,
+  options: ReviewOptions,
+): Promise<AccessReview & { readonly folder: string }> {
+  const { hub, environment } = open
+  const until = Date.now()
+  const { since = until - QUARTER, maxSilence, observer, signal } = options
+  if (since >= until)
+    throw new CommandError('call-wrong', '--since lies in the future', { hint: 'give 90d, or a past date', status: 2 })
+  const { logs, nodes } = findAuditLogs(open, options.auditLog)
+  if (logs.length === 0)
+    throw new CommandError('access-no-log', `this machine has no audit log of environment ${environment}`, {
+      hint: 'give --audit-log the audit file of each node, or its folder',
+    })
+  const { granted, ...vault } = await inSession(open, options, 'look', async (session) => ({
+    granted: await readGranted(session),
+    accessors: await readMountAccessors(session.client, signal),
+    namespace: session.endpoint.namespace,
+  }))
+
+  const step = beginStep(observer, 'read the logs (MiB)')
+  const total = logs.flatMap(({ files }) => files).reduce((sum, file) => sum + statSync(file).size, 0)
+  let done = 0
+  const progress = (bytes: number) => {
+    done = Math.min(total, done + bytes)
+    step.update(Math.ceil(done / MEBIBYTE), Math.ceil(total / MEBIBYTE))
+  }
+  const period = { since, until, maxSilence }
+  const survey = { ...period, ...vault, logs, nodes, below: `${hub.vault.mount}/data/`, signal, progress }
+  const { usage, ...surveyed } = await surveyLogs(granted, survey).finally(() => step.end())
+  const isCovered = surveyed.gaps.length === 0
+  const grants = judgeGrants(granted, usage, {
+    isCovered,
+    now: until,
+    isManaged: (policy) => policy.startsWith(namePrefix(hub)),
+    whyNeeded: (policy) => whyNeeded(hub, policy),
+  })
+  const review = {
+    hub: hub.name,
+    environment,
+    ...period,
+    logs: logs.map(({ name }) => name),
+    unseen: granted.unseen,
+    grants,
+    ...surveyed,
+  }
+
+  if (options.out === undefined) prepareRunFolder(open.run)
+  const name = `${hub.name}-${environment}-${new Date(until).toISOString().replaceAll(/[-:]/g, '')}`
+  const folder = resolve(options.out ?? join(open.run.path, 'reviews'), name)
+  makePrivateFolder(folder)
+  for (const [file, text] of Object.entries(reportFiles(review))) writePrivateFile(join(folder, file), text)
+
+  const unused = grants.filter(({ verdict }) => verdict === 'unused').length
+  // A review of one week puts the next off by a week, so that no time goes unreviewed.
+  const last = { at: until, dueAt: until + Math.min(QUARTER, until - since), isCovered, unused }
+  const recorded = await inSession(open, options, 'change', ({ client }) =>
+    unlessDenied(() => recordReview(client, hub, last)),
+  )
+  if (recorded === 'hidden')
+    warn(observer, 'this token may not record the review in Vault', "the operator's may", 'vault-denied')
+  return { ...review, folder }
+}
+
+/** Returns the last review. @throws {CommandError} if there is none, or if the next is overdue. */
+export async function requireRecentReview(open: OpenHub, options: EntryOptions): Promise<LastReview> {
+  const last = await inSession(open, options, 'look', ({ client, hub }) => readLastReview(client, hub))
+  if (last !== undefined && last.dueAt >= Date.now()) return last
+  const text = last ? `an access review was due at ${instant(last.dueAt)}` : 'access has never been reviewed'
+  throw new CommandError('access-review-due', text, { hint: 'run `plenum access review`' })
+}
+
+function whyNeeded(hub: Hub, policy: string): string | undefined {
+  return policy.startsWith(personPolicyPrefix(hub)) ? 'it lets the person change their password' : undefined
+}

@@ -1,0 +1,60 @@
+/** Who can reach an entry, and what a role, person or group can reach, by the policies that Vault has now. */
+import { instant } from './model/coverage.ts'
+import { reach, widestAcl } from './model/holders.ts'
+import type { EntryRight } from '../../core/access/rights.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { namePrefix } from '../../hub/index.ts'
+import { type EntryOptions, inSession, parseName } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { readGranted } from './granted.ts'
+import { readLastReview } from './last-review.ts'
+
+export interface AccessShown {
+  readonly holders: readonly {
+    readonly kind: string
+    readonly name: string
+    readonly policies: readonly string[]
+    readonly entries: readonly { kind: string; id: string; right: EntryRight; policies: readonly string[] }[]
+  }[]
+  /** Paths in Vault that could not be read or judged. */
+  readonly unseen: readonly string[]
+}
+
+/** A name that both an entry and a holder have gives both answers. @throws {CommandError | VaultError} */
+export function showAccess(open: OpenHub, name: string | undefined, options: EntryOptions): Promise<AccessShown> {
+  return inSession(open, options, 'look', async (session) => {
+    const { hub, client, mount, observer } = session
+    const granted = await readGranted(session)
+    const all = await readInventory(session)
+    const wanted = parseName(name ?? '')
+    const entries = all.filter(({ kind, id }) => id === wanted.id && kind === (wanted.kind ?? kind))
+    const spellings = [`${name}`, `${namePrefix(hub)}${name}`].map((one) => one.toLowerCase())
+    const named = granted.holders.filter((one) => name === undefined || spellings.includes(one.name.toLowerCase()))
+    if (name !== undefined && entries.length + named.length === 0)
+      throw new CommandError('access-name-unknown', 'the hub has no entry, role, person or group of this name', {
+        hint: '`plenum access` lists who has access, and `plenum list` the entries',
+      })
+    const holders = granted.holders.flatMap((holder) => {
+      const isNamed = named.includes(holder)
+      const acl = widestAcl(granted, holder.policies, Date.now())
+      const reached = (isNamed ? all : entries).flatMap(({ kind, id, path, copies = [] }) => {
+        const found = reach(acl, mount, [path, ...copies])
+        return found ? { kind, id, ...found } : []
+      })
+      if (!isNamed && reached.length === 0) return []
+      return { kind: holder.kind, name: holder.name, policies: holder.policies, entries: reached }
+    })
+    const last = await unlessDenied(() => readLastReview(client, hub))
+    if (typeof last === 'object' && last.dueAt < Date.now())
+      warn(
+        observer,
+        `an access review was due at ${instant(last.dueAt)}`,
+        'run `plenum access review`',
+        'access-review-due',
+      )
+    return { holders, unseen: granted.unseen }
+  })
+}

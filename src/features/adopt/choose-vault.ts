@@ -1,0 +1,136 @@
+/** Chooses the Vault that an adopted Airflow reads: the hub's own, the embedded server, or a new compose service. */
+import { createHash } from 'node:crypto'
+import { chmodSync, existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { shellQuote } from '../../airflow/index.ts'
+import { environmentYaml } from '../../core/cluster/deployment.ts'
+import { setValue, writtenAt } from '../../hub/index.ts'
+import type { Json } from '../../base/sensitive/index.ts'
+import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
+import { planComposeService, writeClusterFiles } from '../cluster/index.ts'
+import { readText } from '../../core/cluster/folder.ts'
+import { isInside } from '../doctor/index.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { addressAt, portFor } from '../../core/runtime/ports.ts'
+import { writePrivateFile } from '../../base/system/private-files.ts'
+import type { Project } from './project.ts'
+import { WHEN_UNSET } from './safe-edits.ts'
+
+export interface WayOptions {
+  /** Default: `service` where the compose file has a dev server. */
+  readonly vault?: 'service' | 'embedded' | undefined
+  /** `HOST:PORT` of that Vault on this machine. */
+  readonly listen?: string | undefined
+}
+
+export interface Way {
+  /** The hub in the environment that Airflow reads. */
+  readonly hub: OpenHub
+  readonly endpoint: AirflowEndpoint
+  /** `path` is the folder of its keys. */
+  readonly service?: { readonly path: string; readonly services: Record<string, Json>; readonly volumes: string[] }
+  /** Adds what plenum.yaml needs to its text. */
+  declare(text: string): string
+  /** Writes what is not in the draft: the keys of the service. */
+  write(): void
+  /** The commands that start and fill the Vault. */
+  readonly next: readonly string[]
+}
+
+/** The environment of plenum.yaml that the service is. */
+const SERVICE = 'compose'
+const AUTHORITY = '.plenum/compose-ca.pem'
+export const KEYS = 'PLENUM_VAULT_FOLDER'
+
+/** `compose` is the start of a `docker compose` command. */
+export async function chooseWay(
+  project: Project,
+  hub: OpenHub,
+  { vault, listen, hasDevServer, compose }: WayOptions & { readonly hasDevServer: boolean; readonly compose: string },
+): Promise<Way> {
+  const { target, environment } = hub
+  const { deployment, draft, hasContainers } = project
+  const up = environment === 'dev' ? 'plenum up' : `plenum up -e ${environment}`
+  const canBeService = deployment.kind === 'compose' || vault !== 'service'
+  if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
+    throw new CommandError('call-wrong', '--vault and --listen are for a compose project without a Vault of its own', {
+      hint: 'leave them out',
+      status: 2,
+    })
+  const declare = (old: string): string => {
+    const text =
+      hasContainers && target.containers !== true ? withEnvironment(old, [environment, 'containers'], true) : old
+    return listen === undefined || (target.kind === 'embedded' && target.listen === listen)
+      ? text
+      : withEnvironment(text, [environment, 'listen'], listen)
+  }
+  const plain = { hub, declare, write: () => undefined }
+  if (target.kind === 'remote') return { ...plain, endpoint: await endpointOf(hub), next: [up] }
+  const wantsService =
+    deployment.kind === 'compose' &&
+    (deployment.files.some((file) => draft.read(file).includes(`/credentials/${SERVICE}/`)) ||
+      (target.listen === undefined && target.containers !== true && hasDevServer))
+  if (vault === undefined ? wantsService : vault === 'service') return serviceWay(project, hub, listen, compose)
+  return {
+    ...plain,
+    endpoint: { address: addressAt(await portFor(hub)), namespace: undefined, caCertFile: undefined, connection: {} },
+    next: [...(existsSync(hub.run.serverFile) ? [up.replace('up', 'down')] : []), `${up} --detach`],
+  }
+}
+
+/** The keys are stored in the user's configuration folder, because a project's folder gets mounted, and copied into images. */
+async function serviceWay(project: Project, hub: OpenHub, listen: string | undefined, compose: string): Promise<Way> {
+  const known = project.draft.variable(KEYS)
+  const name = `${hub.hub.name}-${createHash('sha256').update(project.folder).digest('hex').slice(0, 8)}`
+  const clusters = join(hub.config.path, 'clusters')
+  const dir = known !== '' && isInside(clusters, known) ? known : join(clusters, name)
+  const declared = hub.hub.environments.get(SERVICE)
+  const node = [declared?.kind === 'remote' ? declared.address : (listen ?? '127.0.0.1:8220')]
+  const planned = await planComposeService({ environment: SERVICE, dir, node }, dir)
+  const lines = environmentYaml({ ...planned.cluster, caFile: AUTHORITY }, SERVICE)
+  const services = JSON.stringify(planned.services).replace('".//', () => `"\${${KEYS}:?${WHEN_UNSET}}/`)
+  const port = new URL(planned.cluster.nodes[0]?.address ?? '').port
+  return {
+    hub: { ...hub, environment: SERVICE },
+    endpoint: {
+      address: `https://openbao:${port}`,
+      namespace: undefined,
+      caCertFile: project.at(AUTHORITY),
+      connection: {},
+    },
+    service: {
+      path: dir,
+      services: JSON.parse(services) as Record<string, Json>,
+      volumes: Object.keys(planned.volumes),
+    },
+    declare(old) {
+      const text =
+        declared === undefined ? withEnvironment(old, [SERVICE], writtenAt(lines, ['environments', SERVICE])) : old
+      return declared?.containers === true ? text : withEnvironment(text, [SERVICE, 'containers'], true)
+    },
+    write() {
+      // The folder of a service that is in use may hold edits of its owner.
+      if (!existsSync(join(dir, 'cluster.json')) || declared === undefined) writeClusterFiles(planned)
+      writePrivateFile(project.at(AUTHORITY), readText(join(dir, planned.cluster.caFile)))
+      chmodSync(project.at(AUTHORITY), 0o644)
+    },
+    next: [
+      `${compose} up -d --wait openbao`,
+      `plenum cluster login -e ${SERVICE} --password-file ${shellQuote(join(dir, 'openbao/admin.password'))}`,
+      `plenum promote --from ${hub.environment} --to ${SERVICE} --yes`,
+      `plenum up -e ${SERVICE} --yes`,
+    ],
+  }
+}
+
+/** A plenum.yaml without environments has the embedded `dev`, which has to be written out then. */
+function withEnvironment(text: string, keys: readonly string[], value: Json | undefined): string {
+  const hasSome = writtenAt(text, ['environments']) !== undefined
+  return setValue(
+    hasSome ? text : setValue(text, ['environments', 'dev'], { vault: 'embedded' }),
+    ['environments', ...keys],
+    value,
+  )
+}

@@ -1,0 +1,112 @@
+/** `plenum adopt`, and its undoing. */
+import { someOf } from '../model/step.ts'
+import { adopt, type Adoption, type AdoptOptions, type Proposal } from '../adopt.ts'
+import { undoAdoption } from '../undo.ts'
+import type { Observer } from '../../../core/runtime/observer.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { ask, showProposal } from './prompts.ts'
+import { showSummary, showVerdict } from './output.ts'
+import { counted } from '../../../base/text/plural.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { showingPlans } from '../../../terminal/plan-output.ts'
+import { confirmed } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export interface AdoptCommandOptions
+  extends GlobalOptions,
+    Omit<AdoptOptions, 'show' | 'approve' | 'mayRun' | 'mayConnect' | 'observer' | 'signal'> {
+  readonly yes?: boolean
+  readonly undo?: boolean
+  readonly all?: boolean
+}
+
+export async function adoptCommand(
+  given: string | undefined,
+  options: AdoptCommandOptions,
+  screen: Screen,
+): Promise<number> {
+  const path = given ?? options.hub ?? '.'
+  if (options.undo === true) return undo(path, options, screen)
+  const { yes = false, all = false, dryRun = false } = options
+  const may = async (question: string): Promise<boolean> => yes || (screen.interactive && (await confirmed(question)))
+  let hidden: Proposal | undefined
+  const adoption = await interruptible((signal) =>
+    adopt(path, {
+      ...options,
+      signal,
+      observer: all || dryRun ? showingPlans(screen, all) : withoutPlans(screen),
+      show(proposal) {
+        if (all || dryRun) return showProposal(proposal, screen, true)
+        hidden = proposal
+        showSummary(proposal, screen)
+      },
+      mayRun: (setting) => may(`Run the command of ${visible(setting)} to read Airflow's database?`),
+      mayConnect: (database) => may(`Read Airflow's connections and variables from ${visible(database)}?`),
+      async approve() {
+        if (hidden !== undefined && !yes && (await may('Show the diff first?'))) showProposal(hidden, screen, true)
+        return ask('Write this to Vault, and change these files?', yes, screen)
+      },
+    }),
+  )
+  screen.document(adoption)
+  const { status, adopted } = adoption
+  if (status === 'declined') {
+    screen.say('Nothing was changed.')
+    return 1
+  }
+  screen.say(`\n${results(adoption).join('\n')}`)
+  showVerdict(adoption, screen, all)
+  return status === 'planned' ? 3 : adopted ? 0 : 1
+}
+
+function withoutPlans(screen: Screen): Observer {
+  return { person: screen.person, tell: (event) => (event.kind === 'planned' ? undefined : screen.tell(event)) }
+}
+
+function results({ status, files, compared: { lookups, services }, proof }: Adoption): string[] {
+  const lines = [
+    status === 'done'
+      ? files.length === 0
+        ? 'Changed Vault, and no file.'
+        : `Changed ${counted(files.length, 'file', 'files')}; \`plenum adopt --undo\` puts them back.`
+      : status === 'planned'
+        ? 'Nothing was changed.'
+        : 'Nothing to change.',
+  ]
+  if (services.length > 0 && lookups > 0)
+    lines.push(
+      visible(
+        `Compared ${counted(lookups, 'lookup', 'lookups')} before and after, for ${someOf(services)}: no result changes.`,
+      ),
+    )
+  if (proof === undefined) return lines
+  const { dags, findings } = proof
+  lines.push(
+    dags === undefined
+      ? 'The DAGs were not loaded; --airflow PYTHON loads them before and after.'
+      : `Airflow loads ${counted(dags.loaded, 'DAG', 'DAGs')}.`,
+  )
+  if (findings.some(({ severity }) => severity !== 'note')) lines.push('`plenum doctor` has further findings.')
+  return lines
+}
+
+async function undo(path: string, { environment, dryRun, yes }: AdoptCommandOptions, screen: Screen): Promise<number> {
+  const approve = async (files: readonly string[]): Promise<boolean> => {
+    for (const file of files) screen.print(visible(file))
+    return dryRun !== true && ask('Put these files back as they were before adopt?', yes, screen)
+  }
+  const undone = await interruptible((signal) => undoAdoption(path, { environment, approve, observer: screen, signal }))
+  screen.document(undone)
+  if (!undone.isApproved) {
+    screen.say('nothing was changed')
+    return dryRun === true ? 3 : 1
+  }
+  for (const { where, text } of undone.left) screen.insist(visible(`x ${where}: ${text}`))
+  screen.say(
+    undone.left.length === 0
+      ? 'the files are back; Vault keeps its values'
+      : 'take back your edits of these places, and run it again',
+  )
+  return undone.left.length === 0 ? 0 : 1
+}

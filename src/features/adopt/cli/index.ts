@@ -1,0 +1,2 @@
+/** What other commands use of `plenum adopt`. */
+export { ask, showProposal } from './prompts.ts'

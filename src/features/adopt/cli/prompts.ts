@@ -1,0 +1,27 @@
+/** Shows the edits of `plenum adopt` and `plenum doctor --fix`, and asks for them. */
+import type { Proposal } from '../adopt.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { confirmed } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+/** With `isData` the diff goes to stdout. */
+export function showProposal({ files, remarks, findings }: Proposal, screen: Screen, isData: boolean): void {
+  const { good, bad, bold, dim } = isData ? screen.paint : screen.newsPaint
+  const painted = (line: string, index: number): string =>
+    (index < 2 ? bold : line.startsWith('+') ? good : line.startsWith('-') ? bad : dim)(line)
+  for (const { diff } of files) screen[isData ? 'print' : 'say'](`\n${diff.split('\n').map(painted).join('\n')}`)
+  if (files.length > 0) screen.say('')
+  for (const { severity, where, text, hint, code } of findings)
+    screen[severity === 'error' ? 'fail' : 'warn'](visible(`${where}: ${text}`), hint, code)
+  for (const line of new Set(remarks.map(({ where, text }) => `! ${where}: ${text}`))) screen.say(visible(line))
+}
+
+export async function ask(question: string, yes: boolean | undefined, screen: Screen): Promise<boolean> {
+  if (yes === true) return true
+  if (screen.interactive) return confirmed(question)
+  throw new CommandError('apply-unconfirmed', 'changing these files needs a yes, and there is nobody to ask', {
+    hint: 'add --yes',
+    status: 2,
+  })
+}

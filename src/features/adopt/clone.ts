@@ -1,0 +1,132 @@
+/**
+ * Fills the embedded Vault of a clone. Its plenum.yaml declares entries, but the files that had their values were edited
+ * when the project was adopted. So the sources are read as git has them from before that commit, with this clone's `.env`.
+ *
+ * Invariant: only an entry that has never had a value in this Vault, and a key that `.env` lacks, gets an old value.
+ */
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { formatOf, settingsInText } from './model/settings.ts'
+import { someOf } from './model/step.ts'
+import type { AirflowProcess } from '../../sources/clean-up/index.ts'
+import { decodeText, type ImportedEntry, type Origin, type TextFile } from '../../sources/read/index.ts'
+import { installed } from '../doctor/index.ts'
+import { mayBeTracked } from '../../core/entries/env-files.ts'
+import { isInShell } from '../import/index.ts'
+import { HUB_FILE } from '../../core/runtime/open-hub.ts'
+import { chooseEntries } from './entries.ts'
+import type { Project } from './project.ts'
+import { newKey, WHEN_UNSET } from './safe-edits.ts'
+import type { Survey } from './survey.ts'
+
+export interface Recovered {
+  readonly entries: readonly ImportedEntry[]
+  /** The variables of `.env` that they were made of, and that nothing else reads. */
+  readonly moved: readonly string[]
+}
+
+export const NOTHING_RECOVERED: Recovered = { entries: [], moved: [] }
+
+export async function recoverInClone(
+  survey: Survey,
+  project: Project,
+  processes: readonly AirflowProcess[],
+): Promise<Recovered> {
+  const { hub, early, sources, deleted } = survey
+  if (hub.current === undefined || early.target.kind !== 'embedded') return NOTHING_RECOVERED
+  const old = filesBeforeAdoption(project)
+  restoreKeys(project, old, survey.stores.vault.size === 0)
+  const valueless = survey.valueless.filter(({ kind, id }) => !deleted.has(`${kind}:${id}`))
+  if (valueless.length === 0 || old.size === 0) return NOTHING_RECOVERED
+  const readings = sources
+    .reread(old)
+    .map((one) => ({ ...one, found: one.found.filter(({ fromShell = [] }) => fromShell.every(isInShell)) }))
+  const code = survey.code.map(({ path, text }) => {
+    const file = old.get(project.at(path))
+    return { path, text: file === undefined ? text : decodeText(file).text }
+  })
+  const input = {
+    readings,
+    code,
+    processes,
+    containers: project.containers(old),
+    moves: true,
+    editsCode: true,
+    without: [],
+  }
+  const { selection, moved } = await chooseEntries(survey, input)
+  const wanted = selection.entries.filter(({ kind, id }) => valueless.some((one) => one.kind === kind && one.id === id))
+  const isOld = ({ place }: Origin): boolean => 'file' in place && old.has(place.file)
+  const ids = wanted.flatMap(({ kind, id, origins }) => (kind !== 'secret' && origins.every(isOld) ? id : []))
+  if (ids.length > 0)
+    project.draft.remarks.push({
+      where: someOf(ids),
+      text: 'taken from the commit before the adoption. If a colleague has replaced a value since, ask for the new one',
+    })
+  const entries = wanted.map((entry) => ({ ...entry, origins: entry.origins.filter((origin) => !isOld(origin)) }))
+  const used = entries.flatMap(({ origins }) =>
+    origins.flatMap(({ place }) => (place.kind === 'lines' ? place.name : [])),
+  )
+  return { entries, moved: moved.filter((name) => used.includes(name)) }
+}
+
+/** Earlier versions wrote no message. */
+const REQUIRED = new RegExp(String.raw`^\$\{(\w+):\?(?:${WHEN_UNSET})?\}$`)
+const KEY = /^AIRFLOW__\w+_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
+
+/** A key that the adoption moved to `.env` is the one that this clone's database was encrypted with. Else it gets a new one. */
+function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFresh: boolean): void {
+  const { draft, settings } = project
+  if (mayBeTracked(project.at(draft.dotenv))) return
+  for (const path of settings.filter((one) => ['compose', 'cfg'].includes(formatOf(one) ?? ''))) {
+    draft.attempt(path, () => {
+      const file = old.get(project.at(path))
+      const before = new Map(file === undefined ? [] : settingsInText(path, decodeText(file).text))
+      const now = new Map(settingsInText(path, draft.read(path)))
+      for (const name of [...new Set([...before.keys(), ...now.keys()])].filter((one) => KEY.test(one))) {
+        const required = REQUIRED.exec(now.get(name) ?? '')?.[1]
+        const key = (before.get(name) ?? '').replace(/^\$\{\w+:?-(.*)\}$/, '$1')
+        const variable = required ?? (isFresh && key !== '' && !now.has(name) ? name : undefined)
+        if (variable === undefined || draft.variable(variable) !== '' || isInShell(variable)) continue
+        // The project has always required it.
+        if (key.includes('$') || (old.size > 0 && file === undefined)) continue
+        draft.setVariable(variable, key === '' ? newKey() : key)
+        const text =
+          key === ''
+            ? 'is a new key, which decrypts no earlier rows'
+            : 'is the key that git has from before the adoption'
+        draft.remarks.push({ where: draft.dotenv, text: `${variable} ${text}` })
+      }
+    })
+  }
+}
+
+/** By absolute path, the earlier form of the files that changed in the commit that added plenum.yaml. */
+function filesBeforeAdoption({ folder }: Project): Map<string, TextFile> {
+  const program = installed('git', folder)
+  const git = (...words: string[]): Buffer | undefined => {
+    if (program === undefined) return undefined
+    // The repository's own configuration may name a program to run, or a remote to fetch missing objects from.
+    const { status, stdout } = spawnSync(
+      program,
+      ['-c', 'core.fsmonitor=false', '-c', 'log.showSignature=false', ...words],
+      {
+        cwd: folder,
+        env: { ...process.env, GIT_ALLOW_PROTOCOL: '' },
+        maxBuffer: 2 ** 26,
+        timeout: 30_000,
+      },
+    )
+    return status === 0 ? stdout : undefined
+  }
+  const commit = git('log', '-1', '--diff-filter=A', '--format=%H', '--', HUB_FILE)?.toString().trim() ?? ''
+  const changed =
+    commit && git('diff-tree', '-r', '-z', '--relative', '--name-only', '--diff-filter=M', `${commit}^`, commit)
+  return new Map(
+    (changed?.toString().split('\0') ?? []).flatMap((name) => {
+      const path = `${folder}/${name}`
+      const bytes = name !== '' && existsSync(path) ? git('cat-file', 'blob', `${commit}^:./${name}`) : undefined
+      return bytes === undefined ? [] : [[path, { path, shown: name, bytes }] as const]
+    }),
+  )
+}

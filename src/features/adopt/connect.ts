@@ -1,0 +1,287 @@
+/** Drafts everything that Airflow needs to read the hub's Vault: its settings, its credentials and the provider. */
+import { existsSync } from 'node:fs'
+import { posix, relative } from 'node:path'
+import { acceptedServers } from './model/accepted.ts'
+import { hideFromCompose } from './model/astro.ts'
+import { type ComposeWiring, hasAddress } from './model/compose.ts'
+import { composeWords } from './model/deployment.ts'
+import { pinOf, PROVIDER, provideImage, requireProvider } from './model/provider.ts'
+import { formatOf } from './model/settings.ts'
+import { NotWirable } from './model/step.ts'
+import { CHART_SECRET, importVaultCommand, KWARGS, requireNoOtherStore, wire, type Wiring } from './model/wiring.ts'
+import { type AirflowSettings, shellQuote } from '../../airflow/index.ts'
+import { environmentName } from '../../airflow/render.ts'
+import { readsKwargsCommand } from '../../airflow/settings.ts'
+import { readingCode, withoutComments } from '../../sources/clean-up/index.ts'
+import { isDevServer, isInside } from '../doctor/index.ts'
+import { accessOf, centralReader, type HubRole, NotEditable, roleOf, shortRoleName } from '../../hub/index.ts'
+import { COMPOSE_NAMES } from '../../sources/read/compose/chosen-files.ts'
+import { decodeText } from '../../sources/read/index.ts'
+import {
+  airflowCredentialFiles,
+  airflowSettings,
+  composeService,
+  mountedSettings,
+} from '../../core/credentials/airflow-files.ts'
+import { MOUNTED } from '../../core/runtime/container-folder.ts'
+import { HOST_OF_CONTAINERS } from '../../core/runtime/container-listener.ts'
+import { mayBeTracked } from '../../core/entries/env-files.ts'
+import { isLoopback } from '../../core/runtime/endpoint.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { processesOf } from './processes.ts'
+import type { Project } from './project.ts'
+import type { Survey, SurveyOptions } from './survey.ts'
+import { chooseWay, KEYS, type Way, type WayOptions } from './choose-vault.ts'
+
+export type ConnectOptions = WayOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion'>
+
+export interface Connection extends Pick<Way, 'declare' | 'write'> {
+  /** The commands that start it all. `changed` are the ids that this run writes to the embedded store. */
+  next(changed: readonly string[]): string[]
+  /** The environment of plenum.yaml that Airflow reads. */
+  readonly environment: string
+  /** Whether that is a compose service which this machine has set up before. */
+  readonly isInUse: boolean
+}
+
+/** The error says why Airflow cannot be connected. The draft is unchanged then. */
+export async function connect(
+  project: Project,
+  survey: Survey,
+  options: ConnectOptions,
+): Promise<Connection | NotEditable> {
+  const { draft, deployment } = project
+  const devServers = project
+    .containers()
+    .filter(({ image, command, environment }) => isDevServer({ image, command, names: [...environment.keys()] }))
+    .map(({ name }) => name)
+  const compose = composeWords(deployment).map(shellQuote).join(' ')
+  const way = await chooseWay(project, survey.early, { ...options, compose, hasDevServer: devServers.length > 0 })
+  const { service, endpoint, hub } = way
+  const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
+  const address = endpoint.airflowAddress ?? endpoint.address
+  const wasWired = processesOf(project, survey.stores).every(({ readsHub }) => readsHub)
+  const refusal = draft.refusalOf('wiring', () => {
+    requireWirable(project, survey, options, role)
+    const wiring: Wiring = {
+      ...readerOf(project, way, role),
+      deployment,
+      files: project.settings,
+      airflow: project.airflow().map(({ name }) => name),
+      devServers,
+      importVault: importVaultCommand(survey.facts.backends[0]?.kwargs),
+      services: service?.services ?? {},
+      volumes: service?.volumes ?? [],
+      stays: (server) => isUsed(project, survey, server),
+    }
+    requireNoOtherStore(draft, wiring, address)
+    if (deployment.kind === 'astro') {
+      const base = COMPOSE_NAMES.find((name) => existsSync(project.at(posix.join(deployment.home, name))))
+      if (base !== undefined) hideFromCompose(draft, deployment.files[0] ?? '', base, wiring.airflow)
+    }
+    wire(draft, wiring)
+    if (service !== undefined) draft.setVariable(KEYS, service.path)
+    if (service !== undefined && draft.isChanged(draft.dotenv) && mayBeTracked(project.at(draft.dotenv)))
+      draft.remarks.push({
+        where: draft.dotenv,
+        text: `git tracks it: do not commit ${KEYS}, which is a path of this machine`,
+      })
+    if (options.provider === undefined && !wasWired) provide(project, survey, compose)
+    checkMounts(project, hub.run.path, service?.path ?? hub.config.path)
+    const unwired = processesOf(project, survey.stores).find(({ readsHub }) => !readsHub)
+    if (project.hasContainers && role.login === undefined && unwired !== undefined)
+      throw new NotEditable(`${unwired.name} gets ${KWARGS} from a file that Plenum does not edit: remove it there`)
+    if (deployment.kind === 'helm' && endpoint.caCertFile !== undefined)
+      draft.remarks.push({ where: 'the chart', text: `mount ${endpoint.caCertFile} into the pods, at the same path` })
+  })
+  if (refusal !== undefined) return refusal
+  const { kwargs } = airflowCredentialFiles(hub, role)
+  const start = {
+    compose: [`${compose} up -d --build`],
+    astro: ['astro dev start  # or restart, if it runs'],
+    helm: [
+      ...(role.login === undefined
+        ? [`kubectl create secret generic ${CHART_SECRET} --from-file ${shellQuote(kwargs)}`]
+        : []),
+      '# upgrade the release',
+    ],
+    cfg: [`pip install ${shellQuote(PROVIDER + pinOf(knownProvider(survey)))}`, '# restart Airflow'],
+    elsewhere: [],
+  }[deployment.kind]
+  const cd = deployment.home === '.' ? [] : [`cd ${shellQuote(deployment.home)}`]
+  const isInUse = service !== undefined && existsSync(kwargs)
+  // A service that is in use has newer values than the embedded store, so it only gets what has changed.
+  const fill = (line: string, changed: readonly string[]): string[] => {
+    if (!isInUse || !line.startsWith('plenum promote')) return [line]
+    return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
+  }
+  const next = (changed: readonly string[]): string[] => [
+    ...cd,
+    ...way.next.flatMap((line) => fill(line, changed)),
+    ...start,
+  ]
+  return { ...way, isInUse, environment: hub.environment, next }
+}
+
+function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {
+  const { deployment, draft } = project
+  const { hub, target } = survey.early
+  if (deployment.kind === 'elsewhere')
+    throw new NotEditable('no compose file, Astro project, chart values or airflow.cfg here start it')
+  if (hub.teams !== undefined) throw new NotEditable('each team needs settings of its own')
+  if (target.agent?.ports[shortRoleName(role)] !== undefined)
+    throw new NotEditable('it is to read through `plenum agent`, which you have to start beside it')
+  if (deployment.kind === 'helm' && target.kind === 'embedded')
+    throw new NotWirable('pods do not reach the embedded server. Add your Vault to the environments of plenum.yaml', [
+      'plenum adopt --allow-dirty -e ENVIRONMENT',
+    ])
+  const images = project
+    .airflow()
+    .flatMap(({ image = '', dockerfile }) => [image, dockerfile ? decodeText(dockerfile).text : ''])
+  if (images.some((text) => /^[^#]*airflow(?:\[.*\])?(?::|==|_VERSION=)1\.\d/im.test(text)))
+    throw new NotWirable('Airflow 1 cannot read what Plenum stores. Upgrade it first', ['plenum adopt --allow-dirty'])
+  const started = project.airflow().map(({ command }, index) => command + images[2 * index + 1])
+  const scripts = readingCode(survey.code).filter(({ path }) =>
+    started.some((text) => text.includes(posix.basename(path))),
+  )
+  const exporter = [...scripts, ...project.airflow().map(({ name, command }) => ({ path: name, text: command }))].find(
+    ({ text }) => /\bexport +["']?AIRFLOW__SECRETS__BACKEND\w*=/.test(text),
+  )
+  if (exporter !== undefined)
+    throw new NotWirable(`${exporter.path} sets a secrets backend. Import its secrets, and remove that line`, [
+      'plenum adopt --allow-dirty',
+    ])
+  const isKnown = options.airflowVersion !== undefined || survey.examination.airflow !== undefined
+  if (deployment.kind === 'astro' && !isKnown)
+    throw new NotWirable(
+      'the Dockerfile does not show the version of Airflow, on which the names of the services depend',
+      ['plenum adopt --allow-dirty --airflow-version VERSION'],
+    )
+  if (deployment.kind !== 'cfg') return
+  // Airflow writes all its options into a new airflow.cfg, and 2.7 added test_connection.
+  const text = draft.read(deployment.files[0] ?? '')
+  const looksOld = !isKnown && text.includes('killed_task_cleanup_time') && !text.includes('test_connection')
+  const guess = looksOld ? 'its airflow.cfg looks older than 2.7 (if it is not, give --airflow-version), and ' : ''
+  if (looksOld || !readsKwargsCommand(hub.airflow.version))
+    throw new NotWirable(
+      `${guess}before version 2.6.2 it cannot read its credentials from a file, so it needs them in its environment`,
+      [
+        `pip install ${PROVIDER}`,
+        'plenum up --detach',
+        `set -a; . .plenum/airflow.env; ${KWARGS}="$(cat ${shellQuote(project.pathOf(airflowCredentialFiles(survey.early, role).kwargs))})"; set +a`,
+        'plenum adopt --allow-dirty --wired',
+      ],
+    )
+}
+
+type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'>
+
+function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRole): ReaderWiring {
+  // `plenum up` prints their warnings.
+  const named = ({ settings }: AirflowSettings): Map<string, string> =>
+    new Map(settings.map((one) => [environmentName(one), one.value]))
+  const none = { mounts: [], envFile: undefined, host: undefined }
+  if (!project.hasContainers)
+    return { ...none, settings: portable(project, hub, role, named(airflowSettings(hub, role, endpoint))) }
+  const isEmbedded = hub.target.kind === 'embedded' && service === undefined
+  if (!isEmbedded && isLoopback(endpoint.airflowAddress ?? endpoint.address))
+    throw new NotEditable('containers do not reach a Vault on loopback: set airflow_address in plenum.yaml')
+  const escaped = (path: string): string => path.replaceAll('$', '$$$$')
+  // The token of a platform is in a file of this machine, which the settings name.
+  if (role.login !== undefined) {
+    const { settings, mounts } = composeService(hub, role, endpoint)
+    return {
+      ...none,
+      settings: named(settings),
+      mounts: mounts.map(escaped).map((one) => ({ source: one, target: one })),
+    }
+  }
+  const folder = relative(project.at(project.deployment.home), airflowCredentialFiles(hub, role).mounted)
+  const source = escaped(folder.startsWith('../') ? folder : `./${folder}`)
+  const settings = named(mountedSettings(hub, role, endpoint))
+  const isOld = !readsKwargsCommand(hub.hub.airflow.version) && settings.delete(`${KWARGS}_CMD`)
+  return {
+    settings,
+    mounts: [{ source, target: MOUNTED.target }],
+    envFile: isOld ? `${source}/${MOUNTED.envFile}` : undefined,
+    host: isEmbedded ? HOST_OF_CONTAINERS : undefined,
+  }
+}
+
+/** An airflow.cfg that all clones can share finds the credentials from its own place, which Airflow knows from its environment. */
+function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<string, string>): Map<string, string> {
+  const {
+    kind,
+    files: [cfg = ''],
+  } = project.deployment
+  const isShared =
+    kind === 'cfg' && mayBeTracked(project.at(cfg)) && !/^dags_folder *= *\//m.test(project.draft.read(cfg))
+  if (!isShared || !settings.has(`${KWARGS}_CMD`)) return settings
+  const file = relative(project.at(posix.dirname(cfg)), airflowCredentialFiles(hub, role).kwargs)
+  const script = `cat "$(dirname "\${AIRFLOW_CONFIG:-\${AIRFLOW_HOME:-$HOME/airflow}/airflow.cfg}")/${file}"`
+  return settings.set(`${KWARGS}_CMD`, `sh -c ${shellQuote(script)}`)
+}
+
+/** Whether something besides Airflow's secrets backend needs this dev server. */
+function isUsed(project: Project, { examination, facts, code }: Survey, server: string): boolean {
+  const { draft, deployment, settings } = project
+  if (deployment.files.some((file) => acceptedServers(examination.silenced, file).includes(server))) return true
+  const reading = readingCode(code)
+  const texts = [
+    ...settings.flatMap((path) => (formatOf(path) === 'env' ? withoutComments(path, draft.read(path)) : [])),
+    ...reading.map(({ text }) => text),
+  ]
+  return (
+    texts.some((text) => hasAddress(text, server)) ||
+    reading.some(({ path, text }) => facts.dags.files.includes(path) && /\bhvac\b|\bVaultHook\b/.test(text))
+  )
+}
+
+function knownProvider({ hub, early }: Survey): string | undefined {
+  return hub.doubts.length === 0 ? early.hub.airflow.provider : undefined
+}
+
+function provide(project: Project, survey: Survey, compose: string): void {
+  const { draft, deployment, requirements } = project
+  const version = knownProvider(survey)
+  if (deployment.kind !== 'compose') return requireProvider(draft, requirements, version)
+  const exists = (path: string): boolean => existsSync(project.at(path))
+  const check = (service: string): string =>
+    `${compose} run --rm --no-deps --entrypoint pip ${shellQuote(service)} show ${PROVIDER}`
+  const beside = ['Dockerfile', 'dockerfile'].map((name) => posix.join(deployment.home, name)).find(exists)
+  for (const { name: service, image: name, build, dockerfile, environment, args } of project.airflow()) {
+    if (environment.get('_PIP_ADDITIONAL_REQUIREMENTS')?.reveal().includes(PROVIDER) === true) continue
+    // People often build the project's Dockerfile by hand, and name the result as the image.
+    const isByHand =
+      build === undefined &&
+      !/apache\/airflow\b/.test(name ?? '') &&
+      beside !== undefined &&
+      /airflow/i.test(draft.read(beside))
+    const path = isByHand ? beside : dockerfile && project.pathOf(dockerfile.path)
+    const context = build === undefined ? deployment.home : project.pathOf(build.context)
+    const argument = (key: string): string | undefined => args.get(key)?.reveal()
+    provideImage(
+      draft,
+      { service, name, dockerfile: path, context, argument },
+      { version, requirements, exists, check },
+    )
+  }
+}
+
+function checkMounts(project: Project, runFolder: string, keys: string): void {
+  const services = project.airflow()
+  const heir = project
+    .containers()
+    .find(({ isAirflow, mounts }) => !isAirflow && mounts.some(({ target }) => target === MOUNTED.target))
+  if (heir !== undefined)
+    throw new NotEditable(`${heir.name} extends a service of Airflow, and would get its credentials`)
+  const exposing = services.flatMap(({ mounts }) => mounts).find(({ source }) => isInside(source, keys))
+  if (exposing !== undefined)
+    throw new NotEditable(`Airflow mounts ${exposing.source}, and Vault's keys would be stored in it: mount less`)
+  for (const { name, runsDags, mounts } of services)
+    if (runsDags && mounts.some(({ source }) => isInside(source, runFolder)))
+      project.draft.remarks.push({
+        where: name,
+        text: "it mounts the project's folder, and with it the credentials of all roles in .plenum: mount only the folders that it needs",
+      })
+}

@@ -1,0 +1,45 @@
+/** Tells the user where to run adopt, if the given folder has several Airflows, or only a part of one. */
+import { existsSync } from 'node:fs'
+import { dirname, join, relative, resolve } from 'node:path'
+import type { Deployment } from './model/deployment.ts'
+import type { Step } from './model/step.ts'
+import { shellQuote } from '../../airflow/index.ts'
+import { isInside } from '../doctor/index.ts'
+import { HUB_FILE, shown } from '../../core/runtime/open-hub.ts'
+import { Project } from './project.ts'
+
+export function whereToRun(
+  path: string,
+  deployments: readonly [Deployment, ...Deployment[]],
+  environment: string,
+): Step | undefined {
+  const from = (folder: string): string => shellQuote(relative('.', folder) || '.')
+  const withFiles = (folder: string, { files }: Deployment): string =>
+    [`plenum adopt ${from(folder)}`, ...files.map((file) => `--file ${from(resolve(path, file))}`)].join(' ')
+  if (deployments.length > 1) {
+    const commands = deployments.map((one) =>
+      one.isNamed === true ? withFiles(path, one) : `plenum adopt ${from(resolve(path, one.home))}`,
+    )
+    // Several values files of one chart are one deployment.
+    if (new Set(commands).size > 1)
+      return {
+        kind: 'wiring',
+        text: `${shown(resolve(path))} has ${new Set(commands).size} Airflows. Choose one`,
+        commands: [...new Set(commands)],
+      }
+  }
+  const [deployment] = deployments
+  const root = repositoryOf(resolve(path))
+  if (root === undefined || root === resolve(path) || existsSync(join(path, HUB_FILE))) return undefined
+  const project = new Project(path, deployment, environment)
+  const mounted = project.airflow().flatMap(({ runsDags, mounts }) => (runsDags ? mounts : []))
+  const above = mounted.find(({ source }) => !isInside(project.folder, source) && isInside(root, source))
+  if (above === undefined) return undefined
+  const text = `Airflow mounts ${shown(above.source)}, whose code may read any value. Run adopt on the whole repository`
+  return { kind: 'wiring', text, commands: [withFiles(root, deployment)] }
+}
+
+function repositoryOf(folder: string): string | undefined {
+  if (existsSync(join(folder, '.git'))) return folder
+  return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder))
+}

@@ -1,0 +1,137 @@
+/** `plenum doctor --fix`: the edits of adopt that need no Vault. Git is the way back. */
+import { isAcceptedRead } from './model/accepted.ts'
+import { declareConnection, keepDollar, meantOption, respelt } from './model/corrections.ts'
+import { formatOf } from './model/settings.ts'
+import type { FileEdit, LookupChange } from '../../sources/clean-up/index.ts'
+import { editDagCode } from '../../sources/dags/edits/index.ts'
+import {
+  checkRules,
+  type DoctorFinding,
+  examineWithFacts,
+  type Facts,
+  gatherFacts,
+  projectFiles,
+} from '../doctor/index.ts'
+import { NotEditable } from '../../hub/index.ts'
+import { mayBeTracked } from '../../core/entries/env-files.ts'
+import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { HUB_FILE, nearestHub, openHubText } from '../../core/runtime/open-hub.ts'
+import { writePublicFile } from '../../base/system/public-files.ts'
+import { type Adoption, type Asking, diffsOf } from './adopt.ts'
+import { locateAirflow } from './locate.ts'
+import { prepareFiles, Project } from './project.ts'
+import { draftSafeEdits } from './safe-edits.ts'
+
+export interface FixOptions extends Omit<Asking, 'dryRun'> {
+  readonly environment: string
+  readonly exclude?: readonly string[] | undefined
+}
+
+/** It edits only what doctor reports. @throws {CommandError} */
+export async function fixFindings(path: string, options: FixOptions): Promise<Pick<Adoption, 'status' | 'files'>> {
+  const { examination, facts } = await examineWithFacts({ folder: path, exclude: options.exclude })
+  const { findings, silenced, airflow } = examination
+  const { uses } = facts.dags
+  const project = new Project(path, locateAirflow(path)[0], options.environment, airflow)
+  const { code } = project.code()
+  await correctOptions(project, findings, options)
+  // A fix may be meant to uncover a default, but must not make a read fail.
+  const allows = ({ kind, id, change }: LookupChange): boolean =>
+    change !== 'lost' || uses.every((use) => use.kind !== kind || use.id !== id || use.hasDefault)
+  draftSafeEdits(project, findings, { airflow, code, uses, allows, whenUnset: '' })
+  correctEntries(project, findings, options)
+  const reported = new Set(findings.map(({ at }) => `${at?.file}:${at?.line}`))
+  const made = await editDagCode(code, {
+    airflow: airflow?.startsWith('3') === true ? 3 : 2,
+    stays: (read) => !reported.has(`${read.file}:${read.line}`) || isAcceptedRead(silenced, read),
+  })
+  project.takeCode(code, made)
+  const edits = await project.edits()
+  const files = diffsOf(edits)
+  if (edits.length > 0 && options.allowDirty !== true) requireWayBack(project, edits)
+  options.show({ files, remarks: project.draft.remarks, findings: [], vault: [] })
+  if (edits.length === 0) return { status: 'unchanged', files }
+  if (!(await options.approve())) return { status: 'declined', files }
+  prepareFiles(edits)
+  for (const edit of edits) writePublicFile(edit.path, edit.after.reveal())
+  return { status: 'done', files }
+}
+
+/** Lines that are only added lose nothing, whether git has the file or not. */
+function requireWayBack(project: Project, edits: readonly FileEdit[]): void {
+  project.requireClean(true)
+  const lost = edits.filter(
+    ({ path, hunks }) => hunks.reveal().some(({ before, after }) => !after.startsWith(before)) && !mayBeTracked(path),
+  )
+  if (lost.length === 0) return
+  throw new CommandError('adopt-tree-dirty', `git could not bring back ${lost.map(({ shown }) => shown).join(', ')}`, {
+    hint: 'keep a copy of what git does not track, and add --allow-dirty',
+    status: 2,
+  })
+}
+
+const STOPS_AIRFLOW = new Set([
+  'backend-class-not-loadable',
+  'vault-login-settings-refused',
+  'settings-lost-to-quoting',
+])
+
+function faultAtStart(facts: Facts): string | undefined {
+  const given = facts.settings.filter(({ name, value }) => name.startsWith('AIRFLOW__SECRETS__BACKEND') && value !== '')
+  if (given.every(({ value }) => value.endsWith('.VaultBackend'))) return 'no file has the settings for its login'
+  return checkRules(facts).find(({ code }) => STOPS_AIRFLOW.has(code))?.text
+}
+
+/** Airflow has never read a misspelt option, so the rules first judge the project as it would be. */
+async function correctOptions(
+  { folder, draft }: Project,
+  findings: readonly DoctorFinding[],
+  { exclude }: FixOptions,
+): Promise<void> {
+  const misspelt = findings.flatMap(({ code, severity, at, id = '' }) => {
+    const meant = code === 'backend-setting-without-effect' && severity !== 'note' ? meantOption(id) : undefined
+    return meant === undefined || at === undefined || formatOf(at.file) === undefined ? [] : { ...at, id, meant }
+  })
+  if (misspelt.length === 0) return
+  const files = projectFiles(folder, exclude)
+  const texts = new Map<string, string>()
+  const read = (path: string): string | undefined => texts.get(path) ?? files.read(path)
+  for (const { file, line, id, meant } of misspelt)
+    draft.attempt(file, () => texts.set(file, respelt(texts.get(file) ?? draft.read(file), line, id, meant)))
+  const twin = (await gatherFacts(files)).settings.find(({ name, value, at }) =>
+    misspelt.some(({ meant, file }) => name === meant && (value !== '' || at.file === file)),
+  )
+  const fault = faultAtStart(await gatherFacts({ ...files, read }))
+  const where = [...texts.keys()].join(', ')
+  draft.attempt(where, () => {
+    if (twin !== undefined) throw new NotEditable(`${twin.at.file} has ${twin.name} already`)
+    if (fault !== undefined) throw new NotEditable(`with the option spelt right, Airflow may not start: ${fault}`)
+    for (const [file, text] of texts) draft.write(file, text)
+    draft.remarks.push({
+      where,
+      text: 'with the option spelt right, Airflow asks that backend before its environment and database',
+    })
+  })
+}
+
+function correctEntries(project: Project, findings: readonly DoctorFinding[], options: FixOptions): void {
+  const { draft, settings, folder } = project
+  const composeFiles = settings.filter((file) => formatOf(file) === 'compose')
+  const airflow = project.airflow().map(({ name }) => name)
+  const hub = nearestHub(folder)
+  for (const { code, severity, at, where, id } of findings) {
+    if (severity === 'note' || at === undefined || id === undefined) continue
+    if (code === 'password-changed-by-dollar' && settings.includes(at.file))
+      draft.attempt(where, () => keepDollar(draft, at, id, composeFiles, airflow))
+    if (code === 'connection-used-but-not-defined' && hub?.file === project.at(HUB_FILE))
+      draft.attempt(where, () => {
+        declareConnection(draft, at, id, HUB_FILE)
+        try {
+          openHubText(hub, draft.read(HUB_FILE), options, silent, 'unchecked')
+        } catch (error) {
+          throw error instanceof ProblemsError ? new NotEditable(`${HUB_FILE} would not be valid with ${id}`) : error
+        }
+      })
+  }
+}

@@ -1,0 +1,2 @@
+/** What other features use of `adopt`. */
+export { fixFindings } from './fix.ts'

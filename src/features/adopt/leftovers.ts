@@ -1,0 +1,124 @@
+/**
+ * Drafts the removal of what will be in Vault from the project's files. It takes the proof for granted: no file is
+ * written without it.
+ */
+import { basename } from 'node:path'
+import { textOf } from './model/compose.ts'
+import { lineEndOf } from './model/draft.ts'
+import { formatOf } from './model/settings.ts'
+import { SharedYaml } from './model/shared-yaml.ts'
+import { filesToEdit, planFinish, readingCode } from '../../sources/clean-up/index.ts'
+import type { CodeFile } from '../../sources/dags/facts.ts'
+import { valueAt } from '../../hub/value.ts'
+import { type FoundEntry, readServices, type TextFile } from '../../sources/read/index.ts'
+import { addressOf } from '../../core/plan/index.ts'
+import { fingerprintKey } from '../../base/sensitive/index.ts'
+import { decodeText } from '../../base/text/index.ts'
+import { declaredEntries, filesNamed, type OpenedImport, PROCESS_ENV, variablesIn } from '../import/index.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { isFreshExport } from './database.ts'
+import type { ChosenEntries } from './entries.ts'
+import type { Project } from './project.ts'
+
+/** Returns the ids of the connections and variables that stay in a file too. Remarks say why. */
+export function removeLeftovers(
+  project: Project,
+  opened: OpenedImport,
+  { hub }: OpenHub,
+  { code, moved }: Pick<ChosenEntries, 'code' | 'moved'>,
+): string[] {
+  const { draft } = project
+  const { entries } = opened.selection
+  const declared = declaredEntries(hub)
+  const drafted = (path: string): TextFile => project.draftedFile(project.pathOf(path))
+  const paths = [...filesToEdit(entries), ...project.settings.map((path) => project.at(path))]
+  const disk = filesNamed(new Map())
+  const composeFiles = (project.composeFiles() ?? []).flatMap((path) => disk.read(path) ?? [])
+  const reading = readingCode(code).map(({ path, text }) => ({ path: project.at(path), text }))
+  const { files, left, byHand } = planFinish({
+    entries,
+    isProven: () => true,
+    pathOf: ({ kind, id }) => `${hub.vault.mount}/${declared.get(addressOf(kind, id))?.path ?? ''}`,
+    imported: opened.readings,
+    key: fingerprintKey(),
+    readers: {
+      services: readServices(composeFiles, { env: PROCESS_ENV, files: disk }),
+      code: variablesIn(reading),
+      moved,
+    },
+    texts: {
+      mode: 'comment',
+      files: new Map(paths.map((path) => [path, drafted(path)])),
+      readers: project.settings.filter((path) => formatOf(path) !== undefined).map((path) => project.draftedFile(path)),
+      reread: opened.reread,
+    },
+  })
+  const isEdited = draft.attempt('clean-up', () => {
+    for (const { shown, after, notes } of files) {
+      draft.write(shown, decodeText({ bytes: after.reveal() }).text)
+      draft.remarks.push(...notes.map((text) => ({ where: shown, text })))
+    }
+  })
+  const gone = new Set([...emptyExports(project, opened, code), ...dropFromAstroSettings(project, opened)])
+  const stay = left.filter(({ reason }) => reason !== 'gone')
+  const manual = byHand.filter(({ where: [first = ''] }) => !gone.has(first))
+  for (const { where, name, id, text } of stay)
+    draft.remarks.push({ where, text: `${name ?? id} stays: ${text}`, isDetail: true })
+  for (const { where, text } of manual) draft.remarks.push({ where: where[0] ?? '', text })
+  const ids = new Set([...stay.map(({ id }) => id), ...manual.flatMap((one) => one.ids)])
+  return entries.flatMap(({ kind, id }) => (kind !== 'secret' && (ids.has(id) || !isEdited) ? id : []))
+}
+
+/** By file, what a source has. `isMoved` tells whether Vault will have it. */
+function byFile(
+  { readings, selection }: OpenedImport,
+  wanted: FoundEntry['origin']['source'],
+): { files: Map<string, FoundEntry[]>; isMoved: (found: FoundEntry) => boolean } {
+  const moved = new Set(selection.entries.flatMap(({ origins }) => origins))
+  const files = new Map<string, FoundEntry[]>()
+  for (const found of readings.flatMap((one) => (one.source === wanted ? one.found : [])))
+    if ('file' in found.origin.place)
+      files.set(found.origin.place.file, [...(files.get(found.origin.place.file) ?? []), found])
+  return { files, isMoved: ({ origin }) => moved.has(origin) }
+}
+
+/** An export stays as an empty file, for scripts that load it into Airflow. Returns the places that are gone. */
+function emptyExports(project: Project, opened: OpenedImport, code: readonly CodeFile[]): string[] {
+  // What could not be read is not in Vault.
+  const findings = opened.readings.flatMap((one) => (one.source === 'airflow-export' ? one.findings : []))
+  if (findings.some(({ severity }) => severity === 'error')) return []
+  const { files, isMoved } = byFile(opened, 'airflow-export')
+  const defaults = new Set(opened.selection.leftOut.flatMap(({ where, reason }) => (reason === 'default' ? where : [])))
+  const python = readingCode(code).filter(({ path }) => path.endsWith('.py'))
+  return [...files].flatMap(([file, found]) => {
+    const path = project.pathOf(file)
+    const isOpened = python.some(({ text }) => text.includes(basename(file)))
+    const isWhole = found.every((one) => isMoved(one) || defaults.has(one.origin.where))
+    // The database still has all that an export for adopt has.
+    if (!found.every(isFreshExport) && (isOpened || !isWhole)) return []
+    const isDone = project.draft.attempt(path, () =>
+      project.draft.write(path, path.endsWith('.env') ? '' : `{}${lineEndOf(project.draft.read(path))}`),
+    )
+    return isDone ? found.map(({ origin }) => origin.where) : []
+  })
+}
+
+/** Returns the places that are gone from airflow_settings.yaml. Its pools stay. */
+function dropFromAstroSettings(project: Project, opened: OpenedImport): string[] {
+  const { files, isMoved } = byFile(opened, 'airflow-settings')
+  return [...files].flatMap(([file, all]) => {
+    const [path, found] = [project.pathOf(file), all.filter(isMoved)]
+    const isDone = project.draft.attempt(path, () => {
+      const yaml = new SharedYaml(project.draft.read(path))
+      for (const [kind, key] of [
+        ['connection', 'conn_id'],
+        ['variable', 'variable_name'],
+      ] as const) {
+        const ids = new Set(found.flatMap((one) => (one.kind === kind ? one.id : [])))
+        yaml.drop(['airflow', `${kind}s`], (item) => ids.has(textOf(valueAt(item, [key]))))
+      }
+      project.draft.write(path, yaml.text)
+    })
+    return isDone ? found.map(({ origin }) => origin.where) : []
+  })
+}

@@ -1,0 +1,93 @@
+/** Loads a project's DAGs in a real Airflow, with the environment that its DAG processor has. */
+import { execFile } from 'node:child_process'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, join, relative, resolve } from 'node:path'
+import { BACKEND } from '../../airflow/settings.ts'
+import type { AirflowProcess } from '../../sources/clean-up/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { Project } from './project.ts'
+
+export interface LoadedDags {
+  readonly ids: readonly string[]
+  /** The files that do not import, relative to the project. Their errors are not passed on, because they may quote a value. */
+  readonly broken: readonly string[]
+}
+
+export interface LoadOptions {
+  readonly python: string
+  readonly processes: readonly AirflowProcess[]
+  /** The paths of DAG code. */
+  readonly files: readonly string[]
+  /** The keyword arguments of the secrets backend, if Airflow has one. */
+  readonly kwargs: object | undefined
+  readonly signal: AbortSignal
+}
+
+/** The Python of the virtual environment that is active, if that has Airflow. */
+export function activeAirflow(): string | undefined {
+  const { VIRTUAL_ENV: folder = '' } = process.env
+  return folder !== '' && existsSync(join(folder, 'bin/airflow')) ? join(folder, 'bin/python') : undefined
+}
+
+const LOAD_DAGS = `
+import json, os, sys
+folder = os.environ["AIRFLOW__CORE__DAGS_FOLDER"]
+sys.path.append(folder)
+try:
+    from airflow.dag_processing.dagbag import DagBag
+except ImportError:
+    from airflow.models.dagbag import DagBag
+bag = DagBag(folder)
+print("\\nPLENUM", json.dumps({"ids": sorted(bag.dags), "broken": sorted(bag.import_errors)}), file=sys.__stdout__)
+`
+
+/** Airflow's own settings, and what belongs to a container or would let the project choose what Python runs. */
+const NOT_PASSED = /^(?:AIRFLOW_(?:_|CONFIG$|HOME$)|PATH$|HOME$|PYTHON|LD_|DYLD_)/
+
+/** Airflow gets a home of its own and none of the project's settings, so that it touches no database. */
+export async function loadDags(project: Project, options: LoadOptions): Promise<LoadedDags> {
+  const { python, processes, files, kwargs, signal } = options
+  const given = [...(processes.find(({ runsDags }) => runsDags)?.environment ?? [])]
+  const dags = folderOf(project, 'dags', files)
+  const home = mkdtempSync(join(tmpdir(), 'plenum-dags-'))
+  const env = {
+    ...Object.fromEntries(
+      Object.entries(process.env).filter(([name]) => !/^AIRFLOW_(?:_|CONFIG$|CONN_|VAR_)/.test(name)),
+    ),
+    ...Object.fromEntries(given.flatMap(([name, value]) => (NOT_PASSED.test(name) ? [] : [[name, value.reveal()]]))),
+    AIRFLOW_HOME: home,
+    AIRFLOW__CORE__DAGS_FOLDER: dags,
+    AIRFLOW__CORE__PLUGINS_FOLDER: folderOf(project, 'plugins', files),
+    AIRFLOW__CORE__LOAD_EXAMPLES: 'False',
+    ...(kwargs && { AIRFLOW__SECRETS__BACKEND: BACKEND, AIRFLOW__SECRETS__BACKEND_KWARGS: JSON.stringify(kwargs) }),
+    // Projects import `include`, `plugins` and `dags` from Airflow's home.
+    PYTHONPATH: [process.env['PYTHONPATH'] ?? [], join(dags, '..')].flat().join(delimiter),
+    PYTHONDONTWRITEBYTECODE: '1',
+  }
+  const program = python.includes('/') ? resolve(python) : python
+  const out = await new Promise<string>((done) => {
+    execFile(program, ['-c', LOAD_DAGS], { cwd: home, env, signal, maxBuffer: 2 ** 28 }, (_, text) => done(text))
+  }).finally(() => rmSync(home, { recursive: true, force: true }))
+  signal.throwIfAborted()
+  const answer = /^PLENUM (.*)/m.exec(out)?.[1]
+  if (answer === undefined)
+    throw new CommandError('python-not-started', `${python} did not load the project's DAGs`, {
+      hint: 'run it again with --airflow and a Python that has Airflow and its HashiCorp provider, or with --skip proof',
+    })
+  const { ids, broken } = JSON.parse(answer) as LoadedDags
+  return { ids, broken: broken.map((file) => relative(project.folder, resolve(dags, file))) }
+}
+
+/** The folder that a service mounts under this name, else the one beside the deployment, else the one that has the code. */
+function folderOf(project: Project, name: string, files: readonly string[]): string {
+  const mounts = project.airflow().flatMap((one) => (one.runsDags ? one.mounts : []))
+  const beside = join(project.at(project.deployment.home), name)
+  const withCode = files.flatMap((file) => new RegExp(`^(?:.*?/)??${name}(?=/)`).exec(file)?.[0] ?? [])
+  const all = [
+    ...mounts.flatMap(({ source, target }) => (target.endsWith(`/${name}`) ? source : [])),
+    beside,
+    ...withCode.map((folder) => project.at(folder)),
+  ]
+  return all.find((folder) => existsSync(folder)) ?? beside
+}

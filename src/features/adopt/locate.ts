@@ -1,0 +1,101 @@
+/** Finds the files that start a repository's Airflow, in any of its folders. */
+import { existsSync, readdirSync } from 'node:fs'
+import { dirname, join, posix, relative, resolve } from 'node:path'
+import { ASTRO_OVERRIDE } from './model/astro.ts'
+import { type Candidate, chooseDeployment, type Deployment } from './model/deployment.ts'
+import { leadsToHub } from './model/wiring.ts'
+import { withoutComments } from '../../sources/clean-up/index.ts'
+import { chosenComposeFiles, readContainers } from '../../sources/read/index.ts'
+import { type FolderFiles, isInside, projectFiles } from '../doctor/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { filesNamed, PROCESS_ENV } from '../import/index.ts'
+import { nearestHub } from '../../core/runtime/open-hub.ts'
+
+/** The best candidates. `named` are compose files that the user has chosen. @throws {CommandError} */
+export function locateAirflow(folder: string, named: readonly string[] = []): readonly [Deployment, ...Deployment[]] {
+  if (named.length > 0) return [namedDeployment(folder, named)]
+  const files = projectFiles(folder)
+  const wired = (one: Deployment): Candidate => ({
+    ...one,
+    isWired: one.files.some((file) => leadsToHub(files.read(file) ?? '', undefined)),
+  })
+  return chooseDeployment([...astroProjects(files), ...composeProjects(folder, files), ...others(files)].map(wired))
+}
+
+/** In the folder of an Airflow that was adopted from the root of its repository, that root is meant. */
+export function projectFolder(path: string): string {
+  const [folder, above] = [resolve(path), nearestHub(path)?.folder]
+  if (above === undefined || above === folder || !existsSync(folder)) return path
+  return locateAirflow(above).some(({ home }) => resolve(above, home) === folder) ? above : path
+}
+
+function namedDeployment(folder: string, named: readonly string[]): Deployment {
+  const wrong = named.find((file) => !existsSync(file) || !isInside(resolve(folder), resolve(file)))
+  const files = named.map((file) => relative(folder, file))
+  if (wrong === undefined && startsAirflow(folder, files))
+    return { kind: 'compose', home: posix.dirname(files[0] ?? ''), files, isNamed: true }
+  const message =
+    wrong === undefined ? `${named.join(', ')} starts no Airflow` : `${wrong} is not a file in ${resolve(folder)}`
+  throw new CommandError('call-wrong', message, { hint: "give --file the project's compose file", status: 2 })
+}
+
+function astroProjects({ paths }: FolderFiles): Deployment[] {
+  return paths
+    .filter((path) => /(?:^|\/)\.astro\/config\.yaml$/.test(path))
+    .map((path) => posix.join(path, '../..'))
+    .filter((home) => paths.includes(posix.join(home, 'Dockerfile')))
+    .map((home) => ({ kind: 'astro', home, files: [posix.join(home, ASTRO_OVERRIDE)] }))
+}
+
+function composeProjects(folder: string, tree: FolderFiles): Deployment[] {
+  const all = tree.paths.filter(
+    (path) => /\.ya?ml$/.test(path) && /^(?:services|include):/m.test(tree.read(path) ?? ''),
+  )
+  const found = [...new Set(all.map((path) => posix.dirname(path)))].flatMap((home) => {
+    const at = resolve(folder, home)
+    const usual = chosenComposeFiles(at, readdirSync(at), { env: PROCESS_ENV, files: filesNamed(new Map()) }).map(
+      (file) => relative(folder, resolve(at, file)),
+    )
+    const rest = all.filter((path) => dirname(path) === home && !usual.includes(path))
+    return [
+      { kind: 'compose', home, files: usual } as const,
+      ...rest.map((file) => ({ kind: 'compose', home, files: [file], isNamed: true }) as const),
+    ].filter(({ files }) => startsAirflow(folder, files))
+  })
+  const withParts = found.map((one: Deployment) => ({ ...one, included: includedBy(one, tree) }))
+  // A file that the usual one includes is a part of that one.
+  const parts = new Set(withParts.flatMap(({ isNamed, included }) => (isNamed === true ? [] : included)))
+  return withParts.filter(({ files: [file = ''] }) => !parts.has(file))
+}
+
+function includedBy({ files }: Deployment, tree: FolderFiles): string[] {
+  return files.flatMap((file) => {
+    const [list = ''] = /^include:.*(?:\r?\n(?:[ \t-].*)?)*/m.exec(withoutComments(file, tree.read(file) ?? '')) ?? []
+    const named = (list.match(/[\w./-]+\.ya?ml/g) ?? []).map((one) => posix.join(posix.dirname(file), one))
+    return named.filter((path) => tree.paths.includes(path))
+  })
+}
+
+/** A file that only adds to another one names no image. */
+function startsAirflow(folder: string, paths: readonly string[]): boolean {
+  const files = filesNamed(new Map())
+  const opened = paths.flatMap((path) => files.read(join(folder, path)) ?? [])
+  return readContainers(opened, { env: PROCESS_ENV, files }).some(
+    ({ isAirflow, image, build }) => isAirflow && (image ?? build) !== undefined,
+  )
+}
+
+function others(tree: FolderFiles): Deployment[] {
+  const { paths } = tree
+  const has = (path: string, pattern: RegExp): boolean => pattern.test(tree.read(path) ?? '')
+  const isCopied = paths.some((path) => /dockerfile/i.test(path) && has(path, /^(?:COPY|ADD) .*airflow\.cfg/im))
+  return paths.flatMap((path): Deployment[] => {
+    const one = { home: posix.dirname(path), files: [path] }
+    if (/values[^/]*\.ya?ml$/.test(path))
+      return has(path, /^(?:executor|airflowVersion|defaultAirflowTag):/m) ? [{ kind: 'helm', ...one }] : []
+    if (posix.basename(path) !== 'airflow.cfg') return []
+    // The settings would name a path of this machine, which a container does not have.
+    if (isCopied || has(path, /^dags_folder *= *\/(?:opt|usr\/local)\/airflow\//m)) return []
+    return [{ kind: 'cfg', ...one, home: /^(?:airflow|config)$/.test(one.home) ? '.' : one.home }]
+  })
+}

@@ -1,0 +1,199 @@
+/**
+ * The edits of compose files that connect Airflow's services to Vault, and remove dev servers. Pure.
+ *
+ * Invariant: every other service means afterwards what it meant before, so none gets Airflow's credentials.
+ */
+import { NotEditable } from '../../../hub/index.ts'
+import { isMapping } from '../../../hub/value.ts'
+import type { Json } from '../../../base/sensitive/index.ts'
+import { isSame, SharedYaml } from './shared-yaml.ts'
+import { NotWirable } from './step.ts'
+
+export interface ComposeWiring {
+  /** The names of Airflow's services, and those of the dev servers. */
+  readonly airflow: readonly string[]
+  readonly devServers: readonly string[]
+  /** As they are to be written. */
+  readonly settings: ReadonlyMap<string, string>
+  readonly mounts: readonly { readonly source: string; readonly target: string }[]
+  /** An env file that `plenum up` writes. */
+  readonly envFile: string | undefined
+  /** The name by which containers reach this machine, if their Vault runs there. */
+  readonly host: string | undefined
+  /** Those of a Vault that is added to the first file. */
+  readonly services: Readonly<Record<string, Json>>
+  readonly volumes: readonly string[]
+  /** Whether a dev server has to stay, for a reason outside of the compose files. */
+  readonly stays: (server: string) => boolean
+}
+
+/** Earlier versions mounted the credentials at the path that this variable of `.env` has. */
+export const OLD_FOLDER_VARIABLE = 'PLENUM_PROJECT_FOLDER'
+
+/** The settings that choose a secrets backend and give it its arguments. */
+export const BACKEND_SETTING: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/
+
+export function environmentOf(yaml: SharedYaml, service: string): Map<string, string> {
+  const keys = ['services', service, 'environment']
+  const given = yaml.at(keys)
+  if (isMapping(given)) return new Map(Object.entries(given).map(([name, value]) => [name, textOf(value)]))
+  return new Map(yaml.listAt(keys).map((item) => [nameOf(item), textOf(item).replace(/^[^=]*=?/, '')]))
+}
+
+/** The wirings of a project's files differ only in their paths. */
+interface ComposeFile {
+  readonly text: string
+  readonly wiring: ComposeWiring
+}
+
+const EDITED_KEYS = ['environment', 'volumes', 'extra_hosts', 'env_file', 'depends_on']
+
+/** Each service is wired in the first file whose lines for it count, and else in the first file. @throws {NotEditable} */
+export function wireCompose(files: readonly ComposeFile[]): string[] {
+  try {
+    return wired(files, true)
+  } catch (error) {
+    if (!(error instanceof NotEditable)) throw error
+    // Other services may share the base, so each of Airflow's gets lines of its own.
+    return wired(files, false)
+  }
+}
+
+function wired(given: readonly ComposeFile[], addsToBase: boolean): string[] {
+  const files = given.map(({ text }) => new SharedYaml(text, addsToBase))
+  const having = (name: string): SharedYaml[] => files.filter((yaml) => yaml.at(['services', name]) !== undefined)
+  const [main] = files
+  const wiring = given[0]?.wiring
+  if (main === undefined || wiring === undefined) return []
+  const { airflow, devServers, services } = wiring
+  const wiringOf = (yaml: SharedYaml): ComposeWiring => given[files.indexOf(yaml)]?.wiring ?? wiring
+  for (const name of airflow) {
+    const file = having(name).findLast((yaml) => replacesEarlier(yaml, name)) ?? having(name)[0] ?? main
+    // A copy of the environment would be a copy of its secrets.
+    for (const key of addsToBase ? [] : EDITED_KEYS) file.unshare(['services', name, key], key !== 'environment')
+    wireService(file, name, wiringOf(file))
+    for (const yaml of having(name)) dropOldWiring(yaml, name, wiringOf(yaml))
+  }
+  for (const [index, yaml] of files.entries()) {
+    const before = new SharedYaml(given[index]?.text ?? '')
+    for (const name of before.keysAt(['services']))
+      if (!airflow.includes(name) && !isSame(before.at(['services', name]), yaml.at(['services', name])))
+        throw new NotEditable(`the service ${name} shares an anchor with Airflow, and would change with it`)
+  }
+  for (const name of devServers)
+    if (!wiring.stays(name) && !files.some((yaml) => isNeeded(yaml, name, name in services)))
+      for (const yaml of having(name)) yaml.remove(['services', name])
+  const networks = files.flatMap((yaml) => airflow.flatMap((one) => namesAt(yaml, ['services', one, 'networks'])))
+  addServices(main, wiring, networks)
+  return files.map(({ text }) => text)
+}
+
+/** Whether a tag drops what earlier files give this service. @throws {NotEditable} for one that allows no addition. */
+function replacesEarlier(yaml: SharedYaml, service: string): boolean {
+  const parts = [[], ['volumes'], ['extra_hosts'], ['environment'], ['env_file']]
+  const tags = parts.map((keys) => yaml.tagAt(['services', service, ...keys]))
+  if (tags.includes('!reset'))
+    throw new NotEditable(`!reset in the service ${service} would drop the settings for Vault`)
+  return tags.includes('!override')
+}
+
+function addServices(yaml: SharedYaml, { services, volumes }: ComposeWiring, networks: readonly string[]): void {
+  for (const [name, service] of Object.entries(services)) {
+    if (yaml.at(['services', name]) === undefined) {
+      yaml.set(['services', name], service)
+      if (networks.length > 0) yaml.set(['services', name, 'networks'], [...new Set([...networks, 'default'])])
+    } else if (!volumes.every((volume) => written(yaml, name, 'volumes').includes(volume)))
+      throw new NotEditable(`another service has the name ${name}`)
+  }
+  for (const name of volumes) if (yaml.at(['volumes', name]) === undefined) yaml.set(['volumes', name], {})
+}
+
+function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
+  const at = (...keys: string[]): string[] => ['services', name, ...keys]
+  if (yaml.at(at('network_mode')) !== undefined && Object.keys(wiring.services).length > 0)
+    throw new NotWirable(`${name} has a network_mode, and would not reach a Vault service`, [
+      'plenum adopt --allow-dirty --vault embedded',
+    ])
+  for (const [setting, value] of wiring.settings) setEnvironment(yaml, name, setting, value)
+  for (const mount of wiring.mounts)
+    yaml.add(at('volumes'), { type: 'bind', ...mount, read_only: true, bind: { create_host_path: false } })
+  if (wiring.envFile !== undefined) {
+    if (typeof yaml.at(at('env_file')) === 'string') yaml.set(at('env_file'), yaml.listAt(at('env_file')))
+    yaml.add(at('env_file'), { path: wiring.envFile, required: false })
+  }
+  if (wiring.host !== undefined && !written(yaml, name, 'extra_hosts').includes(wiring.host)) {
+    if (isMapping(yaml.at(at('extra_hosts')))) yaml.set(at('extra_hosts', wiring.host), 'host-gateway')
+    else yaml.add(at('extra_hosts'), `${wiring.host}:host-gateway`)
+  }
+  for (const server of Object.keys(wiring.services)) {
+    if (Array.isArray(yaml.at(at('depends_on')))) yaml.add(at('depends_on'), server)
+    else yaml.set(at('depends_on', server, 'condition'), 'service_healthy')
+  }
+}
+
+/** Removes what led to a dev server, to another environment, or to the mounts that earlier versions wrote. */
+function dropOldWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
+  const at = (...keys: string[]): string[] => ['services', name, ...keys]
+  for (const setting of environmentOf(yaml, name).keys())
+    if (BACKEND_SETTING.test(setting) && !wiring.settings.has(setting)) setEnvironment(yaml, name, setting, undefined)
+  const isOld = (path: string): boolean =>
+    /\.plenum\/credentials\/[^/]+\/airflow(?:\/container\b.*)?$/.test(path) &&
+    path !== wiring.envFile &&
+    !wiring.mounts.some(({ source }) => source === path)
+  yaml.drop(
+    at('volumes'),
+    (one) => isMapping(one) && (isOld(textOf(one['source'])) || textOf(one['target']).includes(OLD_FOLDER_VARIABLE)),
+  )
+  yaml.drop(at('env_file'), (one) => isMapping(one) && isOld(textOf(one['path'])))
+  if (yaml.at(at('user')) === '${AIRFLOW_UID:?}:0') yaml.set(at('user'), '${AIRFLOW_UID:-50000}:0')
+  for (const server of wiring.devServers.filter((one) => !(one in wiring.services))) {
+    if (Array.isArray(yaml.at(at('depends_on')))) yaml.drop(at('depends_on'), (one) => one === server)
+    else yaml.remove(at('depends_on', server))
+  }
+}
+
+/** `undefined` removes the variable, and `null` leaves its name alone. */
+export function setEnvironment(
+  yaml: SharedYaml,
+  service: string,
+  name: string,
+  value: string | null | undefined,
+): void {
+  const keys = ['services', service, 'environment']
+  if (Array.isArray(yaml.at(keys))) {
+    const item = typeof value === 'string' ? `${name}=${value}` : name
+    if (value !== undefined) yaml.add(keys, item)
+    yaml.drop(keys, (one) => nameOf(one) === name && (value === undefined || one !== item))
+  } else if (value === undefined) yaml.remove([...keys, name])
+  else yaml.set([...keys, name], value)
+}
+
+/** Whether something still waits for this server, or has its address. */
+function isNeeded(yaml: SharedYaml, server: string, isNameKept: boolean): boolean {
+  return yaml.keysAt(['services']).some((name) => {
+    if (name === server) return false
+    const waits = ['depends_on', 'links'].some((key) => namesAt(yaml, ['services', name, key]).includes(server))
+    return (waits && !isNameKept) || hasAddress(written(yaml, name, 'environment', 'command', 'entrypoint'), server)
+  })
+}
+
+export function hasAddress(text: string, server: string): boolean {
+  return ['//', '@', '=', '"', "'"].some((before) => text.includes(`${before}${server}:`))
+}
+
+function namesAt(yaml: SharedYaml, keys: readonly string[]): string[] {
+  return isMapping(yaml.at(keys)) ? yaml.keysAt(keys) : yaml.listAt(keys).map(textOf)
+}
+
+/** Parts of a service as JSON, to search in. */
+function written(yaml: SharedYaml, service: string, ...keys: readonly string[]): string {
+  return keys.map((key) => JSON.stringify(yaml.at(['services', service, key]))).join('')
+}
+
+function nameOf(item: Json): string {
+  return textOf(item).replace(/=.*/s, '')
+}
+
+export function textOf(value: Json | undefined): string {
+  return typeof value === 'string' ? value : value === undefined || value === null ? '' : JSON.stringify(value)
+}

@@ -1,0 +1,103 @@
+/**
+ * The difference between two texts of a file: as hunks for the undo record, and as a diff for people. Pure.
+ *
+ * Invariant: the diff does not depend on recognising a secret. Of settings it shows the names, and the values that
+ * Plenum wrote. Of Python it shows the code without numbers and comments, and in strings only
+ * the names that the edits are about.
+ */
+import { diffArrays } from 'diff'
+import { hiddenDiff } from '../../../sources/clean-up/diff.ts'
+import { type Hunk, linesOf, onOneLine } from '../../../sources/clean-up/text-edit.ts'
+import type { Node, ParsePython } from '../../../sources/dags/parser.ts'
+import { formatOf } from './settings.ts'
+
+export function hunksBetween(before: string, after: string): Hunk[] {
+  const hunks: Hunk[] = []
+  let [lineBefore, lineAfter, isOpen] = [0, 0, false]
+  for (const { added, removed, value } of diffArrays(linesOf(before), linesOf(after))) {
+    if (added || removed) {
+      const names = [`line ${lineBefore + 1}`]
+      const hunk = (isOpen ? hunks.pop() : undefined) ?? { names, lineBefore, lineAfter, before: '', after: '' }
+      const side = added ? 'after' : 'before'
+      hunks.push({ ...hunk, [side]: hunk[side] + value.join('') })
+    }
+    isOpen = added || removed
+    if (!added) lineBefore += value.length
+    if (!removed) lineAfter += value.length
+  }
+  return hunks
+}
+
+/** `names` are the ids, keys and variables that may be shown in Python's strings. */
+export function shownDiff(
+  path: string,
+  before: string,
+  after: string,
+  names: readonly string[],
+  parse: ParsePython,
+): string {
+  const hidden = (code: string): string[] => linesOf(parse(code, (root) => hiddenPython(code, root, names)))
+  const hunks = hunksBetween(before, after)
+  const lines = linesOf(before)
+  const [old, now] = path.endsWith('.py')
+    ? [hidden(before), hidden(after)]
+    : [lines.map(nameAlone), hiddenSettings(path, after, hunks)]
+  const part = (all: readonly string[], from: number, text: string): string[] =>
+    all.slice(from, from + linesOf(text).length).map((line) => onOneLine(line.trimEnd().replaceAll('\t', '    ')))
+  const edits = hunks.map((hunk) => {
+    const start = lines.slice(0, hunk.lineBefore).join('').length
+    const [minus, plus] = [part(old, hunk.lineBefore, hunk.before), part(now, hunk.lineAfter, hunk.after)]
+    return { name: '', start, end: start, text: hunk.after, minus, plus }
+  })
+  return hiddenDiff(onOneLine(path), before, edits)
+}
+
+/** What looks less like a name may be a line of a key in base64. */
+const NAME = /^\s*(?:- |export )?["']?(?:[A-Z]*_[A-Z\d_]+["']?\s*[=:] ?|[a-z_-]+["']?(?::(?: |$)| = ))/
+
+function nameAlone(line: string): string {
+  const text = line.trimEnd()
+  const name = NAME.exec(text)?.[0] ?? /^\s*(?:- )?/.exec(text)?.[0] ?? ''
+  return name === text || /^[\s{}[\],]*$/.test(text) ? text : `${name}…`
+}
+
+/** A new line is Plenum's own, unless it has only moved, escapes a `$`, or lists several things as a removed one did. */
+function hiddenSettings(path: string, after: string, hunks: readonly Hunk[]): string[] {
+  const removed = hunks.flatMap(({ before }) => linesOf(before)).map((line) => line.trim())
+  // The old form of a line nearly always stands in the same hunk. Long words are hidden wherever it stands.
+  const longWords = new Set(removed.flatMap((line) => line.match(WORD) ?? []).filter((word) => word.length >= 8))
+  const oldLines = new Set(removed)
+  return linesOf(after).map((line, index) => {
+    if (/^\s*# \S+ is in Vault: \S+ \(moved by Plenum\)\s*$/.test(line)) return line
+    if (formatOf(path) === 'env' || /backend_kwargs\b[^.,]|\$\$/i.test(line) || oldLines.has(line.trim()))
+      return nameAlone(line)
+    const text = line.replace(/(?<=\S)\s+#.*/, '')
+    const isList = /[,{}[\]]/.test(text.replaceAll(/\$\{\w+(?::\?[a-z ]*)?\}/g, ''))
+    if (!isList) return text
+    const own = new Set(hunks.findLast(({ lineAfter }) => lineAfter <= index)?.before.match(WORD))
+    return text.replaceAll(WORD, (word) =>
+      !/^[-$]$/.test(word) && (own.has(word) || longWords.has(word)) ? '…' : word,
+    )
+  })
+}
+
+const WORD = /[^\s"'`,:=(){}[\]\\]+/g
+
+/** It goes by the syntax tree, because an f-string may hold strings in its own kind of quotes. */
+function hiddenPython(code: string, root: Node, names: readonly string[]): string {
+  const known = new Set(names)
+  const isKnown = (word: string): boolean =>
+    known.has(word) || /^(?:(?:var\.(?:value|json)|conn)\.[\w.]+|[a-z_]*conn_id)$/.test(word)
+  let [shown, from] = ['', 0]
+  for (const { type, text, startIndex, endIndex } of root.descendantsOfType([
+    'string_content',
+    'comment',
+    'integer',
+    'float',
+  ])) {
+    shown += code.slice(from, startIndex)
+    shown += type === 'comment' ? '# …' : text.replaceAll(WORD, (word) => (isKnown(word) ? word : '…'))
+    from = endIndex
+  }
+  return shown + code.slice(from)
+}

@@ -1,0 +1,127 @@
+/** Airflow's settings in the four kinds of files that hold them, read and changed by the name of their variable. Pure. */
+import { environmentName } from '../../../airflow/render.ts'
+import { statementsOf } from '../../../sources/clean-up/dotenv-statements.ts'
+import { setVariable } from '../../../sources/clean-up/index.ts'
+import { NotEditable, parseDotenv } from '../../../hub/index.ts'
+import { valueAt } from '../../../hub/value.ts'
+import { splice } from '../../../hub/yaml-edit.ts'
+import { environmentOf, setEnvironment, textOf } from './compose.ts'
+import { type Draft, lineEndOf } from './draft.ts'
+import { SharedYaml } from './shared-yaml.ts'
+
+type Setting = readonly [name: string, value: string]
+
+interface Format {
+  read(text: string): Setting[]
+  write(text: string, name: string, value: string | undefined): string
+}
+
+export function formatOf(path: string): 'cfg' | 'helm' | 'compose' | 'env' | undefined {
+  if (path.endsWith('.cfg')) return 'cfg'
+  if (/\.ya?ml$/.test(path)) return /values[^/]*$/.test(path) ? 'helm' : 'compose'
+  return /\.env(?:\.[\w-]+)?$/.test(path) ? 'env' : undefined
+}
+
+/** @throws {NotEditable} */
+export function settingsIn(draft: Draft, path: string): Setting[] {
+  return settingsInText(path, draft.read(path))
+}
+
+/** @throws {NotEditable} */
+export function settingsInText(path: string, text: string): Setting[] {
+  return editorOf(path).read(text)
+}
+
+/** `undefined` removes it. In a compose file it changes for the services that have it. @throws {NotEditable} */
+export function setSetting(draft: Draft, path: string, name: string, value: string | undefined): void {
+  draft.write(path, editorOf(path).write(draft.read(path), name, value))
+}
+
+function editorOf(path: string): Format {
+  const format = formatOf(path)
+  if (format === undefined) throw new NotEditable(`Plenum does not edit the settings in ${path}`)
+  return { cfg: CFG, helm: HELM, compose: COMPOSE, env: ENV }[format]
+}
+
+const ENV: Format = {
+  read: (text) => [...parseDotenv(text, new Map()).values].map(([name, { value }]) => [name, value.reveal()]),
+  write(text, name, value) {
+    const own = statementsOf(text).filter((one) => one.name === name)
+    if (value === undefined) return own.reduceRight((rest, { start, end }) => splice(rest, start, end, ''), text)
+    const edited = setVariable(text, name, value)
+    if (edited === undefined) throw new NotEditable(`${name} cannot be written there`)
+    return edited
+  },
+}
+
+const COMPOSE: Format = {
+  read(text) {
+    const yaml = new SharedYaml(text)
+    return yaml.keysAt(['services']).flatMap((service) => [...environmentOf(yaml, service)])
+  },
+  write(text, name, value) {
+    const yaml = new SharedYaml(text)
+    for (const service of yaml.keysAt(['services']))
+      if (environmentOf(yaml, service).has(name)) setEnvironment(yaml, service, name, value)
+    return yaml.text
+  },
+}
+
+/** The values of Airflow's own chart. */
+const HELM: Format = {
+  read(text) {
+    const yaml = new SharedYaml(text)
+    const options = (section: string): Setting[] =>
+      yaml.keysAt(['config', section]).map((key) => [nameOf(section, key), textOf(yaml.at(['config', section, key]))])
+    return [
+      ...yaml.keysAt(['config']).flatMap(options),
+      ...yaml.listAt(['env']).map((one): Setting => [textOf(valueAt(one, ['name'])), textOf(valueAt(one, ['value']))]),
+    ]
+  },
+  write(text, name, value) {
+    const yaml = new SharedYaml(text)
+    const ruling = ['extraEnv', 'extraSecrets', 'extraConfigMaps'].find((key) => textOf(yaml.at([key])).includes(name))
+    if (ruling !== undefined)
+      throw new NotEditable(`${ruling} has ${name}, and would overrule an edit: change it there`)
+    yaml.drop(['env'], (one) => valueAt(one, ['name']) === name)
+    if (value === undefined) yaml.remove(['config', ...optionOf(name)])
+    else yaml.set(['config', ...optionOf(name)], value)
+    return yaml.text
+  },
+}
+
+const CFG: Format = {
+  read: (text) => optionsIn(text).map(({ name, value }) => [name, value]),
+  write(text, name, value) {
+    const [section, key] = optionOf(name)
+    const end = lineEndOf(text)
+    const line = value === undefined ? '' : `${key} = ${value.replaceAll('%', '%%')}${end}`
+    const old = optionsIn(text).find((one) => one.name === name)
+    if (old === undefined && value === undefined) return text
+    if (old !== undefined) return splice(text, old.start, old.end, line)
+    const whole = text.endsWith('\n') ? text : text + end
+    const head = new RegExp(String.raw`^\[${section}\][^\n]*\n`, 'm')
+    return head.test(whole) ? whole.replace(head, (found) => found + line) : `${whole}${end}[${section}]${end}${line}`
+  },
+}
+
+/** A section's head, or an option with the lines that continue it. A brace in the first column is meant as one of those. */
+const CFG_PART = /^\[(.+)\]|^(\w+)[ \t]*[=:]([^\n]*(?:\n(?:[ \t]+[^\s#;]|\})[^\n]*)*)\n?/gm
+
+function optionsIn(text: string): { name: string; value: string; start: number; end: number }[] {
+  let section = ''
+  return [...text.matchAll(CFG_PART)].flatMap(({ 0: all, 1: head, 2: key, 3: value = '', index: start }) => {
+    section = head ?? section
+    if (key === undefined) return []
+    return { name: nameOf(section, key), value: value.trim().replaceAll('%%', '%'), start, end: start + all.length }
+  })
+}
+
+function nameOf(section: string, key: string): string {
+  return environmentName({ section, key, value: '' })
+}
+
+function optionOf(name: string): [section: string, key: string] {
+  const [, section = '', ...key] = name.toLowerCase().split('__')
+  return [section, key.join('__')]
+}

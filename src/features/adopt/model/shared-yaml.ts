@@ -1,0 +1,197 @@
+/**
+ * Edits YAML whose parts are shared by anchors and merge keys, as those of compose files are. Keys name a value as its
+ * reader sees it, and the edit is made where that value is written: once for all that share it.
+ */
+import { isAlias, isMap, isNode, isPair, isScalar, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
+import { type ParsedText, parseText } from '../../../hub/document.ts'
+import { isMapping, valueAt } from '../../../hub/value.ts'
+import { endOf, inOneLine, lineEndAfter, lineEndBefore, setUnchecked, splice, startOf } from '../../../hub/yaml-edit.ts'
+import { type Branch, insertKeys, NotEditable } from '../../../hub/yaml-insert.ts'
+import { canonicalJson, type Json } from '../../../base/sensitive/index.ts'
+import { lineEndOf } from './draft.ts'
+
+type Keys = readonly string[]
+
+const LAYOUT = 'its YAML cannot be read, or has a layout that Plenum cannot edit'
+
+/** Every method throws {NotEditable} where the text does not come to mean what was asked. */
+export class SharedYaml {
+  #parsed: ParsedText
+  #plain: Json
+  readonly #addsToBase: boolean
+
+  /** With `addsToBase`, a new key of a mapping goes into the one that it merges. */
+  constructor(text: string, addsToBase = false) {
+    this.#plain = plainOf(text)
+    this.#parsed = parseText(text)
+    this.#addsToBase = addsToBase
+  }
+
+  get text(): string {
+    return this.#parsed.text
+  }
+
+  at(keys: Keys): Json | undefined {
+    return valueAt(this.#plain, keys)
+  }
+
+  keysAt(keys: Keys): string[] {
+    const value = this.at(keys)
+    return isMapping(value) ? Object.keys(value) : []
+  }
+
+  listAt(keys: Keys): readonly Json[] {
+    return [this.at(keys) ?? []].flat()
+  }
+
+  /** Such as `!override`. */
+  tagAt(keys: Keys): string | undefined {
+    const node = this.#resolved(this.#parsed.document.getIn(this.#placeOf(keys), true))
+    return isNode(node) ? node.tag : undefined
+  }
+
+  set(keys: Keys, value: Json): void {
+    if (isSame(this.at(keys), value)) return
+    const place = this.#placeOf(keys)
+    const branch = branchOf(place.reduceRight<Json>((below, key) => ({ [key]: below }), value))
+    const isNew = this.at(keys) === undefined && typeof branch !== 'string'
+    this.#become(isNew ? insertKeys(this.text, branch) : setUnchecked(this.#parsed, place, value))
+    if (!isSame(this.at(keys), value)) throw new NotEditable(LAYOUT)
+  }
+
+  /** Also removes what the value had hidden in a merged mapping. */
+  remove(keys: Keys): void {
+    while (this.at(keys) !== undefined) this.#become(setUnchecked(this.#parsed, this.#placeOf(keys), undefined))
+  }
+
+  /** Adds an item to a list, unless it is there. */
+  add(keys: Keys, item: Json): void {
+    const items = this.listAt(keys)
+    if (items.some((one) => isSame(one, item))) return
+    if (items.length === 0) return this.set(keys, [item])
+    const { text } = this
+    const list = this.#listOf(keys)
+    const end = endOf(text, list.items.at(-1))
+    const indent = ' '.repeat(this.#parsed.lines.linePos(startOf(list)).col - 1)
+    const [at, lead] = list.flow === true ? [end, ', '] : [lineEndAfter(text, end), `${lineEndOf(text)}${indent}- `]
+    this.#become(splice(text, at, at, lead + inOneLine(item)))
+    if (!isSame(this.at(keys), [...items, item])) throw new NotEditable(LAYOUT)
+  }
+
+  /** Takes items out of a list. */
+  drop(keys: Keys, isMeant: (item: Json) => boolean): void {
+    const items = this.listAt(keys)
+    const rest = items.filter((item) => !isMeant(item))
+    if (rest.length === items.length) return
+    const list = this.#listOf(keys)
+    if (list.flow === true || rest.length === 0) return this.set(keys, rest)
+    const gone = list.items.filter((_, index) => isMeant(items[index] ?? null)).filter(isNode)
+    this.#become(
+      gone.reduceRight(
+        (text, node) => splice(text, lineEndBefore(text, startOf(node)), lineEndAfter(text, endOf(text, node)), ''),
+        this.text,
+      ),
+    )
+    if (!isSame(this.at(keys), rest)) throw new NotEditable(LAYOUT)
+  }
+
+  /**
+   * Gives a value that comes from an alias or a merge a place of its own, so that later edits reach nobody else. A mapping
+   * merges its anchor. A list is copied, if `mayCopy`.
+   */
+  unshare(keys: Keys, mayCopy: boolean): void {
+    const { document } = this.#parsed
+    const [own, value] = [document.getIn(keys, true), this.at(keys)]
+    if (value === undefined || (own !== undefined && !isAlias(own))) return
+    const node = this.#resolved(document.getIn(this.#placeOf(keys), true))
+    const anchor = isMap(node) ? node.anchor : undefined
+    if (anchor === undefined && !mayCopy) return
+    const written = anchor === undefined ? inOneLine(value) : `{ <<: *${anchor} }`
+    const branch = keys.reduceRight<Branch | string>((below, key) => new Map([[key, below]]), written)
+    if (isAlias(own)) this.#become(splice(this.text, startOf(own), endOf(this.text, own), written))
+    else if (typeof branch !== 'string') this.#become(insertKeys(this.text, branch))
+    if (!isSame(this.at(keys), value)) throw new NotEditable(LAYOUT)
+  }
+
+  /** Lets the mapping `key` merge the one that it hides. */
+  mergeHidden(keys: Keys, key: string): void {
+    const [own, hidden] = this.#layersOf(this.#parsed.document.getIn(keys, true)).flatMap((map) =>
+      this.#layersOf(map.get(key, true)).slice(0, 1),
+    )
+    if (own === undefined || hidden?.anchor === undefined)
+      throw new NotEditable(`it hides no ${key} that has an anchor`)
+    if (own.flow === true || this.#layersOf(own).length > 1) throw new NotEditable(LAYOUT)
+    const at = startOf(own)
+    const indent = ' '.repeat(this.#parsed.lines.linePos(at).col - 1)
+    this.#become(splice(this.text, at, at, `<<: *${hidden.anchor}${lineEndOf(this.text)}${indent}`))
+  }
+
+  #become(text: string): void {
+    if (text === this.text) throw new NotEditable(LAYOUT)
+    this.#plain = plainOf(text)
+    this.#parsed = parseText(text)
+  }
+
+  #listOf(keys: Keys): YAMLSeq {
+    const list = this.#resolved(this.#parsed.document.getIn(this.#placeOf(keys), true))
+    if (!isSeq(list)) throw new NotEditable(`${keys.join('.')} is no list`)
+    return list
+  }
+
+  /** The keys under which the value is written, or is to be written. */
+  #placeOf(keys: Keys): Keys {
+    let node: unknown = this.#parsed.document.contents
+    let place = keys
+    for (const [index, key] of keys.entries()) {
+      const layers = this.#layersOf(node)
+      const map = layers.find((one) => one.has(key)) ?? layers.at(this.#addsToBase ? -1 : 0)
+      if (map === undefined) break
+      place = [...this.#keysOf(map), ...keys.slice(index)]
+      node = map.get(key, true)
+    }
+    return place
+  }
+
+  /** A mapping and those that it merges, in the order in which they count. */
+  #layersOf(node: unknown): YAMLMap[] {
+    const map = this.#resolved(node)
+    if (!isMap(map)) return []
+    const merged = map.items.find(({ key }) => isScalar(key) && key.source === '<<')?.value
+    return [map, ...(isSeq(merged) ? merged.items : [merged]).flatMap((one) => this.#layersOf(one))]
+  }
+
+  #resolved(node: unknown): unknown {
+    return isAlias(node) ? node.resolve(this.#parsed.document) : node
+  }
+
+  #keysOf(map: YAMLMap): Keys {
+    let keys: Keys = []
+    visit(this.#parsed.document, {
+      Map(_, node, above) {
+        if (node === map) keys = above.filter(isPair).map(({ key }) => String(key))
+      },
+    })
+    return keys
+  }
+}
+
+export function isSame(one: Json | undefined, other: Json | undefined): boolean {
+  return one === undefined || other === undefined ? one === other : canonicalJson(one) === canonicalJson(other)
+}
+
+function branchOf(value: Json): Branch | string {
+  if (!isMapping(value) || Object.keys(value).length === 0) return inOneLine(value)
+  return new Map(Object.entries(value).map(([key, one]) => [key, branchOf(one)]))
+}
+
+/** The library's messages are not passed on, because they quote the file. */
+function plainOf(text: string): Json {
+  const document = parseDocument(text, { merge: true, logLevel: 'error' })
+  if (document.errors.length > 0) throw new NotEditable(LAYOUT)
+  try {
+    // The way through JSON refuses an alias that holds itself.
+    return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }))) as Json
+  } catch {
+    throw new NotEditable(LAYOUT)
+  }
+}

@@ -1,0 +1,39 @@
+/** One item of the list with which an adoption ends. It holds no value. */
+import { NotEditable } from '../../../hub/index.ts'
+
+export interface Step {
+  /** docs/adopt.md explains each. */
+  readonly kind:
+    | 'wiring'
+    | 'database'
+    | 'value'
+    | 'source'
+    | 'proof'
+    | 'skipped'
+    | 'undefined'
+    | 'defect'
+    | 'tests'
+    | 'deployment'
+  readonly text: string
+  /** To run in the project's folder. */
+  readonly commands: readonly string[]
+}
+
+/** Airflow cannot be connected to Vault until the user has run these commands. */
+export class NotWirable extends NotEditable {
+  readonly commands: readonly string[]
+
+  constructor(message: string, commands: readonly string[]) {
+    super(message)
+    this.commands = commands
+  }
+}
+
+const MAX_NAMES = 6
+
+/** `a, b, c and 4 more` */
+export function someOf(names: Iterable<string>): string {
+  const all = [...new Set(names)]
+  const more = all.length > MAX_NAMES ? ` and ${all.length - MAX_NAMES} more` : ''
+  return all.slice(0, MAX_NAMES).join(', ') + more
+}

@@ -1,0 +1,75 @@
+/**
+ * Finds a repository's projects in its own structure: ids such as `project_trading_ibkr`, and the folders `dags/<team>`
+ * and `plugins/<team>`. A repository with fewer than two teams is one project, which has the hub's name. Pure.
+ */
+import type { CodeFile } from '../../../sources/dags/index.ts'
+import { isProjectName } from '../../../hub/index.ts'
+import { mentionsOf, type ProjectRules } from '../../../sources/read/index.ts'
+
+export interface Teams {
+  readonly rules: ProjectRules
+  /** The projects that the repository calls so itself. They are declared even without an entry. */
+  readonly named: readonly string[]
+}
+
+export interface Structure {
+  readonly hub: string
+  /** The projects of an existing plenum.yaml. No other is added to them. */
+  readonly declared: readonly string[] | undefined
+  readonly code: readonly CodeFile[]
+  /** The ids and environment variables that the project defines or asks for. */
+  readonly ids: readonly string[]
+}
+
+const TEAM_FOLDER = /(?:^|\/)(?:dags|plugins)\/([^/]+)\//
+const PREFIX = /^(?:project|team)_/
+const NO_TEAM =
+  /^(?:_.*|common|shared|core|base|libs?|utils?|utilities|helpers?|hooks|operators|sensors|macros|tasks|sql|queries|scripts|src|configs?|templates|data|tests?|examples?|example_dags|archived?|old|deprecated|dbt|docs|include|modules|dags|plugins)$/
+const HAS_DAG = /\bDAG\(|^[ \t]*@(?:\w+\.)?dag\b|^\s*(?:dag_id|schedule(?:_interval)?):/m
+/** The project for what belongs to no single team. */
+const SHARED = 'shared'
+
+export function teamsOf({ hub, declared, code, ids }: Structure): Teams {
+  const folders = code.map((file) => ({ ...file, folder: normalised(TEAM_FOLDER.exec(file.path)?.[1] ?? '') }))
+  const prefixed = ids.flatMap((id) => /(?:^|_)(?:project|team)_(.+)/.exec(normalised(id))?.[1] ?? [])
+  const isPrefix = (team: string): boolean => prefixed.some((rest) => `${rest}_`.startsWith(`${team}_`))
+  const inFolders = teamNames(
+    folders.flatMap(({ folder }) => (PREFIX.test(folder) || isPrefix(folder) ? folder.replace(PREFIX, '') : [])),
+  )
+  // `project_id` and `team_name` are no teams' ids, so the team has to be followed by a further word.
+  const inIds = ids.flatMap((id) => {
+    const [, rest = '', team = ''] = /^project_(([a-z\d]+)[_/].+)/.exec(id) ?? []
+    return inFolders.some((one) => rest.startsWith(one)) || /^(?:id|name|root|dir|path)$/.test(team) ? [] : team
+  })
+  const named = teamNames([...inFolders, ...inIds])
+  const withDags = teamNames(folders.flatMap(({ folder, text }) => (HAS_DAG.test(text) ? folder : [])))
+  const found = teamNames([...named, ...withDags.map((folder) => folder.replace(PREFIX, ''))])
+  const projects = declared ?? (found.length > 1 || named.length > 0 ? found : [])
+  const teamOf = (folder: string): string | undefined =>
+    projects.find((name) => [folder, folder.replace(PREFIX, '')].includes(normalised(name)))
+  const byTeam = folders.map(({ folder, text }) => ({ path: `/teams/${teamOf(folder) ?? '.'}/file.py`, text }))
+  return {
+    named: declared === undefined ? named : [],
+    rules: {
+      rules: [],
+      map: [],
+      projects,
+      mentions: mentionsOf(byTeam, ids, '/teams'),
+      holding: declared === undefined ? (projects.length > 1 ? SHARED : (projects[0] ?? hub)) : holdingOf(declared),
+    },
+  }
+}
+
+/** Earlier versions made the project `unassigned`. */
+function holdingOf(declared: readonly string[]): string {
+  const [only = SHARED, ...others] = declared
+  return [SHARED, 'unassigned'].find((name) => declared.includes(name)) ?? (others.length === 0 ? only : SHARED)
+}
+
+function teamNames(names: readonly string[]): string[] {
+  return [...new Set(names)].filter((name) => isProjectName(name) && !NO_TEAM.test(name))
+}
+
+function normalised(name: string): string {
+  return name.toLowerCase().replaceAll('-', '_')
+}

@@ -1,0 +1,254 @@
+/**
+ * Plans all steps of `plenum adopt` in memory: the entries for Vault, and the draft of every file.
+ *
+ * Invariant: in each of Airflow's services, each lookup has the same result before and after. A plan that breaks this is
+ * made again without the values in question, and if that is not enough, without the wiring.
+ */
+import { acceptedEntries } from './model/accepted.ts'
+import { type Held, movableOf } from './model/movable.ts'
+import { NotWirable } from './model/step.ts'
+import { ignoreInBuilds, importVaultCommand } from './model/wiring.ts'
+import { shellQuote } from '../../airflow/index.ts'
+import { caselessKey, type LookupChange, readingCode, storeOf } from '../../sources/clean-up/index.ts'
+import { type NotEditable, setValue } from '../../hub/index.ts'
+import type { Container, FoundEntry, ImportedEntry } from '../../sources/read/index.ts'
+import { projectFiles } from '../doctor/index.ts'
+import { type Declared, isInShell, type OpenedImport } from '../import/index.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { HUB_FILE, type OpenHub, openHubText } from '../../core/runtime/open-hub.ts'
+import { NOTHING_RECOVERED, recoverInClone } from './clone.ts'
+import { compareLookups } from './compare.ts'
+import { connect, type Connection, type ConnectOptions } from './connect.ts'
+import { chooseEntries, type ChosenEntries } from './entries.ts'
+import { removeLeftovers } from './leftovers.ts'
+import { type Process, processesOf } from './processes.ts'
+import type { Project } from './project.ts'
+import { draftSafeEdits, WHEN_UNSET } from './safe-edits.ts'
+import { type Survey, type SurveyOptions, UNKNOWN } from './survey.ts'
+import { type Undefined, undefinedIds } from './undefined-ids.ts'
+
+export interface PlanOptions extends ConnectOptions, SurveyOptions {
+  readonly overwrite?: boolean | undefined
+}
+
+export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
+  readonly survey: Survey
+  readonly project: Project
+  readonly opened: OpenedImport
+  /** With the new entries. */
+  readonly hub: OpenHub
+  /** plenum.yaml and the files of its projects, absolute. */
+  readonly hubFiles: readonly string[]
+  readonly connection: Connection | undefined
+  /** Why Airflow was not connected to Vault, if that was tried. */
+  readonly refusal: NotEditable | undefined
+  readonly before: readonly Process[]
+  readonly after: readonly Process[]
+  /** The number of lookups that were compared, each in every service. */
+  readonly compared: number
+  readonly held: readonly Held[]
+  /** What is in Vault, and stays in a file too. */
+  readonly copies: readonly string[]
+  readonly undefinedIds: readonly Undefined[]
+}
+
+/** What earlier attempts have shown to be unsafe. */
+interface Limits {
+  readonly kept: readonly LookupChange[]
+  readonly refusal: NotEditable | undefined
+}
+
+export async function planAdoption(survey: Survey, options: PlanOptions): Promise<Planned> {
+  let limits: Limits = { kept: [], refusal: undefined }
+  for (;;) {
+    const { planned, changes } = await attempt(survey, options, limits)
+    const [change] = changes
+    // The safe edits are a part of the wiring, so they are dropped with it.
+    if (planned.refusal !== limits.refusal) {
+      limits = { kept: [], refusal: planned.refusal }
+      continue
+    }
+    if (change === undefined) return planned
+    const known = new Set(limits.kept.map(caselessKey))
+    const fresh = changes.filter((one) => !known.has(caselessKey(one)))
+    if (fresh.length > 0) limits = { ...limits, kept: [...limits.kept, ...fresh] }
+    else if (limits.refusal === undefined) limits = { kept: [], refusal: refusalFor(change, survey) }
+    else throw new Error(`a lookup changes although nothing is wired: ${change.text}`)
+  }
+}
+
+function refusalFor({ id, change, text }: LookupChange, { facts, stores }: Survey): NotWirable {
+  const fix =
+    change === 'lost' || stores.otherBackend.size > 0
+      ? importVaultCommand(facts.backends[0]?.kwargs)
+      : `plenum why ${shellQuote(id)}`
+  return new NotWirable(text, [fix, 'plenum adopt --allow-dirty'])
+}
+
+async function attempt(
+  survey: Survey,
+  options: PlanOptions,
+  limits: Limits,
+): Promise<{ planned: Planned; changes: LookupChange[] }> {
+  const { skip = [] } = options
+  const { code, stores } = survey
+  const project = survey.open()
+  const { draft } = project
+  // With --overwrite the files are right, and what Vault has does not count.
+  const before = processesOf(project, options.overwrite === true ? { ...stores, vault: new Map() } : stores)
+  const wasWired = before.every(({ readsHub }) => readsHub)
+  const containers = project.containers()
+  const takesValues = !skip.includes('secrets')
+  const { movable, held } = choose(survey, before, containers, limits)
+  for (const { where, pattern } of acceptedEntries(survey.examination.silenced, project.settings))
+    draft.remarks.push({ where, text: `${pattern} stays: a comment accepts it` })
+
+  const recovered = takesValues ? await recoverInClone(survey, project, before) : NOTHING_RECOVERED
+  const { connection, refusal } = await draftWiring(project, survey, options, limits.refusal)
+  const isWired = connection !== undefined || wasWired
+  const moves = isWired && takesValues && survey.unseen.length === 0
+  const chosen = await chooseEntries(survey, {
+    readings: survey.readings.map((one) => ({
+      ...one,
+      found: one.found.filter((it) => takesValues && movable.has(it)),
+    })),
+    code,
+    containers,
+    moves,
+    without: recovered.moved,
+    processes: before,
+    editsCode: !skip.includes('code'),
+  })
+  const { edits, moved } = chosen
+  project.takeCode(code, edits)
+  for (const { path, line, why } of edits.left)
+    draft.remarks.push({ where: `${path}:${line}`, text: why, isDetail: true })
+  // Once a project is adopted, what else one person's `.env` has is not declared for all.
+  const known = wasWired ? survey.hub.current?.hub.entries.map(({ id }) => id) : undefined
+  const own = chosen.selection.entries.filter(({ kind, id }) => kind !== 'secret' || (known?.includes(id) ?? true))
+  const entries = [...new Map([...recovered.entries, ...own].map((one) => [`${one.kind}:${one.id}`, one])).values()]
+  const opened: OpenedImport = {
+    ...survey.sources,
+    readings: survey.readings,
+    hub: survey.hub,
+    history: new Map(),
+    selection: { ...chosen.selection, entries },
+    dags: () => [],
+  }
+
+  // What plenum.yaml gives a value goes to Vault with the next `plenum up`.
+  const toApply = survey.early.hub.entries.flatMap((one) => (one.external ? [] : { ...one, data: UNKNOWN }))
+  const vault = new Map([...storeOf(toApply), ...stores.vault, ...storeOf(entries)])
+  const storesAfter = { ...stores, vault, isWired: stores.isWired || (isWired && !project.hasContainers) }
+  const missing = undefinedIds(survey, processesOf(project, storesAfter))
+  const declared = declare(project, survey, { ...options, connection, entries, missing })
+  const copies = moves
+    ? removeLeftovers(project, opened, declared.hub, { ...chosen, moved: [...moved, ...recovered.moved] })
+    : []
+  const isContext = containers.some(({ build }) => build?.context === project.folder)
+  ignoreInBuilds(draft, projectFiles(project.folder).paths, isContext)
+
+  const after = processesOf(project, storesAfter)
+  const { compared, changes } = compareLookups(survey, { entries, edits, before, after })
+  const planned: Planned = {
+    survey,
+    project,
+    connection,
+    refusal,
+    before,
+    after,
+    compared,
+    held,
+    copies,
+    edits,
+    moved,
+    undefinedIds: missing,
+    hub: declared.hub,
+    hubFiles: [project.at(HUB_FILE), ...declared.changed.map(({ file }) => file)],
+    // The declarations are written with the other files, so that they are undone with them.
+    opened: { ...opened, hub: { ...opened.hub, declaring: () => ({ ...declared, changed: [] }) } },
+  }
+  return { planned, changes }
+}
+
+/** `known` is the refusal of an earlier attempt. */
+async function draftWiring(
+  project: Project,
+  survey: Survey,
+  options: PlanOptions,
+  known: NotEditable | undefined,
+): Promise<Pick<Planned, 'connection' | 'refusal'>> {
+  if (options.skip?.includes('wiring') === true || options.wired === true)
+    return { connection: undefined, refusal: undefined }
+  if (known !== undefined) {
+    project.draft.remarks.push({ where: 'wiring', text: `not edited: ${known.message}` })
+    return { connection: undefined, refusal: known }
+  }
+  const { examination, facts, code, hub, early } = survey
+  // The files of other deployments are left alone.
+  const own = new Set([...project.settings, project.requirements, ...facts.dags.files])
+  draftSafeEdits(
+    project,
+    examination.findings.filter(({ at }) => at !== undefined && own.has(at.file)),
+    {
+      airflow: hub.doubts.length === 0 ? early.hub.airflow.version : undefined,
+      code,
+      uses: facts.dags.uses,
+      allows: () => false,
+      whenUnset: WHEN_UNSET,
+    },
+  )
+  const result = await connect(project, survey, options)
+  return result instanceof Error
+    ? { connection: undefined, refusal: result }
+    : { connection: result, refusal: undefined }
+}
+
+interface Declaring extends PlanOptions {
+  readonly connection: Connection | undefined
+  readonly entries: readonly ImportedEntry[]
+  readonly missing: readonly Undefined[]
+}
+
+/** Drafts plenum.yaml. The projects of missing ids are declared too, because `plenum add` needs them. */
+function declare(project: Project, { hub, teams }: Survey, options: Declaring): Declared {
+  const { connection, entries, missing, provider } = options
+  const projects = [...new Set([...teams.named, ...missing.map((one) => one.project)])]
+  const isEmpty = entries.length + projects.length === 0 && hub.current === undefined
+  const declared = hub.declaring(entries, 'trial', isEmpty ? [teams.rules.holding] : projects)
+  for (const { file, text } of declared.changed) project.draft.write(project.pathOf(file), text)
+  const wired = connection?.declare(declared.text) ?? declared.text
+  const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
+  project.draft.write(HUB_FILE, text)
+  // A wrong address or version has to show before it is written.
+  if ((options.listen ?? provider) !== undefined) openHubText(hub.found, text, options, silent, 'unchecked')
+  return declared
+}
+
+function choose(
+  { readings, facts, database, code }: Survey,
+  processes: readonly Process[],
+  containers: readonly Container[],
+  { kept }: Limits,
+): { movable: Set<FoundEntry>; held: Held[] } {
+  const found = readings.flatMap((one) => one.found)
+  const scripts = [...readingCode(code), ...containers.map(({ name, command }) => ({ path: name, text: command }))]
+  const isUnchecked = (one: FoundEntry): boolean =>
+    database.state === 'unread' && one.origin.source === 'airflow-export'
+  const { movable, held } = movableOf(found, { processes, uses: facts.dags.uses, scripts, isInShell, isUnchecked })
+  for (const { kind, id, text } of kept) {
+    const own = found.filter((one) =>
+      kind === 'environment'
+        ? [one.id, one.environmentName].includes(id)
+        : caselessKey(one) === caselessKey({ kind, id }),
+    )
+    const [first] = own.filter((one) => movable.delete(one))
+    if (first === undefined) continue
+    const why =
+      kind === 'environment'
+        ? ({ reason: 'environment', text: 'code reads it from the environment' } as const)
+        : ({ reason: 'differs', text } as const)
+    held.push({ kind, id, where: first.origin.where, ...why })
+  }
+  return { movable, held }
+}

@@ -1,0 +1,80 @@
+/** Describes the processes of a project's Airflow as the draft has them, so that their lookups can be replayed. */
+import { formatOf, settingsIn } from './model/settings.ts'
+import { KWARGS, leadsToHub } from './model/wiring.ts'
+import { BACKEND } from '../../airflow/settings.ts'
+import type { AirflowProcess, Store } from '../../sources/clean-up/index.ts'
+import { parseDotenv } from '../../hub/index.ts'
+import { decodeText } from '../../sources/read/index.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { PROCESS_ENV } from '../import/index.ts'
+import type { Project } from './project.ts'
+
+export interface Stores {
+  /** What the hub's Vault has, and the address that Airflow knows it by. */
+  readonly vault: Store
+  readonly address: string | undefined
+  /** What a backend other than the hub's Vault is known to have. */
+  readonly otherBackend: Store
+  readonly database: Store
+  /** Airflow reads the hub's Vault by settings that no file here shows. */
+  readonly isWired: boolean
+}
+
+export const NO_STORES: Stores = {
+  vault: new Map(),
+  address: undefined,
+  otherBackend: new Map(),
+  database: new Map(),
+  isWired: false,
+}
+
+export interface Process extends AirflowProcess {
+  readonly readsHub: boolean
+}
+
+type Environment = AirflowProcess['environment']
+
+export function processesOf(project: Project, stores: Stores): Process[] {
+  const all = project.hasContainers
+    ? project.airflow()
+    : [{ name: 'Airflow', runsDags: true, environment: plainEnvironment(project), envFiles: [] }]
+  const configured = new Map<string, string>()
+  for (const path of project.settings.filter((one) => formatOf(one) === 'cfg'))
+    project.draft.attempt(path, () => {
+      for (const [name, value] of settingsIn(project.draft, path)) if (value !== '') configured.set(name, value)
+    })
+  return all.map(({ name, runsDags, environment, envFiles }) => {
+    const given = (key: string): string | undefined => environment.get(key)?.reveal()
+    const backend = given('AIRFLOW__SECRETS__BACKEND') ?? configured.get('AIRFLOW__SECRETS__BACKEND') ?? ''
+    // An env file of Plenum has the keyword arguments, and may not exist yet.
+    const kwargs =
+      envFiles.find((file) => leadsToHub(file, undefined)) ??
+      given(KWARGS) ??
+      given(`${KWARGS}_CMD`) ??
+      configured.get(KWARGS) ??
+      configured.get(`${KWARGS}_CMD`)
+    const readsHub = stores.isWired || (backend === BACKEND && leadsToHub(kwargs ?? '', stores.address))
+    const other = backend === '' ? new Map() : stores.otherBackend
+    return {
+      name,
+      runsDags,
+      environment,
+      readsHub,
+      backend: readsHub ? stores.vault : other,
+      database: stores.database,
+    }
+  })
+}
+
+/** An Airflow without containers is taken to be started from this shell, with the project's env files. */
+function plainEnvironment(project: Project): Environment {
+  const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()
+  const inFiles = files.flatMap((path) => [
+    ...parseDotenv(decodeText(project.draftedFile(path)).text, PROCESS_ENV).values,
+  ])
+  const inShell = Object.entries(process.env).filter(([name]) => /^AIRFLOW_(?:CONN|VAR)_/.test(name))
+  return new Map<string, Sensitive<string>>([
+    ...inFiles.map(([name, { value }]) => [name, value] as const),
+    ...inShell.map(([name, value = '']) => [name, sensitive(value)] as const),
+  ])
+}

@@ -1,0 +1,225 @@
+/** A project's folder as adopt and `doctor --fix` see it: its files, a draft of their edits, and what git knows of them. */
+import { spawnSync } from 'node:child_process'
+import { existsSync, lstatSync, realpathSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { astroBase } from './model/astro.ts'
+import type { Deployment } from './model/deployment.ts'
+import { hunksBetween, shownDiff } from './model/diff.ts'
+import { Draft } from './model/draft.ts'
+import { formatOf } from './model/settings.ts'
+import type { FileEdit } from '../../sources/clean-up/index.ts'
+import type { CodeEdits } from '../../sources/dags/edits/index.ts'
+import type { CodeFile } from '../../sources/dags/facts.ts'
+import { pythonParser } from '../../sources/dags/parser.ts'
+import { NotEditable } from '../../hub/index.ts'
+import { type Container, readContainers, type TextFile, type TextFiles } from '../../sources/read/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { decodeText, encodeLike } from '../../base/text/index.ts'
+import { isInside, projectFiles } from '../doctor/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { filesNamed, filesOfFolder, PROCESS_ENV } from '../import/index.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { writePublicFile } from '../../base/system/public-files.ts'
+
+/** In the undo record, the name of the hunk of a file that was not there. */
+export const NEW_FILE = 'the new file'
+
+/** Python, and the folders in which Airflow looks for it. */
+const CODE = /\.py$|\b(?:dags|plugins|include)(?:\/[^.]*)?$/
+
+export class Project {
+  readonly folder: string
+  readonly deployment: Deployment
+  readonly draft: Draft
+  /** The files that may hold Airflow's settings. */
+  readonly settings: readonly string[]
+  readonly requirements: string | undefined
+  readonly #airflowVersion: string
+  /** Each file is read once, and is only replaced while it still has these bytes. */
+  readonly #bytes = new Map<string, Buffer | undefined>()
+  /** By real path, the path by which a file was first asked for. */
+  readonly #paths = new Map<string, string>()
+  readonly #names: string[] = []
+
+  /** `airflowVersion` decides which services a project of the Astro CLI has. */
+  constructor(path: string, deployment: Deployment, environment: string, airflowVersion = '3') {
+    this.folder = resolve(path)
+    this.deployment = deployment
+    this.#airflowVersion = airflowVersion
+    this.draft = new Draft(
+      (one) => this.#textOf(one),
+      (one) => this.#nameOf(one),
+      deployment.home,
+    )
+    const home = this.at(deployment.home)
+    const { texts, airflowHome = home } = filesOfFolder(home, environment, this.composeFiles())
+    const sources = deployment.kind === 'helm' ? ['env-file', 'helm'] : ['env-file', 'compose']
+    const given = this.airflow().flatMap(({ envFiles, mounts, dockerfile }) => [
+      ...envFiles,
+      ...(dockerfile === undefined ? [] : [dockerfile.path]),
+      ...mounts.map(({ source, target }) => (target.endsWith('airflow.cfg') ? source : join(source, 'airflow.cfg'))),
+    ])
+    const files = [
+      ...texts.flatMap((one) => (sources.includes(one.source) ? one.files : [])),
+      ...[airflowHome, join(home, 'config')].map((one) => join(one, 'airflow.cfg')),
+      ...[...deployment.files, ...(deployment.included ?? [])].map((file) => this.at(file)),
+      ...given.filter((file) => isInside(this.folder, file) && !isInside(this.at('.plenum'), file)),
+    ]
+    this.settings = [...new Set(files.filter((file) => existsSync(file)).map((file) => this.pathOf(file)))]
+    const lists = [home, this.folder].map((folder) => this.pathOf(join(folder, 'requirements.txt')))
+    this.requirements = deployment.kind === 'astro' ? lists[0] : lists.find((file) => existsSync(this.at(file)))
+  }
+
+  /** Whether docker compose starts its Airflow, directly or through the Astro CLI. */
+  get hasContainers(): boolean {
+    return this.deployment.kind === 'compose' || this.deployment.kind === 'astro'
+  }
+
+  /** Absolute, as far as they exist. */
+  composeFiles(): string[] | undefined {
+    return this.hasContainers ? this.deployment.files.map((file) => this.at(file)).filter(existsSync) : undefined
+  }
+
+  /** The compose services, as the draft has them. `instead` replaces files, by absolute path. */
+  containers(instead: ReadonlyMap<string, TextFile> = new Map()): readonly Container[] {
+    if (!this.hasContainers) return []
+    const { kind, home } = this.deployment
+    const drafted = this.draft.changed().map((path) => [this.at(path), this.draftedFile(path)] as const)
+    const files = filesNamed(new Map([...drafted, ...instead]))
+    const own = this.deployment.files.flatMap((path) => files.read(this.at(path)) ?? [])
+    const env = { get: (name: string) => (name === 'PWD' ? this.at(home) : PROCESS_ENV.get(name)) }
+    if (kind === 'compose') return readContainers(own, { env, files, calledIn: this.at(home) })
+    const bytes = Buffer.from(astroBase(this.#airflowVersion))
+    const base = { path: join(this.at(home), 'compose.yaml'), shown: 'the Astro CLI', bytes }
+    const withoutDotenv: TextFiles = { read: (path, from) => (path === '.env' ? undefined : files.read(path, from)) }
+    return readContainers([base, ...own], { env, files: withoutDotenv })
+  }
+
+  /** Without those that switch the secrets backend off for themselves, as one that runs tests does. */
+  airflow(): Container[] {
+    const all = this.containers().filter(({ isAirflow }) => isAirflow)
+    const isOff = ({ environment }: Container): boolean => environment.get('AIRFLOW__SECRETS__BACKEND')?.reveal() === ''
+    return all.some((one) => one.runsDags && !isOff(one)) ? all.filter((one) => !isOff(one)) : all
+  }
+
+  at(path: string): string {
+    return resolve(this.folder, path)
+  }
+
+  pathOf(file: string): string {
+    return relative(this.folder, file)
+  }
+
+  /** All text files but settings, documents and data, as they are on the disk. `unseen` is code that was not read. */
+  code(): { code: CodeFile[]; unseen: string[] } {
+    const files = projectFiles(this.folder)
+    const code = files.paths.flatMap((path) => {
+      const isSetting = this.settings.includes(path) && formatOf(path) !== undefined
+      const text =
+        isSetting || formatOf(path) === 'env' || /\.(?:md|rst|csv|tsv|jsonl|parquet|log|png|jpg)$/.test(path)
+          ? undefined
+          : files.read(path)
+      return text === undefined ? [] : { path, text }
+    })
+    const outside = this.airflow()
+      .flatMap(({ mounts }) => mounts)
+      .filter(({ source, target }) => !isInside(this.folder, source) && [source, target].some((one) => CODE.test(one)))
+      .map(({ source }) => this.pathOf(source))
+    return { code, unseen: [...new Set([...[...files.unread.keys()].filter((path) => CODE.test(path)), ...outside])] }
+  }
+
+  /** Takes the edits that were made of `code` into the draft. */
+  takeCode(code: readonly CodeFile[], { files, made, needs }: CodeEdits): void {
+    const before = new Map(code.map(({ path, text }) => [path, text]))
+    for (const { path, text } of files) {
+      this.draft.attempt(path, () => {
+        if (![before.get(path), text].includes(this.draft.read(path)))
+          throw new NotEditable('it has changed since it was read')
+        this.draft.write(path, text)
+      })
+    }
+    this.#names.push(
+      ...made.flatMap(({ name }) =>
+        name === undefined ? [] : [name, name.replace('AIRFLOW_CONN_', '').toLowerCase()],
+      ),
+      ...needs.flatMap((need) => [
+        need.id,
+        ...(need.kind === 'connection' ? need.fields.map(({ field }) => field.replace('extra.', '')) : []),
+      ]),
+    )
+  }
+
+  /** A file of the draft, in the encoding that it has on the disk. */
+  drafted(path: string): Buffer {
+    const bytes = this.#bytesOf(path) ?? Buffer.alloc(0)
+    return this.draft.isChanged(path) ? encodeLike({ bytes }, this.draft.read(path)) : bytes
+  }
+
+  draftedFile(path: string): TextFile {
+    return { path: this.at(path), shown: path, bytes: this.drafted(path) }
+  }
+
+  async edits(): Promise<FileEdit[]> {
+    const parse = await pythonParser()
+    return this.draft.changed().map((path) => {
+      const old = this.#bytesOf(path)
+      const [before, after] = [old ?? Buffer.alloc(0), this.drafted(path)]
+      const names = old === undefined ? [NEW_FILE] : []
+      const hunks = hunksBetween(before.toString('latin1'), after.toString('latin1'))
+      return {
+        path: this.at(path),
+        shown: path,
+        before: sensitive(before),
+        after: sensitive(after),
+        hunks: sensitive(old === undefined ? hunks.map((hunk) => ({ ...hunk, names })) : hunks),
+        names,
+        diff: shownDiff(path, this.#textOf(path) ?? '', this.draft.read(path), this.#names, parse),
+        notes: [],
+      }
+    })
+  }
+
+  /** Files that git does not track do not count. With `needsGit`, a folder outside of git is refused too. */
+  requireClean(needsGit: boolean): void {
+    // A refresh of the index would run a hook.
+    const words = ['--no-optional-locks', '-c', 'core.fsmonitor=false', 'status', '--porcelain', '-uno', '--', '.']
+    const { status, stdout } = spawnSync('git', words, { cwd: this.folder, encoding: 'utf8' })
+    if (status === 0 ? stdout === '' : !needsGit && !existsSync(this.at('.git'))) return
+    const why = status === 0 ? 'has changes that are not committed' : 'is in no repository that git can read'
+    throw new CommandError('adopt-tree-dirty', `${this.folder} ${why}`, { status: 2 })
+  }
+
+  #nameOf(path: string): string {
+    const real = existsSync(this.at(path)) ? realpathSync(this.at(path)) : this.at(path)
+    const name = this.#paths.get(real) ?? path
+    this.#paths.set(real, name)
+    return name
+  }
+
+  #bytesOf(path: string): Buffer | undefined {
+    if (!this.#bytes.has(path)) this.#bytes.set(path, filesNamed(new Map()).read(this.at(path))?.bytes)
+    return this.#bytes.get(path)
+  }
+
+  #textOf(path: string): string | undefined {
+    const bytes = this.#bytesOf(path)
+    if (bytes === undefined && lstatSync(this.at(path), { throwIfNoEntry: false }) === undefined) return undefined
+    if (bytes === undefined) throw new NotEditable(`${path} cannot be read`)
+    if (!isInside(realpathSync(this.folder), realpathSync(this.at(path))))
+      throw new NotEditable(`${path} lies outside of the project`)
+    const { text, badLines } = decodeText({ bytes })
+    if (badLines.length > 0) throw new NotEditable(`line ${badLines[0]} of ${path} is not UTF-8`)
+    return text
+  }
+}
+
+/** The edits belong together, so none is made if one file has changed. New files begin empty. @throws {CommandError} */
+export function prepareFiles(edits: readonly FileEdit[]): void {
+  for (const { path, before } of edits) {
+    if (!before.reveal().equals(filesNamed(new Map()).read(path)?.bytes ?? Buffer.alloc(0)))
+      throw new CommandError('finish-file-changed', `${shown(path)} was edited meanwhile, and no file was changed`, {
+        hint: 'run it again',
+      })
+  }
+  for (const { path } of edits) if (!existsSync(path)) writePublicFile(path, '', path.endsWith('.env') ? 0o600 : 0o666)
+}

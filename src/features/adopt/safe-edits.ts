@@ -1,0 +1,67 @@
+/** Drafts the edits for doctor's findings that need no Vault, unless one would change the result of a lookup. */
+import { randomBytes } from 'node:crypto'
+import { applyFixes } from './model/fixes.ts'
+import { type LookupChange, lookupChanges, readingCode, withoutComments } from '../../sources/clean-up/index.ts'
+import type { CodeFile, Use } from '../../sources/dags/index.ts'
+import { type DoctorFinding, isInside } from '../doctor/index.ts'
+import { NotEditable } from '../../hub/index.ts'
+import { decodeText } from '../../sources/read/index.ts'
+import { mayBeTracked } from '../../core/entries/env-files.ts'
+import { NO_STORES, processesOf } from './processes.ts'
+import type { Project } from './project.ts'
+
+/** What compose says in a clone whose `.env` lacks a value that adopt has put there. */
+export const WHEN_UNSET = 'run plenum adopt'
+
+export interface SafeEditOptions {
+  readonly airflow: string | undefined
+  readonly code: readonly CodeFile[]
+  readonly uses: readonly Use[]
+  /** Whether the command may make this change. */
+  readonly allows: (change: LookupChange) => boolean
+  readonly whenUnset: string
+}
+
+export function draftSafeEdits(project: Project, findings: readonly DoctorFinding[], options: SafeEditOptions): void {
+  const { draft, deployment, settings, requirements } = project
+  const { airflow, code, uses, allows, whenUnset } = options
+  const services = project.airflow()
+  const texts = [
+    ...readingCode(code).map(({ text }) => text),
+    ...settings.map((path) => withoutComments(path, decodeText(project.draftedFile(path)).text)),
+    ...services.flatMap(({ environment }) => [...environment.values()].map((value) => value.reveal())),
+  ]
+  applyFixes(draft, findings, {
+    airflow,
+    compose: deployment.kind === 'compose' ? deployment.files[0] : undefined,
+    services: services.map(({ name }) => name),
+    movesToDotenv: (cfg) =>
+      services.length > 0 &&
+      services.every(
+        ({ envFiles, mounts, dockerfile }) =>
+          envFiles.includes(project.at(draft.dotenv)) &&
+          (mounts.some(({ source }) => isInside(source, project.at(cfg))) ||
+            (dockerfile !== undefined && decodeText(dockerfile).text.includes('airflow.cfg'))),
+      ),
+    usesHostPorts: texts.some((text) => /host\.docker\.internal|172\.17\.0\.1/.test(text)),
+    settings,
+    requirements,
+    newFernetKey: newKey(),
+    isDotenvTracked: mayBeTracked(project.at(draft.dotenv)),
+    otherDotenvReader: project
+      .containers()
+      .find(({ isAirflow, envFiles }) => !isAirflow && envFiles.includes(project.at(draft.dotenv)))?.name,
+    whenUnset,
+    guarded(edit) {
+      const before = processesOf(project, NO_STORES)
+      edit()
+      const change = lookupChanges(uses, before, processesOf(project, NO_STORES)).find((one) => !allows(one))
+      if (change !== undefined) throw new NotEditable(change.text)
+    },
+  })
+}
+
+/** 32 random bytes, in the form of a Fernet key. */
+export function newKey(): string {
+  return `${randomBytes(32).toString('base64url')}=`
+}

@@ -1,0 +1,115 @@
+/** `plenum adopt --undo`: puts back every file that adopt changed in a folder, the newest run first. Vault keeps its values. */
+import { existsSync, rmSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { FinishError, type FinishPorts, listUndo, undoFinish, type Unsettled } from '../../sources/clean-up/index.ts'
+import type { Hunk } from '../../sources/clean-up/text-edit.ts'
+import { readUndo } from '../../sources/clean-up/undo-store.ts'
+import { portsOf, removeRecord } from '../import/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { HUB_FILE, openHub, shown as shownPath } from '../../core/runtime/open-hub.ts'
+import { writePrivateFile } from '../../base/system/private-files.ts'
+import { findRunning } from '../../core/runtime/running.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { projectFolder } from './locate.ts'
+import { NEW_FILE } from './project.ts'
+import { requireOwnVault } from './survey.ts'
+
+export interface UndoAdoptionOptions {
+  readonly environment: string
+  readonly approve: (files: readonly string[]) => Promise<boolean>
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+export interface UndoneAdoption {
+  readonly isApproved: boolean
+  readonly files: readonly string[]
+  /** Places that were edited since. Their record stays, for another attempt. */
+  readonly left: readonly Unsettled[]
+}
+
+/** A record names its files by their whole path, so it is of no use to a copy of the project. */
+export function recordLabel(folder: string): string {
+  return `adopt ${resolve(folder)}`
+}
+
+/** @throws {CommandError | FinishError | VaultError} */
+export async function undoAdoption(given: string, options: UndoAdoptionOptions): Promise<UndoneAdoption> {
+  const path = projectFolder(given)
+  const { environment, observer, signal, approve } = options
+  if (!existsSync(join(path, HUB_FILE)))
+    throw new FinishError(
+      'finish-undo-unknown',
+      `${resolve(path)} has no ${HUB_FILE}, so there is no adoption to undo`,
+      {
+        hint: 'run it in the folder that `plenum adopt` had',
+      },
+    )
+  const hub = openHub({ hub: path, environment }, observer, 'unchecked')
+  requireOwnVault(hub)
+  if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) !== undefined)
+    throw new CommandError('call-wrong', `the embedded server runs, and may lose its ${HUB_FILE}`, {
+      hint: 'stop it first: `plenum down`',
+      status: 2,
+    })
+  return withVault({
+    hub,
+    port: 0,
+    observer,
+    async work(_, client) {
+      const ports = portsOf(hub, client, undefined, signal)
+      const records = (await listUndo(ports.store, signal))
+        .flatMap((one) => (one.kind === 'record' ? one.index : []))
+        .filter(({ source, state }) => source === recordLabel(path) && state !== 'undone')
+        .sort((a, b) => b.createdAt - a.createdAt)
+      if (records.length === 0)
+        throw new FinishError('finish-undo-unknown', `Vault has no record of an adoption in ${resolve(path)}`, {
+          hint: 'run it in the folder, and with the environment, that `plenum adopt` had',
+        })
+      const files = [...new Set(records.flatMap((one) => one.files))].sort()
+      if (!(await approve(files))) return { isApproved: false, files, left: [] }
+      for (const { id } of records) {
+        const left = await undoRecord(id, hub.run.path, ports, observer)
+        if (left.length > 0) return { isApproved: true, files, left }
+        await removeRecord(hub, client, id, options)
+      }
+      return { isApproved: true, files, left: [] }
+    },
+  })
+}
+
+async function undoRecord(
+  id: string,
+  runFolder: string,
+  ports: FinishPorts,
+  observer: Observer,
+): Promise<readonly Unsettled[]> {
+  const { record } = await readUndo(ports.store, id, ports.signal)
+  const made = record.files.filter(({ hunks }) => hunks.some(({ names }) => names.includes(NEW_FILE)))
+  const hub = made.find(({ shown }) => shown === HUB_FILE)
+  if (hub !== undefined && record.digests.of(ports.files.read(hub.path).toString('latin1')) !== hub.after) {
+    warn(observer, `${HUB_FILE} stays, because it was edited since`)
+    return []
+  }
+  keepNewKey(
+    record.files.flatMap(({ hunks }) => hunks),
+    join(runFolder, `fernet-${id}.key`),
+    observer,
+  )
+  const { left } = await undoFinish(id, ports)
+  if (left.length === 0) for (const { path } of made) if (statSync(path).size === 0) rmSync(path)
+  return left
+}
+
+/** A Fernet key that adopt made is nowhere else, and Airflow may have encrypted rows with it since. */
+function keepNewKey(hunks: readonly Pick<Hunk, 'before' | 'after'>[], file: string, observer: Observer): void {
+  const key = /AIRFLOW__CORE__FERNET_KEY *= *["']?([\w-]{43}=)/.exec(hunks.map(({ after }) => after).join(''))?.[1]
+  if (key === undefined || hunks.some(({ before }) => before.includes(key))) return
+  writePrivateFile(file, `${key}\n`)
+  warn(
+    observer,
+    `the Fernet key that adopt made is kept in ${shownPath(file)}`,
+    'if Airflow has saved connections or variables since, it needs that key as AIRFLOW__CORE__FERNET_KEY',
+  )
+}

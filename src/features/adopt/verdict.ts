@@ -1,0 +1,343 @@
+/**
+ * Decides the last line of an adoption. A project is adopted if Airflow is connected to Vault, no lookup has changed, and
+ * nothing is left that Plenum could have moved. What the user skipped, values that no file has, and defects that the
+ * project had before are only listed. Pure.
+ */
+import { resolve } from 'node:path'
+import type { Held } from './model/movable.ts'
+import { NotWirable, someOf, type Step } from './model/step.ts'
+import { shellQuote } from '../../airflow/index.ts'
+import { caselessKey, isTest, readingCode } from '../../sources/clean-up/index.ts'
+import { append, objectOfName } from '../../sources/dags/index.ts'
+import type { Finding } from '../../sources/read/index.ts'
+import { isAsked } from '../../sources/read/candidate.ts'
+import type { Planned, PlanOptions } from './plan.ts'
+import type { AdoptionProof } from './verify.ts'
+import type { Undefined } from './undefined-ids.ts'
+
+export interface Verdict {
+  readonly adopted: boolean
+  /** What keeps the project from being adopted. */
+  readonly left: readonly Step[]
+  readonly notes: readonly Step[]
+}
+
+/** A step, and whether it keeps the project from being adopted. */
+type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: string[]]
+
+const AGAIN = 'plenum adopt --allow-dirty'
+
+export function verdictOf(planned: Planned, proof: AdoptionProof | undefined, options: PlanOptions): Verdict {
+  const items = [wiring, database, values, sources, defects, undefinedValues, sideEffects]
+    .flatMap((part) => [...part(planned, options)])
+    .concat([...proofItems(proof)])
+  const again = repeated(items, options)
+  const steps = (wanted: Item[0]): Step[] =>
+    items.flatMap(([list, kind, text, ...commands]) =>
+      list === wanted ? { kind, text, commands: commands.map(again) } : [],
+    )
+  return { adopted: steps('left').length === 0, left: steps('left'), notes: steps('notes') }
+}
+
+/** Adds this run's choices to a command that repeats it, so that taking one step does not bring another back. */
+function repeated(items: readonly Item[], { skip = [], except = [], wired }: PlanOptions): (command: string) => string {
+  const flagsOf = (command: string): string[] =>
+    command.startsWith(AGAIN) ? command.slice(AGAIN.length).split(/(?= --)/) : []
+  const excepts = items
+    .flatMap(([, , , ...commands]) => commands.flatMap(flagsOf))
+    .filter((one) => one.startsWith(' --except'))
+  const given = [
+    ...skip.map((step) => ` --skip ${step}`),
+    ...except.map((pattern) => ` --except ${shellQuote(pattern)}`),
+    ...(wired === true ? [' --wired'] : []),
+  ]
+  return (command) => {
+    if (!command.startsWith(AGAIN)) return command
+    const own = flagsOf(command)
+    return (
+      AGAIN + [...new Set([...given, ...own, ...(own.some((one) => excepts.includes(one)) ? excepts : [])])].join('')
+    )
+  }
+}
+
+function* wiring({ refusal, connection, project, after }: Planned, { skip = [], wired }: PlanOptions): Generator<Item> {
+  const byHand = [`plenum airflow config${project.hasContainers ? ' compose' : ''}`, `${AGAIN} --wired`]
+  if (refusal !== undefined && after.some(({ readsHub }) => !readsHub)) {
+    const commands = refusal instanceof NotWirable ? refusal.commands : byHand
+    const how = refusal instanceof NotWirable ? '' : '. To give it the settings yourself'
+    yield [
+      'left',
+      'wiring',
+      `Airflow does not read Vault yet, so all values stay in their files: ${refusal.message}${how}`,
+      ...commands,
+    ]
+  }
+  if (connection !== undefined && project.deployment.kind === 'helm')
+    yield [
+      'left',
+      'wiring',
+      "The chart's values name Vault, but Plenum cannot check a release. Upgrade it, and check it",
+      ...connection.next([]),
+      `${AGAIN} --wired`,
+    ]
+  if (skip.length > 0) {
+    const unwired =
+      after.some(({ readsHub }) => !readsHub) && refusal === undefined ? ' Airflow does not read Vault yet.' : ''
+    yield ['notes', 'skipped', `Skipped: ${skip.join(', ')}.${unwired}`]
+  }
+  if (wired === true)
+    yield ['notes', 'skipped', "With --wired, Airflow's settings were not checked", 'plenum verify --airflow PYTHON']
+}
+
+/** An unread database matters if the code needs an id that no file has. */
+function* database(
+  { survey, undefinedIds, opened, after, held }: Planned,
+  { skip = [] }: PlanOptions,
+): Generator<Item> {
+  const { database: source } = survey
+  const rows = opened.selection.entries.filter(({ origins }) => origins.some(({ place }) => place.kind === 'row'))
+  if (rows.length > 0 && after.every(({ readsHub }) => readsHub))
+    yield [
+      'notes',
+      'database',
+      `Airflow's database keeps its rows for ${someOf(rows.map(({ id }) => id))}. Vault hides them, so an edit in Airflow's UI has no effect`,
+    ]
+  if (source.state === 'exported')
+    yield [
+      'notes',
+      'database',
+      "Airflow's database was read from its export. What was made in the UI since needs a new one",
+    ]
+  if (source.state !== 'unread') return
+  const ids = [
+    ...undefinedIds.filter(({ isNeeded, isUnset }) => isNeeded && !isUnset),
+    ...held.filter(({ reason }) => reason === 'unchecked'),
+  ].map(({ id }) => id)
+  const text = `Airflow's database was not read (${source.why})`
+  const commands = [...source.exports, AGAIN]
+  if (ids.length === 0 || skip.includes('secrets'))
+    yield [
+      'notes',
+      'database',
+      `${text}. If you made connections or variables in the UI, export them while Airflow runs`,
+      ...commands,
+    ]
+  else
+    yield [
+      'left',
+      'database',
+      `${text}, and may have ${someOf(ids)}. Export them while Airflow runs. If it has none, as in a fresh clone, run only the last command`,
+      ...source.exports,
+      `${AGAIN} --skip database`,
+    ]
+}
+
+function* values({ held, copies, survey, opened, connection }: Planned, options: PlanOptions): Generator<Item> {
+  const { except = [], skip = [] } = options
+  if (skip.includes('secrets')) return
+  if (except.length > 0) yield ['notes', 'skipped', `Left where they are, by --except: ${someOf(except)}`]
+  const wanted = held.filter(
+    ({ kind, id }) => kind === 'environment' || isAsked([id, id.toUpperCase()], kind, { only: [], except }),
+  )
+  const differing = wanted.filter(({ reason }) => reason === 'differs')
+  const [first] = differing
+  if (first !== undefined)
+    yield [
+      'left',
+      'value',
+      `Not imported, because a lookup would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Give all services the same value and run adopt again, or accept that`,
+      [AGAIN, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
+    ]
+  const byText = new Map<string, Held[]>()
+  for (const one of wanted) if (!['differs', 'unchecked'].includes(one.reason)) append(byText, one.text, one)
+  for (const [text, all] of byText)
+    yield ['notes', 'value', `Not imported: ${someOf(all.map(({ id, where }) => `${id} (${where})`))}: ${text}`]
+  if (copies.length > 0)
+    yield [
+      'notes',
+      'value',
+      `In Vault, and still in a file too: ${someOf(copies)}. This shows why`,
+      'plenum adopt --dry-run',
+    ]
+  if (survey.unseen.length > 0)
+    yield [
+      'left',
+      'source',
+      `All values stay in their files, because Plenum cannot read this code, which may need them: ${someOf(survey.unseen)}. Move it into the project, or accept that`,
+      `${AGAIN} --skip secrets`,
+    ]
+  const filled = new Set(opened.selection.entries.map(caselessKey))
+  const lacking = survey.valueless.filter((one) => one.kind !== 'secret' && !filled.has(caselessKey(one)))
+  if (lacking.length === 0) return
+  const ids = someOf(lacking.map(({ id }) => id))
+  const { environment } = connection ?? survey.early
+  // Values that were added to the compose service later are not in the embedded store.
+  if (connection?.isInUse === true)
+    yield [
+      'notes',
+      'value',
+      `Not checked, because only the service may have them: ${ids}`,
+      `plenum verify -e ${environment}`,
+    ]
+  else
+    yield [
+      'left',
+      'value',
+      `plenum.yaml declares ${ids}, and neither this Vault nor a file here has the value. Complete .env, fetch the history if the clone is shallow, and run adopt again. Or add them once Vault runs`,
+      ...lacking.map(
+        ({ kind, id }) => `plenum add ${kind} ${shellQuote(id)}${environment === 'dev' ? '' : ` -e ${environment}`}`,
+      ),
+    ]
+}
+
+/** Findings that say nothing about a connection or variable, or that another step covers. */
+const COVERED = new Set(['import-compose-variable', 'import-compose-file', 'import-setting-secret'])
+/** Airflow or docker compose refuses these too. */
+const DEFECTS = new Set(['import-bad-connection', 'import-bad-line', 'import-compose-shape', 'import-compose-extends'])
+
+function* sources({ opened, survey }: Planned, { skip = [] }: PlanOptions): Generator<Item> {
+  if (skip.includes('secrets')) return
+  const names = new Set(
+    survey.readings.flatMap(({ found }) => found.flatMap(({ kind, id }) => (kind === 'name' ? id : []))),
+  )
+  const errors = opened.selection.findings.filter(
+    ({ severity, code, id = '' }) => severity === 'error' && !COVERED.has(code) && !names.has(id),
+  )
+  const byCause = new Map<string, Finding[]>()
+  for (const one of errors) append(byCause, one.text, one)
+  for (const all of byCause.values()) {
+    const [{ code, text, hint } = { code: '', text: '', hint: undefined }] = all
+    const ids = all.flatMap(({ id }) => (id === undefined ? [] : (objectOfName(id)?.id ?? id)))
+    const said = `${someOf(all.map(({ where }) => where.replace(/(:\d+):1$/, '$1')))}: ${text}${hint === undefined ? '' : `; ${hint}`}`
+    if (DEFECTS.has(code)) yield ['notes', 'defect', said]
+    else yield ['left', 'source', said, [AGAIN, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')]
+  }
+}
+
+function* defects({ survey, project }: Planned): Generator<Item> {
+  for (const { code, at, where, text, hint } of survey.examination.findings)
+    if (code === 'service-cannot-start' && project.deployment.files.includes(at?.file ?? ''))
+      yield ['notes', 'defect', `This stopped the project from starting before, too. ${where}: ${text}; ${hint}`]
+  const lacking = project.containers().flatMap((one) => one.lacking)
+  if (lacking.length > 0)
+    yield ['notes', 'defect', `docker compose refuses the project until .env has the variables for ${someOf(lacking)}`]
+}
+
+function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Planned): Generator<Item> {
+  const { environment } = connection ?? hub
+  const add = ({ kind, id, project: owner, connType }: Undefined): string =>
+    [
+      `plenum add ${kind} ${shellQuote(id)}`,
+      ...(connType === undefined ? [] : [`--type ${connType}`]),
+      ...(hub.hub.projects.length > 1 ? [`--project ${owner}`] : []),
+      ...(environment === 'dev' ? [] : [`-e ${environment}`]),
+    ].join(' ')
+  const isRead = ['read', 'exported', 'none'].includes(survey.database.state)
+  const isFile = (path: string | undefined): boolean =>
+    /\.(?:json|ya?ml)$/.test(path ?? '') && !/compose/.test(path ?? '')
+  const read = new Set(survey.sources.files.map((file) => resolve(file)))
+  const files = [
+    ...new Set(
+      undefinedIds.flatMap(({ script = '' }) => (isFile(script) && !read.has(project.at(script)) ? script : [])),
+    ),
+  ]
+  const scripts = someOf(undefinedIds.flatMap(({ script }) => (script === undefined || isFile(script) ? [] : script)))
+  if (files.length > 0)
+    yield [
+      'notes',
+      'undefined',
+      'These files have connections or variables, and were not read. If one has the values that this Airflow uses',
+      ...files.map(
+        (file) =>
+          `plenum import airflow-export ${shellQuote(file)}${environment === 'dev' ? '' : ` -e ${environment}`}`,
+      ),
+    ]
+  const groups: readonly (readonly [string, (one: Undefined) => boolean])[] = [
+    [
+      `The code needs these, and no file defines them. ${isRead ? 'Add them' : "Add those that Airflow's database does not have"} once Vault runs`,
+      ({ isUnset, script }) => !isUnset && script === undefined,
+    ],
+    [
+      'These come from variables that are not set here, so their lines stay. To keep them in Vault instead',
+      ({ isUnset }) => isUnset,
+    ],
+    [
+      `These are written to Airflow's database by ${scripts}, and keep working there. To keep them in Vault instead`,
+      ({ isUnset, script }) => !isUnset && script !== undefined && !isFile(script),
+    ],
+  ]
+  for (const [text, isMeant] of groups)
+    if (undefinedIds.some(isMeant)) yield ['notes', 'undefined', text, ...undefinedIds.filter(isMeant).map(add)]
+}
+
+/** What the adoption means for the tests, and for other deployments of the same code. */
+function* sideEffects({ survey, edits, after, moved, opened, project }: Planned): Generator<Item> {
+  if (!after.every(({ readsHub }) => readsHub)) return
+  const tests = survey.code.filter(isTest)
+  const mocking = tests.filter(({ text }) => /AIRFLOW_(?:CONN|VAR)_/.test(text)).map(({ path }) => path)
+  if (mocking.length > 0)
+    yield [
+      'notes',
+      'tests',
+      `Tests set AIRFLOW_VAR_* or AIRFLOW_CONN_* (${someOf(mocking)}). With Airflow's settings they get Vault's real values instead. Switch the backend off for them`,
+      'AIRFLOW__SECRETS__BACKEND= pytest',
+    ]
+  const edited = edits.made.flatMap(({ name }) => (name !== undefined && moved.includes(name) ? name : []))
+  const setting = tests.filter(({ text }) => edited.some((name) => text.includes(name))).map(({ path }) => path)
+  const ids = someOf(edits.needs.map(({ id }) => id))
+  if (setting.length > 0)
+    yield [
+      'notes',
+      'tests',
+      `Tests set variables that the code no longer reads (${someOf(setting)}). Give them ${ids} as AIRFLOW_VAR_* or AIRFLOW_CONN_*`,
+    ]
+  if (edits.needs.length > 0)
+    yield ['notes', 'deployment', `The code now asks Airflow for ${ids}. Every other deployment of it needs these too`]
+  const names = opened.selection.entries.flatMap(({ kind, origins }) =>
+    origins.flatMap(({ place }) => (kind !== 'secret' && place.kind === 'lines' ? place.name : [])),
+  )
+  const reading = new Set(readingCode(survey.code).map(({ path }) => path))
+  const others = survey.code.filter(
+    (file) =>
+      /\.ya?ml$/.test(file.path) &&
+      !reading.has(file.path) &&
+      !isTest(file) &&
+      names.some((name) => file.text.includes(name)),
+  )
+  const unchanged = [...(project.deployment.others ?? []), ...others.map(({ path }) => path)]
+  if (unchanged.length > 0 && project.draft.changed().length > 0)
+    yield [
+      'notes',
+      'deployment',
+      `Only the Airflow of ${someOf(project.deployment.files)} was changed. These other deployments do not get what has moved to Vault: ${someOf(unchanged)}`,
+    ]
+}
+
+function* proofItems(proof: AdoptionProof | undefined): Generator<Item> {
+  if (proof === undefined) return
+  const { isVerified, lacksValuesOnly, dags, lostDags } = proof
+  if (!isVerified && !lacksValuesOnly)
+    yield ['left', 'proof', "Airflow's role cannot read every entry. This says which", 'plenum up']
+  if (lostDags.length > 0)
+    yield [
+      'left',
+      'proof',
+      `These DAGs loaded before, and do not load now: ${someOf(lostDags)}. Put the files back, and adopt without moving values or editing code`,
+      'plenum adopt --undo',
+      'plenum adopt --skip secrets --skip code',
+    ]
+  else if (dags?.loaded === 0)
+    yield [
+      'left',
+      'proof',
+      `Airflow loads no DAG${dags.broken.length > 0 ? `; ${someOf(dags.broken)} cannot be imported` : ''}. Name a Python that has the project's packages`,
+      `${AGAIN} --airflow PYTHON`,
+    ]
+  else if (dags !== undefined && dags.broken.length > 0)
+    yield [
+      'notes',
+      'defect',
+      `These files did not import before this run either: ${someOf(dags.broken)}`,
+      'airflow dags list-import-errors',
+    ]
+}

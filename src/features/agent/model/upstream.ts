@@ -1,0 +1,92 @@
+/** Asks Vault as the agent's role, without retries, and tells Vault's own word from an outage. */
+import { createHash } from 'node:crypto'
+import { PROBE } from '../../../core/audit-log/record.ts'
+import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { type JsonRecord, VaultClient, VaultError, type VaultErrorCode, VaultUsageError } from '../../../vault/index.ts'
+import { folderConnection, readIn } from '../../../vault/service-folder.ts'
+import { AGENT_FILE, type AgentFile } from '../../../core/credentials/agent-file.ts'
+import type { VaultResponse, UpstreamFailure, Upstream } from './cache.ts'
+import { agentLogin } from './login.ts'
+
+/** A client waits so long at most when Vault freezes. hvac gives up after 30 s. */
+const TIMEOUT_MS = 5000
+const REFUSALS: ReadonlySet<VaultErrorCode> = new Set([
+  'vault-denied',
+  'vault-bad-request',
+  'vault-not-found',
+  'vault-no-namespace',
+  'vault-unsupported',
+])
+
+export async function openUpstream(
+  folder: string,
+  file: AgentFile,
+  env: NodeJS.ProcessEnv,
+  now: () => number,
+): Promise<Upstream & { close(): Promise<void> }> {
+  const login = agentLogin(folder, file, now)
+  // On a worker VAULT_ADDR is likely to name the agent itself.
+  const connection = await folderConnection(folder, AGENT_FILE, file, {
+    ...env,
+    VAULT_ADDR: undefined,
+    VAULT_NAMESPACE: undefined,
+  })
+  const pem = file.certificate === undefined ? undefined : readIn(folder, file.certificate)
+  let mayDoBetter = false
+  const client = new VaultClient({
+    ...connection,
+    ...(pem === undefined ? {} : { clientCert: pem, clientKey: pem }),
+    timeoutMs: connection.timeoutMs ?? TIMEOUT_MS,
+    maxRetries: 0,
+    now,
+    tokens: {
+      token: (transport) => login.token(transport),
+      // The client's own second try would lose a 403 if Vault went away just after it.
+      invalidate(used: Sensitive<string>) {
+        mayDoBetter = login.invalidate(used)
+        return false
+      },
+    },
+  })
+  const read = async (key: string, isIdleMiss = false): Promise<VaultResponse | UpstreamFailure> => {
+    const first = await readOnce(client, key, isIdleMiss)
+    if ('trouble' in first || first.status !== 403 || !mayDoBetter) return first
+    const second = await readOnce(client, key, isIdleMiss)
+    return 'trouble' in second && second.trouble === 'away' ? first : second
+  }
+  return {
+    read,
+    async probe() {
+      const said = await read('auth/token/lookup-self')
+      return 'trouble' in said ? said : undefined
+    },
+    close: () => client.close(),
+  }
+}
+
+async function readOnce(
+  client: VaultClient,
+  key: string,
+  isIdleMiss: boolean,
+): Promise<VaultResponse | UpstreamFailure> {
+  const [path = '', version] = key.split('?version=')
+  try {
+    // Without the mark, `plenum monitor` would count one miss again at each refresh.
+    const query = { ...(version === undefined ? {} : { version }), ...(isIdleMiss ? { [PROBE]: '1' } : {}) }
+    const { status, body } = await client.request('GET', path, { query, exactNumbers: true })
+    return responseOf(status, body)
+  } catch (error) {
+    // The platform's token cannot be read. Without a login the agent would not learn of a revocation.
+    if (error instanceof VaultUsageError && error.code === 'vault-setting')
+      return { trouble: 'shut-out', why: error.message }
+    if (!(error instanceof VaultError)) throw error
+    if (!REFUSALS.has(error.code)) return { trouble: 'away', why: error.message }
+    if (error.path !== path) return { trouble: 'shut-out', why: error.message }
+    return responseOf(error.status ?? 400, { errors: error.errors })
+  }
+}
+
+function responseOf(status: number, body: Json): VaultResponse {
+  const content = exactJsonText([status, (body as JsonRecord | null)?.['data'] ?? null])
+  return { status, text: sensitive(exactJsonText(body)), digest: createHash('sha256').update(content).digest('base64') }
+}

@@ -1,0 +1,84 @@
+/**
+ * The agent's store as a file. Its key comes from a file in the user's configuration folder and the machine's id.
+ *
+ * A disk that fails never stops the agent. A store that cannot be replaced is removed, because it may hold what has been
+ * revoked since.
+ */
+import { createHash, randomBytes } from 'node:crypto'
+import { accessSync, constants, existsSync, readFileSync, rmSync } from 'node:fs'
+import { uptime } from 'node:os'
+import { dirname, join } from 'node:path'
+import { type AgentFile, type Kept, type Moment, openStore, sealStore, storeKey } from './model/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { configFolder } from '../../core/runtime/config-folder.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { writeDurably } from '../../base/system/private-files.ts'
+
+export function sinceBootMs(): number {
+  return uptime() * 1000
+}
+
+export class StoreFile {
+  readonly #path: string
+  readonly #keyFile: string
+  readonly #bound: readonly string[]
+  readonly #observer: Observer
+  #isFailing = false
+
+  /** Each address has its own store and key. Only one process can listen there, so they need no lock. */
+  constructor(folder: string, address: string, { role, addresses, namespace = '' }: AgentFile, observer: Observer) {
+    const name = createHash('sha256').update(`${role} ${address}`).digest('hex').slice(0, 16)
+    this.#path = join(folder, `agent-${name}.store`)
+    this.#keyFile = join(configFolder().path, 'agent', `${name}.key`)
+    this.#bound = [textOrNone('/etc/machine-id'), role, namespace, ...addresses]
+    this.#observer = observer
+  }
+
+  load(): Kept[] {
+    if (!existsSync(this.#path)) return []
+    let opened: Kept[] | string
+    try {
+      // In a folder that cannot be changed, the last run could not take a revoked value out.
+      accessSync(dirname(this.#path), constants.W_OK)
+      opened = openStore(readFileSync(this.#path), this.#key(), moment())
+    } catch (error) {
+      opened = `cannot be used: ${(error as Error).message}`
+    }
+    if (typeof opened !== 'string') return opened
+    warn(this.#observer, `${this.#path} ${opened}`, 'the agent starts with an empty store', 'agent-store')
+    return []
+  }
+
+  save(kept: readonly Kept[]): void {
+    try {
+      writeDurably(this.#path, sealStore(kept, this.#key(), moment()))
+      this.#isFailing = false
+    } catch (error) {
+      const hint = this.#remove()
+      if (!this.#isFailing) warn(this.#observer, (error as Error).message, hint, 'agent-store')
+      this.#isFailing = true
+    }
+  }
+
+  #remove(): string {
+    try {
+      if (existsSync(this.#path)) rmSync(this.#path)
+      return 'the agent serves from memory, and a restart would lose that: make room, or choose a folder with --store'
+    } catch (error) {
+      return `delete the outdated store before the next start (${(error as Error).message})`
+    }
+  }
+
+  #key(): Buffer {
+    if (textOrNone(this.#keyFile) === '') writeDurably(this.#keyFile, randomBytes(32).toString('hex'))
+    return storeKey(sensitive(readFileSync(this.#keyFile, 'utf8')), this.#bound)
+  }
+}
+
+function moment(): Moment {
+  return { boot: textOrNone('/proc/sys/kernel/random/boot_id'), sinceBootMs: sinceBootMs(), unixMs: Date.now() }
+}
+
+function textOrNone(path: string): string {
+  return existsSync(path) ? readFileSync(path, 'utf8').trim() : ''
+}

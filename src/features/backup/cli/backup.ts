@@ -1,0 +1,107 @@
+/** `plenum backup` and its subcommands: calls the operations, and says what came of them. */
+import { listBackups } from '../find.ts'
+import { proveBackup } from '../restore-test.ts'
+import { restoreBackup } from '../restore.ts'
+import type { RestoreBackupOptions } from '../restore-options.ts'
+import { type BackupOptions, type BackupTaken, recipientsOf, takeBackup } from '../take.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { openHub, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { identitiesOf, type KeyFlags } from '../../cluster/cli/index.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { approving } from '../../../terminal/approving.ts'
+
+type Backup = BackupTaken['backup']
+type Flags = ScheduleOptions &
+  KeyFlags &
+  Omit<BackupOptions & RestoreBackupOptions, 'place' | 'observer' | 'signal' | 'approve' | 'shares' | 'identities'> & {
+    readonly to?: string
+    /** Only the subcommands have it. */
+    readonly from: string
+    readonly yes?: boolean
+  }
+
+export async function backup(flags: Flags, screen: Screen): Promise<number> {
+  if (flags.to === undefined)
+    throw new CommandError('call-wrong', '--to has to say where the backup goes', {
+      hint: 'give a folder, or s3://BUCKET/FOLDER',
+      status: 2,
+    })
+  if (flags.schedule !== undefined) {
+    await recipientsOf(flags)
+    return writeSchedule({ name: 'backup', summary: "Back up the hub's Vault" }, flags, screen)
+  }
+  const taken = await run(flags, flags.to, screen, takeBackup)
+  screen.print(taken.backup.name)
+  screen.say(`stored ${sizeOf(taken.backup)} in ${taken.place}; ${proofOf(taken.backup)}`)
+  for (const name of taken.removed) screen.say(`removed ${name}`)
+  screen.document({ ...taken, backup: published(taken.backup) })
+  return 0
+}
+
+export async function list(flags: Flags, screen: Screen): Promise<number> {
+  const backups = await run(flags, flags.from, screen, listBackups)
+  for (const one of backups)
+    screen.print(
+      `${one.name}  ${sizeOf(one).padStart(9)}  ${proofOf(one)}${one.replaced ? '; saved by a restore' : ''}`,
+    )
+  if (backups.length === 0) screen.say(`${flags.from} has no backup of this hub in ${flags.environment}`)
+  screen.document({ backups: backups.map(published) })
+  return 0
+}
+
+export async function prove(name: string | undefined, flags: Flags, screen: Screen): Promise<number> {
+  const proven = await run(flags, flags.from, screen, (hub, options) => proveBackup(hub, { ...options, name }))
+  screen.print(`${proven.name}  ${proofOf(proven)}`)
+  screen.document({ backup: published(proven) })
+  return 0
+}
+
+export async function restore(name: string | undefined, flags: Flags, screen: Screen): Promise<number> {
+  const approve = approving(flags, screen)
+  const done = await run(flags, flags.from, screen, (hub, options) => restoreBackup(hub, { ...options, name, approve }))
+  const texts = {
+    restored: `restored from ${done.name}${done.before === undefined ? '' : `; what was there is in ${done.before}`}`,
+    unchanged: `Vault has all that ${done.name} has of it`,
+    declined: 'nothing was changed',
+  }
+  for (const text of [texts[done.outcome], ...done.notes]) screen.say(text)
+  screen.document(done)
+  return done.outcome === 'declined' ? 1 : 0
+}
+
+async function run<T>(
+  flags: Flags,
+  place: string,
+  screen: Screen,
+  operation: (hub: OpenHub, options: BackupOptions) => Promise<T>,
+): Promise<T> {
+  // Commander lets a subcommand have the options of the command above it.
+  if (flags.schedule !== undefined)
+    throw new CommandError('call-wrong', 'only `plenum backup` itself takes --schedule', {
+      hint: 'its timer proves as well',
+      status: 2,
+    })
+  const hub = openHub(flags, screen, 'unchecked')
+  const identities = identitiesOf(flags, screen)
+  const shares =
+    flags.shares &&
+    (await (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities))
+  return interruptible((signal) => operation(hub, { ...flags, identities, shares, place, observer: screen, signal }))
+}
+
+function published(one: Backup): Backup {
+  return { ...one, login: undefined }
+}
+
+function sizeOf({ bytes }: Backup): string {
+  return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`
+}
+
+function proofOf({ proof }: Backup): string {
+  if (proof === undefined) return 'unproven'
+  const { at, entries, versions, changedSince } = proof
+  const since = changedSince === 0 ? '' : `, ${changedSince} gone from Vault since`
+  return `proven ${new Date(at).toISOString().slice(0, 16)}Z: ${entries} entries, ${versions} versions equal${since}`
+}

@@ -1,0 +1,98 @@
+/** Finds the place of the backups, lists them, and fetches and decrypts the one that somebody means. */
+import { resolve } from 'node:path'
+import {
+  type Backup,
+  BackupError,
+  findStored,
+  isWhole,
+  listStored,
+  type Destination,
+  readEncrypted,
+  s3Place,
+} from './model/index.ts'
+import { decryptWith } from '../../base/encryption/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import type { Credentials } from '../../core/runtime/credential-files.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { folderPlace } from './folder-destination.ts'
+import type { BackupKeys } from './keys.ts'
+import { decodeLogin } from './snapshot.ts'
+
+export interface BackupPlaceOptions {
+  /** A folder, or `s3://BUCKET/FOLDER`. */
+  readonly place: string
+  readonly s3Endpoint?: string | undefined
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {
+  /** May be that of another environment of the hub. Default: this environment's newest. */
+  readonly name?: string | undefined
+  /** Unix ms. Leaves out what was taken later. */
+  readonly at?: number | undefined
+}
+
+/** A backup without its outer encryption. The snapshot is still under the server's seal. */
+export interface Fetched {
+  readonly backup: Backup
+  readonly snapshot: Buffer
+  readonly login: Credentials | undefined
+}
+
+export function placeOf({ place, s3Endpoint, signal }: BackupPlaceOptions): Destination {
+  if (place.startsWith('s3://')) return s3Place(place, { endpoint: s3Endpoint, env: process.env, signal })
+  if (place !== '' && !/^\w+:\//.test(place) && s3Endpoint === undefined) return folderPlace(resolve(place))
+  throw new CommandError('call-wrong', 'a place is a folder or s3://BUCKET/FOLDER', {
+    hint: 'give the address of an S3-compatible server with --s3-endpoint, beside an s3:// place',
+    status: 2,
+  })
+}
+
+/** The newest first. */
+export function listBackups({ hub, environment }: OpenHub, options: BackupPlaceOptions): Promise<Backup[]> {
+  return listStored(placeOf(options), { hub: hub.name, environment }, ({ message, code }) =>
+    warn(options.observer, message, 'it is left as it is', code),
+  )
+}
+
+export async function fetchBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Fetched> {
+  return openBackup(await findBackup(hub, options), options)
+}
+
+export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+  const { name, at = Infinity } = options
+  const place = placeOf(options)
+  const backup =
+    name === undefined
+      ? (await listBackups(hub, options)).find(({ takenAt, replaced }) => takenAt <= at && replaced === undefined)
+      : await findStored(place, name)
+  if (backup === undefined || backup.takenAt > at) {
+    const which = name === undefined ? `of ${hub.hub.name} in ${hub.environment}` : visible(name)
+    throw new BackupError(
+      'backup-unknown',
+      `${place.address} has no backup ${which}${at === Infinity ? '' : ' that is so old'}`,
+    )
+  }
+  if (backup.hub !== hub.hub.name) throw new BackupError('backup-foreign', `${backup.name} is of the hub ${backup.hub}`)
+  return backup
+}
+
+export async function openBackup(backup: Backup, options: StoredBackupOptions): Promise<Fetched> {
+  const decrypt = decrypter(backup, options)
+  const snapshot = await decrypt(await readEncrypted(placeOf(options), backup))
+  if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is cut off`)
+  const login = backup.login === undefined ? undefined : decodeLogin(await decrypt(Buffer.from(backup.login, 'base64')))
+  return { backup, snapshot, login }
+}
+
+function decrypter({ name, recipients }: Backup, keys: BackupKeys): (message: Buffer) => Promise<Buffer> {
+  const { identities = { files: [] } } = keys
+  return async (message) => {
+    const plain = await decryptWith(identities, message)
+    if (plain !== undefined) return plain
+    throw new BackupError('identity-unusable', `${name} needs the private key of ${recipients.join(' or ')}`)
+  }
+}

@@ -1,0 +1,61 @@
+/**
+ * When restored nodes count as serving. The node is a stand-in, because a real one follows the snapshot's leader for a
+ * moment only.
+ */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { expect, it, onTestFinished } from 'vitest'
+import type { Backup } from './model/index.ts'
+import type { FoundCluster } from '../cluster/keys/nodes.ts'
+import { endpointAt } from '../../core/runtime/endpoint.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { serveInstalled } from './install.ts'
+
+const backup = { name: 'last-night', origin: 'production' } as Backup
+const SEAL = {
+  type: 'shamir',
+  initialized: true,
+  sealed: false,
+  t: 1,
+  n: 1,
+  progress: 0,
+  version: '2.7.2',
+  cluster_id: backup.origin,
+}
+
+/** An unsealed node that names production's leader in its first `stale` answers, and itself from then on. */
+async function restoredNode(stale: number, known: Pick<FoundCluster, 'hasAllNodes' | 'waitMs'>) {
+  let answers = 0
+  const server = createServer(({ url }, response) => {
+    if (url === '/v1/sys/leader') answers += 1
+    const leader = { ha_enabled: true, is_self: leads(), leader_address: leads() ? address : 'https://bao.example.com' }
+    response.end(JSON.stringify(url === '/v1/sys/leader' ? leader : SEAL))
+  }).listen(0, '127.0.0.1')
+  const leads = () => answers > stale
+  await once(server, 'listening')
+  onTestFinished(() => void server.close())
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const endpoint = await endpointAt(address, 'the test', {})
+  const cluster = { ...known, endpoint, addresses: [address], observer: silent, signal: new AbortController().signal }
+  return { leads, serving: serveInstalled(cluster as unknown as FoundCluster, backup, []) }
+}
+
+it.each([true, false])('waits until a node leads itself (all nodes known: %s)', async (hasAllNodes) => {
+  const { leads, serving } = await restoredNode(6, { hasAllNodes, waitMs: 15_000 })
+  await serving
+  expect(leads()).toBe(true)
+})
+
+it("refuses nodes that go on following the snapshot's leader", async () => {
+  const { serving } = await restoredNode(Infinity, { hasAllNodes: true, waitMs: 0 })
+  await expect(serving).rejects.toMatchObject({
+    code: 'backup-not-opened',
+    message: 'the nodes that took last-night have elected no leader of their own',
+  })
+})
+
+it('accepts a leader elsewhere if not all nodes are known', async () => {
+  const { serving } = await restoredNode(Infinity, { hasAllNodes: false, waitMs: 0 })
+  await expect(serving).resolves.toBeUndefined()
+})

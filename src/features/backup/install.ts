@@ -1,0 +1,106 @@
+/**
+ * Puts a snapshot into running nodes, be they a scratch server or a new cluster, and waits until they serve it.
+ *
+ * Invariants:
+ * - A snapshot is forced only on nodes with shares. Nodes that unseal themselves check it with their own key, and would
+ *   never unseal again after one that was forced on them.
+ * - Restored nodes count as serving only when one of them leads. A snapshot names the leader of its time, and until their
+ *   own election they pass requests on to that one, which may be production.
+ */
+import { type Backup, BackupError, stateWrittenAt } from './model/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import {
+  type InitialKeys,
+  initialize,
+  restoreSnapshot,
+  type TokenProvider,
+  type VaultClient,
+  VaultError,
+} from '../../vault/index.ts'
+import {
+  type FoundCluster,
+  lookAtNodes,
+  type NodeState,
+  openNode,
+  putIntoService,
+  using,
+  watch,
+} from '../cluster/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { Fetched } from './find.ts'
+import { wrongShares } from './keys.ts'
+
+type Shares = readonly Sensitive<string>[]
+
+/** An election takes up to 16 seconds. */
+const ELECTION_MS = 20_000
+
+/** Only initialised nodes take a snapshot. Until they restart, they go on counting shares by the numbers given here. */
+export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<InitialKeys> {
+  const split = { shares: seal.shares || 1, threshold: seal.threshold || 1, recovery: seal.type !== 'shamir' }
+  return using(openNode(cluster, cluster.addresses[0] ?? ''), (client) => initialize(client, split))
+}
+
+/** `markedAt` is the time of the present record of backups, for nodes whose token the snapshot may know as well. */
+export async function install(
+  cluster: FoundCluster,
+  { backup, snapshot }: Fetched,
+  tokens: TokenProvider,
+  markedAt = 0,
+): Promise<void> {
+  const active = (await lookAtNodes(cluster)).find(({ state }) => state === 'active')
+  await using(openNode(cluster, active?.address ?? cluster.endpoint.address, tokens), async (client) => {
+    try {
+      await restoreSnapshot(client, snapshot, backup.seal.type === 'shamir')
+    } catch (error) {
+      if (!(error instanceof VaultError && /could not verify hash|sealed hashes/.test(error.errors.join()))) throw error
+      throw new BackupError('backup-foreign', `${backup.name} was sealed with another key than this seal has`, error)
+    }
+    if (!(await watch(cluster, () => hasLetGo(cluster, client, markedAt), Boolean)))
+      throw new BackupError('backup-not-opened', `${client.address} took ${backup.name}, and has not restored it`)
+  })
+}
+
+/** The answer to a restore comes before the restore itself. */
+async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: number): Promise<boolean> {
+  try {
+    return (await stateWrittenAt(client, hub.hub)) < markedAt
+  } catch (error) {
+    if (!(error instanceof VaultError) || error.code === 'vault-unreachable') throw error
+    return (
+      error.code === 'vault-denied' ||
+      error.code === 'vault-sealed' ||
+      (error.status === 400 && error.path.endsWith('/login'))
+    )
+  }
+}
+
+export async function serveInstalled(cluster: FoundCluster, backup: Backup, shares: Shares): Promise<void> {
+  const hasArrived = async () =>
+    (await lookAtNodes(cluster)).every(({ state, seal }) => state === 'sealed' || seal?.clusterId === backup.origin)
+  await watch(cluster, hasArrived, Boolean)
+  try {
+    await putIntoService(cluster, async () => shares)
+  } catch (error) {
+    throw isWrongShares(error) ? wrongShares(backup) : error
+  }
+  if (!(await hasArrived())) throw new BackupError('backup-not-opened', `not every node serves ${backup.name}`)
+  await awaitOwnLeader(cluster, backup)
+}
+
+/** Where some nodes may be unknown, the leader can be one of those. An election's time has to do then. */
+async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
+  const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)
+  const nodes = await watch({ ...cluster, waitMs }, () => lookAtNodes(cluster), haveOwnLeader)
+  if (cluster.hasAllNodes && !haveOwnLeader(nodes))
+    throw new BackupError('backup-not-opened', `the nodes that took ${name} have elected no leader of their own`)
+}
+
+function haveOwnLeader(nodes: readonly NodeState[]): boolean {
+  const active = nodes.find(({ state }) => state === 'active')
+  return active !== undefined && nodes.every(({ leader }) => leader === active.leader)
+}
+
+export function isWrongShares(error: unknown): boolean {
+  return error instanceof CommandError && error.code === 'unseal-shares'
+}

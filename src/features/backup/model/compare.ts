@@ -1,0 +1,73 @@
+/**
+ * Compares a restored mount with the running one, which goes on changing. A version never changes its value, and its
+ * number with its time of creation names it for good. So a version that both have must be equal, and one that the running
+ * Vault made before the snapshot must be in it. Every other difference is somebody's work since.
+ *
+ * Invariant: values are compared by digests under a key that ends with the comparison.
+ */
+import { mapBounded } from '../../../base/concurrency/index.ts'
+import { fingerprint, fingerprintKey } from '../../../base/sensitive/index.ts'
+import {
+  listAllSecrets,
+  readSecret,
+  readSecretVersions,
+  type SecretVersion,
+  type VaultClient,
+} from '../../../vault/index.ts'
+
+export interface Sides {
+  readonly restored: VaultClient
+  readonly running: VaultClient
+  readonly mount: string
+  /** A moment just before the snapshot, by the server's clock. */
+  readonly before: number
+  readonly signal: AbortSignal
+  readonly progress: (done: number, total: number) => void
+}
+
+export interface Comparison {
+  entries: number
+  /** Versions that both sides have, with equal values. */
+  versions: number
+  /** Versions that were read in the backup, and that the running Vault has deleted or dropped since. */
+  changedSince: number
+  readonly faults: string[]
+}
+
+/** A write gets its time before it is committed, so one that began this shortly before a snapshot may have missed it. */
+const UNDER_WAY_MS = 30_000
+
+export async function compareMounts(sides: Sides): Promise<Comparison> {
+  const { restored, running, mount, before, signal } = sides
+  const onBoth = <T>(ask: (client: VaultClient) => Promise<T>) => Promise.all([ask(restored), ask(running)])
+  const listed = await onBoth((client) => listAllSecrets(client, mount, '', { concurrency: client.pace, signal }))
+  const paths = [...new Set(listed.flat())]
+  const key = fingerprintKey()
+  const result: Comparison = { entries: listed[0].length, versions: 0, changedSince: 0, faults: [] }
+
+  async function compareVersion(path: string, { version, createdAt, deletedAt }: SecretVersion): Promise<void> {
+    const [then, now] = await onBoth((client) =>
+      readSecret(client, mount, path, { version, exactNumbers: true, signal }),
+    )
+    if (then.kind !== 'found') {
+      if (deletedAt === undefined) result.faults.push(`version ${version} of ${path} cannot be read`)
+    } else if (now.kind !== 'found' || now.createdAt !== createdAt) result.changedSince += 1
+    else if (fingerprint(then.data, key) === fingerprint(now.data, key)) result.versions += 1
+    else result.faults.push(`version ${version} of ${path} has another value`)
+  }
+
+  let done = 0
+  await mapBounded(paths, running.pace, async (path) => {
+    const [then, now] = await onBoth(
+      async (client) => (await readSecretVersions(client, mount, path, signal))?.versions ?? [],
+    )
+    for (const { version, createdAt } of now) {
+      const isThere = then.some((one) => one.version === version && one.createdAt === createdAt)
+      if (!isThere && createdAt < before - UNDER_WAY_MS) result.faults.push(`version ${version} of ${path} is missing`)
+    }
+    for (const one of then) if (!one.destroyed) await compareVersion(path, one)
+    done += 1
+    sides.progress(done, paths.length)
+  })
+  return result
+}

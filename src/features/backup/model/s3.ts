@@ -1,0 +1,118 @@
+/**
+ * A bucket of S3, or of a server that speaks its API, as a place for backups.
+ *
+ * Invariant: credentials come from variables, or files that variables name, and no metadata service is asked. Requests
+ * follow no redirect. Of a refusal only the code is shown, because its text may repeat the session token.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { AwsV4Signer } from 'aws4fetch'
+import { readBytes, textWithGaps } from '../../../base/text/index.ts'
+import { sha256 } from './archive.ts'
+import { BackupError } from '../../../core/backups/errors.ts'
+import type { Destination } from './destination.ts'
+
+export interface S3Options {
+  readonly endpoint: string | undefined
+  readonly env: NodeJS.ProcessEnv
+  readonly signal: AbortSignal
+}
+
+const ATTEMPTS = 3
+
+/** `address` is `s3://BUCKET/FOLDER`. Connects to nothing yet. */
+export function s3Place(address: string, options: S3Options): Destination {
+  const [, bucket, path = ''] = /^s3:\/\/([a-z\d][a-z\d.-]+)((?:\/[\w=-][\w.=-]*)*)\/?$/.exec(address) ?? []
+  if (bucket === undefined) throw refusal('a bucket is written s3://BUCKET/FOLDER, with letters, digits and . _ - =')
+  const folder = `${path}/`.slice(1)
+  const send = senderTo(bucket, options)
+  return {
+    address,
+    async list(prefix) {
+      const names: string[] = []
+      const query = new URLSearchParams({ 'list-type': '2', prefix: `${folder}${prefix}` })
+      for (;;) {
+        const xml = String(await send('GET', `?${query.toString()}`))
+        if (!xml.includes('<ListBucketResult')) throw refusal(`the server of ${address} does not answer as S3 does`)
+        names.push(...textsOf(xml, 'Key').map((key) => key.slice(folder.length)))
+        const [next] = textsOf(xml, 'NextContinuationToken')
+        if (next === undefined || textsOf(xml, 'IsTruncated')[0] !== 'true') return names
+        query.set('continuation-token', next)
+      }
+    },
+    read: (name) => send('GET', `${folder}${name}`),
+    async write(name, bytes) {
+      await send('PUT', `${folder}${name}`, bytes)
+    },
+    async remove(name) {
+      await send('DELETE', `${folder}${name}`)
+    },
+  }
+}
+
+function senderTo(bucket: string, { endpoint, env, signal }: S3Options) {
+  const region = env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || 'us-east-1'
+  const base = bucketUrl(bucket, region, endpoint || env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'])
+  const signing = { ...credentialsOf(env), region, service: 's3' }
+  return async (method: string, rest: string, body?: Buffer): Promise<Buffer | undefined> => {
+    const headers = { 'x-amz-content-sha256': sha256(body ?? Buffer.alloc(0)) }
+    for (let attempt = 1; ; attempt += 1) {
+      const signed = await new AwsV4Signer({ ...signing, method, url: `${base}/${rest}`, headers }).sign()
+      const { status, bytes, why } = await exchange(signed.url, {
+        method,
+        headers: signed.headers,
+        body: body ?? null,
+        signal,
+      })
+      if (why === undefined) return bytes
+      if (why === '404 NoSuchKey' && method !== 'PUT') return undefined
+      const mayPass = status === undefined || status === 429 || status >= 500
+      if (!mayPass || attempt === ATTEMPTS) throw refusal(`${method} ${base}: ${why}`)
+      await sleep(attempt * 500)
+    }
+  }
+}
+
+async function exchange(url: URL, request: RequestInit): Promise<{ status?: number; bytes?: Buffer; why?: string }> {
+  try {
+    const answer = await fetch(url, { ...request, redirect: 'manual' })
+    const bytes = Buffer.from(await answer.arrayBuffer())
+    if (answer.ok) return { bytes }
+    const code = /<Code>(\w{1,60})</.exec(String(bytes))?.[1] ?? 'without a code of S3'
+    return { status: answer.status, why: `${answer.status} ${code}` }
+  } catch (error) {
+    if (!(error instanceof TypeError && error.cause instanceof Error)) throw error
+    return { why: error.cause.message || 'no connection' }
+  }
+}
+
+/** Amazon has the bucket in the host's name, unless a dot in it would break the certificate; others have it in the path. */
+export function bucketUrl(bucket: string, region: string, endpoint: string | undefined): string {
+  if (!/^[\w-]+$/.test(region)) throw refusal('AWS_REGION is not the name of a region')
+  const amazon = `s3.${region}.amazonaws.com`
+  if (!endpoint) return bucket.includes('.') ? `https://${amazon}/${bucket}` : `https://${bucket}.${amazon}`
+  if (!/^https?:\/\/[^@?#\s]+$/.test(endpoint) || !URL.canParse(endpoint))
+    throw refusal('the S3 endpoint has to be an http or https address without credentials')
+  return `${endpoint.replace(/\/+$/, '')}/${bucket}`
+}
+
+function credentialsOf(env: NodeJS.ProcessEnv) {
+  const read = (name: string): string => {
+    const file = env[`${name}_FILE`]
+    const value = (env[name] || (file ? textWithGaps({ bytes: readBytes(file) }) : '')).trim()
+    if (/[^ -~]/.test(value)) throw refusal(`${name} has to be one line of ASCII`)
+    return value
+  }
+  const [accessKeyId, secretAccessKey] = [read('AWS_ACCESS_KEY_ID'), read('AWS_SECRET_ACCESS_KEY')]
+  if (accessKeyId === '' || secretAccessKey === '')
+    throw refusal('S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or these names with _FILE')
+  return { accessKeyId, secretAccessKey, sessionToken: read('AWS_SESSION_TOKEN') }
+}
+
+/** The names of backups have no character that XML would escape. */
+function textsOf(xml: string, tag: string): string[] {
+  return [...xml.matchAll(new RegExp(`<${tag}>([^<]+)</${tag}>`, 'g'))].map(([, text = '']) => text)
+}
+
+function refusal(message: string): BackupError {
+  return new BackupError('backup-place', message)
+}

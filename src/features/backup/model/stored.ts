@@ -1,0 +1,127 @@
+/**
+ * A backup in its place is two files: `NAME.snap.age` (or `.pgp`), which decrypts to the server's own snapshot, and
+ * `NAME.json`, which describes it in clear, so that listing and retention need no key.
+ *
+ * Invariant: the description is written after the snapshot was read back, so a backup that is listed was whole.
+ */
+import { z } from 'zod'
+import { mapBounded } from '../../../base/concurrency/index.ts'
+import { textWithGaps } from '../../../base/text/index.ts'
+import { sha256 } from './archive.ts'
+import { BackupError } from '../../../core/backups/errors.ts'
+import type { Destination } from './destination.ts'
+
+/** Times are Unix ms. */
+export interface Backup {
+  readonly version: 1
+  readonly name: string
+  readonly hub: string
+  readonly environment: string
+  readonly takenAt: number
+  /** When the record of backups was written, just before the snapshot and by the server's clock. */
+  readonly markedAt?: number | undefined
+  /** It holds what a restore replaced. Only its name chooses it, so that a repeated restore does not take itself back. */
+  readonly replaced?: true | undefined
+  readonly server: 'plenum' | 'raft'
+  /** The id of the cluster or store, which a restore brings along. */
+  readonly origin: string
+  readonly seal: { readonly type: string; readonly shares: number; readonly threshold: number }
+  readonly encryption: 'age' | 'pgp'
+  readonly recipients: readonly string[]
+  /** This and the sum are of the encrypted file. */
+  readonly bytes: number
+  readonly sha256: string
+  /** A login that only the snapshot knows, encrypted like it, in base64. */
+  readonly login?: string | undefined
+  readonly proof?: Readonly<Record<'at' | 'entries' | 'versions' | 'changedSince', number>> | undefined
+}
+
+const NAME = /^\w[\w.-]*-\d{8}T\d{6}\.\d{3}Z$/
+const word = z.string().regex(/^[\w.-]+$/)
+const time = z.number().min(0).max(8e15)
+
+const DESCRIPTION: z.ZodType<Backup> = z.object({
+  version: z.literal(1),
+  name: z.string().regex(NAME),
+  hub: word,
+  environment: word,
+  takenAt: time,
+  markedAt: time.optional(),
+  replaced: z.literal(true).optional(),
+  server: z.enum(['plenum', 'raft']),
+  origin: word,
+  seal: z.object({ type: word, shares: z.int(), threshold: z.int() }),
+  encryption: z.enum(['age', 'pgp']),
+  recipients: z.array(word),
+  bytes: z.int(),
+  sha256: word,
+  login: z.base64().optional(),
+  proof: z.object({ at: time, entries: z.int(), versions: z.int(), changedSince: z.int() }).optional(),
+})
+
+type Owner = Pick<Backup, 'hub' | 'environment'>
+
+export function backupName({ hub, environment }: Owner, takenAt: number): string {
+  return `${hub}-${environment}-${new Date(takenAt).toISOString().replaceAll(/[-:]/g, '')}`
+}
+
+/** The newest first. One whose description cannot be used is passed to `skipped`, and so is never removed. */
+export async function listStored(
+  place: Destination,
+  { hub, environment }: Owner,
+  skipped: (error: BackupError) => void,
+): Promise<Backup[]> {
+  const files = (await place.list(`${hub}-${environment}-`)).filter((file) => file.endsWith('.json'))
+  const found = await mapBounded(files, 8, async (file) => {
+    try {
+      const backup = await findStored(place, file)
+      return backup?.hub === hub && backup.environment === environment ? [backup] : []
+    } catch (error) {
+      if (!(error instanceof BackupError) || error.code !== 'backup-format') throw error
+      skipped(error)
+      return []
+    }
+  })
+  return found.flat().sort((a, b) => b.takenAt - a.takenAt)
+}
+
+/** `given` is the name of a backup, or of one of its files. */
+export async function findStored(place: Destination, given: string): Promise<Backup | undefined> {
+  const name = given.replace(/\.(?:json|snap\.\w+)$/, '')
+  const bytes = NAME.test(name) ? await place.read(`${name}.json`) : undefined
+  if (bytes === undefined) return undefined
+  try {
+    const { data } = DESCRIPTION.safeParse(JSON.parse(textWithGaps({ bytes })))
+    if (data?.name === name) return data
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
+  }
+  throw new BackupError('backup-format', `${name}.json in ${place.address} does not describe a backup of version 1`)
+}
+
+export async function store(place: Destination, backup: Backup, encrypted: Buffer): Promise<void> {
+  await place.write(fileOf(backup), encrypted)
+  await readEncrypted(place, backup)
+  await writeDescription(place, backup)
+}
+
+export function writeDescription(place: Destination, backup: Backup): Promise<void> {
+  return place.write(`${backup.name}.json`, Buffer.from(`${JSON.stringify(backup, undefined, 2)}\n`))
+}
+
+export async function readEncrypted(place: Destination, backup: Backup): Promise<Buffer> {
+  const bytes = await place.read(fileOf(backup))
+  if (bytes !== undefined && sha256(bytes) === backup.sha256) return bytes
+  const how = bytes === undefined ? 'is missing' : bytes.length < backup.bytes ? 'is cut off' : 'was altered'
+  throw new BackupError('backup-damaged', `${fileOf(backup)} in ${place.address} ${how}`)
+}
+
+/** The description goes last, so that the next run finds what this one left. */
+export async function removeStored(place: Destination, backup: Backup): Promise<void> {
+  await place.remove(fileOf(backup))
+  await place.remove(`${backup.name}.json`)
+}
+
+function fileOf({ name, encryption }: Backup): string {
+  return `${name}.snap.${encryption}`
+}

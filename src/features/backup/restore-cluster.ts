@@ -1,0 +1,155 @@
+/**
+ * Restores everything into the nodes of an environment.
+ *
+ * Invariant: nodes that somebody else has initialised lose nothing unless `replace` is set, the backup has opened in a
+ * scratch server, and what they hold is backed up.
+ */
+import { BackupError } from './model/index.ts'
+import { type InitialKeys, staticToken } from '../../vault/index.ts'
+import {
+  awaitVoters,
+  findCluster,
+  type FoundCluster,
+  give,
+  lookAtNodes,
+  openNode,
+  problemsOfNodes,
+  putIntoService,
+  refuseAny,
+  using,
+  watch,
+} from '../cluster/index.ts'
+import { openOperator, operatorTokens } from '../../core/runtime/endpoint.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
+import { type Fetched, placeOf } from './find.ts'
+import { dropFirstKeys, keepFirstKeys, readFirstKeys } from './first-keys.ts'
+import { initialiseFor, install, isWrongShares, serveInstalled } from './install.ts'
+import { sharesOf } from './keys.ts'
+import { mark } from './record.ts'
+import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
+import { withScratch } from './scratch.ts'
+import { recipientsOf, save } from './take.ts'
+
+const NOTES = [
+  "shares, passwords and credentials are those of the backup's time, and what was revoked since is back",
+  'next: `plenum cluster login`, `plenum cluster renew`, `plenum verify`, and a new backup',
+]
+const AFTER_A_BREAK = 'if `plenum cluster status` shows a node that stays behind after this break, restart all nodes'
+
+export async function restoreCluster(
+  hub: OpenHub,
+  fetched: Fetched,
+  given: RestoreBackupOptions,
+): Promise<BackupRestored> {
+  const { backup, snapshot } = fetched
+  const { name } = backup
+  const cluster = await findCluster(hub, given)
+  const isEmpty = await requireFit(cluster, fetched)
+  const begun = isEmpty || given.replace === true ? undefined : readFirstKeys(hub, snapshot)
+  const isInUse = !isEmpty && begun === undefined
+  if (isInUse && given.replace !== true)
+    throw new CommandError('backup-target-in-use', `${cluster.endpoint.address} is initialised; nothing was changed`, {
+      hint: '--replace with --recipient backs it up and replaces everything; --entry ID brings back one entry',
+    })
+  const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, backup, given) } : given
+  if (isInUse) return replace(cluster, fetched, options)
+  if (!(await options.approve([`restore everything from ${name} into the new nodes`], cluster.endpoint.address)))
+    return { outcome: 'declined', name, notes: [] }
+  prepareRunFolder(hub.run)
+  const first = begun ?? (await initialiseFor(cluster, backup))
+  keepFirstKeys(hub, snapshot, first)
+  try {
+    const tokens = staticToken(first.rootToken)
+    const restored = await whoHasIt(cluster, fetched, first)
+    if (restored === 'nobody' && cluster.addresses.length > 1) await awaitVoters(cluster, tokens)
+    if (restored !== 'most') await install(cluster, fetched, tokens)
+    await serveInstalled(cluster, backup, options.shares ?? [])
+  } catch (error) {
+    warn(
+      options.observer,
+      'the restore is not finished',
+      'run it again; for another seal key, first empty the storage of the nodes',
+    )
+    throw error
+  }
+  dropFirstKeys(hub)
+  return { outcome: 'restored', name, notes: begun === undefined ? NOTES : [...NOTES, AFTER_A_BREAK] }
+}
+
+/** Returns whether no node is initialised. Every node has to answer, because a silent one may hold a cluster. */
+async function requireFit(cluster: FoundCluster, { backup }: Fetched): Promise<boolean> {
+  const nodes = await lookAtNodes(cluster)
+  refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
+  for (const { address, seal } of nodes) {
+    if ((seal?.storageType === 'raft') !== (backup.server === 'raft'))
+      throw new CommandError('backup-foreign', `${backup.name} is of another kind of server than ${address}`, {
+        hint: 'restore it into a server of its kind; `plenum promote` then moves the entries',
+      })
+    if (seal?.type !== backup.seal.type)
+      throw new BackupError(
+        'backup-foreign',
+        `${backup.name} needs a ${backup.seal.type} seal, and ${address} has ${seal?.type}`,
+      )
+  }
+  return nodes.every(({ state }) => state === 'uninitialised')
+}
+
+/**
+ * Unseals the nodes that still have their first keys, and tells how many got the snapshot in an earlier run. A leader that
+ * died during its restore may have it alone, and is cut off from the others until they get it too.
+ */
+async function whoHasIt(
+  cluster: FoundCluster,
+  { backup }: Fetched,
+  { keys }: InitialKeys,
+): Promise<'nobody' | 'few' | 'most'> {
+  const empty: string[] = []
+  for (const { address, state, seal } of await lookAtNodes(cluster)) {
+    try {
+      if (state === 'sealed' && seal?.type === 'shamir')
+        await using(openNode(cluster, address), (client) => give(client, keys, cluster.signal))
+      if (seal?.clusterId !== backup.origin) empty.push(address)
+    } catch (error) {
+      if (!isWrongShares(error)) throw error
+    }
+  }
+  if (empty.length <= cluster.addresses.length / 2) return 'most'
+  await putIntoService({ ...cluster, addresses: empty }, async () => keys)
+  const seen = await watch(
+    cluster,
+    () => lookAtNodes(cluster),
+    (nodes) => nodes.some(({ state }) => state === 'active'),
+  )
+  const holders = seen.filter(({ address, seal }) => !empty.includes(address) || seal?.clusterId === backup.origin)
+  if (holders.length === 0) return 'nobody'
+  return holders.some(({ state }) => state === 'active') ? 'most' : 'few'
+}
+
+async function replace(
+  cluster: FoundCluster,
+  fetched: Fetched,
+  options: RestoreBackupOptions,
+): Promise<BackupRestored> {
+  const { hub, endpoint, observer, signal } = cluster
+  const { name } = fetched.backup
+  const recipients = await recipientsOf(options)
+  const place = placeOf(options)
+  const steps = [
+    `back up what is there to ${place.address}`,
+    `replace ALL of it, also what is not this hub's, by ${name}`,
+  ]
+  if (!(await options.approve(steps, endpoint.address))) return { outcome: 'declined', name, notes: [] }
+  return using(openOperator(hub, endpoint), async (client) => {
+    const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+    await withScratch(session, fetched, options, async () => undefined)
+    const markedAt = await mark(session)
+    const { backup: before } = await save(session, place, recipients, { markedAt, replaced: true })
+    await install(cluster, fetched, operatorTokens(hub, endpoint), markedAt)
+    await serveInstalled(cluster, fetched.backup, options.shares ?? [])
+    dropFirstKeys(hub)
+    return { outcome: 'restored', name, before: before.name, notes: NOTES }
+  })
+}

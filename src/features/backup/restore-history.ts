@@ -1,0 +1,135 @@
+/**
+ * Brings one entry back from a backup, with its history, as new versions in the running Vault.
+ *
+ * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
+ * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
+ */
+import { refreshCopies } from '../../core/apply/index.ts'
+import { BackupError, versionsToWrite } from './model/index.ts'
+import { movedMarks } from '../../hub/index.ts'
+import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
+import {
+  readVersions,
+  type SecretData,
+  writeCustomMetadata,
+  writeSecret,
+  writeSecretSettings,
+} from '../../vault/index.ts'
+import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
+import { requireChangeable } from '../../core/entries/review.ts'
+import { requireUnchanged } from '../../core/entries/write.ts'
+import { DEFAULT_MAX_VERSIONS } from '../promote/index.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import type { Fetched } from './find.ts'
+import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
+import { withScratch } from './scratch.ts'
+
+interface Version {
+  readonly version: number
+  readonly createdAt: number
+  readonly data: SecretData
+  readonly digest: string
+}
+
+export function restoreHistory(
+  hub: OpenHub,
+  fetched: Fetched,
+  id: string,
+  options: RestoreBackupOptions,
+): Promise<BackupRestored> {
+  const { observer, signal } = options
+  return withVault({
+    hub,
+    observer,
+    work: (endpoint, client) =>
+      restore({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }, fetched, id, options),
+  })
+}
+
+async function restore(
+  session: Session,
+  fetched: Fetched,
+  id: string,
+  options: RestoreBackupOptions,
+): Promise<BackupRestored> {
+  const { name } = fetched.backup
+  const key = fingerprintKey()
+  const { old, saved } = await withScratch(session, fetched, options, async (client) => {
+    const found = await entryNamed({ ...session, client }, id)
+    if (found === undefined || !isLive(found.stored))
+      throw new BackupError('backup-lacks-entry', `${name} has no value for ${visible(id)}`)
+    return { old: found, saved: await digestedVersions({ ...session, client }, found, key) }
+  })
+  const entry = (await entryNamed(session, `${old.kind}:${old.id}`)) ?? { ...old, stored: undefined }
+  await requireChangeable(session, entry)
+  const present = await digestedVersions(session, entry, key)
+  const wanted = versionsToWrite(saved, isLive(entry.stored) ? present : [...present, { digest: undefined }])
+  if (wanted.length === 0) return { outcome: 'unchanged', name, notes: await finishCopies(session, entry) }
+  const first = versionOf(entry) + 1
+  const steps = wanted.map(
+    ({ version, createdAt }, at) =>
+      `write version ${version} of ${new Date(createdAt).toISOString()} as version ${first + at}`,
+  )
+  const head = `restore ${titleOf(entry)} from ${name}, and keep all its present versions`
+  if (!(await options.approve([head, ...steps], session.endpoint.address)))
+    return { outcome: 'declined', name, notes: [] }
+  await writeVersions(session, entry, old, wanted)
+  const versions = wanted.map(({ version }, at) => ({ was: version, is: first + at }))
+  const notes = [...notesOn(session, entry, old, saved), ...(await finishCopies(session, entry))]
+  return { outcome: 'restored', name, versions, notes }
+}
+
+/** Those that are not deleted, the oldest first. */
+async function digestedVersions(
+  { client, mount, signal }: Session,
+  { path, stored }: Entry,
+  key: FingerprintKey,
+): Promise<Version[]> {
+  const { found } = await readVersions(client, mount, path, stored?.versions ?? [], signal)
+  return found.map((one) => ({ ...one, digest: fingerprint(one.data, key) }))
+}
+
+/** Ctrl-C does not stop this halfway, where an old value is the newest. */
+async function writeVersions(session: Session, entry: Entry, old: Entry, wanted: readonly Version[]): Promise<void> {
+  const { client, mount, observer } = session
+  const { path, stored } = entry
+  const cas = versionOf(entry)
+  await requireUnchanged(session, entry)
+  const { settings } = stored ?? old.stored ?? {}
+  const maxVersions = Math.max(
+    (stored?.versions.length ?? 0) + wanted.length,
+    settings?.maxVersions ?? DEFAULT_MAX_VERSIONS,
+  )
+  await writeSecretSettings(client, mount, path, { ...settings, maxVersions })
+  if (cas === 0)
+    await writeCustomMetadata(
+      client,
+      mount,
+      path,
+      movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old)),
+    )
+  try {
+    for (const [at, { data }] of wanted.entries()) await writeSecret(client, mount, path, data, cas + at)
+  } catch (error) {
+    warn(observer, `${titleOf(entry)} may have one of its older values now`, 'run the command again to finish it')
+    throw error
+  }
+}
+
+async function finishCopies({ client, hub }: Session, entry: Entry): Promise<string[]> {
+  const left = await refreshCopies(client, hub, entry)
+  return left.map((path) => `the copy at ${visible(path)} stays as it is, because somebody else wrote it`)
+}
+
+function notesOn(session: Session, entry: Entry, old: Entry, saved: readonly Version[]): string[] {
+  const deleted = (old.stored?.versions ?? []).filter(({ version }) => !saved.some((one) => one.version === version))
+  const notes = deleted.map(({ version }) => `version ${version} is deleted in the backup, and was left out`)
+  if (entry.declared?.external !== true)
+    notes.push('no file was changed: `plenum plan` shows whether plenum.yaml agrees')
+  if (isLive(entry.stored))
+    notes.push(`\`plenum restore ${nameOf(session, entry)} ${versionOf(entry)}\` takes this back`)
+  return notes
+}

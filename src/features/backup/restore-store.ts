@@ -1,0 +1,79 @@
+/**
+ * Restores the store of `plenum up`. The new one is built beside the old one, and takes its place only after the key
+ * file has opened the backup. The old one stays, under another name.
+ */
+import { existsSync, renameSync, rmSync } from 'node:fs'
+import { BackupError } from './model/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
+import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { callFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { prepareHome } from '../../core/runtime/run-folder.ts'
+import { findRunning } from '../../core/runtime/running.ts'
+import { keepStores } from '../../core/runtime/stores.ts'
+import type { Fetched } from './find.ts'
+import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
+import { withScratchStore } from './scratch-store.ts'
+
+export async function restoreStore(
+  hub: OpenHub,
+  fetched: Fetched,
+  options: RestoreBackupOptions,
+): Promise<BackupRestored> {
+  const { backup, snapshot } = fetched
+  const { run } = hub
+  if (backup.server !== 'plenum')
+    throw new BackupError('backup-foreign', `${backup.name} is of a cluster, and ${hub.environment} is embedded`)
+  await requireStopped(hub)
+  const aside = existsSync(run.vault) ? `${run.vault}.before-${Date.now()}` : undefined
+  if (aside !== undefined && options.replace !== true)
+    throw new CommandError('backup-target-in-use', `${hub.environment} has a store already`, {
+      hint: '--replace moves it aside; --entry ID brings back one entry',
+    })
+  const keyFile = hub.config.unsealKey(backup.origin)
+  const { seal = keyFile } = options
+  await withScratchStore(hub, fetched, { ...options, seal }, readMounts)
+  const moved = aside === undefined ? [] : [`move the present store to ${shown(aside)}`]
+  if (!(await options.approve([...moved, `restore everything from ${backup.name}`], shown(run.vault))))
+    return { outcome: 'declined', name: backup.name, notes: [] }
+  const key = readKeyFile(seal, backup.origin)
+  writeKeyFile(keyFile, key, backup.origin)
+  key.fill(0)
+  prepareHome(run)
+  keepStores(run.path, hub.stores)
+  const draft = `${run.vault}.new`
+  await build(draft, snapshot)
+  await requireStopped(hub)
+  if (aside !== undefined) renameSync(run.vault, aside)
+  renameSync(draft, run.vault)
+  return { outcome: 'restored', name: backup.name, before: aside, notes: [`\`${callFor('up', hub)}\` serves it`] }
+}
+
+async function requireStopped(hub: OpenHub): Promise<void> {
+  if ((await findRunning(hub.run)) === undefined) return
+  throw new CommandError('backup-target-in-use', `the embedded server of ${hub.environment} is running`, {
+    hint: `\`${callFor('down', hub)}\` stops it; --entry ID brings back one entry while it runs`,
+  })
+}
+
+async function build(folder: string, snapshot: Buffer): Promise<void> {
+  rmSync(folder, { recursive: true, force: true })
+  let token = ''
+  const server = await startServer({
+    storage: { kind: 'lmdb', folder },
+    port: 0,
+    async beforeListen(core) {
+      const { keys, rootToken } = await core.initialize({ shares: 1, threshold: 1 })
+      for (const key of keys) await core.unsealWithKey(key)
+      token = rootToken
+    },
+  })
+  const client = new VaultClient({ address: server.address, tokens: staticToken(sensitive(token)) })
+  try {
+    await restoreSnapshot(client, snapshot, true)
+  } finally {
+    await client.close()
+    await server.close()
+  }
+}

@@ -1,0 +1,89 @@
+/** Proves a backup: restores it in a scratch server, compares that with the running Vault, and records what came of it. */
+import {
+  type Backup,
+  BackupError,
+  compareMounts,
+  type Destination,
+  stateWrittenAt,
+  writeDescription,
+} from './model/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { sealStatus, type VaultClient } from '../../vault/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { describeFailure } from '../../base/findings/failure.ts'
+import { beginStep, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type Fetched, findBackup, openBackup, placeOf, type StoredBackupOptions } from './find.ts'
+import { type BackupKeys, isLocked } from './keys.ts'
+import { record } from './record.ts'
+import { withScratch } from './scratch.ts'
+import { asBackup } from './snapshot.ts'
+
+const FAULTS_SHOWN = 10
+
+/** Returns the backup with its `proof`. */
+export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+  const place = placeOf(options)
+  const backup = await findBackup(hub, options)
+  const { name, origin } = backup
+  return asBackup(hub, options, async (session) => {
+    const { clusterId = origin } = await sealStatus(session.client, session.signal)
+    if (clusterId !== origin)
+      throw new BackupError('backup-foreign', `${name} is of another cluster than the one of ${hub.environment}`)
+    const fetched = await openBackup(backup, options).catch(async (error: unknown) => {
+      if (isFaultOfBackup(error)) await recordFailure(session, place, backup, error)
+      throw error
+    })
+    return prove(session, place, fetched, options)
+  })
+}
+
+export async function prove(session: Session, place: Destination, fetched: Fetched, keys: BackupKeys): Promise<Backup> {
+  const { backup } = fetched
+  try {
+    const proof = await withScratch(session, fetched, keys, async (restored) => {
+      const against = (running: VaultClient) => compare(session, backup, restored, running)
+      if (session.endpoint.kind !== 'embedded') return against(session.client)
+      // The operator of `plenum up` may not list the whole mount.
+      return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
+    })
+    await writeDescription(place, { ...backup, proof })
+    await record(session, place, backup, { kind: 'proven' })
+    return { ...backup, proof }
+  } catch (error) {
+    if (!isLocked(error) && !session.signal.aborted) await recordFailure(session, place, backup, error)
+    throw error
+  }
+}
+
+function isFaultOfBackup(error: unknown): boolean {
+  return error instanceof BackupError && (error.code === 'backup-differs' || error.code === 'backup-damaged')
+}
+
+async function recordFailure(session: Session, place: Destination, backup: Backup, error: unknown): Promise<void> {
+  warn(session.observer, `${backup.name} stays in ${place.address}, but its proof has failed`)
+  await record(session, place, backup, { kind: 'failed', code: describeFailure(error).problems[0]?.code ?? 'internal' })
+  // Retention must not go on taking it for the proven one.
+  if (isFaultOfBackup(error)) await writeDescription(place, { ...backup, proof: undefined })
+}
+
+async function compare(
+  { hub, mount, observer, signal }: Session,
+  { name, takenAt, markedAt }: Backup,
+  restored: VaultClient,
+  running: VaultClient,
+): Promise<Backup['proof']> {
+  if (markedAt !== undefined && (await stateWrittenAt(restored, hub)) < markedAt)
+    throw new BackupError('backup-differs', `${name} holds an older state than Vault had when it was taken`)
+  const step = beginStep(observer, 'compare')
+  const progress = (done: number, total: number) => step.update(done, total)
+  const sides = { restored, running, mount, before: markedAt ?? takenAt, signal, progress }
+  const { faults, ...counts } = await compareMounts(sides).finally(() => step.end())
+  if (faults.length === 0) return { at: Date.now(), ...counts }
+  const shown = faults
+    .sort()
+    .slice(0, FAULTS_SHOWN)
+    .map((fault) => visible(fault))
+  const more = faults.length > FAULTS_SHOWN ? [`and ${faults.length - FAULTS_SHOWN} more`] : []
+  throw new BackupError('backup-differs', `in ${name}, ${[...shown, ...more].join('; ')}`)
+}

@@ -1,0 +1,65 @@
+/** The scratch server for a snapshot of Plenum's own server: in this process's memory, and listening nowhere. */
+import { existsSync } from 'node:fs'
+import type { Backup } from './model/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { decodeShare, Quorum, readKeyFile, readStored, startServer } from '../../server/index.ts'
+import { readSnapshot } from '../../server/snapshot/index.ts'
+import { listAuditDevices, encodePath, type VaultClient } from '../../vault/index.ts'
+import { openLocally } from '../../core/runtime/embedded.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { Fetched } from './find.ts'
+import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
+import { inScratchFolder } from './scratch-folder.ts'
+
+type Content = Awaited<ReturnType<typeof readStored>>
+type Work<T> = (client: VaultClient) => Promise<T>
+
+export async function withScratchStore<T>(
+  hub: OpenHub,
+  { backup, snapshot }: Fetched,
+  keys: BackupKeys,
+  work: Work<T>,
+): Promise<T> {
+  const lots: Content[] = []
+  await readSnapshot(new Blob([snapshot]).stream(), async (entries) => void lots.push(entries))
+  return serve(lots.flat(), backup, () => keyOf(hub, backup, keys), work)
+}
+
+/** The same for what the embedded store, of which `backup` was taken, holds now. */
+export async function withCopyOfStore<T>(hub: OpenHub, backup: Backup, keys: BackupKeys, work: Work<T>): Promise<T> {
+  return serve(await readStored(hub.run.vault), backup, () => keyOf(hub, backup, keys), work)
+}
+
+function serve<T>(content: Content, backup: Backup, findKey: () => Promise<Buffer>, work: Work<T>): Promise<T> {
+  return inScratchFolder(async (folder) => {
+    const server = await startServer({ storage: { kind: 'memory', content }, auditFolders: [folder] })
+    let key: Buffer | undefined
+    try {
+      try {
+        key = await findKey()
+        await server.core.unsealWithKey(key)
+      } catch (error) {
+        throw error instanceof Error && 'code' in error && error.code === 'invalid-request'
+          ? wrongShares(backup)
+          : error
+      }
+      const client = openLocally(server, sensitive(await server.core.generateRootToken(key)))
+      // The devices came with the content, and some lead to the logs of the real server.
+      for (const name of await listAuditDevices(client)) await client.request('DELETE', `sys/audit/${encodePath(name)}`)
+      return await work(client)
+    } finally {
+      key?.fill(0)
+      await server.close()
+    }
+  })
+}
+
+async function keyOf(hub: OpenHub, backup: Backup, keys: BackupKeys): Promise<Buffer> {
+  const file = keys.seal ?? hub.config.unsealKey(backup.origin)
+  if (keys.seal !== undefined || existsSync(file)) return readKeyFile(file, backup.origin)
+  const quorum = new Quorum()
+  for (const share of await sharesOf(hub, backup, keys)) quorum.add(decodeShare(share.reveal()))
+  const key = await quorum.combine()
+  if (key === undefined) throw wrongShares(backup)
+  return key
+}

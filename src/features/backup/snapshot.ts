@@ -1,0 +1,95 @@
+/**
+ * Takes a snapshot, together with a login that will open it. The credentials of a later day are not in the snapshot, and
+ * today's must not lie in a backup. So a secret_id is made just before the snapshot and destroyed right after it: it
+ * then exists in the snapshot alone.
+ */
+import { BackupError, backupRole, isWhole, SCRATCH_CIDR } from './model/index.ts'
+import { AUTH_MOUNT, TIMER } from '../../hub/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import {
+  destroySecretId,
+  generateSecretId,
+  readRoleId,
+  readVaultEnvironment,
+  saveSnapshot,
+  type TokenProvider,
+  VaultError,
+} from '../../vault/index.ts'
+import { type Credentials, readCredentials } from '../../core/runtime/credential-files.ts'
+import { type Endpoint, isDeclared, openClient } from '../../core/runtime/endpoint.ts'
+import type { EntryOptions, Session } from '../../core/entries/find.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { tokensOf } from '../../core/runtime/role-login.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+
+/** Logs in as the role `backup` if its files are on this machine and VAULT_TOKEN is not set; otherwise as the operator. */
+export function asBackup<T>(
+  hub: OpenHub,
+  { observer, signal }: EntryOptions,
+  work: (session: Session) => Promise<T>,
+): Promise<T> {
+  return withVault({
+    hub,
+    observer,
+    enter(endpoint) {
+      const tokens = roleTokens(hub, endpoint)
+      return tokens === undefined ? undefined : openClient(endpoint, tokens)
+    },
+    work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
+  })
+}
+
+/** The role's credentials go to no Vault but the one in plenum.yaml. */
+export function roleTokens({ run, environment, target }: OpenHub, endpoint: Endpoint): TokenProvider | undefined {
+  if (target.kind !== 'remote' || !isDeclared({ target }, endpoint)) return undefined
+  if (readVaultEnvironment(process.env).token !== undefined) return undefined
+  const credentials = readCredentials(run.credentials(environment, TIMER.backup))
+  return credentials === undefined ? undefined : tokensOf(credentials)
+}
+
+export function encodeLogin({ roleId, secretId }: Credentials): Buffer {
+  return Buffer.from(`${roleId}\n${secretId.reveal()}`)
+}
+
+export function decodeLogin(bytes: Buffer): Credentials {
+  const [roleId = '', secretId = ''] = bytes.toString().split('\n')
+  return { roleId, secretId: sensitive(secretId) }
+}
+
+export async function takeSnapshot(session: Session): Promise<{ snapshot: Buffer; login: Credentials | undefined }> {
+  const { hub, client, endpoint, observer, signal } = session
+  if (endpoint.kind === 'embedded') {
+    const { snapshotOfStore } = await import('../../core/runtime/embedded.ts')
+    return { snapshot: await snapshotOfStore(session, observer), login: undefined }
+  }
+  const login = await makeLogin(session)
+  try {
+    const snapshot = await saveSnapshot(client, signal)
+    if (await isWhole(snapshot)) return { snapshot, login }
+    throw new BackupError('backup-damaged', `${endpoint.address} sent a snapshot that is cut off; nothing was stored`)
+  } finally {
+    if (login !== undefined) await destroyLogin(session, backupRole(hub), login.accessor)
+  }
+}
+
+/** Undefined where Vault has no such role, or this token may not use it. */
+async function makeLogin({ hub, client }: Session): Promise<(Credentials & { accessor: string }) | undefined> {
+  const role = backupRole(hub)
+  try {
+    const roleId = await readRoleId(client, AUTH_MOUNT, role)
+    if (roleId === undefined) return undefined
+    return { roleId, ...(await generateSecretId(client, AUTH_MOUNT, role, { cidr: SCRATCH_CIDR })) }
+  } catch (error) {
+    if (error instanceof VaultError && ['vault-denied', 'vault-not-found'].includes(error.code)) return undefined
+    throw error
+  }
+}
+
+async function destroyLogin({ client }: Session, role: string, accessor: string): Promise<void> {
+  try {
+    await destroySecretId(client, AUTH_MOUNT, role, accessor)
+  } catch (error) {
+    // A renewal at the same time, or an attempt whose answer was lost, has destroyed it already.
+    if (!(error instanceof VaultError && error.errors.join().includes('failed to find accessor'))) throw error
+  }
+}

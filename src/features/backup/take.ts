@@ -1,0 +1,119 @@
+/**
+ * `plenum backup`: takes a snapshot, stores it encrypted, proves it when that is due, and removes the oldest.
+ *
+ * Invariant: nothing is removed by a run whose backup or proof has failed, and never a backup of another cluster.
+ */
+import { existsSync } from 'node:fs'
+import {
+  type Backup,
+  BackupError,
+  backupName,
+  isProofDue,
+  type Destination,
+  removeStored,
+  sha256,
+  store,
+  surplus,
+} from './model/index.ts'
+import { encryptFor, kindOf, readRecipients, type Recipient } from '../../base/encryption/index.ts'
+import { againAfterLostAnswer, sealStatus } from '../../vault/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { type BackupPlaceOptions, type Fetched, listBackups, placeOf } from './find.ts'
+import { type BackupKeys, isLocked } from './keys.ts'
+import { prove } from './restore-test.ts'
+import { mark, record } from './record.ts'
+import { asBackup, encodeLogin, takeSnapshot } from './snapshot.ts'
+
+export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
+  /** `age1…`, or files of public age or PGP keys. */
+  readonly recipient?: readonly string[] | undefined
+  /** Default 30; 0 keeps all. */
+  readonly keep?: number | undefined
+  readonly prove?: boolean | undefined
+  /** Default 7; 0 proves none. */
+  readonly proveEvery?: number | undefined
+}
+
+export interface BackupTaken {
+  readonly backup: Backup
+  readonly place: string
+  readonly removed: readonly string[]
+}
+
+export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<BackupTaken> {
+  const { keep = 30, proveEvery = 7 } = options
+  const recipients = await recipientsOf(options)
+  const place = placeOf(options)
+  if (hub.target.kind === 'embedded' && !process.env['VAULT_ADDR'] && !existsSync(hub.run.vault))
+    throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
+      hint: `choose another environment with -e; \`${callFor('up', hub)}\` makes the store`,
+    })
+  const earlier = await listBackups(hub, options)
+  return asBackup(hub, options, async (session) => {
+    const saved = await save(session, place, recipients, { markedAt: await mark(session) })
+    let { backup } = saved
+    await record(session, place, backup, { kind: 'taken' })
+    const older = earlier.filter(({ origin }) => origin === backup.origin)
+    if (options.prove === true) backup = await prove(session, place, saved, options)
+    else if (isProofDue([backup, ...older], proveEvery)) backup = await proveUnasked(session, place, saved, options)
+    const removed = surplus([backup, ...older], keep)
+    for (const one of removed) await removeStored(place, one)
+    return { backup, place: place.address, removed: removed.map(({ name }) => name) }
+  })
+}
+
+export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'recipient'>): Promise<Recipient[]> {
+  if (recipient.length === 0)
+    throw new CommandError('call-wrong', 'a backup is always encrypted, and --recipient says for whom', {
+      hint: '`age-keygen -o backup.key` makes a key and prints its recipient; keep the file away from the backups',
+      status: 2,
+    })
+  const recipients = (await Promise.all(recipient.map(readRecipients))).flat()
+  kindOf(recipients)
+  return recipients
+}
+
+export async function save(
+  session: Session,
+  place: Destination,
+  recipients: readonly Recipient[],
+  facts: Pick<Backup, 'markedAt' | 'replaced'>,
+): Promise<Fetched> {
+  const takenAt = Date.now()
+  const { snapshot, login } = await againAfterLostAnswer(() => takeSnapshot(session))
+  const { type, shares, threshold, storageType, clusterId } = await sealStatus(session.client, session.signal)
+  if (clusterId === undefined) throw new BackupError('vault-sealed', 'Vault was sealed during the backup')
+  const encrypted = await encryptFor(recipients, snapshot)
+  const owner = { hub: session.hub.name, environment: session.environment }
+  const backup: Backup = {
+    version: 1,
+    name: backupName(owner, takenAt),
+    ...owner,
+    takenAt,
+    ...facts,
+    server: storageType === 'raft' ? 'raft' : 'plenum',
+    origin: clusterId,
+    seal: { type, shares, threshold },
+    encryption: kindOf(recipients),
+    recipients: recipients.map(({ id }) => id),
+    bytes: encrypted.length,
+    sha256: sha256(encrypted),
+    login: login === undefined ? undefined : (await encryptFor(recipients, encodeLogin(login))).toString('base64'),
+  }
+  await store(place, backup, encrypted)
+  return { backup, snapshot, login }
+}
+
+/** A proof that is merely due asks nobody for shares, and the backup stands without it. */
+async function proveUnasked(session: Session, place: Destination, saved: Fetched, keys: BackupKeys): Promise<Backup> {
+  try {
+    return await prove(session, place, saved, { ...keys, observer: { tell: (event) => keys.observer.tell(event) } })
+  } catch (error) {
+    if (!isLocked(error)) throw error
+    warn(keys.observer, `a proof is due, but ${error.message}`, 'run `plenum backup prove`', 'backup-unproven')
+    return saved.backup
+  }
+}

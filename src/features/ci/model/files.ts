@@ -1,0 +1,140 @@
+/**
+ * The text of a pipeline for GitHub Actions or GitLab CI. Pure.
+ *
+ * It has three jobs: `check` has no credential, `plan` has one that reads no value, and only `apply` gets the values.
+ * Plenum comes from a tarball in the repository, because its name on npm's registry belongs to somebody else.
+ */
+import { stringify } from 'yaml'
+import { type Hub, type Pipeline, pipelineFile, type PipelineScope } from '../../../hub/index.ts'
+
+/** Each text in it is a plain name, which needs no quotes. */
+export interface PipelineDescription extends PipelineScope, Pick<Pipeline, 'system' | 'branch'> {
+  readonly name: string
+  /** The hub's folder, from the root of the repository. Empty for the root. */
+  readonly folder: string
+  readonly approle: boolean
+  readonly variables: readonly string[]
+}
+
+export const APPROLE_VARIABLES = ['PLENUM_ROLE_ID', 'PLENUM_SECRET_ID'] as const
+
+const PLENUM = 'node_modules/.bin/plenum'
+const INSTALL = [
+  `node -e "assert.match(require('./package-lock.json').packages['node_modules/plenum'].resolved, /^file:/, 'Plenum has to come from its tarball')"`,
+  'npm ci --ignore-scripts --no-audit --no-fund',
+]
+
+/** The names in the `env` references of one project, or of all. */
+export function variablesOf({ entries }: Hub, project: string | undefined): string[] {
+  const own = entries.filter((entry) => project === undefined || entry.project === project)
+  const names = own.flatMap(({ fields }) => [...fields.values()].flatMap((one) => (one.kind === 'env' ? one.name : [])))
+  return [...new Set(names)].sort()
+}
+
+/** The name under which CI keeps the value. GitHub allows no secret that begins with `GITHUB_`. */
+export function secretName(system: Pipeline['system'], variable: string): string {
+  return system === 'github' && /^GITHUB_/i.test(variable) ? `PLENUM_${variable}` : variable
+}
+
+export function pipelineText(one: PipelineDescription): string {
+  const call = `plenum ci ${one.system} ${scopeOf(one)}${one.approle ? ` --approle --branch ${one.branch}` : ''}`
+  return `# Written by \`${call}\`.\n${yamlOf(one.system === 'github' ? github(one) : gitlab(one))}`
+}
+
+/** A `.gitlab-ci.yml` for a repository that has none. */
+export function gitlabRootText(name: string): string {
+  return yamlOf({
+    workflow: { rules: [{ if: MERGE_REQUEST }, { if: '$CI_COMMIT_BRANCH' }] },
+    include: [{ local: pipelineFile('gitlab', name) }],
+  })
+}
+
+function yamlOf(value: object): string {
+  return stringify(value, { lineWidth: 0, aliasDuplicateObjects: false })
+}
+
+function scopeOf({ environment, project, folder }: PipelineDescription): string {
+  return `-e ${environment}${project === undefined ? '' : ` --project ${project}`}${folder === '' ? '' : ` --hub ${folder}`}`
+}
+
+function commandsOf(one: PipelineDescription, base: string): { check: string[]; plan: string; apply: string } {
+  const plan = `${PLENUM} ci plan ${scopeOf(one)} --base ${base}`
+  // The findings of other teams must not stop a team.
+  const doctor = one.project === undefined ? [`${PLENUM} doctor ${one.folder}`.trimEnd()] : []
+  return {
+    check: [`${plan} --offline`, ...doctor],
+    plan: `${plan} --comment${one.approle ? ' --offline' : ''}`,
+    apply: `${PLENUM} ci apply ${scopeOf(one)}${one.approle ? ' --approle' : ''}`,
+  }
+}
+
+function github(one: PipelineDescription): object {
+  const { name, branch, approle, variables } = one
+  // A pull request is checked out as a merge, whose first parent is the target branch.
+  const commands = commandsOf(one, 'HEAD~1')
+  const identity = approle ? {} : { 'id-token': 'write' }
+  const secrets = variables.map((variable) => [variable, `\${{ secrets.${secretName('github', variable)} }}`])
+  const running = (...steps: object[]): object => ({
+    'runs-on': 'ubuntu-24.04',
+    'timeout-minutes': 15,
+    steps: [
+      { uses: 'actions/checkout@v5', with: { 'fetch-depth': 2 } },
+      { uses: 'actions/setup-node@v5', with: { 'node-version': 24, 'package-manager-cache': false } },
+      { name: 'Install Plenum', run: INSTALL.join('\n') },
+      ...steps,
+    ],
+  })
+  return {
+    name,
+    on: { pull_request: { branches: [branch] }, push: { branches: [branch] }, workflow_dispatch: {} },
+    permissions: { contents: 'read' },
+    jobs: {
+      check: { if: "github.event_name == 'pull_request'", ...running(...commands.check.map((run) => ({ run }))) },
+      plan: {
+        if: "github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name == github.repository",
+        permissions: { contents: 'read', 'pull-requests': 'write', ...identity },
+        concurrency: { group: `${name}-\${{ github.ref }}`, 'cancel-in-progress': true },
+        ...running({ run: commands.plan, env: { PLENUM_COMMENT_TOKEN: `\${{ github.token }}` } }),
+      },
+      apply: {
+        if: `github.event_name != 'pull_request' && github.ref == 'refs/heads/${branch}'`,
+        environment: name,
+        permissions: { contents: 'read', ...identity },
+        concurrency: { group: name, 'cancel-in-progress': false },
+        ...running({ run: commands.apply, env: secrets.length === 0 ? undefined : Object.fromEntries(secrets) }),
+      },
+    },
+  }
+}
+
+const MERGE_REQUEST = '$CI_PIPELINE_SOURCE == "merge_request_event"'
+
+function gitlab(one: PipelineDescription): object {
+  const { name, branch, approle } = one
+  const commands = commandsOf(one, '"$CI_MERGE_REQUEST_DIFF_BASE_SHA"')
+  const identity = approle ? {} : { id_tokens: { PLENUM_ID_TOKEN: { aud: name } } }
+  const request = `${MERGE_REQUEST} && $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == "${branch}"`
+  // No cache, artifact or script of the repository's other jobs comes near the values.
+  const common = { image: 'node:24-bookworm', inherit: { default: ['tags'] }, dependencies: [], before_script: INSTALL }
+  const review = { stage: 'test', ...common, variables: { GIT_DEPTH: '0' } }
+  return {
+    [`${name}:check`]: { ...review, rules: [{ if: request }], script: commands.check },
+    [`${name}:plan`]: {
+      ...review,
+      rules: [{ if: `${request} && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID` }],
+      ...identity,
+      script: [commands.plan],
+    },
+    [`${name}:apply`]: {
+      stage: 'deploy',
+      ...common,
+      rules: ['push', 'web'].map((by) => ({
+        if: `$CI_PIPELINE_SOURCE == "${by}" && $CI_COMMIT_BRANCH == "${branch}"`,
+      })),
+      environment: name,
+      resource_group: name,
+      ...identity,
+      script: [commands.apply],
+    },
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * The plan of a branch, made without any value. Pure.
+ *
+ * It is the ordinary plan with stand-ins: a field's reference stands for its value, and the declarations of the target
+ * branch stand for Vault's data, policies and roles. Vault's metadata says which entries exist, and who wrote last.
+ */
+import {
+  accessOf,
+  accessOfProject,
+  type Hub,
+  type HubFiles,
+  isMarkedFor,
+  type PipelineScope,
+  type Reference,
+  WRITTEN_VERSION,
+} from '../../../hub/index.ts'
+import {
+  type Actual,
+  type ActualEntry,
+  type Address,
+  addressOf,
+  type Desired,
+  type DesiredEntry,
+  type DesiredField,
+  desiredState,
+  type Drift,
+  entryMarks,
+  isEmptyPlan,
+  makePlan,
+  type Paint,
+  type Plan,
+  renderPlan,
+} from '../../../core/plan/index.ts'
+import { fingerprint, type FingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
+
+/** The hub as one commit has it. */
+export interface Revision {
+  readonly hub: Hub
+  readonly files: HubFiles
+}
+
+export type Stored = Pick<ActualEntry, 'version' | 'deleted' | 'metadata' | 'changedAt'> | 'absent' | 'hidden'
+
+export function declaredState({ hub, files }: Revision, scope: PipelineScope, key: FingerprintKey): Desired[] {
+  const { environment, project } = scope
+  const access = accessOf(hub, hub.environments.get(environment))
+  const settings = desiredState(hub, project === undefined ? access : accessOfProject(access, project), [], key)
+  const fieldOf = (reference: Reference): DesiredField => {
+    if (reference.kind === 'generate' || reference.kind === 'prompt') return { kind: 'keep' }
+    const content = reference.kind === 'file' ? files.read(reference.path) : undefined
+    return { kind: 'exact', fingerprint: fingerprint(sensitive(JSON.stringify([reference, content])), key) }
+  }
+  const entries = hub.entries
+    .filter((entry) => project === undefined || entry.project === project)
+    .map((entry): DesiredEntry => {
+      const { kind, id, path, external } = entry
+      const fields = new Map([...entry.fields].map(([name, reference]) => [name, fieldOf(reference)]))
+      return { kind, address: addressOf(kind, id), path, external, fields, metadata: entryMarks(hub, { entry }) }
+    })
+  return [...settings.filter(({ kind }) => kind === 'policy' || kind === 'role'), ...entries]
+}
+
+/** The entries of both commits, each at the path where it is to be expected before the merge. */
+export function entriesOf(before: readonly Desired[], after: readonly Desired[]): DesiredEntry[] {
+  return [...new Map([...after, ...before].filter((one) => 'path' in one).map((one) => [one.address, one])).values()]
+}
+
+interface Compared {
+  readonly hub: string
+  readonly before: readonly Desired[]
+  readonly after: readonly Desired[]
+  /** Empty when Vault was not asked. */
+  readonly stored: ReadonlyMap<Address, Stored>
+  readonly key: FingerprintKey
+}
+
+export function previewPlan({ hub, before, after, stored, key }: Compared): Plan {
+  const earlier = new Set(before)
+  const kept = fingerprint(sensitive('kept'), key)
+  const entries = entriesOf(before, after).flatMap((entry): Actual[] => {
+    const { kind, address, path } = entry
+    const found = stored.get(address) ?? (earlier.has(entry) || entry.external ? asApplied(entry) : 'absent')
+    if (typeof found === 'string') return found === 'hidden' ? [{ kind: 'hidden', address }] : []
+    const known = earlier.has(entry) ? [...entry.fields] : []
+    const fields = new Map(known.map(([name, one]) => [name, one.kind === 'exact' ? one.fingerprint : kept]))
+    return [{ kind, address, path, ...found, fields, managed: isMarkedFor(found.metadata, hub) }]
+  })
+  const settings = before.filter((one) => 'settings' in one).map((one) => ({ ...one, managed: true }))
+  const plan = makePlan(after, [...settings, ...entries], { overwrite: false, shadowing: [] })
+  // Only Vault knows a version.
+  const changes = plan.changes.map((change) => (stored.has(change.address) ? change : { ...change, cas: 0 }))
+  return withDrift({ ...plan, changes }, stored)
+}
+
+function asApplied({ external, metadata }: DesiredEntry): Stored {
+  return { version: 1, deleted: false, changedAt: 0, metadata: external ? {} : { ...metadata, [WRITTEN_VERSION]: '1' } }
+}
+
+/** Equal references say nothing about a version that somebody else wrote. */
+function withDrift(plan: Plan, stored: Compared['stored']): Plan {
+  const drifted = plan.changes.flatMap(({ action, kind, address, fields }): Drift[] => {
+    const found = stored.get(address)
+    if (action !== 'mark' || typeof found !== 'object' || fields.every(({ field }) => field !== WRITTEN_VERSION))
+      return []
+    return [{ kind, address, reason: 'changed', version: found.version, changedAt: found.changedAt, fields: [] }]
+  })
+  const addresses = new Set(drifted.map(({ address }) => address))
+  const changes = plan.changes.filter(({ address }) => !addresses.has(address))
+  return { ...plan, changes, drifted: [...plan.drifted, ...drifted] }
+}
+
+const UNPAINTED: Paint = { good: String, bad: String, warn: String, dim: String, bold: String }
+
+export function previewText(
+  plan: Plan,
+  how: { readonly all: boolean; readonly offline: boolean; readonly now: number },
+): string {
+  const rows = isEmptyPlan(plan) ? 'no changes found' : renderPlan(plan, { ...how, paint: UNPAINTED })
+  const unseen =
+    plan.hidden.length === 0 ? '' : `\n${plan.hidden.length} not compared: the role of branches may not look there`
+  const compared = how.offline ? 'the target branch; Vault was not asked' : "the target branch and Vault's metadata"
+  return `${rows}${unseen}\n\ncompared with ${compared}\nvalues are compared only after the merge`
+}
+
+/** GitHub takes 65,536 characters. */
+const MAX_COMMENT_LENGTH = 60_000
+
+/** Its first line is the same in each run. The plan is an indented block, which no name in it can end. */
+export function commentText(name: string, preview: string): string {
+  const block = preview.replaceAll(/^/gm, '    ')
+  const cut = block.length > MAX_COMMENT_LENGTH ? `${block.slice(0, MAX_COMMENT_LENGTH)}…` : block
+  return `### Plan of \`${name}\`\n\n${cut}\n\nThe log of the job has every line.`
+}

@@ -1,0 +1,116 @@
+/** The job of a pull request: gathers what `model/preview.ts` compares, and puts the plan into a comment. */
+import { join } from 'node:path'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { loadHub, pipelineFile, pipelineName } from '../../hub/index.ts'
+import { variablesOf } from './model/files.ts'
+import {
+  commentText,
+  declaredState,
+  entriesOf,
+  previewPlan,
+  previewText,
+  type Revision,
+  type Stored,
+} from './model/preview.ts'
+import type { Address, DesiredEntry, Plan } from '../../core/plan/index.ts'
+import { fingerprintKey } from '../../base/sensitive/index.ts'
+import { textWithGaps } from '../../base/text/index.ts'
+import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
+import { FileEdits } from '../../core/entries/file-edits.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { filesAt, placeInRepository } from './repository.ts'
+import { putComment } from './runner.ts'
+import { type JobOptions, signedIn } from './sign-in.ts'
+
+export interface BranchOptions extends Omit<JobOptions, 'approle'> {
+  /** The commit of the target branch. */
+  readonly base: string
+  readonly offline: boolean
+}
+
+/** Needs no value, and changes nothing. @throws {CommandError | VaultError} */
+export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<Plan> {
+  const { project, offline, signal } = options
+  if (project !== undefined) requireProject(hub.hub, project)
+  requireVariablesPassed(hub, project)
+  const key = fingerprintKey()
+  const scope = { environment: hub.environment, project }
+  const base = baseOf(hub, options)
+  const before = base === undefined ? [] : declaredState(base, scope, key)
+  const after = declaredState(hub, scope, key)
+  const stored = offline
+    ? []
+    : await signedIn(hub, 'plan', options, (enter) => readStored(enter(), hub, entriesOf(before, after), signal))
+  return previewPlan({ hub: hub.hub.name, before, after, stored: new Map(stored), key })
+}
+
+/** @throws {CommandError} */
+export async function commentOnRequest(
+  { hub, environment }: OpenHub,
+  plan: Plan,
+  options: BranchOptions,
+): Promise<void> {
+  const { project, offline, observer, signal } = options
+  if ((process.env['PLENUM_COMMENT_TOKEN'] ?? '') === '') {
+    warn(observer, 'the plan is only in this log', 'PLENUM_COMMENT_TOKEN takes a token that may write comments')
+    return
+  }
+  const text = previewText(plan, { all: false, offline, now: Date.now() })
+  await putComment(commentText(pipelineName(hub, { environment, project }), text), signal)
+}
+
+function baseOf({ hub: { file, folder }, env, environment }: OpenHub, options: BranchOptions): Revision | undefined {
+  const files = filesAt(folder, options.base)
+  const bytes = files.read(file)
+  if (bytes === undefined) return undefined
+  const text = textWithGaps({ bytes: Buffer.from(bytes) })
+  const loaded = loadHub({ file, text, env, files, references: 'unchecked', environment })
+  if (loaded.kind === 'hub') return { hub: loaded.hub, files }
+  // A refusal would stop the pull request that mends it.
+  warn(
+    options.observer,
+    'the hub of the target branch has errors',
+    'everything counts as new, and no deletion is shown',
+  )
+  return undefined
+}
+
+async function readStored(
+  client: VaultClient,
+  { hub }: OpenHub,
+  entries: readonly DesiredEntry[],
+  signal: AbortSignal,
+): Promise<[Address, Stored][]> {
+  const look = async ({ address, path }: DesiredEntry): Promise<[Address, Stored]> => {
+    const read = await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal))
+    if (read === undefined || read === 'hidden') return [address, read ?? 'absent']
+    const newest = read.versions.at(-1)
+    const deleted =
+      newest === undefined || newest.destroyed || (newest.deletedAt ?? Number.POSITIVE_INFINITY) <= Date.now()
+    return [
+      address,
+      { version: read.currentVersion, deleted, metadata: read.customMetadata, changedAt: read.updatedAt },
+    ]
+  }
+  try {
+    return await mapBounded(entries, client.pace, look)
+  } finally {
+    await client.close()
+  }
+}
+
+/** A workflow of GitHub passes each secret by name. A forgotten one would show only after the merge. */
+function requireVariablesPassed(open: OpenHub, project: string | undefined): void {
+  const { hub, environment } = open
+  const file = pipelineFile('github', pipelineName(hub, { environment, project }))
+  const text = new FileEdits(open).text(join(placeInRepository(hub.folder).root, file))
+  const words = new Set(text.match(/\w+/g))
+  const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
+  if (text === '' || lacking.length === 0) return
+  throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply`, {
+    hint: 'run the command in its first line again, or add each to the `env` of its last step',
+  })
+}

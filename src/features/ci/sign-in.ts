@@ -1,0 +1,103 @@
+/** Signs a job in to Vault. The token stays in this process: no later step, file or log gets it. */
+import {
+  AUTH_MOUNT,
+  type DeclaredPipeline,
+  type PipelineJob,
+  pipelineName,
+  pipelineRole,
+  pipelinesOf,
+} from '../../hub/index.ts'
+import { APPROLE_VARIABLES } from './model/files.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { loginAppRole, noToken, revokeSelf, staticToken, type VaultClient, VaultError } from '../../vault/index.ts'
+import { loginPlatform } from '../../vault/login.ts'
+import { endpointOf, openClient } from '../../core/runtime/endpoint.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { identityToken, jobVariable, refuseFork } from './runner.ts'
+
+export interface JobOptions {
+  /** Default: the whole hub. */
+  readonly project?: string | undefined
+  /** Sign in with PLENUM_ROLE_ID and PLENUM_SECRET_ID. Default: with the job's OIDC token. */
+  readonly approle?: boolean | undefined
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+export function declaredPipeline({ target }: OpenHub, project: string | undefined): DeclaredPipeline | undefined {
+  return pipelinesOf(target).find((one) => one.project === project)
+}
+
+/** Whoever calls `enter` closes the client. @throws {CommandError | VaultError} */
+export async function signedIn<T>(
+  hub: OpenHub,
+  job: PipelineJob,
+  options: JobOptions,
+  work: (enter: () => VaultClient) => Promise<T>,
+): Promise<T> {
+  refuseFork()
+  const endpoint = await endpointOf(hub)
+  const door = openClient(endpoint, noToken)
+  let token: Sensitive<string>
+  try {
+    token = await (options.approle === true ? withAppRole(door) : withIdentity(door, hub, job, options))
+  } finally {
+    await door.close()
+  }
+  const enter = (): VaultClient => openClient(endpoint, staticToken(token))
+  try {
+    return await work(enter)
+  } finally {
+    // The token of a plan is a batch token, which can only expire.
+    if (job === 'apply') await signOut(enter(), options.observer)
+  }
+}
+
+async function withAppRole(door: VaultClient): Promise<Sensitive<string>> {
+  const read = (name: string) => sensitive(jobVariable(name, "set it in the pipeline's environment in CI").trim())
+  const [role, secret] = APPROLE_VARIABLES
+  return (await loginAppRole(door, { mount: AUTH_MOUNT, roleId: read(role), secretId: read(secret) })).token
+}
+
+async function withIdentity(
+  door: VaultClient,
+  hub: OpenHub,
+  job: PipelineJob,
+  { project, signal }: JobOptions,
+): Promise<Sensitive<string>> {
+  const pipeline = declaredPipeline(hub, project)
+  if (pipeline === undefined)
+    throw new CommandError(
+      'pipeline-setup',
+      `environment ${hub.environment} has no pipeline for ${project ?? 'the whole hub'}`,
+      {
+        hint: '`plenum ci github` or `plenum ci gitlab` declares it',
+      },
+    )
+  const { system, repository, branch, mount = system } = pipeline
+  const role = pipelineRole(hub.hub, pipeline, job).name
+  const jwt = await identityToken(pipelineName(hub.hub, pipeline), signal)
+  try {
+    return (await loginPlatform(door, { mount, role, jwt })).token
+  } catch (cause) {
+    if (!(cause instanceof VaultError) || !['vault-bad-request', 'vault-denied'].includes(cause.code)) throw cause
+    const admitted = job === 'plan' ? 'pull requests within' : `the protected branch ${branch} of`
+    throw new CommandError('pipeline-refused', `Vault does not admit this job as ${role}: ${cause.message}`, {
+      hint: `the role is for ${admitted} ${repository}; the operator's \`plenum apply\` makes it`,
+      cause,
+    })
+  }
+}
+
+async function signOut(client: VaultClient, observer: Observer): Promise<void> {
+  try {
+    await revokeSelf(client)
+  } catch (error) {
+    if (!(error instanceof VaultError)) throw error
+    warn(observer, `the job's token was not revoked: ${error.message}`, 'it expires within 15 minutes')
+  } finally {
+    await client.close()
+  }
+}

@@ -1,0 +1,170 @@
+/** `plenum cluster init`, `unseal`, `harden`, `login`, `logout` and `root-token`. */
+import type { OidcClient } from '../keys/harden-steps.ts'
+import { hardenCluster } from '../keys/harden.ts'
+import { initCluster } from '../keys/init.ts'
+import type { KeyFile } from '../keys/key-files.ts'
+import type { NodesOptions } from '../keys/nodes.ts'
+import { firstRootToken, newRootToken } from '../keys/root-token.ts'
+import { signIn, signOut } from '../keys/sign-in.ts'
+import { unsealCluster } from '../keys/unseal.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
+import { readVaultEnvironment } from '../../../vault/index.ts'
+import { identitiesOf, type KeyFlags, passwordOf, secretIn, sharesOf } from './key-input.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { approving } from '../../../terminal/approving.ts'
+
+export interface NodesFlags extends GlobalOptions, KeyFlags {
+  readonly dir?: string
+  readonly keys?: string
+  readonly wait?: number
+}
+
+interface InitFlags extends NodesFlags {
+  readonly holder: readonly string[]
+  readonly threshold?: number
+  readonly rootHolder?: string
+}
+
+interface SignInFlags extends NodesFlags {
+  readonly admin: string
+  readonly passwordFile?: string
+}
+
+interface HardenFlags extends SignInFlags {
+  readonly rateLimit?: number
+  readonly oidcIssuer?: string
+  readonly oidcClientId?: string
+  readonly oidcSecretFile?: string
+  readonly yes?: boolean
+}
+
+export function atNodes<T>(
+  flags: NodesFlags,
+  screen: Screen,
+  work: (hub: OpenHub, how: NodesOptions) => Promise<T>,
+): Promise<T> {
+  const hub = openHub(flags, screen, 'unchecked')
+  return interruptible((signal) =>
+    work(hub, { dir: flags.dir, keys: flags.keys, waitMs: flags.wait, observer: screen, signal }),
+  )
+}
+
+export async function init(flags: InitFlags, screen: Screen): Promise<number> {
+  const { holder: holders, threshold, rootHolder } = flags
+  const done = await atNodes(flags, screen, (hub, how) =>
+    initCluster(hub, { ...how, holders, threshold, rootHolder, handOut: (files) => showKeys(files, screen) }),
+  )
+  screen.document(done)
+  screen.say(
+    `every node serves; ${done.threshold} of ${done.shares} shares ${done.kind === 'unseal' ? 'unseal a node and ' : ''}make a root token`,
+  )
+  screen.say(
+    `give each holder their file; next: \`plenum cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}\``,
+  )
+  return done.files.some(({ unwritten }) => unwritten !== undefined) ? 1 : 0
+}
+
+function showKeys(files: readonly KeyFile[], screen: Screen): void {
+  for (const { file, holder, unwritten } of files) {
+    if (unwritten === undefined) {
+      screen.print(`${shown(file)}  for ${holder.join(', ')}`)
+      continue
+    }
+    const hint = `SAVE THE MESSAGE BELOW: it is the only copy, encrypted for ${holder.join(', ')}`
+    screen.fail(`${shown(file)} cannot be written: ${unwritten.why}`, hint, 'cluster-keys-unwritten')
+    screen.insist(unwritten.message)
+  }
+  screen.say('initialised; waiting until every node is unsealed and votes')
+}
+
+export async function unseal(flags: NodesFlags, screen: Screen): Promise<number> {
+  const done = await atNodes(flags, screen, (hub, how) =>
+    unsealCluster(hub, { ...how, shares: sharesOf(flags, screen) }),
+  )
+  screen.document(done)
+  screen.say(
+    `${done.unsealed.length === 0 ? 'no node was sealed' : `unsealed ${done.unsealed.join(', ')}`}; ${done.leader} leads`,
+  )
+  return 0
+}
+
+export async function harden(flags: HardenFlags, screen: Screen): Promise<number> {
+  const { admin, passwordFile, rateLimit } = flags
+  const done = await atNodes(flags, screen, async (hub, how) =>
+    hardenCluster(hub, {
+      ...how,
+      admin,
+      password: passwordOf(admin, passwordFile, screen, how.signal),
+      identities: flags.identity && identitiesOf(flags, screen),
+      rateLimit,
+      oidc: await oidcOf(flags, how.signal),
+      approve: approving(flags, screen),
+    }),
+  )
+  screen.document(done)
+  if (done.issued.length > 0)
+    screen.say(`new credentials in .plenum/credentials/${flags.environment}: ${done.issued.join(', ')}`)
+  screen.say(
+    { declined: 'nothing was changed', unchanged: 'the cluster has all that harden makes', changed: 'done' }[
+      done.outcome
+    ],
+  )
+  if (done.rootEnded) {
+    screen.say(`the root token has ended. You are signed in as ${admin}; \`plenum cluster login\` does that again`)
+    screen.say('the way back, with a quorum of shares: `plenum cluster root-token --generate`')
+    warnOfToken(screen)
+  }
+  return done.outcome === 'declined' ? 1 : 0
+}
+
+async function oidcOf(
+  { oidcIssuer: issuer, oidcClientId: id, oidcSecretFile: file }: HardenFlags,
+  signal: AbortSignal,
+): Promise<OidcClient | undefined> {
+  if ((issuer ?? id ?? file) === undefined) return undefined
+  if (issuer !== undefined && id !== undefined && file !== undefined)
+    return { issuer, id, secret: await secretIn(file, signal) }
+  throw new CommandError('call-wrong', 'the OIDC client is incomplete', {
+    hint: 'give --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
+    status: 2,
+  })
+}
+
+export async function login(flags: SignInFlags & { readonly printToken?: boolean }, screen: Screen): Promise<number> {
+  const { admin, passwordFile, printToken = false } = flags
+  const { token, expiresAt } = await atNodes(flags, screen, (hub, how) =>
+    signIn(hub, { ...how, admin, password: passwordOf(admin, passwordFile, screen, how.signal) }),
+  )
+  screen.document({ admin, expiresAt, token: printToken ? token.reveal() : undefined })
+  screen.say(`signed in as ${admin} until ${new Date(expiresAt).toISOString().slice(0, 16)}Z`)
+  if (printToken) screen.print(token.reveal())
+  else warnOfToken(screen)
+  return 0
+}
+
+export async function logout(flags: NodesFlags, screen: Screen): Promise<number> {
+  const ended = await atNodes(flags, screen, signOut)
+  screen.document({ ended })
+  screen.say(ended ? 'signed out' : 'you were not signed in')
+  return 0
+}
+
+export async function rootToken(flags: NodesFlags & { readonly generate?: boolean }, screen: Screen): Promise<number> {
+  const token = await atNodes(flags, screen, (hub, how) =>
+    flags.generate === true
+      ? newRootToken(hub, { ...how, shares: sharesOf(flags, screen) })
+      : firstRootToken(hub, { ...how, identities: identitiesOf(flags, screen) }),
+  )
+  screen.document({ token: token.reveal() })
+  screen.print(token.reveal())
+  screen.say('this token may do everything, for ever; with it in VAULT_TOKEN, `plenum cluster harden` ends it')
+  return 0
+}
+
+function warnOfToken(screen: Screen): void {
+  if (readVaultEnvironment(process.env).token !== undefined)
+    screen.warn('VAULT_TOKEN is set, and counts before this session', 'unset it')
+}

@@ -1,0 +1,73 @@
+/** `plenum cluster config`, `check`, `up` and `down`: the cluster's files, and its nodes on this machine. */
+import { type CheckOptions, checkClusterFiles } from '../check-files.ts'
+import { type ConfigOptions, planClusterFiles, writeClusterFiles } from '../configure.ts'
+import { environmentText, requireClusterFolder } from '../../../core/cluster/folder.ts'
+import { type LocalClusterOptions, startRehearsal, stopRehearsal } from '../local-cluster.ts'
+import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
+import { shown } from '../../../core/runtime/open-hub.ts'
+import { confirmed } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export async function config(options: ConfigOptions & { readonly yes?: boolean }, screen: Screen): Promise<number> {
+  const planned = await planClusterFiles(options)
+  const { cluster, files } = planned
+  const where = shown(planned.path)
+  const written = files.filter(({ change }) => change !== 'none').map(({ name }) => name)
+  const replaced = files.filter(({ change }) => change === 'replaced').map(({ name }) => name)
+  if (replaced.length > 0) {
+    screen.insist([`in ${where}, this replaces, and keeps as NAME.before:`, ...replaced].join('\n  '))
+    if (options.yes !== true && !(await agrees(screen))) return 1
+  }
+  writeClusterFiles(planned)
+  screen.say(written.length === 0 ? `${where} is up to date` : `wrote ${written.length} of the files in ${where}`)
+  if (cluster.server === 'vault') screen.warn("these files follow HashiCorp's documentation, and were never run")
+  if (written.includes('seal.key'))
+    screen.warn(
+      `neither data nor backups open without ${where}/seal.key`,
+      'git ignores it: keep a copy in a safe place',
+    )
+  screen.say(
+    cluster.platform === 'compose'
+      ? `start it with \`docker compose up -d --wait\` in ${where}; the password of admin is in openbao/admin.password`
+      : `each node's folder goes to /opt/${cluster.server} on its machine; \`plenum cluster up\` runs nodes on loopback`,
+  )
+  screen.say('plenum.yaml needs:')
+  screen.print(environmentText(requireClusterFolder(options), options))
+  screen.document({ folder: planned.path, cluster, written, replaced })
+  return 0
+}
+
+export function check(options: CheckOptions, screen: Screen, named: readonly string[]): number {
+  const { files, problems } = checkClusterFiles(options, named)
+  if (problems.length > 0) throw new ProblemsError(problems)
+  screen.say(['nothing to refuse in:', ...files].join('\n  '))
+  screen.document({ files, errors: [] })
+  return 0
+}
+
+export async function up(options: LocalClusterOptions, screen: Screen): Promise<number> {
+  const { folder, isNew, nodes } = await startRehearsal(options, screen)
+  for (const { name, address, changed } of nodes)
+    screen.say(`${name} ${changed ? 'started' : 'runs already'} at ${address}`)
+  if (isNew) {
+    screen.say('put this into plenum.yaml, then run `plenum cluster init`:')
+    screen.print(environmentText(folder, options))
+  }
+  screen.document({ folder: folder.path, caFile: folder.caFile, nodes })
+  return 0
+}
+
+export async function down(options: LocalClusterOptions, screen: Screen): Promise<number> {
+  const nodes = await stopRehearsal(options)
+  for (const { name, changed } of nodes) screen.say(`${name} ${changed ? 'stopped; its data stays' : 'is not running'}`)
+  screen.document({ nodes })
+  return 0
+}
+
+function agrees(screen: Screen): Promise<boolean> {
+  if (screen.interactive) return confirmed('Replace them?')
+  throw new CommandError('apply-unconfirmed', 'this needs a yes, and there is nobody to ask', {
+    hint: 'add --yes',
+    status: 2,
+  })
+}

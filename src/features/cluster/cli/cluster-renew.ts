@@ -1,0 +1,22 @@
+/** `plenum cluster renew`: renews certificates and credentials, or writes the timer that does. */
+import { type RenewOptions, renewCluster } from '../renew.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { sayRenewal } from '../../credentials/cli/index.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export async function renew(options: RenewOptions & ScheduleOptions, screen: Screen): Promise<number> {
+  if (options.schedule !== undefined)
+    return writeSchedule({ name: 'renew', summary: 'Renew certificates and credentials' }, options, screen)
+  const hub = openHub(options, screen, 'unchecked')
+  const { nodes, credentials, problems } = await interruptible((signal) =>
+    renewCluster(hub, { ...options, observer: screen, signal }),
+  )
+  for (const { name, renewed, ends } of nodes)
+    screen.say(`${name} ${renewed ? 'serves a new' : 'keeps its'} certificate, until ${ends.slice(0, 10)}`)
+  if (credentials !== undefined) sayRenewal(credentials, screen)
+  for (const { message, hint, code } of problems) screen.fail(message, hint, code)
+  screen.document({ certificates: nodes, credentials, errors: problems })
+  return problems.length + (credentials?.denied.length ?? 0) === 0 ? 0 : 1
+}

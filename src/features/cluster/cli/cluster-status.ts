@@ -1,0 +1,66 @@
+/** `plenum cluster status`: the facts on stdout, then what is wrong and what to do on stderr. */
+import { type ClusterStatus, clusterStatus } from '../keys/status.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { atNodes, type NodesFlags } from './cluster-keys.ts'
+
+type Row = readonly [label: string, ...parts: (string | false | undefined)[]]
+
+export async function status(flags: NodesFlags, screen: Screen): Promise<number> {
+  const found = await atNodes(flags, screen, clusterStatus)
+  for (const [label, ...parts] of [...nodeRows(found), ...insideRows(found)]) {
+    const text = parts.filter((part) => typeof part === 'string').join(', ')
+    if (text !== '') screen.print(`${label.padEnd('credentials'.length)}  ${text}`)
+  }
+  for (const { message, hint, code } of found.warnings) screen.warn(message, hint, code)
+  for (const { message, hint, code } of found.errors) screen.fail(message, hint, code)
+  screen.document(found)
+  return found.errors.length === 0 ? 0 : 1
+}
+
+function nodeRows({ nodes, members = [] }: ClusterStatus): Row[] {
+  const seal = nodes.find((node) => node.seal?.initialized === true)?.seal
+  return [
+    ...nodes.map(
+      ({ address, state, seal: own, certificateEnds: ends }): Row => [
+        'node',
+        `${address}  ${state}`,
+        own?.version,
+        ends !== undefined && `certificate until ${moment(ends)}`,
+      ],
+    ),
+    ['leader', nodes.find(({ leader }) => leader !== undefined)?.leader ?? 'none'],
+    ...members.map(
+      ({ name, isVoter, isHealthy, lag }): Row => [
+        'member',
+        `${name}  ${isVoter ? 'votes' : 'does not vote'}`,
+        isHealthy ? 'healthy' : 'unhealthy',
+        `lag ${lag}`,
+      ],
+    ),
+    [
+      'seal',
+      seal?.type,
+      seal && `${seal.threshold} of ${seal.shares} ${seal.type === 'shamir' ? 'unseal' : 'recovery'} shares`,
+    ],
+  ]
+}
+
+function insideRows({ audit = [], credentials = [], backup }: ClusterStatus): Row[] {
+  const { last, proven } = backup ?? {}
+  return [
+    ['audit', ...audit],
+    ...credentials.map(
+      ({ role, state, expiresAt }): Row => [
+        'credentials',
+        `${role}  ${state}`,
+        expiresAt !== undefined && `until ${moment(expiresAt)}`,
+      ],
+    ),
+    ['backup', backup && (last === undefined ? 'none' : `${moment(last.takenAt)} in ${last.place}`)],
+    ['proof', last && (proven === undefined ? 'unproven' : `${proven.name}, proven ${moment(proven.provenAt)}`)],
+  ]
+}
+
+function moment(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 16)}Z`
+}

@@ -1,0 +1,66 @@
+/** Gets private keys, shares and passwords from files or from the person. None of them is ever an argument. */
+import type { SignInOptions } from '../keys/sign-in.ts'
+import type { ShareOptions } from '../keys/unseal.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import type { Identities } from '../../../base/encryption/index.ts'
+import type { Sensitive } from '../../../base/sensitive/index.ts'
+import { askSecret } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export interface KeyFlags {
+  readonly identity?: readonly string[]
+  readonly shares?: readonly string[]
+}
+
+/** Asks once for each key's passphrase. */
+export function identitiesOf({ identity: files = [] }: KeyFlags, { interactive }: Screen): Identities {
+  const known = new Map<string, Sensitive<string>>()
+  async function passphrase(file: string): Promise<Sensitive<string>> {
+    const answer = known.get(file) ?? (await askSecret(`Passphrase of ${file}`))
+    known.set(file, answer)
+    return answer
+  }
+  return { files, passphrase: interactive ? passphrase : undefined }
+}
+
+export function sharesOf(flags: KeyFlags, screen: Screen): ShareOptions['shares'] {
+  const identities = identitiesOf(flags, screen)
+  if (flags.shares === undefined && flags.identity !== undefined) return identities
+  return async (needed) => {
+    if (flags.shares !== undefined)
+      return (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities)
+    if (!screen.interactive) throw nobodyToAsk('shares', 'add --identity or --shares')
+    const typed: Sensitive<string>[] = []
+    while (typed.length < needed) {
+      const share = (await askSecret(`Share (${needed - typed.length} to go; nothing to stop)`)).map((text) =>
+        text.trim(),
+      )
+      if (share.reveal() === '') break
+      typed.push(share)
+    }
+    return typed
+  }
+}
+
+export async function secretIn(file: string, signal: AbortSignal): Promise<Sensitive<string>> {
+  return (await import('../../../terminal/input.ts')).readValueFile(file, signal)
+}
+
+export function passwordOf(
+  admin: string,
+  file: string | undefined,
+  screen: Screen,
+  signal: AbortSignal,
+): SignInOptions['password'] {
+  return async (isNew) => {
+    if (file !== undefined) return secretIn(file, signal)
+    if (!screen.interactive) throw nobodyToAsk(`the password of ${admin}`, 'add --password-file')
+    const password = await askSecret(`Password of ${admin}`)
+    if (!isNew || (await askSecret('Once more')).reveal() === password.reveal()) return password
+    throw new CommandError('call-wrong', 'the two passwords differ', { hint: 'nothing was changed', status: 2 })
+  }
+}
+
+function nobodyToAsk(what: string, hint: string): CommandError {
+  return new CommandError('call-wrong', `this needs ${what}, and there is nobody to ask`, { hint, status: 2 })
+}

@@ -1,0 +1,19 @@
+/** What other features use of `cluster`. */
+export { planComposeService, writeClusterFiles } from './configure.ts'
+export { findOpenBao } from './find-openbao.ts'
+export { memberProblems } from './keys/health.ts'
+export { awaitVoters } from './keys/init.ts'
+export { openKeyFiles } from './keys/key-files.ts'
+export {
+  findCluster,
+  type FoundCluster,
+  lookAtNodes,
+  type NodeState,
+  openNode,
+  problemsOfNodes,
+  refuseAny,
+  using,
+  watch,
+} from './keys/nodes.ts'
+export { explainWrongShares, give, putIntoService } from './keys/unseal.ts'
+export { startNode } from './node-process.ts'

@@ -1,0 +1,120 @@
+/**
+ * The keys and certificates of a cluster's folder, as texts. What is there is kept.
+ *
+ * Invariant: once the folder describes a cluster, neither the seal's key nor the authority is made anew. A clone of the
+ * hub lacks both, and new ones would lock everybody out.
+ */
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { type ClusterDescription, type ClusterNode, hostOf, namesOf } from '../../core/cluster/description.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { Authority } from '../../base/system/issue-certificate.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { readIfThere, readText } from '../../core/cluster/folder.ts'
+import { certificateFault, issueForNode, type NodeTls } from './node-certificates.ts'
+
+export interface GivenFiles {
+  /** A folder with `ca.pem`, and `HOST.pem` and `HOST.key` for each node. */
+  readonly tlsFrom?: string | undefined
+  readonly transitCa?: string | undefined
+  readonly transitTokenFile?: string | undefined
+}
+
+/** By their paths in the folder at `path`. Writes nothing. @throws {CommandError} */
+export async function keyFiles(
+  path: string,
+  cluster: ClusterDescription,
+  given: GivenFiles,
+): Promise<Map<string, string>> {
+  const files = new Map<string, string>()
+  const isNew = !existsSync(join(path, 'cluster.json'))
+  const keep = (name: string, fresh: string): string => {
+    const text = isNew ? (readIfThere(resolve(path, name)) ?? fresh) : readKept(resolve(path, name))
+    files.set(name, text)
+    return text
+  }
+  let authority: Authority | undefined
+  if (cluster.tls === 'own') {
+    const { issueAuthority, newKey } = await import('../../base/system/issue-certificate.ts')
+    const key = keep('ca.key', newKey())
+    const order = { commonName: 'Plenum cluster CA', key, days: 3650, now: Date.now(), random: randomBytes }
+    authority = { key, certificate: keep(cluster.caFile, (await issueAuthority(order)).certificate) }
+  }
+  const { seal } = cluster
+  const onAll = seal.kind === 'transit' ? transitFiles(path, cluster, given, seal.hasCa) : new Map<string, string>()
+  if (seal.kind === 'static')
+    onAll.set('seal.key', sealKey(keep(seal.keyFile, randomBytes(32).toString('hex')), resolve(path, seal.keyFile)))
+  for (const node of cluster.nodes) {
+    const home = join(path, node.name)
+    const tls = authority === undefined ? givenTls(home, node, given) : await ownTls(home, cluster, node, authority)
+    requireUsable(cluster, node, tls)
+    files.set(cluster.caFile, tls.ca)
+    const own = Object.entries({ 'ca.pem': tls.ca, 'node.key': tls.key, 'node.pem': tls.certificate })
+    for (const [name, text] of [...own, ...onAll]) files.set(`${node.name}/${name}`, text)
+    if (cluster.platform === 'compose') keep(`${node.name}/admin.password`, randomBytes(24).toString('hex'))
+  }
+  return files
+}
+
+/** The server takes raw bytes too, but only text reaches the nodes' folders unchanged. */
+function sealKey(text: string, file: string): string {
+  const key = text.trim()
+  if (/^(?:[\da-f]{64}|[\da-z+/]{43}=|[ -~]{32})$/i.test(key)) return key
+  throw new CommandError('cluster-unworkable', `${shown(file)} is not a key of 32 bytes in hex or base64`, {
+    hint: 'nothing was written; put the whole key there. For a file of raw bytes, `openssl base64 -in FILE` prints it',
+    status: 2,
+  })
+}
+
+/** @throws {CommandError} if clients would refuse the certificate */
+export function requireUsable(cluster: ClusterDescription, node: ClusterNode, tls: NodeTls): void {
+  const names = namesOf(cluster, node)
+  const fault = certificateFault(tls, names)
+  if (fault !== undefined)
+    throw new CommandError('cluster-certificate-unusable', `the certificate of ${node.name} ${fault}`, {
+      hint: `give one for ${names.join(' and ')} to \`plenum cluster config --tls-from FOLDER\``,
+    })
+}
+
+/** Reads a file that cannot be made anew. @throws {CommandError} */
+export function readKept(file: string): string {
+  if (existsSync(file)) return readText(file)
+  throw new CommandError('cluster-key-file-missing', `${shown(file)} is missing`, {
+    hint: 'git holds no keys: put your copy back, or run this where the cluster was configured',
+  })
+}
+
+async function ownTls(home: string, cluster: ClusterDescription, node: ClusterNode, by: Authority): Promise<NodeTls> {
+  const { newKey } = await import('../../base/system/issue-certificate.ts')
+  const key = readIfThere(join(home, 'node.key')) ?? newKey()
+  const there = { key, certificate: readIfThere(join(home, 'node.pem')) ?? '', ca: by.certificate }
+  if (certificateFault(there, namesOf(cluster, node)) === undefined) return there
+  return { ...there, certificate: await issueForNode(cluster, node, by, key) }
+}
+
+function givenTls(home: string, node: ClusterNode, { tlsFrom }: GivenFiles): NodeTls {
+  const read = (name: string) => (tlsFrom === undefined ? readKept(join(home, name)) : readText(join(tlsFrom, name)))
+  const stem = tlsFrom === undefined ? 'node' : hostOf(node.address)
+  const tls = { ca: read('ca.pem'), certificate: read(`${stem}.pem`), key: read(`${stem}.key`) }
+  if (`${tls.ca}${tls.certificate}`.includes('PRIVATE KEY'))
+    throw new CommandError('cluster-certificate-unusable', `ca.pem or ${stem}.pem holds a private key`, {
+      hint: 'take the key out: certificates go into git',
+    })
+  return tls
+}
+
+/** From what is given, else as the first node has them. */
+function transitFiles(path: string, { nodes }: ClusterDescription, given: GivenFiles, hasCa: boolean) {
+  const { transitCa, transitTokenFile } = given
+  const kept = (name: string) => readKept(join(path, nodes[0]?.name ?? '', name))
+  const token = transitTokenFile === undefined ? undefined : readText(transitTokenFile).trim()
+  if (token !== undefined && !/^[\w.-]+$/.test(token))
+    throw new CommandError('cluster-unworkable', `${transitTokenFile} holds something else than one token`, {
+      hint: 'write the token alone into it',
+      status: 2,
+    })
+  const files = new Map([['seal.env', token === undefined ? kept('seal.env') : `VAULT_TOKEN=${token}\n`]])
+  if (hasCa) files.set('transit-ca.pem', transitCa === undefined ? kept('transit-ca.pem') : readText(transitCa))
+  return files
+}

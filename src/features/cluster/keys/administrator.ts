@@ -1,0 +1,113 @@
+/**
+ * Hands a cluster over from its root token to an administrator.
+ *
+ * Invariant: the root token ends only after the administrator has signed in, and Vault has confirmed that this session
+ * may write policies, enable sign-ins and ask for a new root token.
+ */
+import { SESSION } from '../../../hub/index.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import {
+  capabilitiesSelf,
+  enableAuth,
+  readPolicy,
+  readUserPolicies,
+  revokeLogins,
+  staticToken,
+  type UserPlace,
+  writePolicy,
+  writeUser,
+} from '../../../vault/index.ts'
+import { openClient } from '../../../core/runtime/endpoint.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import type { AccessStep } from '../../../core/runtime/steps.ts'
+import { type Hardening, hasMethod, step } from './harden-steps.ts'
+import { using } from './nodes.ts'
+import { administrator, endToken, type SignInOptions, startSession, tryPassword } from './sign-in.ts'
+
+const POLICY = 'cluster-admin'
+const RULES = 'path "*" {\n  capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"]\n}\n'
+const POWERS = [`sys/policies/acl/${POLICY}`, 'sys/auth/userpass', 'sys/generate-root-token/attempt']
+
+/** An administrator who exists is changed only with a root token: that is the way back from a lost password. */
+export async function administratorSteps(
+  at: Hardening,
+  root: Sensitive<string> | undefined,
+  options: SignInOptions,
+): Promise<AccessStep[]> {
+  const { client, signal } = at
+  const user = administrator(options.admin)
+  const { mount, name } = user
+  const hasMount = hasMethod(at, mount, 'userpass')
+  const held = hasMount ? await readUserPolicies(client, user, signal) : undefined
+  if (held !== undefined && root === undefined) return []
+  const password = await options.password(true)
+  const login = held === undefined ? undefined : await tryPassword(at, user, password)
+  if (login === undefined) checkPassword(password)
+  else await endToken(at, login.token)
+  // Commands do not renew a session, so it gets its whole time at once.
+  const settings = {
+    ...SESSION,
+    token_ttl: SESSION.token_max_ttl,
+    token_policies: [...new Set([...(held ?? []), POLICY])],
+  }
+  const replaces = held !== undefined && login === undefined
+  return [
+    step(!hasMount, `enable sign-in for administrators at auth/${mount}`, () =>
+      enableAuth(client, mount, { type: 'userpass', description: 'administrators' }, signal),
+    ),
+    step(
+      (await readPolicy(client, POLICY, signal)) === undefined,
+      `create policy ${POLICY}, which allows everything`,
+      () => writePolicy(client, POLICY, RULES, signal),
+    ),
+    step(
+      login?.policies.includes(POLICY) !== true,
+      replaces
+        ? `make ${name} an administrator with a new password, and end their sessions`
+        : `make ${name} an administrator`,
+      async () => {
+        await writeUser(client, user, sensitive({ ...settings, password: password.reveal() }), signal)
+        if (replaces) await revokeLogins(client, user, signal)
+      },
+    ),
+    ...(root === undefined
+      ? []
+      : [
+          step(true, `sign in as ${name}, then end the root token and the tokens that it made`, () =>
+            handOver(at, root, user, password),
+          ),
+        ]),
+  ]
+}
+
+async function handOver(
+  at: Hardening,
+  root: Sensitive<string>,
+  user: UserPlace,
+  password: Sensitive<string>,
+): Promise<void> {
+  const { token } = await startSession(at, user, password)
+  const rights = await using(openClient(at.endpoint, staticToken(token)), (client) =>
+    capabilitiesSelf(client, POWERS, at.signal),
+  )
+  const lacking = POWERS.find((path) => ['update', 'sudo'].some((right) => rights.get(path)?.includes(right) !== true))
+  if (lacking !== undefined)
+    throw new CommandError(
+      'cluster-not-hardened',
+      `${user.name} lacks update or sudo on ${lacking}, so the root token stays`,
+      {
+        hint: `allow it in policy ${POLICY}, or delete that policy; then run this again`,
+      },
+    )
+  await endToken(at, root)
+}
+
+/** Vault hashes passwords with bcrypt, which takes 72 bytes. */
+function checkPassword(password: Sensitive<string>): void {
+  const text = password.reveal()
+  if (text.length >= 12 && Buffer.byteLength(text) <= 72 && !/[\r\n]/.test(text)) return
+  throw new CommandError('call-wrong', "an administrator's password is one line, from 12 characters to 72 bytes", {
+    hint: 'nothing was changed; `openssl rand -base64 24` makes one',
+    status: 2,
+  })
+}

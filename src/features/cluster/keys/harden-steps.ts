@@ -1,0 +1,146 @@
+/** What `harden` makes for the hub. Each function reads what is there, and returns the steps for what is missing. */
+import { accessOf, AUTH_MOUNT, hasDenial, peopleMount } from '../../../hub/index.ts'
+import { sameSettings } from '../../../core/plan/index.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import {
+  type AuthMountInfo,
+  enableAuditDevice,
+  enableAuth,
+  isAuthConfigured,
+  listAuditDevices,
+  readPolicy,
+  readRateLimit,
+  readRole,
+  type VaultClient,
+  writeAuthConfig,
+  writePolicy,
+  writeRateLimit,
+  writeRole,
+} from '../../../vault/index.ts'
+import { executePlan } from '../../../core/reconcile/execute-plan.ts'
+import { compareWithVault } from '../../../core/reconcile/compare.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { warn } from '../../../core/runtime/observer.ts'
+import { notPlenums, passwordSignInStep } from '../../people/index.ts'
+import type { AccessStep } from '../../../core/runtime/steps.ts'
+import { timerRoles } from '../../../core/credentials/timer-roles.ts'
+import { auditProblems } from './health.ts'
+import { type FoundCluster, refuseAny } from './nodes.ts'
+
+export interface Hardening extends FoundCluster {
+  readonly client: VaultClient
+  readonly methods: ReadonlyMap<string, AuthMountInfo>
+}
+
+export interface OidcClient {
+  readonly issuer: string
+  readonly id: string
+  readonly secret: Sensitive<string>
+}
+
+/** It stops a loop that has run wild, and no real work: behind a balancer all clients have one address. */
+const DEFAULT_RATE = 5000
+
+export function step(isNeeded: boolean, says: string, take: () => Promise<void>): AccessStep {
+  return { says: isNeeded ? [says] : [], take }
+}
+
+export function hasMethod({ methods }: Hardening, mount: string, type: string): boolean {
+  const method = methods.get(`${mount}/`)
+  if (method !== undefined && method.type !== type) throw notPlenums(`the auth method ${mount}`)
+  return method !== undefined
+}
+
+/** @throws {ProblemsError} if nothing would record the steps that follow */
+export async function auditSteps({ client, described, observer, signal }: Hardening): Promise<AccessStep[]> {
+  const present = await listAuditDevices(client, signal)
+  const missing = described?.server === 'vault' ? described.audit.filter(({ name }) => !present.includes(name)) : []
+  const count = present.length + missing.length
+  if (count === 0) refuseAny(auditProblems(count))
+  for (const { message, hint, code } of auditProblems(count)) warn(observer, message, hint, code)
+  return missing.map((device) =>
+    step(true, `enable audit device ${device.name}`, () => enableAuditDevice(client, device, signal)),
+  )
+}
+
+/** The ordinary plan, for no entry: mount, AppRole, policies and roles. It deletes nothing. */
+export async function accessStep({ hub, client, observer, signal }: Hardening): Promise<AccessStep> {
+  const how = { access: accessOf(hub.hub, hub.target), resolved: [], client, observer, signal }
+  const plan = await compareWithVault(hub, { ...how, overwrite: false, partial: true })
+  const obstacles = [...plan.blocked, ...plan.drifted].map(({ address }) => address)
+  if (obstacles.length > 0)
+    throw new CommandError('cluster-not-hardened', `Plenum cannot make ${obstacles.join(', ')}; nothing was changed`, {
+      hint: '`plenum plan` says why; `plenum cluster root-token` prints a token for it',
+    })
+  return {
+    says: plan.changes.map(({ action, address }) => `${action} ${address.replace(':', ' ')}`),
+    async take() {
+      const [failed] = (await executePlan(hub, plan, how)).notDone
+      signal.throwIfAborted()
+      if (failed === undefined) return
+      throw new CommandError('cluster-not-hardened', `${failed.address}: ${failed.text}`, {
+        hint: 'run it again: it goes on where it stopped',
+      })
+    },
+  }
+}
+
+export function timerSteps(at: Hardening): Promise<AccessStep[]> {
+  const { hub, client, signal } = at
+  return Promise.all(
+    timerRoles(hub).map(async ({ name, policy, settings }) => {
+      const text = await readPolicy(client, name, signal)
+      const role = hasMethod(at, AUTH_MOUNT, 'approle') ? await readRole(client, AUTH_MOUNT, name, signal) : undefined
+      const isRight = text?.trim() === policy.trim() && role !== undefined && sameSettings(settings, role)
+      return step(
+        !isRight && !hasDenial(text),
+        `${text === undefined ? 'create' : 'replace'} policy and role ${name}, for a timer`,
+        async () => {
+          await writePolicy(client, name, policy, signal)
+          await writeRole(client, AUTH_MOUNT, name, settings, signal)
+        },
+      )
+    }),
+  )
+}
+
+/** A limit that is there stays, unless another is asked for. */
+export async function limitStep({ client, signal }: Hardening, asked: number | undefined): Promise<AccessStep> {
+  const present = await readRateLimit(client, signal)
+  const rate = asked ?? present?.rate ?? DEFAULT_RATE
+  return step(rate !== present?.rate, `limit each address to ${rate} requests a second`, () =>
+    writeRateLimit(client, { name: present?.name ?? 'plenum', rate }, signal),
+  )
+}
+
+/** The method alone: `plenum people add` says who may sign in. */
+export async function peopleSteps(at: Hardening, oidc: OidcClient | undefined): Promise<AccessStep[]> {
+  const {
+    hub: { hub },
+    client,
+    methods,
+    signal,
+  } = at
+  if (oidc === undefined) {
+    const hasOne =
+      hasMethod(at, peopleMount(hub), 'userpass') || [...methods.values()].some(({ type }) => type === 'oidc')
+    return hasOne ? [] : [passwordSignInStep({ ...at, hub })]
+  }
+  const isThere = hasMethod(at, 'oidc', 'oidc')
+  const isSet = isThere && (await isAuthConfigured(client, 'oidc', signal))
+  const config = sensitive({
+    oidc_discovery_url: oidc.issuer,
+    oidc_client_id: oidc.id,
+    oidc_client_secret: oidc.secret.reveal(),
+  })
+  return [
+    step(!isThere, 'enable sign-in by OIDC at auth/oidc', () =>
+      enableAuth(client, 'oidc', { type: 'oidc', isListed: true }, signal),
+    ),
+    step(
+      true,
+      `connect auth/oidc to ${oidc.issuer}${isSet ? ', in place of its whole present configuration' : ''}`,
+      () => writeAuthConfig(client, 'oidc', config, signal),
+    ),
+  ]
+}

@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest'
+import { type Inside, judgeCluster, type SeenNode, stalledProblems } from './health.ts'
+
+const DAY = 86_400_000
+const A: SeenNode = { address: 'https://a', state: 'active', leader: 'https://a' }
+const B: SeenNode = { ...A, address: 'https://b', state: 'standby' }
+const member = { name: 'a', address: A.address, isVoter: true, isHealthy: true, lag: 0 }
+const taken = (daysAgo: number) => ({ name: 'n', place: 'p', takenAt: -daysAgo * DAY, provenAt: 0, code: 'c' })
+
+it.each<[RegExp, SeenNode[], Inside]>([
+  [/^$/, [A], { members: [member], audit: ['x', 'y'], backup: { last: taken(1), proven: taken(7) } }],
+  [/^$/, [{ ...B, address: 'https://balancer' }], { members: [member] }],
+  [/^error https:..b is not on the leader's list/, [A, B], { members: [member] }],
+  [/^error no node leads/, [{ ...B, leader: undefined }], {}],
+  [/^error .* each lead/, [A, { ...B, state: 'active', leader: B.address }], {}],
+  [/^error a does not keep up.*900 entries/, [A], { members: [{ ...member, isHealthy: false, lag: 900 }] }],
+  [/^error a does not vote/, [A], { members: [{ ...member, isVoter: false }] }],
+  [/^error the proof of n failed/, [A], { backup: { last: taken(0), proven: taken(3), failed: taken(0) } }],
+  [/^warning .* ends in 12 days/, [{ ...A, certificateEnds: 12 * DAY }], {}],
+  [/^warning .* one audit device/, [A], { audit: ['x'] }],
+  [/^warning a root token/, [A], { rootTokens: 1 }],
+  [/^warning the backups are unproven$/, [A], { backup: { last: taken(0) } }],
+  [/^warning .* 3 days old.*proven backup is 9 days/, [A], { backup: { last: taken(3), proven: taken(9) } }],
+])('finds %s', (expected, nodes, inside) => {
+  const { errors, warnings } = judgeCluster(nodes, inside, 0)
+  expect(
+    [...errors.map(({ message }) => `error ${message}`), ...warnings.map(({ message }) => `warning ${message}`)].join(),
+  ).toMatch(expected)
+})
+
+it('takes a standby for stalled only if it was behind and has not moved', () => {
+  const seen = (leader: number, standby?: number) => [
+    { ...A, logIndex: leader },
+    { ...B, logIndex: standby },
+  ]
+  expect(stalledProblems(seen(9, 5), seen(9, 5))).toHaveLength(1)
+  expect(stalledProblems(seen(9, 5), seen(20, 6))).toEqual([])
+  expect(stalledProblems(seen(9, 9), seen(20, 9))).toEqual([])
+  expect(stalledProblems(seen(9), seen(9))).toEqual([])
+})

@@ -1,0 +1,84 @@
+/**
+ * The folder of a cluster's keys: `share-1.age`, `share-2.pgp`, …, `root-token.age`. Each is an armoured message for its
+ * holder, with one line of text in it.
+ *
+ * Invariants: nothing is written in clear. No file is overwritten, because old backups need old shares. What cannot be
+ * written goes back to the caller, still encrypted: a cluster tells its keys only once.
+ */
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { decryptWith, encryptFor, type Identities, kindOf, type Recipient } from '../../../base/encryption/index.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { readBytes } from '../../../base/text/index.ts'
+import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
+import { shown } from '../../../core/runtime/open-hub.ts'
+
+export interface KeyFile {
+  readonly file: string
+  /** The public keys, or their fingerprints, of which each opens it. */
+  readonly holder: readonly string[]
+  /** Only if the file could not be written. `message` is encrypted, and the only copy there is. */
+  readonly unwritten?: { readonly why: string; readonly message: string }
+}
+
+type Kind = 'share' | 'root-token'
+
+/** Finds out, before any key is made, whether the folder can take them. */
+export function prepareKeyFolder(folder: string): void {
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  if (filesOf(folder, 'share').length + filesOf(folder, 'root-token').length > 0)
+    throw new CommandError('cluster-keys-present', `${shown(folder)} holds the keys of an earlier cluster`, {
+      hint: 'keep them for its backups, and name another folder with --keys',
+    })
+  const isEmpty = readdirSync(folder).length === 0
+  const trial = join(folder, `.trial-${process.pid}`)
+  try {
+    writeFileSync(trial, Buffer.alloc(64 * 1024), { flush: true })
+  } finally {
+    rmSync(trial, { force: true })
+  }
+  if (isEmpty) writeFileSync(join(folder, '.gitignore'), '*\n')
+}
+
+export async function writeKeyFile(
+  folder: string,
+  name: string,
+  recipients: readonly Recipient[],
+  key: Sensitive<string>,
+): Promise<KeyFile> {
+  const file = join(folder, `${name}.${kindOf(recipients)}`)
+  const holder = recipients.map(({ id }) => id)
+  const message = await encryptFor(recipients, Buffer.from(`${key.reveal()}\n`), { armor: true })
+  try {
+    writeFileSync(file, message, { mode: 0o600, flag: 'wx', flush: true })
+    return { file, holder }
+  } catch (error) {
+    const why = describeFailure(error)
+      .problems.map((problem) => problem.message)
+      .join()
+    return { file, holder, unwritten: { why, message: message.toString() } }
+  }
+}
+
+/** What these identities open. @throws {CommandError} if that is nothing */
+export async function openKeyFiles(
+  folder: string,
+  kind: Kind,
+  identities: Identities,
+): Promise<[Sensitive<string>, ...Sensitive<string>[]]> {
+  const opened = []
+  for (const file of filesOf(folder, kind)) {
+    const clear = await decryptWith(identities, readBytes(file))
+    if (clear !== undefined) opened.push(sensitive(clear.toString().trim()))
+  }
+  const [first, ...others] = opened
+  if (first !== undefined) return [first, ...others]
+  throw new CommandError('cluster-keys-closed', `no ${kind} file in ${shown(folder)} opens with the given keys`, {
+    hint: "--identity names the holder's private key, and --keys the folder that `plenum cluster init` wrote",
+  })
+}
+
+function filesOf(folder: string, kind: Kind): string[] {
+  const names = existsSync(folder) ? readdirSync(folder).sort() : []
+  return names.filter((name) => name.startsWith(kind) && /\.(?:age|pgp)$/.test(name)).map((name) => join(folder, name))
+}

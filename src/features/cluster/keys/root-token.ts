@@ -1,0 +1,92 @@
+/** The two ways to a root token: the file that `init` wrote, and a quorum of shares once that token has ended. */
+import { unlessDenied } from '../../../core/apply/index.ts'
+import type { Identities } from '../../../base/encryption/index.ts'
+import type { Sensitive } from '../../../base/sensitive/index.ts'
+import {
+  generateRoot,
+  lookupSelf,
+  noToken,
+  staticToken,
+  type TokenInfo,
+  type TokenProvider,
+  VaultError,
+} from '../../../vault/index.ts'
+import { openClient, operatorTokens } from '../../../core/runtime/endpoint.ts'
+import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { openKeyFiles } from './key-files.ts'
+import {
+  type NodesOptions,
+  findOwnCluster,
+  type FoundCluster,
+  lookAtNodes,
+  openNode,
+  problemsOfNodes,
+  using,
+} from './nodes.ts'
+import { explainWrongShares, type ShareOptions, sharesFrom } from './unseal.ts'
+
+/** @throws {CommandError | VaultError} */
+export async function firstRootToken(
+  hub: OpenHub,
+  options: NodesOptions & { readonly identities: Identities },
+): Promise<Sensitive<string>> {
+  const cluster = await findOwnCluster(hub, options)
+  const [token] = await openKeyFiles(cluster.keys, 'root-token', options.identities)
+  if ((await lookUp(cluster, staticToken(token))) !== undefined) return token
+  throw new CommandError('cluster-root-refused', 'the first root token has ended', {
+    hint: '`plenum cluster login` signs the administrator in; --generate makes a new root token from shares',
+  })
+}
+
+/** @throws {CommandError | ProblemsError | VaultError} */
+export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise<Sensitive<string>> {
+  const cluster = await findOwnCluster(hub, options)
+  const nodes = await lookAtNodes(cluster)
+  const node = nodes.find(({ state }) => state === 'active') ?? nodes.find(({ state }) => state === 'standby')
+  if (node?.seal === undefined) throw new ProblemsError(problemsOfNodes(nodes))
+  const { threshold } = node.seal
+  const given = await sharesFrom(cluster, options)(threshold)
+  const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
+  for (const api of ['generate-root-token', 'generate-root'] as const) {
+    try {
+      const token = await using(openNode(cluster, node.address, tokensAtHand(cluster)), (client) =>
+        generateRoot(client, api, shares),
+      )
+      if (token !== undefined) return token
+    } catch (error) {
+      if (error instanceof VaultError && [403, 404, 405].includes(error.status ?? 0)) continue
+      explainWrongShares(error)
+    }
+    throw new CommandError(
+      'unseal-shares',
+      `${threshold} different shares are needed, and ${shares.length} were given`,
+      {
+        hint: 'give all of them in one call',
+      },
+    )
+  }
+  throw new CommandError('cluster-root-refused', 'this cluster makes a root token only for an administrator', {
+    hint: 'run `plenum cluster login`. If nobody can, restart the nodes with  disable_unauthed_generate_root_endpoints = false  in their listener (docs/cluster-keys.md)',
+  })
+}
+
+/** The token that other commands would use, which may be none. */
+export function tokensAtHand({ hub, endpoint }: FoundCluster): TokenProvider {
+  try {
+    return operatorTokens(hub, endpoint)
+  } catch (error) {
+    if (error instanceof CommandError && (error.code === 'token-missing' || error.code === 'environment-auth'))
+      return noToken
+    throw error
+  }
+}
+
+/** Undefined for a token that is not valid. */
+export async function lookUp(
+  { endpoint, signal }: FoundCluster,
+  tokens: TokenProvider,
+): Promise<TokenInfo | undefined> {
+  const info = await using(openClient(endpoint, tokens), (client) => unlessDenied(() => lookupSelf(client, signal)))
+  return info === 'hidden' ? undefined : info
+}

@@ -1,0 +1,154 @@
+/**
+ * Gathers how a cluster is, and changes nothing. It is needed most when things are broken, so a part that cannot be read
+ * becomes a finding, and the other parts are still shown.
+ */
+import { unlessDenied } from '../../../core/apply/index.ts'
+import { readBackupState } from '../../../core/backups/state.ts'
+import {
+  listAuditDevices,
+  listRootTokens,
+  lookupSelf,
+  readRaftMembers,
+  type VaultClient,
+  VaultError,
+} from '../../../vault/index.ts'
+import { servedTo } from '../../../core/cluster/served-certificate.ts'
+import { isDeclared, openClient } from '../../../core/runtime/endpoint.ts'
+import { describeFailure, type Problem } from '../../../base/findings/failure.ts'
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { openRenewer, readHoldings } from '../../credentials/index.ts'
+import { type Inside, judgeCluster, type SeenNode, stalledProblems, type Verdict } from './health.ts'
+import {
+  type NodesOptions,
+  findCluster,
+  type FoundCluster,
+  lookAtNodes,
+  type NodeState,
+  problemsOfNodes,
+  using,
+  watch,
+} from './nodes.ts'
+import { tokensAtHand } from './root-token.ts'
+
+export interface ClusterStatus extends Inside, Verdict {
+  readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex'>[]
+}
+
+/** A standby that works has a new entry within half a second. */
+const CATCH_UP_MS = 3000
+
+const UNSEEN: Problem = {
+  code: 'cluster-sign-in',
+  message: 'members, credentials or backups are not shown: there is no token that may see them',
+  hint: 'run `plenum cluster login`; a new cluster needs `plenum cluster harden` first',
+}
+
+/** With `waitMs` it looks again until there is no error. */
+export async function clusterStatus(hub: OpenHub, options: NodesOptions): Promise<ClusterStatus> {
+  const cluster = await findCluster(hub, { ...options, waitMs: options.waitMs ?? 0 })
+  return watch(
+    cluster,
+    () => look(cluster),
+    ({ errors }) => errors.length === 0,
+  )
+}
+
+async function look(cluster: FoundCluster): Promise<ClusterStatus> {
+  const { hub, endpoint } = cluster
+  const states = await lookAtNodes(cluster)
+  const nodes = await Promise.all(
+    states.map(async (node) => ({ ...node, certificateEnds: await certificateEnd(cluster, node) })),
+  )
+  const isLed =
+    nodes.some(({ leader }) => leader !== undefined) &&
+    problemsOfNodes(nodes).every(({ code }) => code !== 'cluster-leader')
+  const {
+    errors = [],
+    warnings = [],
+    ...inside
+  } = isLed
+    ? await using(openRenewer(hub, endpoint) ?? openClient(endpoint, tokensAtHand(cluster)), (client) =>
+        lookInside(cluster, client, nodes),
+      )
+    : {}
+  const verdict = judgeCluster(nodes, inside, Date.now())
+  return {
+    nodes: nodes.map(({ address, state, seal, leader, certificateEnds }) => ({
+      address,
+      state,
+      seal,
+      leader,
+      certificateEnds,
+    })),
+    ...inside,
+    errors: [...verdict.errors, ...(await stalled(cluster, states)), ...errors],
+    warnings: [...verdict.warnings, ...warnings],
+  }
+}
+
+async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Promise<Problem[]> {
+  if (stalledProblems(states, states).length === 0) return []
+  return watch(
+    { ...cluster, waitMs: CATCH_UP_MS },
+    async () => stalledProblems(states, await lookAtNodes(cluster)),
+    (problems) => problems.length === 0,
+  )
+}
+
+async function lookInside(
+  cluster: FoundCluster,
+  client: VaultClient,
+  nodes: readonly NodeState[],
+): Promise<Inside & Verdict> {
+  const { hub, endpoint, signal } = cluster
+  const errors: Problem[] = []
+  async function part<T>(read: () => Promise<T>): Promise<T | undefined> {
+    try {
+      const found = await unlessDenied(read)
+      return found === 'hidden' ? undefined : found
+    } catch (error) {
+      signal.throwIfAborted()
+      // A cluster that is not hardened yet lacks the hub's mount.
+      if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
+      const isServer = error instanceof VaultError && error.code === 'vault-server'
+      const hint =
+        "see the leader's log and disks: it answers nothing when they are full. If you stop it, another node takes over"
+      errors.push(...describeFailure(error).problems.map((problem) => (isServer ? { ...problem, hint } : problem)))
+      return undefined
+    }
+  }
+  if ((await part(() => lookupSelf(client, signal))) === undefined)
+    return { errors, warnings: errors.some(({ code }) => code === 'vault-server') ? [] : [UNSEEN] }
+  const isWhole = endpoint.namespace === undefined
+  const hasMembers = isWhole && nodes.some(({ seal }) => seal?.storageType === 'raft')
+  const [members, holdings, backup, audit, roots] = await Promise.all([
+    hasMembers ? part(() => readRaftMembers(client, signal)) : undefined,
+    isDeclared(hub, endpoint) ? part(() => readHoldings(hub, endpoint, client, cluster)) : undefined,
+    part(() => readBackupState(client, hub.hub)),
+    isWhole ? part(() => listAuditDevices(client, signal)) : undefined,
+    part(() => listRootTokens(client, signal)),
+  ])
+  const credentials = holdings?.map(({ credential }) => credential)
+  const isPartial =
+    (hasMembers && members === undefined) ||
+    backup === undefined ||
+    credentials?.some(({ state }) => state === 'hidden') === true
+  return {
+    members,
+    credentials,
+    backup,
+    audit,
+    rootTokens: roots?.length,
+    errors,
+    warnings: isPartial && errors.length === 0 ? [UNSEEN] : [],
+  }
+}
+
+/** Undefined for a node that does not answer over TLS, which its state reports. */
+async function certificateEnd(
+  { endpoint: { connection } }: FoundCluster,
+  { address, error }: NodeState,
+): Promise<number | undefined> {
+  const served = error === undefined ? await servedTo(connection, address) : undefined
+  return served && Date.parse(served.valid_to)
+}

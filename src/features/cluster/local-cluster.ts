@@ -1,0 +1,125 @@
+/**
+ * `plenum cluster up` and `down`: runs the nodes of a cluster's folder on this machine. A pid file alone proves nothing,
+ * because the system uses numbers again: the process must also have been started with this node's file.
+ */
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type ClusterNode, isOnLoopback } from '../../core/cluster/description.ts'
+import { CommandError, describeFailure, ProblemsError } from '../../base/findings/failure.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { freePorts } from '../../core/runtime/ports.ts'
+import { checkClusterFiles } from './check-files.ts'
+import { planClusterFiles, writeClusterFiles } from './configure.ts'
+import { findOpenBao } from './find-openbao.ts'
+import {
+  type ClusterFolder,
+  type ClusterOptions,
+  readClusterFolder,
+  readIfThere,
+  requireClusterFolder,
+  sealVariables,
+} from '../../core/cluster/folder.ts'
+import { configFlag, startNode } from './node-process.ts'
+
+const FIRST_PORT = 8210
+const TIMEOUT_MS = 60_000
+
+export interface LocalClusterOptions extends ClusterOptions {
+  /** Names of nodes. Default: all. */
+  readonly node?: readonly string[] | undefined
+}
+
+export interface LocalNode extends ClusterNode {
+  /** False if it was running, or stopped, already. */
+  readonly changed: boolean
+}
+
+export interface LocalCluster {
+  readonly folder: ClusterFolder
+  readonly isNew: boolean
+  readonly nodes: readonly LocalNode[]
+}
+
+/** Starts the nodes that are down. Without a folder it first writes one for three nodes on loopback. */
+export async function startRehearsal(options: LocalClusterOptions, observer: Observer): Promise<LocalCluster> {
+  const isNew = options.node === undefined && readClusterFolder(options) === undefined
+  if (isNew) writeClusterFiles(await planClusterFiles({ ...options, node: await loopbackNodes(3, FIRST_PORT) }))
+  const folder = requireClusterFolder(options)
+  const chosen = choose(folder, options)
+  // Only a warning: the way back from a lost root token needs a setting that production must not keep.
+  for (const { message, hint, code } of checkClusterFiles(options).problems) warn(observer, message, hint, code)
+  const program = await findOpenBao(observer)
+  const results = await Promise.allSettled(
+    chosen.map(async (node) => {
+      const home = homeOf(folder, node)
+      if (runningPid(folder, node) !== undefined) return { ...node, changed: false }
+      await startNode({ program, folder: home, detached: true, env: sealVariables(home) })
+      return { ...node, changed: true }
+    }),
+  )
+  const problems = results.flatMap((one) => (one.status === 'rejected' ? describeFailure(one.reason).problems : []))
+  if (problems.length > 0) throw new ProblemsError(problems)
+  return { folder, isNew, nodes: results.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : [])) }
+}
+
+/** The data stays. A leader hands over before it ends. */
+export async function stopRehearsal(options: LocalClusterOptions): Promise<LocalNode[]> {
+  const folder = requireClusterFolder(options)
+  return Promise.all(
+    choose(folder, options).map(async (node) => {
+      const pid = runningPid(folder, node)
+      if (pid !== undefined) process.kill(pid, 'SIGTERM')
+      for (const deadline = Date.now() + TIMEOUT_MS; runningPid(folder, node) !== undefined; await sleep(50))
+        if (Date.now() > deadline)
+          throw new CommandError('down-timeout', `${node.name} did not stop within ${TIMEOUT_MS / 1000} s`, {
+            hint: `\`kill -9 ${pid}\` loses no acknowledged write`,
+          })
+      rmSync(join(homeOf(folder, node), 'server.pid'), { force: true })
+      return { ...node, changed: pid !== undefined }
+    }),
+  )
+}
+
+/** Addresses for `count` nodes, each with two free ports. */
+export async function loopbackNodes(count: number, from: number): Promise<string[]> {
+  const first = await freePorts(2 * count, from)
+  return Array.from({ length: count }, (_, index) => `127.0.0.1:${first + 2 * index}`)
+}
+
+/** Undefined unless Plenum has started the node on this machine, and it still runs. */
+export function runningPid(folder: ClusterFolder, node: ClusterNode): number | undefined {
+  const home = homeOf(folder, node)
+  const pid = Number(readIfThere(join(home, 'server.pid')))
+  return pid > 0 && commandLineOf(pid).includes(configFlag(home)) ? pid : undefined
+}
+
+function commandLineOf(pid: number): string {
+  if (!existsSync('/proc/self')) return String(spawnSync('ps', ['-ww', '-o', 'args=', '-p', String(pid)]).stdout)
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && ['ENOENT', 'ESRCH'].includes(String(error.code))) return ''
+    throw error
+  }
+}
+
+function homeOf({ path }: ClusterFolder, { name }: ClusterNode): string {
+  return join(realpathSync(path), name)
+}
+
+function choose({ path, nodes, server, platform }: ClusterFolder, { node: names }: LocalClusterOptions): ClusterNode[] {
+  if (server !== 'openbao' || platform === 'compose' || !nodes.every(isOnLoopback))
+    throw new CommandError('cluster-not-local', `the nodes of ${shown(path)} are for ${platform} to start and stop`, {
+      hint: 'rehearse in an environment of its own, such as -e rehearsal',
+    })
+  const unknown = names?.find((name) => !nodes.some((node) => node.name === name))
+  if (unknown !== undefined)
+    throw new CommandError('call-wrong', `the cluster has no node ${JSON.stringify(unknown)}`, {
+      hint: `it has: ${nodes.map(({ name }) => name).join(', ')}`,
+      status: 2,
+    })
+  return nodes.filter(({ name }) => names?.includes(name) ?? true)
+}

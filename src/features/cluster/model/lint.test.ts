@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest'
+import { deploymentFiles } from '../../../core/cluster/deployment.ts'
+import type { ClusterDescription } from '../../../core/cluster/description.ts'
+import { lintCluster } from './lint.ts'
+import { auditDevices } from '../../../core/cluster/server-config.ts'
+
+const THREE: ClusterDescription = {
+  version: 1,
+  server: 'openbao',
+  platform: 'systemd',
+  nodes: [1, 2, 3].map((n) => ({ name: `bao-${n}`, address: `https://bao-${n}.example.com:8200` })),
+  seal: { kind: 'static', keyId: '1', keyFile: 'seal.key' },
+  tls: 'own',
+  caFile: 'ca.pem',
+  audit: auditDevices('systemd'),
+}
+const filesOf = (cluster = THREE) => new Map([...deploymentFiles(cluster)].filter(([name]) => !name.endsWith('.conf')))
+
+function edited(from: string | RegExp, to: string, where = /^bao-2\/server/) {
+  const files = [...filesOf()].map(([name, text]) => [name, where.test(name) ? text.replace(from, to) : text] as const)
+  return lintCluster(new Map(files), 'openbao')
+}
+const keysOf = (findings: readonly { text: string }[]) => findings.map(({ text }) => text.split(' ')[0])
+const [TOP, LISTENER] = [/$/, /tls_auto_reload.*/]
+
+describe('the lint of a cluster', () => {
+  it.each<Partial<ClusterDescription>>([
+    {},
+    { seal: { kind: 'transit', address: 'https://seal.example.com:8200', mount: 'transit', key: 'k', hasCa: true } },
+    { server: 'vault', seal: { kind: 'shamir' } },
+    { platform: 'compose', nodes: THREE.nodes.slice(0, 1) },
+  ])('accepts what Plenum writes: %j', (choice) => {
+    const cluster = { ...THREE, ...choice }
+    expect(lintCluster(filesOf(cluster), cluster.server)).toEqual([])
+  })
+
+  it.each<[string, string | RegExp, string]>([
+    ['audit', 'logs/audit.log', './logs/audit.log'],
+    ['audit', '"0600"', '"0640"'],
+    ['seal', /seal "static" \{[^}]*\}/, ''],
+    ['consistency_missing_header_forward', LISTENER, 'consistency_missing_header_forward = true'],
+    ['node_id', 'node_id', 'nodeid'],
+    ['node_id', '"bao-2"', '"bao-1"'],
+    ['api_addr', /^api_addr.*/m, ''],
+    ['cluster_addr', /^cluster_addr.*/m, ''],
+    ['cluster_addr', /https(?=.*8201)/, 'http'],
+    ['tls_disable', LISTENER, 'tls_disable = 1'],
+    ['tls_disable', TOP, 'listener "tcp" { address = "0.0.0.0:80"\n tls_disable = "true" }'],
+    ['tls_cert_file', /tls_(?:cert|key)_file.*/g, ''],
+    ['max_lease_ttl', '2160h', '24h'],
+    ['max_lease_ttl', /max_lease_ttl.*/, ''],
+    ['default_lease_ttl max_lease_ttl', /default_lease_ttl.*\n.*/, 'max_lease_ttl = "24h"'],
+    ['default_lease_ttl', /default_lease_ttl.*/, ''],
+    ['disable_mlock', TOP, 'disable_mlock = false'],
+    ['disable_clustering', TOP, 'disable_clustering = true'],
+    ['storage', '"raft"', '"inmem"'],
+    ['ui', TOP, 'ui = true'],
+    ['unauthenticated_metrics_access', LISTENER, 'telemetry { unauthenticated_metrics_access = true }'],
+    ['unauthenticated_pprof_access', LISTENER, 'profiling { unauthenticated_pprof_access = "true" }'],
+    [
+      'unauthenticated_in_flight_requests_access',
+      LISTENER,
+      'inflight_requests_logging { unauthenticated_in_flight_requests_access = true }',
+    ],
+    ['disable_unauthed_rekey_endpoints', LISTENER, 'disable_unauthed_rekey_endpoints = false'],
+    ['disable_unauthed_generate_root_endpoints', LISTENER, 'disable_unauthed_generate_root_endpoints = "false"'],
+    ['raw_storage_endpoint', TOP, 'raw_storage_endpoint = true'],
+    ['unsafe_allow_api_audit_creation', TOP, 'unsafe_allow_api_audit_creation = true'],
+  ])('refuses %s where %s becomes %s', (keys, from, to) => {
+    expect(keysOf(edited(from, to))).toEqual(keys.split(' '))
+  })
+
+  it('allows initialize on one node alone', () => {
+    expect(edited(TOP, 'initialize "a" {}')).toEqual([])
+    expect(keysOf(edited(TOP, 'initialize "a" {}', /[23]\/server/))).toEqual(['initialize'])
+  })
+
+  it('refuses -dev in a unit, at its place', () => {
+    expect(edited('bao server', 'bao server -dev', /1.*service/)).toMatchObject([
+      { where: 'bao-1/openbao.service:12:35' },
+    ])
+  })
+
+  it('accepts another order of options, and a second listener that forwards', () => {
+    expect(edited(/(file_path.*)\n(.*mode.*)/, '$2\n$1')).toEqual([])
+    expect(edited(/(listener[^}]*)\}/, '$&\n$1 consistency_missing_header_forward = true }')).toEqual([])
+  })
+
+  it("reads JSON, and knows what HashiCorp's Vault lacks", () => {
+    const json = JSON.stringify({ listener: [{ tcp: { tls_auto_reload: true } }], seal: { static: {} } })
+    expect(keysOf(lintCluster(new Map([['a.json', json]]), 'vault'))).toEqual(
+      expect.arrayContaining(['disable_mlock', 'static', 'tls_auto_reload']),
+    )
+  })
+
+  it('quotes nothing from a file that it cannot parse', () => {
+    const findings = edited('"file://seal.key"', 'canary4711')
+    expect(findings).toHaveLength(1)
+    expect(JSON.stringify(findings)).not.toContain('canary')
+  })
+})

@@ -1,0 +1,134 @@
+/**
+ * Renews the nodes' certificates, one node at a time. What a node serves is compared with its folder, so no progress is
+ * stored and a second run goes on where the first ended. A node keeps its key: one file changes, whole or not at all.
+ */
+import { spawn } from 'node:child_process'
+import { X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type ClusterNode, hostOf, isOnLoopback, namesOf } from '../../core/cluster/description.ts'
+import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { writePublicFile } from '../../base/system/public-files.ts'
+import type { ClusterFolder } from '../../core/cluster/folder.ts'
+import { readKept, requireUsable } from './key-files.ts'
+import { certificateFault, issueForNode } from './node-certificates.ts'
+import { runningPid } from './local-cluster.ts'
+import { servedCertificate } from '../../core/cluster/served-certificate.ts'
+
+const DAY_MS = 86_400_000
+const RENEW_WITHIN_MS = 60 * DAY_MS
+const COMPLAIN_WITHIN_MS = 14 * DAY_MS
+/** OpenBao looks at its files every 30 s. */
+const TIMEOUT_MS = 60_000
+const DEPLOY_MS = 600_000
+
+export interface CertificateOptions {
+  readonly force?: boolean | undefined
+  /** A shell command that brings one node's certificate to its machine. */
+  readonly deploy?: string | undefined
+  /** How long a node may take to serve it, in milliseconds. */
+  readonly wait?: number | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface RenewedCertificates {
+  /** The nodes that serve the certificate of their folder. */
+  readonly nodes: { readonly name: string; readonly renewed: boolean; readonly ends: string }[]
+  readonly problems: Problem[]
+}
+
+export async function renewCertificates(
+  folder: ClusterFolder,
+  options: CertificateOptions,
+): Promise<RenewedCertificates> {
+  const result: RenewedCertificates = { nodes: [], problems: [] }
+  try {
+    for (const node of folder.nodes) await renewNode(folder, node, options, result)
+  } catch (error) {
+    // What went wrong with one node is not tried on the others.
+    if (!(error instanceof CommandError)) throw error
+    result.problems.push(...describeFailure(error).problems)
+  }
+  return result
+}
+
+async function renewNode(
+  folder: ClusterFolder,
+  node: ClusterNode,
+  { force = false, deploy, wait = TIMEOUT_MS, signal }: CertificateOptions,
+  { nodes, problems }: RenewedCertificates,
+): Promise<void> {
+  signal?.throwIfAborted()
+  const { name, address } = node
+  const home = join(folder.path, name)
+  const served = await servedBy(folder, node)
+  const { fingerprint256: wanted, validTo } = await currentCertificate(folder, node, force)
+  const code = 'cluster-certificate-not-served'
+  if (served === 'silent') {
+    problems.push({ code, message: `${name} does not answer at ${address}`, hint: 'start it, and run this again' })
+    return
+  }
+  if (served !== wanted) {
+    const pid = runningPid(folder, node)
+    const message = `${name} does not serve ${shown(join(home, 'node.pem'))}`
+    if (deploy !== undefined) await runDeploy(deploy, node, home)
+    else if (pid !== undefined) process.kill(pid, 'SIGHUP')
+    else if (!isOnLoopback(node) && folder.platform !== 'compose') {
+      problems.push({ code, message, hint: 'copy it to the node, or give --deploy a command that does' })
+      return
+    }
+    for (const deadline = Date.now() + wait; (await servedBy(folder, node)) !== wanted; await sleep(200)) {
+      signal?.throwIfAborted()
+      if (Date.now() > deadline)
+        throw new CommandError(code, message, { hint: 'see its log; the nodes after it were left as they are' })
+    }
+  }
+  const ends = new Date(validTo).toISOString()
+  nodes.push({ name, renewed: served !== wanted, ends })
+  if (Date.parse(ends) < Date.now() + COMPLAIN_WITHIN_MS)
+    problems.push({
+      code: 'cluster-certificate-unusable',
+      message: `the certificate of ${name} ends at ${ends}, and is not Plenum's to renew`,
+      hint: 'give a new one to `plenum cluster config --tls-from FOLDER`, and run this again',
+    })
+}
+
+/** The certificate in the node's folder, issued anew if that is due. */
+async function currentCertificate(folder: ClusterFolder, node: ClusterNode, force: boolean): Promise<X509Certificate> {
+  const file = join(folder.path, node.name, 'node.pem')
+  const key = readKept(join(folder.path, node.name, 'node.key'))
+  const tls = { certificate: readKept(file), key, ca: readKept(folder.caFile) }
+  const isDue =
+    force ||
+    certificateFault(tls, namesOf(folder, node)) !== undefined ||
+    Date.parse(new X509Certificate(tls.certificate).validTo) < Date.now() + RENEW_WITHIN_MS
+  const certificate =
+    isDue && folder.tls === 'own'
+      ? await issueForNode(folder, node, { certificate: tls.ca, key: readKept(join(folder.path, 'ca.key')) }, key)
+      : tls.certificate
+  requireUsable(folder, node, { ...tls, certificate })
+  if (certificate !== tls.certificate) {
+    writePublicFile(`${file}.before`, tls.certificate)
+    writePublicFile(file, certificate)
+  }
+  return new X509Certificate(certificate)
+}
+
+/** The fingerprint, or why there is none. */
+async function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Promise<string> {
+  const served = await servedCertificate(address, { ca: readKept(caFile) })
+  return typeof served === 'string' ? served : served.fingerprint256
+}
+
+async function runDeploy(command: string, { name, address }: ClusterNode, home: string): Promise<void> {
+  const env = { ...process.env, PLENUM_NODE: name, PLENUM_NODE_HOST: hostOf(address), PLENUM_NODE_FOLDER: home }
+  const child = spawn(command, { shell: true, env, stdio: ['ignore', 'ignore', 'inherit'], timeout: DEPLOY_MS })
+  await once(child, 'exit')
+  if (child.exitCode === 0) return
+  const message = `the command of --deploy ended with ${child.exitCode ?? child.signalCode} for ${name}`
+  throw new CommandError('cluster-certificate-not-served', message, {
+    hint: 'mend it and run this again; the nodes after it were left as they are',
+  })
+}

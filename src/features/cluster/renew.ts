@@ -1,0 +1,34 @@
+/** `plenum cluster renew`. Certificates come first, because nobody signs in at a node whose certificate has ended. */
+import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type CredentialOptions, renewCredentials, type RenewedCredentials } from '../credentials/index.ts'
+import { readClusterFolder, requireClusterFolder } from '../../core/cluster/folder.ts'
+import { type CertificateOptions, type RenewedCertificates, renewCertificates } from './renew-certificates.ts'
+
+export interface RenewOptions extends CertificateOptions {
+  readonly dir?: string | undefined
+  readonly only?: 'certificates' | 'credentials' | undefined
+}
+
+export interface Renewal extends RenewedCertificates {
+  readonly credentials?: RenewedCredentials
+}
+
+/** A cluster without a folder has credentials alone to renew. A failure of one part does not stop the other. */
+export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
+  const { only, dir, deploy, force } = options
+  if (only === 'credentials' && (deploy ?? force) !== undefined)
+    throw new CommandError('call-wrong', '--force and --deploy are for certificates', {
+      hint: 'leave them out',
+      status: 2,
+    })
+  const read = (only ?? dir ?? deploy ?? force) === undefined ? readClusterFolder : requireClusterFolder
+  const folder = only === 'credentials' ? undefined : read({ hub: hub.hub.folder, environment: hub.environment, dir })
+  const done = folder === undefined ? { nodes: [], problems: [] } : await renewCertificates(folder, options)
+  if (only === 'certificates') return done
+  try {
+    return { ...done, credentials: await renewCredentials(hub, options) }
+  } catch (error) {
+    return { ...done, problems: [...done.problems, ...describeFailure(error).problems] }
+  }
+}

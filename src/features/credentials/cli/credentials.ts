@@ -1,0 +1,72 @@
+/** `plenum credentials`: lists them, renews them or writes the timer that does, and retires the old ones. */
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { listCredentials } from '../inventory.ts'
+import { renewCredentials } from '../renew.ts'
+import { retireCredentials } from '../retire.ts'
+import { credentialsText, isoOf, sayRenewal } from './output.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { approving } from '../../../terminal/approving.ts'
+
+export interface CredentialsOptions extends ScheduleOptions {
+  readonly auditLog?: readonly string[]
+  readonly lastUse?: boolean
+  readonly due?: number
+  readonly olderThan?: number
+  readonly yes?: boolean
+}
+
+export async function list(options: CredentialsOptions, screen: Screen): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const { credentials, hidden, logsSince } = await interruptible((signal) =>
+    listCredentials(hub, { ...options, observer: screen, signal }),
+  )
+  screen.print(credentialsText(credentials, Date.now()))
+  if (logsSince !== undefined) screen.say(`uses are known since ${isoOf(logsSince)?.slice(0, 10)}`)
+  else if (options.lastUse !== false) screen.say('the last use is in the audit logs: name them with --audit-log')
+  if (hidden.length > 0)
+    screen.warn(`this token may not list the secret-ids of ${hidden.join(', ')}`, "an operator's token lists them all")
+  const has = (wanted: string): boolean => credentials.some(({ state }) => state === wanted)
+  if (has('missing')) screen.fail('Vault lacks a role', '`plenum up` makes it', 'role-missing')
+  else if (has('ended'))
+    screen.fail('a credential has ended', '`plenum credentials renew` replaces a secret-id', 'credentials-ending')
+  screen.document({
+    credentials: credentials.map((one) => ({
+      ...one,
+      createdAt: isoOf(one.createdAt),
+      lastUsedAt: isoOf(one.lastUsedAt),
+      expiresAt: isoOf(one.expiresAt),
+    })),
+    hidden,
+    logsSince: isoOf(logsSince),
+  })
+  return has('missing') || has('ended') ? 1 : 0
+}
+
+export async function renew(options: CredentialsOptions, screen: Screen, roles: readonly string[]): Promise<number> {
+  if (options.schedule !== undefined)
+    return writeSchedule({ name: 'credentials', summary: 'Renew credentials' }, options, screen)
+  const hub = openHub(options, screen, 'unchecked')
+  const renewed = await interruptible((signal) =>
+    renewCredentials(hub, { ...options, roles, observer: screen, signal }),
+  )
+  sayRenewal(renewed, screen)
+  if (Object.values(renewed).flat().length === 0)
+    screen.say('nothing was renewed: `plenum up` issues the first credentials')
+  screen.document(renewed)
+  return renewed.denied.length === 0 ? 0 : 1
+}
+
+export async function retire(options: CredentialsOptions, screen: Screen, roles: readonly string[]): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const approve = approving(options, screen)
+  const done = await interruptible((signal) =>
+    retireCredentials(hub, roles, { ...options, approve, observer: screen, signal }),
+  )
+  screen.say(
+    { changed: 'done', declined: 'nothing was changed', unchanged: 'no replaced secret-id is left' }[done.outcome],
+  )
+  screen.document(done)
+  return done.outcome === 'declined' ? 1 : 0
+}

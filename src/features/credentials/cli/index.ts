@@ -1,0 +1,2 @@
+/** What other commands use of `plenum credentials`. */
+export { sayRenewal } from './output.ts'

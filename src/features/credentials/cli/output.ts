@@ -1,0 +1,46 @@
+/** Credentials and their renewal as text. */
+import { shown } from '../../../core/runtime/open-hub.ts'
+import type { ListedCredential } from '../inventory.ts'
+import type { RenewedCredentials } from '../renew.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { ageOf } from '../../../terminal/age.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { table } from '../../../terminal/table.ts'
+
+export const isoOf = (time: number | undefined): string | null =>
+  time === undefined ? null : new Date(time).toISOString()
+
+export function credentialsText(credentials: readonly ListedCredential[], now: number): string {
+  return table([
+    ['NAME', 'KIND', 'OWNER', 'STATE', 'AGE', 'LAST USE', 'ENDS', 'WHERE'],
+    ...credentials.map((one) => [
+      one.name,
+      one.kind,
+      one.owner,
+      one.state,
+      ageOf(isoOf(one.createdAt), now),
+      one.lastUsedAt === undefined ? '-' : `${ageOf(isoOf(one.lastUsedAt), now)} ago`,
+      isoOf(one.expiresAt)?.slice(0, 10) ?? (one.accessor === undefined ? '-' : 'never'),
+      whereOf(one),
+    ]),
+  ]).join('\n')
+}
+
+function whereOf({ tokens, place, accessor }: ListedCredential): string {
+  if (tokens !== undefined)
+    return `auth/${tokens.mount}: ${tokens.type} tokens of ${Math.ceil(tokens.ttlSeconds / 60)} min`
+  if (place !== undefined) return place.startsWith('https:') ? place : shown(place)
+  return accessor === undefined ? '' : `accessor ${accessor}`
+}
+
+export function sayRenewal({ issued, kept, retired, waiting }: RenewedCredentials, screen: Screen): void {
+  if (issued.length > 0) screen.say(`new credentials, to bring to where they are used: ${issued.join(', ')}`)
+  if (kept.length > 0) screen.say(`credentials that are not due: ${kept.join(', ')}`)
+  for (const role of retired) screen.say(`the old secret-id of ${role} is destroyed: Airflow has restarted`)
+  for (const { role, why } of waiting)
+    screen.warn(
+      `the old secret-id of ${role} still works: ${visible(why)}`,
+      `once every reader has restarted with the new one, run \`plenum credentials retire ${role}\``,
+      'credentials-replaced',
+    )
+}

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest'
+import { auditLogGap, processGap } from './evidence.ts'
+
+function doubt({ since = 1, isWhole = true, from = '127.0.0.1', oldUsed = 20, isNewUsed = true }) {
+  const uses = new Map([['old', { last: oldUsed, addresses: new Set([from]) }]])
+  if (isNewUsed) uses.set('new', { last: 30, addresses: new Set([from]) })
+  return auditLogGap(
+    { since, isWhole, of: (_, metadata) => uses.get(metadata?.['serial'] ?? '') },
+    { role: 'airflow', old: { createdAt: 10, metadata: { serial: 'old' } }, current: { metadata: { serial: 'new' } } },
+    ['127.0.0.1'],
+  )
+}
+
+it('has no doubt where the whole log shows this machine alone, and the new one last', () => {
+  expect(doubt({})).toBeUndefined()
+})
+
+it.each([
+  [{ since: 11 }, 'whole life'],
+  [{ isWhole: false }, 'whole life'],
+  [{ from: '192.0.2.7' }, 'used from 192.0.2.7'],
+  [{ isNewUsed: false }, 'nobody has used'],
+  [{ oldUsed: 31 }, 'used later'],
+])('keeps the old one for %j', (facts, why) => {
+  expect(doubt(facts)).toContain(why)
+})
+
+it('takes no restart for proof where Airflow reads a copy of the folder', () => {
+  expect(processGap([{ pid: 7, startedAt: 2, reads: () => false }], 'folder', 1)).toContain('no process')
+})

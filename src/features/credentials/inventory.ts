@@ -1,0 +1,189 @@
+/** Lists every role, secret-id and certificate of an environment, with owner, age, last use and end. Changes nothing. */
+import { unlessDenied } from '../../core/apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, placeOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
+import { listSecretIds, readRole, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
+import { servedTo } from '../../core/cluster/served-certificate.ts'
+import { SERIAL, SOON_MS, stillServes } from '../../core/credentials/credentials.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { certificateFiles } from '../../core/credentials/certificates.ts'
+import {
+  type CredentialOptions,
+  type HeldCredential,
+  type Holding,
+  openRenewer,
+  readHoldings,
+  unlessRoleGone,
+} from './list.ts'
+import { readRecord } from '../../core/credentials/record.ts'
+import { timerRoles } from '../../core/credentials/timer-roles.ts'
+import { readUses, type Uses } from './uses.ts'
+
+/** Times are Unix ms. They are absent where there is none, or none is known. */
+export interface ListedCredential {
+  readonly kind: 'role' | 'secret-id' | 'certificate'
+  /** A role's short name. For a certificate: `authority`, `client`, `server` or a node's name. */
+  readonly name: string
+  /** The project, or else the hub. */
+  readonly owner: string
+  /** `missing`: a declared role that Vault lacks. `replaced`: it works, and this machine has its successor. */
+  readonly state: HeldCredential['state'] | 'replaced' | 'missing'
+  /** The folder or file on this machine, or the address that serves it. */
+  readonly place?: string | undefined
+  readonly accessor?: string | undefined
+  /** Only a role has this: its auth method, and the tokens that it gives. */
+  readonly tokens?: { readonly mount: string; readonly type: string; readonly ttlSeconds: number } | undefined
+  readonly createdAt?: number | undefined
+  readonly lastUsedAt?: number | undefined
+  readonly expiresAt?: number | undefined
+}
+
+export interface CredentialList {
+  readonly credentials: readonly ListedCredential[]
+  /** The roles whose secret-ids this token may not list. Of these only the one on this machine is there. */
+  readonly hidden: readonly string[]
+  /** Where the audit logs begin. Undefined if none was read. */
+  readonly logsSince: number | undefined
+}
+
+export interface ListCredentialsOptions extends CredentialOptions {
+  /** False leaves the audit logs unread, which may be large. Default true. */
+  readonly lastUse?: boolean | undefined
+}
+
+interface Role extends Pick<HubRole, 'name' | 'login'> {
+  readonly short: string
+  readonly owner: string
+  /** Only a hardened cluster has the roles of timers. */
+  readonly isTimer?: boolean
+}
+
+interface Look {
+  readonly client: VaultClient
+  readonly uses: Uses | undefined
+  readonly now: number
+  readonly signal: AbortSignal
+}
+
+/** @throws {CommandError | VaultError} */
+export async function listCredentials(hub: OpenHub, options: ListCredentialsOptions): Promise<CredentialList> {
+  const { observer, lastUse = true } = options
+  const uses = lastUse ? await readUses(hub, options) : undefined
+  return withVault({
+    hub,
+    observer,
+    isLook: true,
+    enter: (endpoint) => openRenewer(hub, endpoint),
+    work: (endpoint, client) => credentialsIn(hub, endpoint, client, options, uses),
+  })
+}
+
+export async function credentialsIn(
+  hub: OpenHub,
+  endpoint: Endpoint,
+  client: VaultClient,
+  options: CredentialOptions,
+  uses?: Uses,
+): Promise<CredentialList> {
+  const { signal, now = Date.now() } = options
+  const owner = hub.hub.name
+  const roles: Role[] = [
+    ...accessOf(hub.hub, hub.target).roles.map((one) => ({
+      ...one,
+      short: shortRoleName(one),
+      owner: projectOfRole(one) ?? owner,
+    })),
+    ...timerRoles(hub).map((one) => ({ ...one, owner, isTimer: true })),
+  ]
+  const held = new Map((await readHoldings(hub, endpoint, client, options)).map((one) => [one.name, one]))
+  const found = await mapBounded(roles, ROLES_AT_ONCE, (role) =>
+    ofRole(role, held.get(role.name), { client, uses, now, signal }),
+  )
+  return {
+    credentials: [...found.flatMap(({ credentials }) => credentials), ...(await certificates(hub, endpoint, now))],
+    hidden: found.flatMap(({ hidden }) => hidden),
+    logsSince: uses?.since,
+  }
+}
+
+const ROLES_AT_ONCE = 8
+
+async function ofRole(role: Role, held: Holding | undefined, look: Look): Promise<Omit<CredentialList, 'logsSince'>> {
+  const { client, uses, signal } = look
+  const { mount, name } = placeOfRole(role)
+  const own = { name: role.short, owner: role.owner }
+  const settings = await unlessDenied(() => readRole(client, mount, name, signal).catch(unlessRoleGone))
+  if (role.isTimer === true && held === undefined && typeof settings !== 'object')
+    return { credentials: [], hidden: [] }
+  const all =
+    role.login !== undefined || settings === undefined
+      ? []
+      : await unlessDenied(() => listSecretIds(client, AUTH_MOUNT, name, signal))
+  const head: ListedCredential = {
+    kind: 'role',
+    ...own,
+    state: typeof settings === 'object' ? 'valid' : (settings ?? 'missing'),
+    tokens:
+      typeof settings === 'object'
+        ? {
+            mount,
+            type: settings['token_type'] === 'batch' ? 'batch' : 'service',
+            ttlSeconds: Number(settings['token_ttl']),
+          }
+        : undefined,
+    lastUsedAt: uses?.of(name)?.last,
+  }
+  const unknown: ListedCredential[] =
+    held === undefined || held.info !== undefined
+      ? []
+      : [{ kind: 'secret-id', ...own, state: held.credential.state, place: held.files.folder }]
+  const known = all === 'hidden' ? [held?.info ?? []].flat() : all
+  return {
+    credentials: [head, ...unknown, ...secretIds(role, known, held, look)],
+    hidden: all === 'hidden' ? [role.short] : [],
+  }
+}
+
+function secretIds(
+  role: Role,
+  all: SecretIdInfo[],
+  held: Holding | undefined,
+  { uses, now }: Look,
+): ListedCredential[] {
+  const replaced = new Set(held && readRecord(held.files).replaced.map(({ accessor }) => accessor))
+  const unmarked = all.filter(({ metadata }) => metadata[SERIAL] === undefined).length
+  return all
+    .toSorted((a, b) => b.createdAt - a.createdAt)
+    .map((info) => {
+      const { accessor, createdAt, expiresAt, metadata } = info
+      const isHeld = accessor === held?.info?.accessor
+      const isToldApart = metadata[SERIAL] !== undefined || unmarked === 1
+      return {
+        kind: 'secret-id',
+        name: role.short,
+        owner: role.owner,
+        state: !isHeld && replaced.has(accessor) ? 'replaced' : stillServes(info, now) ? 'valid' : 'ending',
+        place: isHeld ? held.files.folder : undefined,
+        accessor,
+        createdAt,
+        lastUsedAt: isToldApart ? uses?.of(role.name, metadata)?.last : undefined,
+        expiresAt,
+      }
+    })
+}
+
+async function certificates(hub: OpenHub, { address, connection }: Endpoint, now: number): Promise<ListedCredential[]> {
+  const one = (name: string, place: string, createdAt: number, expiresAt: number): ListedCredential => {
+    const state = expiresAt <= now ? 'ended' : expiresAt <= now + SOON_MS ? 'ending' : 'valid'
+    return { kind: 'certificate', name, owner: hub.hub.name, state, place, createdAt, expiresAt }
+  }
+  const served = await servedTo(connection, address)
+  return [
+    ...certificateFiles(hub).map(({ owner, file, createdAt, expiresAt }) => one(owner, file, createdAt, expiresAt)),
+    ...(served === undefined
+      ? []
+      : [one('server', address, Date.parse(served.valid_from), Date.parse(served.valid_to))]),
+  ]
+}

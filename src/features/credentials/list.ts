@@ -1,0 +1,138 @@
+/** Lists the credentials that lie on this machine for an environment, with what its Vault says of each. Changes nothing. */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
+import {
+  lookupSecretId,
+  readVaultEnvironment,
+  type SecretIdInfo,
+  type VaultClient,
+  VaultError,
+} from '../../vault/index.ts'
+import { type CredentialFiles, readCredentials } from '../../core/runtime/credential-files.ts'
+import { MOUNTED } from '../../core/runtime/container-folder.ts'
+import { stillServes } from '../../core/credentials/credentials.ts'
+import { type Endpoint, isDeclared, openClient } from '../../core/runtime/endpoint.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { tokensOf } from '../../core/runtime/role-login.ts'
+import { roleFiles } from '../../core/credentials/roles.ts'
+import { readSession } from '../../core/runtime/saved-session.ts'
+import { timerRoles } from '../../core/credentials/timer-roles.ts'
+
+export interface HeldCredential {
+  /** The short name: `airflow`, `ci`, `backup`. */
+  readonly role: string
+  readonly folder: string
+  /** `ending`: due for renewal. `ended`: expired, destroyed or of another Vault. `hidden`: from this token. */
+  readonly state: 'valid' | 'ending' | 'ended' | 'hidden'
+  /** Unix ms. Undefined if it never expires, or Vault does not tell. */
+  readonly expiresAt: number | undefined
+}
+
+export interface CredentialOptions {
+  readonly observer: Observer
+  readonly signal: AbortSignal
+  /** Audit files or their folders. Default: those of the embedded server or the cluster's folder. */
+  readonly auditLog?: readonly string[] | undefined
+  /** Unix ms. Default: the present. */
+  readonly now?: number | undefined
+}
+
+export interface Holding {
+  /** The role's name in Vault. */
+  readonly name: string
+  /** Undefined for the role of a timer. */
+  readonly declared: HubRole | undefined
+  readonly files: CredentialFiles
+  readonly credential: HeldCredential
+  /** Undefined if it has ended or is hidden. */
+  readonly info: SecretIdInfo | undefined
+}
+
+/** The holdings of these roles, or all if none is named. @throws {CommandError} */
+export function chosen(holdings: readonly Holding[], roles: readonly string[]): Holding[] {
+  const names = holdings.map(({ credential }) => credential.role)
+  const unknown = roles.find((role) => !names.includes(role))
+  if (unknown !== undefined)
+    throw new CommandError('credentials-missing', `this machine has no credentials of ${JSON.stringify(unknown)}`, {
+      hint: names.length === 0 ? '`plenum up` issues them' : `it has those of ${names.join(', ')}`,
+      status: 2,
+    })
+  return holdings.filter(({ credential }) => roles.length === 0 || roles.includes(credential.role))
+}
+
+/** Airflow has its secret-id in further files, which a run that was cut short may not have reached. */
+export function isUndelivered({ declared, files }: Holding): boolean {
+  if (declared === undefined || !isReader(declared.purpose)) return false
+  const secretId = readCredentials(files)?.secretId.reveal() ?? ''
+  const isStale = (file: string): boolean => existsSync(file) && !readFileSync(file, 'utf8').includes(secretId)
+  const copies = [files.kwargs, files.containerKwargs, join(files.mounted, MOUNTED.kwargs)]
+  return !existsSync(files.kwargs) || copies.some(isStale)
+}
+
+/** The client of the role `renew`. Undefined if somebody is signed in, or this machine lacks its credentials. */
+export function openRenewer(hub: OpenHub, endpoint: Endpoint): VaultClient | undefined {
+  const token = readVaultEnvironment(process.env).token ?? readSession(hub, endpoint)
+  return token === undefined ? openTimer(hub, endpoint, TIMER.renew) : undefined
+}
+
+/** Undefined if this machine lacks the role's credentials, or VAULT_ADDR leads to another Vault. */
+export function openTimer(hub: OpenHub, endpoint: Endpoint, role: string): VaultClient | undefined {
+  if (!isDeclared(hub, endpoint)) return undefined
+  const held = readCredentials(hub.run.credentials(hub.environment, role))
+  return held && openClient(endpoint, tokensOf(held))
+}
+
+/** @throws {CommandError} if VAULT_ADDR leads to another Vault, which must not see these secret-ids. */
+export async function readHoldings(
+  hub: OpenHub,
+  endpoint: Endpoint,
+  client: VaultClient,
+  { signal, now = Date.now() }: CredentialOptions,
+): Promise<Holding[]> {
+  if (!isDeclared(hub, endpoint))
+    throw new CommandError(
+      'call-wrong',
+      `VAULT_ADDR leads to another Vault than that of environment ${hub.environment}`,
+      { hint: 'unset it', status: 2 },
+    )
+  const places = [
+    ...accessOf(hub.hub, hub.target)
+      .roles.filter(({ login }) => login === undefined)
+      .map((one) => ({
+        name: one.name,
+        declared: one,
+        role: shortRoleName(one),
+        files: roleFiles(hub, one, endpoint.storeId),
+      })),
+    ...timerRoles(hub).map(({ name, short: role }) => ({
+      name,
+      declared: undefined,
+      role,
+      files: hub.run.credentials(hub.environment, role),
+    })),
+  ]
+  const found = await mapBounded(places, client.pace, async ({ name, declared, role, files }): Promise<Holding[]> => {
+    const held = files && readCredentials(files)
+    if (files === undefined || held === undefined) return []
+    const is = (state: HeldCredential['state'], info?: SecretIdInfo): Holding[] => [
+      { name, declared, files, info, credential: { role, folder: files.folder, state, expiresAt: info?.expiresAt } },
+    ]
+    const info = await unlessDenied(() =>
+      lookupSecretId(client, AUTH_MOUNT, name, held.secretId, signal).catch(unlessRoleGone),
+    )
+    if (info === 'hidden') return is('hidden')
+    return info === undefined ? is('ended') : is(stillServes(info, now) ? 'valid' : 'ending', info)
+  })
+  return found.flat()
+}
+
+/** A secret-id ends with its role, or with the whole auth method. */
+export function unlessRoleGone(error: unknown): undefined {
+  if (error instanceof VaultError && /does not exist|no handler for route/.test(error.errors.join())) return undefined
+  throw error
+}

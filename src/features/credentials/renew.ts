@@ -1,0 +1,119 @@
+/**
+ * Replaces the credentials on this machine that have ended or soon will. A replaced secret-id keeps working until
+ * it is retired or expires, so no reader fails. One that the token may not replace does not stop the others.
+ */
+import { unlessDenied } from '../../core/apply/index.ts'
+import { TIMER } from '../../hub/index.ts'
+import { lookupSelf, VaultError } from '../../vault/index.ts'
+import { writeAirflowFiles } from '../../core/credentials/airflow-files.ts'
+import { readCredentials } from '../../core/runtime/credential-files.ts'
+import { issueOne, stillServes } from '../../core/credentials/credentials.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { isRoleRevoked } from '../../core/credentials/revocation-guards.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { chosen, type Holding, isUndelivered, openRenewer, readHoldings } from './list.ts'
+import { changeRecord } from '../../core/credentials/record.ts'
+import { type EvidenceOptions, hasOtherReaders, type Retirement, retireOnEvidence } from './retire.ts'
+
+export interface RenewCredentialsOptions extends EvidenceOptions {
+  /** Only these, by their short names. Without `due` and `olderThan` they are replaced now. */
+  readonly roles?: readonly string[] | undefined
+  /** Also replace what ends within so many milliseconds. */
+  readonly due?: number | undefined
+  /** Also replace what is older than so many milliseconds. */
+  readonly olderThan?: number | undefined
+}
+
+/** Short role names. */
+export interface RenewedCredentials extends Retirement {
+  readonly issued: readonly string[]
+  readonly kept: readonly string[]
+  /** The token may not see or replace these, or they are revoked. A warning has said what to do. */
+  readonly denied: readonly string[]
+}
+
+const AS_OPERATOR = "run this with an operator's token, or after `plenum cluster login`"
+
+function byHand({ target, run, environment }: OpenHub): string {
+  if (target.kind === 'embedded') return '`plenum down`, then `plenum up` issues new ones'
+  return readCredentials(run.credentials(environment, TIMER.renew)) === undefined
+    ? AS_OPERATOR
+    : 'run `plenum cluster login`, then `plenum cluster harden`: it renews all, and tells the timer of new roles'
+}
+
+/** @throws {CommandError | VaultError} */
+export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions): Promise<RenewedCredentials> {
+  const { observer, signal, roles = [], now = Date.now() } = options
+  return withVault({
+    hub,
+    observer,
+    enter: (endpoint) => openRenewer(hub, endpoint),
+    async work(endpoint, client) {
+      await lookupSelf(client, signal).catch((cause: unknown) => explainRefusal(hub, cause))
+      const result: Record<'issued' | 'kept' | 'denied', string[]> = { issued: [], kept: [], denied: [] }
+      const settled: Holding[] = []
+      const justReplaced: Retirement['waiting'] = []
+      for (const holding of chosen(await readHoldings(hub, endpoint, client, options), roles)) {
+        const { name, declared, files, info, credential } = holding
+        const { role, folder } = credential
+        if (info === undefined && (await isRoleRevoked(client, name, signal))) {
+          const hint = '`plenum revoke` says from when that can be lifted'
+          warn(observer, `${role} is revoked, and gets no new credentials`, hint, 'revocation-in-force')
+          result.denied.push(role)
+          continue
+        }
+        if (info !== undefined)
+          changeRecord(files, ({ replaced }) => ({
+            expiresAt: info.expiresAt,
+            replaced: replaced.filter(({ expiresAt = Infinity }) => expiresAt > now),
+          }))
+        const fresh =
+          isDue(holding, options, now) &&
+          (await unlessDenied(() => issueOne({ name }, files, { client, hub, now, signal }, info?.accessor)))
+        if (fresh === 'hidden') {
+          warn(
+            observer,
+            `this token may not renew the credentials in ${shown(folder)}`,
+            credential.state === 'valid' ? AS_OPERATOR : byHand(hub),
+            'credentials-ending',
+          )
+          result.denied.push(role)
+          continue
+        }
+        if (!fresh && info === undefined) {
+          warn(
+            observer,
+            `${role} gets no new secret-id while it is revoked`,
+            'lift the revocation first',
+            'credentials-ending',
+          )
+          result.denied.push(role)
+          continue
+        }
+        if (declared !== undefined && isUndelivered(holding))
+          writeAirflowFiles(hub, declared, endpoint, readCredentials(files))
+        if (info !== undefined && !fresh) settled.push(holding)
+        if (info !== undefined && fresh && hasOtherReaders(holding))
+          justReplaced.push({ role, why: 'running readers keep it' })
+        result[fresh ? 'issued' : 'kept'].push(role)
+      }
+      const { retired, waiting } = await retireOnEvidence(hub, client, settled, options)
+      return { ...result, retired, waiting: [...justReplaced, ...waiting] }
+    },
+  })
+}
+
+function isDue({ info }: Holding, { roles = [], due, olderThan }: RenewCredentialsOptions, now: number): boolean {
+  if (info === undefined || !stillServes(info, now, due)) return true
+  return olderThan === undefined ? roles.length > 0 && due === undefined : now - info.createdAt > olderThan
+}
+
+function explainRefusal(hub: OpenHub, cause: unknown): never {
+  if (!(cause instanceof VaultError) || (cause.status !== 400 && cause.status !== 403)) throw cause
+  throw new CommandError('cluster-sign-in', `no credentials can be renewed: ${cause.message}`, {
+    hint: byHand(hub),
+    cause,
+  })
+}

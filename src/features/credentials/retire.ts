@@ -1,0 +1,138 @@
+/**
+ * Destroys the secret-ids that this machine has replaced: on evidence that their readers have restarted, or on the user's
+ * word. Never one that was issued elsewhere, and never before a working successor is in all files.
+ */
+import { statSync } from 'node:fs'
+import { networkInterfaces } from 'node:os'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { AUTH_MOUNT, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
+import { destroySecretId, listSecretIds, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type AccessChanged, type AccessOptions, type AccessStep, takeSteps } from '../../core/runtime/steps.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { auditLogGap, processGap } from './evidence.ts'
+import { chosen, type CredentialOptions, type Holding, isUndelivered, readHoldings } from './list.ts'
+import { airflowProcesses } from './processes.ts'
+import { changeRecord, readRecord } from '../../core/credentials/record.ts'
+import { readUses, type Uses } from './uses.ts'
+
+export interface EvidenceOptions extends CredentialOptions {
+  /** The processes among which Airflow's are looked for. Default: all of this machine. */
+  readonly pids?: readonly number[] | undefined
+}
+
+export interface Retirement {
+  /** The roles of which a replaced secret-id was destroyed. */
+  readonly retired: string[]
+  /** The roles of which one still works, and why it stays. */
+  readonly waiting: { readonly role: string; readonly why: string }[]
+}
+
+/** For holdings whose secret-id works and was not replaced in this run. */
+export async function retireOnEvidence(
+  hub: OpenHub,
+  client: VaultClient,
+  holdings: readonly Holding[],
+  options: EvidenceOptions,
+): Promise<Retirement> {
+  const { pids, signal } = options
+  const result: Retirement = { retired: [], waiting: [] }
+  let uses: Uses | undefined
+  const doubtOf = async ({ name: role, declared, files, info: current }: Holding, old: SecretIdInfo) => {
+    if (current === undefined || declared === undefined || !isReader(declared.purpose))
+      return 'Plenum cannot see who still has it'
+    if (hub.target.agent?.ports[shortRoleName(declared)] !== undefined)
+      return 'Plenum cannot see whether each agent has the new one'
+    const doubt = processGap(airflowProcesses(pids), files.folder, statSync(files.kwargs).mtimeMs)
+    if (doubt !== undefined) return doubt
+    uses ??= await readUses(hub, options)
+    const here = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address))
+    return auditLogGap(uses, { role, old, current }, here)
+  }
+  for (const holding of holdings.filter(hasOtherReaders)) {
+    const { role } = holding.credential
+    const replaced = await unlessDenied(() => replacedOf(client, holding, signal))
+    if (replaced === 'hidden') {
+      result.waiting.push({ role, why: 'this token may not end it' })
+      continue
+    }
+    const doubts = new Set<string | undefined>()
+    for (const old of replaced) {
+      const doubt = await doubtOf(holding, old)
+      if (doubt === undefined) await destroy(client, holding, old, signal)
+      doubts.add(doubt)
+    }
+    for (const why of doubts)
+      if (why === undefined) result.retired.push(role)
+      else result.waiting.push({ role, why })
+  }
+  return result
+}
+
+/** The operator's and the timer's secret-ids are read by Plenum alone, and expire. Nobody is reminded of them. */
+export function hasOtherReaders({ declared, credential }: Holding): boolean {
+  return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew
+}
+
+/** `roles` are short names. @throws {CommandError | VaultError} */
+export function retireCredentials(
+  hub: OpenHub,
+  roles: readonly string[],
+  options: CredentialOptions & Pick<AccessOptions, 'approve'>,
+): Promise<AccessChanged> {
+  const { observer, signal } = options
+  return withVault({
+    hub,
+    observer,
+    async work(endpoint, client) {
+      const steps: AccessStep[] = []
+      let uses: Uses | undefined
+      for (const holding of chosen(await readHoldings(hub, endpoint, client, options), roles)) {
+        const { role } = holding.credential
+        for (const old of await replacedOf(client, holding, signal)) {
+          if (holding.info === undefined || isUndelivered(holding))
+            throw new CommandError('credentials-ending', `the files of ${role} have no new secret-id that works`, {
+              hint: 'run `plenum credentials renew` first, and restart those who read them',
+            })
+          uses ??= await readUses(hub, options)
+          const last = uses.of(holding.name, old.metadata)?.last
+          const used = last === undefined ? 'no use is in the logs here' : `last used ${minute(last)}`
+          steps.push({
+            says: [
+              `destroy the old secret-id of ${role}, for good (issued ${minute(old.createdAt)}, ${used})`,
+              '  whoever still has it fails at the next login, until restarted with the new one',
+            ],
+            take: () => destroy(client, holding, old, signal),
+          })
+        }
+      }
+      return takeSteps({ hub: hub.hub, client, observer, signal }, steps, options)
+    },
+  })
+}
+
+const minute = (time: number): string => `${new Date(time).toISOString().slice(0, 16)}Z`
+
+/** Those that still work. The record forgets the others. */
+async function replacedOf(client: VaultClient, holding: Holding, signal: AbortSignal): Promise<SecretIdInfo[]> {
+  const { name, files, info } = holding
+  // After a renewal that was cut short, the record names the one that is still in the file.
+  const recorded = readRecord(files).replaced.filter(({ accessor }) => accessor !== info?.accessor)
+  if (recorded.length === 0) return []
+  const alive = await listSecretIds(client, AUTH_MOUNT, name, signal)
+  return recorded.flatMap(({ accessor }) => {
+    const found = alive.find((one) => one.accessor === accessor)
+    if (found === undefined) forget(holding, accessor)
+    return found ?? []
+  })
+}
+
+async function destroy(client: VaultClient, holding: Holding, old: SecretIdInfo, signal: AbortSignal): Promise<void> {
+  await destroySecretId(client, AUTH_MOUNT, holding.name, old.accessor, signal)
+  forget(holding, old.accessor)
+}
+
+function forget({ files }: Holding, accessor: string): void {
+  changeRecord(files, ({ replaced }) => ({ replaced: replaced.filter((one) => one.accessor !== accessor) }))
+}

@@ -1,0 +1,49 @@
+/** Reads and writes the baseline of a project. */
+import { existsSync, lstatSync } from 'node:fs'
+import { join } from 'node:path'
+import { baselineText, type DoctorFinding, withoutKnown } from './model/index.ts'
+import { decodeText, readBytes } from '../../base/text/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { writePublicFile } from '../../base/system/public-files.ts'
+
+export interface BaselineOptions {
+  /** Default: `plenum-baseline.json` in the folder, if it is there. False: none. */
+  readonly baseline?: string | false | undefined
+  readonly writeBaseline?: boolean | undefined
+}
+
+/** Returns the findings that the baseline does not have. A file that is no baseline is never overwritten. */
+export function applyBaseline(
+  findings: readonly DoctorFinding[],
+  folder: string,
+  { baseline, writeBaseline = false }: BaselineOptions,
+): { readonly findings: readonly DoctorFinding[]; readonly file?: string } {
+  if (baseline === false) {
+    if (writeBaseline)
+      throw new CommandError('call-wrong', '--write-baseline cannot be used with --no-baseline', {
+        hint: 'leave one of them out',
+        status: 2,
+      })
+    return { findings }
+  }
+  const file = baseline ?? join(folder, 'plenum-baseline.json')
+  const isThere = lstatSync(file, { throwIfNoEntry: false }) !== undefined
+  const subtract = (): DoctorFinding[] => {
+    const isFile = existsSync(file) && lstatSync(file).isFile()
+    const left = isFile ? withoutKnown(findings, decodeText({ bytes: readBytes(file) }).text) : undefined
+    if (left === undefined)
+      throw new CommandError(
+        'doctor-baseline',
+        `${file} is ${isFile ? 'no baseline of version 1' : isThere ? 'no plain file' : 'missing'}`,
+        {
+          status: 2,
+        },
+      )
+    return left
+  }
+  if (writeBaseline) {
+    if (isThere) subtract()
+    writePublicFile(file, baselineText(findings))
+  } else if (baseline === undefined && !isThere) return { findings }
+  return { findings: subtract(), file }
+}

@@ -1,0 +1,56 @@
+/** `plenum doctor` */
+import { join, relative } from 'node:path'
+import { type DoctorFinding, findingOf, type Level, LEVELS } from '../model/index.ts'
+import { explain } from '../../../base/findings/index.ts'
+import { applyBaseline, type BaselineOptions } from '../baseline-file.ts'
+import { examine, type ExamineOptions } from '../examine.ts'
+import { ask, showProposal } from '../../adopt/cli/index.ts'
+import { writeSarif } from '../../../terminal/ci-report.ts'
+import { reportText } from './output.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+interface DoctorOptions extends Omit<ExamineOptions, 'folder'>, BaselineOptions {
+  readonly hub?: string | undefined
+  readonly all?: boolean
+  readonly failOn: Level
+  readonly sarif?: string
+  readonly environment: string
+  readonly fix?: boolean
+  readonly yes?: boolean
+  readonly allowDirty?: boolean
+}
+
+export async function doctor(given: string | undefined, options: DoctorOptions, screen: Screen): Promise<number> {
+  const folder = given ?? options.hub ?? '.'
+  if (options.fix === true) await fix(folder, options, screen)
+  const examined = await examine({ ...options, folder })
+  const left = applyBaseline(examined.findings, folder, options)
+  const findings = left.findings.map((found) => shown(found, folder))
+  const known = examined.findings.length - findings.length
+  const report = { ...examined, findings, silenced: examined.silenced.length, known }
+  if (options.sarif !== undefined) await writeSarif(options.sarif, findings)
+  if (screen.json) screen.document(report)
+  else screen.print(reportText(report, options, screen.paint))
+  for (const { severity, code, text, hint, at } of findings)
+    if (severity !== 'note') screen.annotate(severity, code, hint === undefined ? text : `${text}\n${hint}`, at)
+  if (options.writeBaseline === true) screen.say(`Wrote ${left.file}.`)
+  if (examined.missingTools.length > 0) screen.say(`Not installed, so not asked: ${examined.missingTools.join(', ')}.`)
+  return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
+}
+
+/** The report stays alone on stdout. */
+async function fix(folder: string, options: DoctorOptions, screen: Screen): Promise<void> {
+  const { fixFindings } = await import('../../adopt/index.ts')
+  const { status } = await fixFindings(folder, {
+    ...options,
+    show: (proposal) => showProposal(proposal, screen, false),
+    approve: () => ask('Change these files?', options.yes, screen),
+  })
+  screen.say(status === 'done' ? 'The files are changed: `git diff` shows how.' : 'Nothing was changed.')
+}
+
+/** Adds the advice of the catalogue, and makes the path one that an editor or CI finds from the current folder. */
+function shown({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
+  const place = at === undefined ? where : { ...at, file: relative('.', join(folder, at.file)) }
+  return findingOf({ code, level: severity }, { at: place, id, text, hint: hint ?? explain(code)?.mend })
+}

@@ -1,0 +1,8 @@
+/** What other features use of `doctor`. */
+export { type Examination, examine, examineWithFacts } from './examine.ts'
+export { isDevServer } from './model/dev-server.ts'
+export type { Facts } from './model/facts.ts'
+export { checkRules, type Definition, type DoctorFinding, gatherFacts, hasAirflow } from './model/index.ts'
+export { isSample } from './model/places.ts'
+export { installed, isInside } from './programs.ts'
+export { type FolderFiles, projectFiles } from './project-files.ts'

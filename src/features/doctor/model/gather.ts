@@ -1,0 +1,98 @@
+/** Reads the files of a project into facts, one file at a time. It runs nothing, and touches the disk only by `files`. */
+import { type CodeFile, isCodeFile, readDagCode } from '../../../sources/dags/index.ts'
+import { imageVersion, pinnedVersions } from '../../../sources/read/detected-version.ts'
+import { backendsOf, definitionsIn, foldersOf, readsVault } from './backends.ts'
+import type { Definition, Facts, FileFacts, ProjectFiles, Setting } from './facts.ts'
+import { isSample, NOT_IN_USE } from './places.ts'
+import { kindOfFile, readFile } from './read/file.ts'
+import { readWrites } from './read/python-writes.ts'
+import { readPythonSetUp, SETS_VAULT_UP } from './read/vault-files.ts'
+
+export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
+  const [used, unused] = [noFacts(), noFacts()]
+  const kinds = new Map(files.paths.map((path) => [path, kindOfFile(path)]))
+  const read = (path: string): string | undefined => (kinds.has(path) ? files.read(path) : undefined)
+  // Environment files come first, because compose files refer to them.
+  for (const [path, kind] of [...kinds].sort(([, a], [, b]) => Number(b === 'env') - Number(a === 'env')))
+    if (kind !== undefined) readFile(path, kind, read, NOT_IN_USE.test(path) ? unused : used)
+  for (const path of new Set(used.services.flatMap(({ envFiles }) => envFiles)))
+    if (kinds.get(path) === undefined) readFile(path, 'env', read, used)
+
+  const setUps = new Set<string>()
+  const codeFile = (path: string): CodeFile => ({
+    path,
+    get text() {
+      const text = read(path) ?? ''
+      if (path.endsWith('.py') && SETS_VAULT_UP.test(text)) setUps.add(path)
+      return text
+    },
+  })
+  const dags = await readDagCode(files.paths.filter((path) => isCodeFile(path)).map(codeFile))
+  for (const path of setUps) await readPythonSetUp(path, read(path) ?? '', used)
+  readWrites(dags.uses, read, used)
+
+  const { settings, packages, images, unread } = used
+  const said = new Set(unread.map(({ at }) => at.file))
+  for (const at of dags.unparsed) if (!said.has(at.file)) unread.push({ text: 'the syntax is wrong here', at })
+  for (const { name, value, at } of settings)
+    if (name === '_PIP_ADDITIONAL_REQUIREMENTS') packages.push({ text: value, at })
+  const backends = backendsOf(settings)
+  const pins = packages.flatMap(({ text }) => pinnedVersions(text.replaceAll('~=', '=='), ''))
+  const pinned = (what: string): string | undefined => pins.find(({ of }) => of === what)?.versions[0]
+  const hubFile = [...kinds].find(([path, kind]) => kind === 'hub' && !NOT_IN_USE.test(path))?.[0]
+  const isListed = (path: string): boolean =>
+    /^(?:\.$|\.\.|\/)/.test(path) || files.paths.some((one) => `${one}/`.startsWith(`${path}/`))
+  return {
+    ...used,
+    definitions: [
+      ...used.definitions,
+      ...settings.flatMap(definitionOf),
+      ...definitionsIn(used.vaultSecrets, backends.flatMap(foldersOf)),
+    ],
+    unused,
+    dags,
+    backends,
+    airflow: images.flatMap(({ text, at }) => (isSample(at) ? [] : (imageVersion(text) ?? [])))[0] ?? pinned('airflow'),
+    provider: pinned('provider'),
+    hasHub: hubFile !== undefined,
+    hubFile,
+    readsVault: readsVault(used),
+    isDatabaseRead: false,
+    exists: (path) => files.exists?.(path) ?? isListed(path),
+    isIgnored: (path) => files.isIgnored?.(path) ?? !files.isShared(path),
+    isShared: (path) => files.isShared(path),
+  }
+}
+
+export function hasAirflow({ dags, hasHub, settings, definitions, images, packages, airflow }: Facts): boolean {
+  if (hasHub || airflow !== undefined || dags.files.length + definitions.length > 0) return true
+  return (
+    settings.some(({ name }) => name.startsWith('AIRFLOW_')) ||
+    [...images, ...packages].some(({ text }) => /airflow/i.test(text))
+  )
+}
+
+function definitionOf({ name, at }: Setting): Definition[] {
+  const [, kind, id] = /^AIRFLOW_(CONN|VAR)_(.+)$/.exec(name) ?? []
+  if (id === undefined) return []
+  return [{ kind: kind === 'CONN' ? 'connection' : 'variable', id: id.toLowerCase(), store: 'environment', at }]
+}
+
+function noFacts(): FileFacts {
+  return {
+    settings: [],
+    services: [],
+    images: [],
+    users: [],
+    buildArguments: [],
+    packages: [],
+    definitions: [],
+    passwords: [],
+    vaultSecrets: [],
+    hubFolders: [],
+    devServers: [],
+    plainListeners: [],
+    idleSettings: [],
+    unread: [],
+  }
+}

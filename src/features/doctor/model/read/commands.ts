@@ -1,0 +1,104 @@
+/**
+ * Reads shell commands, wherever they stand: in scripts, Makefiles, CI jobs and compose files. It knows those that set up
+ * Airflow or fill Vault. Nothing is run, and a variable stays a reference.
+ */
+import { isSecretName } from '../../../../airflow/detect/index.ts'
+import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { FileFacts } from '../facts.ts'
+import { loginOf } from '../values.ts'
+
+const WORD = /(?:\$\{\{[^{}]*\}\}|[^\s"'\\;|&]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+|[;|&]/g
+/** No command that people write is longer. */
+const MAX_LENGTH = 10_000
+
+export function unquoted(word: string): string {
+  return word.replaceAll(
+    /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)/g,
+    (_, single?: string, double?: string, escaped?: string) =>
+      single ?? double?.replaceAll(/\\(["\\$])/g, '$1') ?? escaped ?? '',
+  )
+}
+
+export function readCommands(file: string, text: string, into: FileFacts): void {
+  const lines = text.split('\n')
+  for (let index = 0; index < lines.length; index += 1) {
+    const at = { file, line: index + 1, column: 1 }
+    let command = lines[index] ?? ''
+    if (/^\s*(?:#|@?echo [^;&|]*$)/.test(command)) continue
+    // A line goes on after a backslash, within the quotes of JSON, and with options in a folded text of YAML.
+    while (
+      command.length < MAX_LENGTH &&
+      index + 1 < lines.length &&
+      (/\\$|[= ]'\{[^']*$/.test(command) || /^\s+--\w/.test(lines[index + 1] ?? ''))
+    ) {
+      index += 1
+      command = `${command.replace(/\\$/, '')} ${lines[index]}`
+    }
+    readCommand(command, at, into)
+  }
+}
+
+export function readCommand(whole: string, at: FilePlace, into: FileFacts): void {
+  const command = whole.slice(0, MAX_LENGTH)
+  const after = (start: RegExp): string[][] =>
+    [...command.matchAll(new RegExp(start, 'g'))].map((found) =>
+      argumentsOf(command.slice(found.index + found[0].length)),
+    )
+  if (/\b(?:pip3?|uv|poetry) +(?:install|add)\b/.test(command)) into.packages.push({ text: command, at })
+  if (/\b(?:vault|bao)["', ]+server\b.*[ "']--?dev\b/.test(command)) into.devServers.push(at)
+  const assignments = after(/^\s*(?=\w+=)|\bexport +| -e +| --env[ =]/).flatMap((words) => {
+    const end = words.findIndex((word) => !/^\w+=/.test(word))
+    return end === -1 ? words : words.slice(0, end)
+  })
+  for (const word of assignments.filter((one) => /^(?:AIRFLOW|VAULT)_\w+=/.test(one))) {
+    const [name = ''] = word.split('=', 1)
+    into.settings.push({ name, value: word.slice(name.length + 1), at, source: 'script' })
+  }
+  for (const words of after(/\bairflow +connections +add /)) {
+    const { options, plain } = parted(words)
+    // Behind the options, a stray word may be a part of the password.
+    const id = (plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined) ?? 'a connection'
+    const text =
+      options.get('conn-password') ?? loginOf(options.get('conn-uri') ?? options.get('conn-json') ?? '').password
+    into.passwords.push({ id, text, at })
+    if (isId(id)) into.definitions.push({ kind: 'connection', id, store: 'database', at })
+  }
+  for (const words of after(/\bairflow +variables +set /)) {
+    const [id = '', text = ''] = parted(words).plain
+    if (isSecretName(id)) into.passwords.push({ id, text, at })
+    if (isId(id)) into.definitions.push({ kind: 'variable', id, store: 'database', at })
+  }
+  for (const words of after(/\b(?:vault|bao) +kv +put /)) {
+    const {
+      options,
+      plain: [path = '', ...pairs],
+    } = parted(words)
+    const fields = pairs.flatMap((pair) => /^([\w.-]+)=/.exec(pair)?.[1] ?? [])
+    const mount = options.get('mount')
+    into.vaultSecrets.push({
+      path: (mount === undefined ? path : `${mount}/${path}`).split('/').filter(Boolean).join('/'),
+      fields: fields.length === 0 ? undefined : fields,
+      at,
+    })
+  }
+}
+
+const isId = (word: string): boolean => /^[\w./-]+$/.test(word)
+
+function argumentsOf(text: string): string[] {
+  const words = text.match(WORD) ?? []
+  const end = words.findIndex((word) => /^[;|&#]/.test(word))
+  return words.slice(0, end === -1 ? undefined : end).map(unquoted)
+}
+
+function parted(words: readonly string[]): { options: Map<string, string>; plain: string[] } {
+  const options = new Map<string, string>()
+  const plain: string[] = []
+  const rest = [...words]
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, name, value] = /^--?(\w[\w-]*)(?:=(.*))?$/.exec(word) ?? []
+    if (name === undefined) plain.push(word)
+    else if (!/^(?:j|json|v|verbose|tls-skip-verify)$/.test(name)) options.set(name, value ?? rest.shift() ?? '')
+  }
+  return { options, plain }
+}

@@ -1,0 +1,41 @@
+/** Reads a Dockerfile: its base images, settings, build arguments and the user that the last stage ends with. */
+import { instructionsOf } from '../../../../sources/read/compose/dockerfile-lines.ts'
+import { dockerWords } from '../../../../sources/read/compose/dockerfile-words.ts'
+import type { FileFacts, Written } from '../facts.ts'
+import { filledIn } from '../values.ts'
+import { readCommand, unquoted } from './commands.ts'
+
+export function readDockerfile(file: string, text: string, into: FileFacts): void {
+  const { escape, instructions } = instructionsOf(text)
+  const known = new Map<string, string>()
+  const stages = new Map<string, { user?: Written }>([['scratch', {}]])
+  let stage: { user?: Written } = {}
+  for (const { keyword, rest, line, column } of instructions) {
+    const at = { file, line, column }
+    const words = dockerWords(rest, escape).map(unquoted)
+    if (keyword === 'FROM') {
+      const [image = '', , name] = words.filter((word) => !word.startsWith('--')).map((word) => filledIn(word, known))
+      if (image !== '' && !stages.has(image.toLowerCase())) into.images.push({ text: image, at })
+      stage = { ...stages.get(image.toLowerCase()) }
+      if (name !== undefined) stages.set(name.toLowerCase(), stage)
+    } else if (keyword === 'USER') {
+      stage.user = { text: filledIn(words[0] ?? '', known), at }
+    } else if (keyword === 'ARG' || keyword === 'ENV') {
+      const [first = '', ...others] = words
+      for (const pair of keyword === 'ENV' && !first.includes('=') ? [`${first}=${others.join(' ')}`] : words) {
+        const [name = ''] = pair.split('=', 1)
+        const value = pair.slice(name.length + 1)
+        if (value !== '') known.set(name, filledIn(value, known).slice(0, MAX_NAME_LENGTH))
+        if (keyword === 'ARG') into.buildArguments.push({ text: name, at })
+        else into.settings.push({ name, value, at, source: 'dockerfile' })
+      }
+    } else {
+      const isInstall = /\binstall\b/.test(rest)
+      readCommand(isInstall ? rest.replaceAll(/\$\{\w+\}|\$\w+/g, (name) => filledIn(name, known)) : rest, at, into)
+    }
+  }
+  if (stage.user !== undefined) into.users.push(stage.user)
+}
+
+/** Variables serve here for images, versions and users. Without a limit, each line could double the one before it. */
+const MAX_NAME_LENGTH = 1000

@@ -1,0 +1,44 @@
+/**
+ * Reads the files that list connections and variables: exports of Airflow, airflow_settings.yaml and plenum.yaml. Of the
+ * last it takes names and places alone, so a hub whose values are not at hand can be examined too.
+ */
+import { posix } from 'node:path'
+import { isSecretName } from '../../../../airflow/detect/index.ts'
+import type { Definition, FileFacts } from '../facts.ts'
+import { loginOf } from '../values.ts'
+import type { Tree } from './tree.ts'
+
+export function readExport(tree: Tree, into: FileFacts): void {
+  const add = (kind: Definition['kind'], id: string, { at }: Tree, password: string): void => {
+    if (id === '') return
+    into.definitions.push({ kind, id, store: 'database', at })
+    into.passwords.push({ id, text: password, at })
+  }
+  const connection = (id: string, one: Tree): void => {
+    const uri = one.text || one.get('uri').text || one.get('conn_uri').text
+    if (uri.includes('://') || one.get('conn_type').text !== '')
+      add('connection', id, one, one.get('password').text || one.get('conn_password').text || loginOf(uri).password)
+  }
+  const variable = (id: string, one: Tree): void =>
+    add('variable', id, one, isSecretName(id) ? one.text || one.get('value').text : one.get('password').text)
+  const astro = tree.get('airflow')
+  for (const one of [...astro.get('connections').items, ...tree.items]) connection(one.get('conn_id').text, one)
+  for (const one of astro.get('variables').items) variable(one.get('variable_name').text, one.get('variable_value'))
+  const read = /variables/i.test(posix.basename(tree.at.file)) ? variable : connection
+  for (const [id, one] of tree.entries) read(id, one)
+}
+
+export function readHub(hub: Tree, open: (path: string) => Tree | undefined, into: FileFacts): void {
+  const projects = hub.get('projects').entries.flatMap(([, project]) => {
+    const file = project.get('file').text
+    return file === '' ? project : (open(posix.join(posix.dirname(hub.at.file), file)) ?? [])
+  })
+  for (const kind of ['connection', 'variable'] as const) {
+    const entries = projects.flatMap((project) => project.get(`${kind}s`).entries)
+    for (const [id, { at }] of entries) into.definitions.push({ kind, id, store: 'hub', at })
+    if (entries.length === 0 || hub.get('teams').text === 'apart') continue
+    const vault = hub.get('vault')
+    const [mount, path] = [vault.get('mount').text || 'secret', vault.get(`${kind}s`).text || `airflow/${kind}s`]
+    into.hubFolders.push({ kind, mount, path, isVersioned: true, at: vault.at })
+  }
+}

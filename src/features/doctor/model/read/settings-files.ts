@@ -1,0 +1,36 @@
+/** Reads the two kinds of files that hold nothing but settings: environment files and airflow.cfg. */
+import { readSections } from '../../../../airflow/db/airflow-cfg.ts'
+import { parseEnvTemplates } from '../../../../sources/read/compose/env-file.ts'
+import { assignmentOf } from '../../../../sources/read/env-file/assignment.ts'
+import type { FileFacts } from '../facts.ts'
+
+export function settingName(section: string, option: string): string {
+  return `AIRFLOW__${section}__${option}`.toUpperCase()
+}
+
+export function readEnvFile(file: string, text: string, into: FileFacts): void {
+  const { values, problems } = parseEnvTemplates(text)
+  const lines = text.split('\n')
+  for (const [name, { value, line }] of values) {
+    const isFilledIn = assignmentOf(lines[line - 1] ?? '')?.quote !== "'"
+    into.settings.push({ name, value: value.reveal(), at: { file, line, column: 1 }, source: 'env', isFilledIn })
+  }
+  for (const { line, text: why } of problems.slice(0, 1)) into.unread.push({ text: why, at: { file, line, column: 1 } })
+}
+
+export function readCfg(file: string, text: string, into: FileFacts): void {
+  for (const [section, options] of readSections(text)) {
+    for (const [option, { value, line, isCutOff }] of options) {
+      // Anything else is a part of the value above it, whose line was not indented.
+      if (!/^\w+$/.test(option)) continue
+      const percent = value.replaceAll(/%%|%\(\w+\)s/g, '').includes('%') ? 'a % is not written as %%' : undefined
+      into.settings.push({
+        name: settingName(section, option),
+        value: value.replaceAll('%%', '%'),
+        at: { file, line, column: 1 },
+        source: 'cfg',
+        fault: isCutOff ? 'a line of it is not indented' : percent,
+      })
+    }
+  }
+}

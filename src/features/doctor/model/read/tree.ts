@@ -1,0 +1,55 @@
+/** A view of a YAML or JSON tree in which every step is allowed: what is not there is empty. */
+import type { FilePlace } from '../../../../base/findings/index.ts'
+import type { Finding } from '../../../../sources/read/found.ts'
+import type { YamlItem, YamlNode } from '../../../../sources/read/located-tree.ts'
+import { readLocatedYaml } from '../../../../sources/read/located-yaml.ts'
+import type { Written } from '../facts.ts'
+
+export class Tree {
+  readonly #node: YamlNode | undefined
+  readonly at: FilePlace
+
+  constructor(node: YamlNode | undefined, at: FilePlace) {
+    const isNull = node?.kind === 'scalar' && node.isPlain && /^(?:|~|null)$/.test(node.text)
+    this.#node = isNull ? undefined : node
+    this.at = at
+  }
+
+  get kind(): YamlNode['kind'] | undefined {
+    return this.#node?.kind
+  }
+
+  get text(): string {
+    return this.#node?.kind === 'scalar' ? this.#node.text : ''
+  }
+
+  get entries(): [string, Tree][] {
+    return this.#node?.kind === 'map' ? [...this.#node.entries].map(([key, item]) => [key, this.#child(item)]) : []
+  }
+
+  /** A scalar counts as a list of one, as compose files have it. */
+  get items(): Tree[] {
+    if (this.#node?.kind === 'scalar') return [this]
+    return this.#node?.kind === 'list' ? this.#node.items.map((item) => this.#child(item)) : []
+  }
+
+  get(key: string): Tree {
+    const item = this.#node?.kind === 'map' ? this.#node.entries.get(key) : undefined
+    return item === undefined ? new Tree(undefined, this.at) : this.#child(item)
+  }
+
+  #child({ node, span: { line, column } }: YamlItem): Tree {
+    return new Tree(node, { file: this.at.file, line, column })
+  }
+}
+
+/** The documents of a file. What does not parse is added to `unread`. */
+export function treesOf(file: string, text: string, unread: Written[]): Tree[] {
+  const findings: Finding[] = []
+  const documents = readLocatedYaml({ shown: '', text, findings, hasNamesAlone: true })
+  for (const { where, text: why } of findings.filter(({ severity }) => severity === 'error').slice(0, 1)) {
+    const [, line = 1, column = 1] = where.split(':').map(Number)
+    unread.push({ text: why, at: { file, line, column } })
+  }
+  return documents.map((node) => new Tree(node, { file, line: 1, column: 1 }))
+}

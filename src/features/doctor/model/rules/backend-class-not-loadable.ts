@@ -1,0 +1,52 @@
+/** The class of the backend must exist, and its package must be installed. A project's own class is trusted. */
+import { BACKEND } from '../../../../airflow/index.ts'
+import { imageVersion } from '../../../../sources/read/detected-version.ts'
+import { CLASS_SETTING } from '../backends.ts'
+import type { Facts } from '../facts.ts'
+import { noteInSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+import { withDefaults } from '../values.ts'
+
+const CLASSES = [
+  BACKEND,
+  'airflow.providers.amazon.aws.secrets.secrets_manager.SecretsManagerBackend',
+  'airflow.providers.amazon.aws.secrets.systems_manager.SystemsManagerParameterStoreBackend',
+  'airflow.providers.google.cloud.secrets.secret_manager.CloudSecretManagerBackend',
+  'airflow.providers.microsoft.azure.secrets.key_vault.AzureKeyVaultBackend',
+]
+
+export const backendClassNotLoadable: Rule = {
+  code: 'backend-class-not-loadable',
+  level: 'error',
+  *check(facts) {
+    for (const { name, value, at } of facts.settings) {
+      if (!CLASS_SETTING.test(name)) continue
+      const path = withDefaults(value).trim()
+      const provider = /^airflow\.providers\.(\w+)\./.exec(path)?.[1] ?? ''
+      const known = CLASSES.filter((one) => one.startsWith(`airflow.providers.${provider}.`))
+      const hit = { at, id: name, level: noteInSample(at) }
+      if (path.startsWith('airflow.contrib.')) {
+        const level = hit.level ?? (facts.airflow?.startsWith('3.') === true ? 'error' : 'warning')
+        yield { ...hit, level, text: `${name} names a class below airflow.contrib, which Airflow 3 no longer has` }
+      } else if (known.includes(path)) {
+        if (path === BACKEND && lacksProvider(facts))
+          yield { ...hit, text: 'nothing installs apache-airflow-providers-hashicorp' }
+      } else if (known.length > 0 || /^\w+$/.test(path)) {
+        yield {
+          ...hit,
+          text: `${name} names a class that does not exist`,
+          hint: `write ${known.join(' or ') || 'it with its module'}`,
+        }
+      }
+    }
+  },
+}
+
+/** The full official image brings it. What an image of unknown origin has, nobody can tell. */
+function lacksProvider({ packages, images }: Facts): boolean {
+  const installed = packages.filter(({ at }) => !/constraints[^/]*$/.test(at.file))
+  if (installed.some(({ text }) => /hashicorp/i.test(text))) return false
+  const airflows = images.filter(({ text }) => text.includes('airflow') || imageVersion(text) !== undefined)
+  if (airflows.length > 0) return airflows.every(({ text }) => /:slim-|astro/.test(text))
+  return installed.some(({ text }) => /apache[-_]airflow(?![-\w])/i.test(text))
+}

@@ -1,0 +1,37 @@
+/** Most projects keep connections where no file shows them, so this rule needs a hub or files that define nearly all. */
+import { connectionTypeOf, fallsBackOnMachine, objectOfName } from '../../../../sources/dags/index.ts'
+import type { Rule } from '../rule.ts'
+
+const stemOf = (id: string): string => id.replace(/[_-](?:dev|test|qa|stage|staging|prod|production|local)$/, '')
+
+export const connectionUsedButNotDefined: Rule = {
+  code: 'connection-used-but-not-defined',
+  level: 'warning',
+  *check({ dags, definitions, hasHub, isDatabaseRead }) {
+    const defined = definitions.filter(({ kind }) => kind === 'connection')
+    const own = dags.uses.flatMap(({ kind, id, how }) =>
+      how !== 'written' ? [] : kind === 'connection' ? id : (objectOfName(id)?.id ?? []),
+    )
+    const exact = new Set([...defined.map(({ id }) => id), ...own].map(stemOf))
+    const caseless = new Set(defined.filter(({ store }) => store === 'environment').map(({ id }) => stemOf(id)))
+    const needs = dags.uses.filter(
+      ({ kind, id, how, hasDefault }) =>
+        kind === 'connection' && how !== 'written' && !hasDefault && !id.includes('*') && !fallsBackOnMachine(id),
+    )
+    const firsts = [...new Map(needs.toReversed().map((use) => [use.id, use])).values()]
+    const missing = firsts.filter(({ id }) => !exact.has(stemOf(id)) && !caseless.has(stemOf(id.toLowerCase())))
+    if (!hasHub && !isDatabaseRead && missing.length * 5 > firsts.length) return
+    for (const at of missing) {
+      const entry = `${at.id}: {conn_type: ${connectionTypeOf(at.by) ?? 'TYPE'}}`
+      const define = hasHub ? `declare \`${entry}\` with its fields in plenum.yaml` : 'define it, or correct the id'
+      yield {
+        at,
+        id: at.id,
+        text: `${at.by} needs the connection ${at.id}, which ${isDatabaseRead ? 'is defined nowhere' : "no file defines; Airflow's database was not read"}`,
+        hint: isDatabaseRead
+          ? define
+          : `check the database with \`plenum doctor --dsn URL\`; if it is not there, ${define}`,
+      }
+    }
+  },
+}

@@ -1,0 +1,33 @@
+/** Airflow 2 sets no upper limit for cryptography, and cannot use its Fernet key with version 51. */
+import { imageVersion } from '../../../../sources/read/detected-version.ts'
+import { noteInSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+
+export const cryptographyTooNewForAirflow2: Rule = {
+  code: 'cryptography-too-new-for-airflow-2',
+  level: 'error',
+  *check({ packages, images }) {
+    if (packages.some(({ text }) => /--constraint|-c +\S*constraint/i.test(text) || isHeldBack(text))) return
+    const hasImage = images.some(({ text }) => imageVersion(text)?.startsWith('2.') === true)
+    for (const { text, at } of packages) {
+      const hit = { at, id: 'cryptography', level: noteInSample(at) }
+      if (hasImage && /\bcryptography\b/i.test(text)) {
+        const isRaised =
+          / (?:-U|--upgrade) /.test(text) || Number(/cryptography *[>=~]=? *(\d+)/i.exec(text)?.[1]) >= 51
+        yield isRaised
+          ? { ...hit, text: 'this raises the cryptography that the image brings' }
+          : { ...hit, level: 'note', text: 'an upgrade would raise the cryptography that the image brings' }
+      } else if (
+        !hasImage &&
+        /apache[-_]airflow(?:\[[^\]]*\])? *(?:[=~]= *2\b|[>=\d., ]*< *(?:3(?!\.[1-9])|2))/i.test(text)
+      ) {
+        yield { ...hit, text: 'Airflow 2 is installed without a limit for cryptography' }
+      }
+    }
+  },
+}
+
+function isHeldBack(requirement: string): boolean {
+  const [, sign, major] = /cryptography *(?:>=?[\d. ]+, *)?(<=?|[=~]=) *(\d+)/i.exec(requirement) ?? []
+  return Number(major) <= (sign === '<' ? 51 : 50)
+}

@@ -1,0 +1,27 @@
+/** The rules that read DAG code, the worst first. */
+import type { Rule } from '../rule.ts'
+import { connectionKeptAsLooseValues } from './connection-kept-as-loose-values.ts'
+import { connectionUsedButNotDefined } from './connection-used-but-not-defined.ts'
+import { dagReadsConnectionAtParseTime } from './dag-reads-connection-at-parse-time.ts'
+import { dagReadsVariableAtParseTime } from './dag-reads-variable-at-parse-time.ts'
+import { dagReplacesConnectionInEnvironment } from './dag-replaces-connection-in-environment.ts'
+import { ownSecretClient } from './own-secret-client.ts'
+import { secretReadFromEnvironment } from './secret-read-from-environment.ts'
+import { secretStoredInDagRecord } from './secret-stored-in-dag-record.ts'
+import { secretVariableShownInPlaintext } from './secret-variable-shown-in-clear.ts'
+import { secretWrittenToLog } from './secret-written-to-log.ts'
+import { taskReturnsSecret } from './task-returns-secret.ts'
+
+export const DAG_RULES: readonly Rule[] = [
+  secretStoredInDagRecord,
+  taskReturnsSecret,
+  secretWrittenToLog,
+  dagReplacesConnectionInEnvironment,
+  dagReadsVariableAtParseTime,
+  dagReadsConnectionAtParseTime,
+  secretVariableShownInPlaintext,
+  connectionUsedButNotDefined,
+  secretReadFromEnvironment,
+  connectionKeptAsLooseValues,
+  ownSecretClient,
+]

@@ -1,0 +1,21 @@
+/** For Airflow an empty `AIRFLOW_VAR_*` is a value. An empty connection is none. */
+import { BACKEND } from '../../../../airflow/index.ts'
+import { CLASS_SETTING } from '../backends.ts'
+import { isSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+
+export const emptyEntryHidesVariable: Rule = {
+  code: 'empty-entry-hides-variable',
+  level: 'warning',
+  *check({ settings }) {
+    if (settings.some(({ name, value }) => CLASS_SETTING.test(name) && value === BACKEND)) return
+    const set = new Set(settings.filter(({ source, at }) => source === 'env' && !isSample(at)).map(({ name }) => name))
+    for (const { name: id, value, at, source } of settings) {
+      if (!id.startsWith('AIRFLOW_VAR_') || isSample(at)) continue
+      const from = source === 'compose' ? /^\$\{(\w+)(?::?-)?\}$/.exec(value)?.[1] : undefined
+      if (value === '') yield { at, id, text: `${id} is empty` }
+      else if (from !== undefined && !set.has(from))
+        yield { at, id, text: `${id} is empty unless the host sets ${from}` }
+    }
+  },
+}

@@ -1,0 +1,30 @@
+/** Searches the text of the settings, so that a credential is also found in those that are no valid JSON. */
+import { AGENT_TOKEN } from '../../../../airflow/index.ts'
+import { KWARGS_SETTING } from '../backends.ts'
+import { inRepository, noteInSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+import { isLiteral, withDefaults } from '../values.ts'
+
+/** `private_key` is the secret part of `gcp_keyfile_dict`. */
+const CREDENTIAL =
+  /[{,\s]["']?(token|secret_id|password|jwt_token|radius_secret|private_key)["']?\s*:\s*["']?((?<=["'])[^"']*|[^,}\s]*)/g
+
+export const vaultCredentialInSettings: Rule = {
+  code: 'vault-credential-in-settings',
+  level: 'error',
+  *check(facts) {
+    for (const { name, value, at } of inRepository(facts, 'settings')) {
+      const hit = (id: string) => ({
+        at,
+        id,
+        text: `the ${id} for Vault is committed in plaintext`,
+        level: noteInSample(at),
+      })
+      const single = /(?:^VAULT_|BACKEND_KWARG__)(TOKEN|SECRET_ID|PASSWORD|JWT_TOKEN)$/.exec(name)?.[1]
+      if (single !== undefined && isLiteral(value)) yield hit(single.toLowerCase())
+      if (!KWARGS_SETTING.test(name)) continue
+      for (const [, key = '', given = ''] of withDefaults(value).matchAll(CREDENTIAL))
+        if (isLiteral(given) && given !== AGENT_TOKEN) yield hit(key)
+    }
+  },
+}

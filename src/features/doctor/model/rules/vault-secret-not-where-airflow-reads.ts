@@ -1,0 +1,49 @@
+/** Compares the paths and fields of secrets with those that the settings make Airflow ask for. */
+import { CONNECTION_FIELDS } from '../../../../airflow/index.ts'
+import { foldersOf, prefixOf } from '../backends.ts'
+import { isSample } from '../places.ts'
+import type { Rule } from '../rule.ts'
+
+const FIELDS: readonly string[] = [...CONNECTION_FIELDS, 'uri']
+
+export const vaultSecretNotWhereAirflowReads: Rule = {
+  code: 'vault-secret-not-where-airflow-reads',
+  level: 'error',
+  *check({ backends, vaultSecrets, hubFolders, readsVault }) {
+    if (!readsVault) return
+    const folders = backends.length > 0 ? backends.flatMap(foldersOf) : hubFolders
+    if (folders.some((folder) => /[${]/.test(prefixOf(folder)))) return
+    for (const { path, fields, at } of vaultSecrets) {
+      if (typeof at !== 'string' && isSample(at)) continue
+      const home = folders.find((folder) => path.startsWith(prefixOf(folder)))
+      const [, kind, id] = /^[^$]*\/(connection|variable)s\/(.+)$/.exec(path) ?? []
+      const meant = folders.find((folder) => folder.kind === kind)
+      if (home === undefined) {
+        if (meant !== undefined)
+          yield { at, id: path, text: `Airflow does not read ${path}, but ${prefixOf(meant)}${id}` }
+      } else if (fields !== undefined && home.path !== '') {
+        if (home.kind === 'variable' && !fields.includes('value'))
+          yield { at, id: path, text: `${path} needs the field value` }
+        if (
+          home.kind === 'connection' &&
+          !fields.includes('conn_uri') &&
+          !fields.every((field) => FIELDS.includes(field))
+        )
+          yield {
+            at,
+            id: path,
+            text: `${path} needs conn_uri, or no other fields than ${CONNECTION_FIELDS.join(', ')}`,
+          }
+      }
+    }
+    for (const folder of hubFolders) {
+      const read = folders.filter(({ kind }) => kind === folder.kind).map(prefixOf)
+      if (read.length > 0 && !read.includes(prefixOf(folder)))
+        yield {
+          at: folder.at,
+          id: folder.kind,
+          text: `the hub keeps ${folder.kind}s in ${prefixOf(folder)}, and Airflow reads ${read[0]}`,
+        }
+    }
+  },
+}

@@ -1,0 +1,130 @@
+/**
+ * Lists the files of a project, and reads them on demand. Folders of dependencies and logs are not entered, and no link
+ * leads to a folder or out of the project. What cannot be read is noted, and the rest goes on.
+ */
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process'
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { join, posix, resolve } from 'node:path'
+import type { ProjectFiles } from './model/index.ts'
+import { matchesText } from '../../sources/read/patterns.ts'
+import { readBytes, textWithGaps } from '../../base/text/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { installed, isInside } from './programs.ts'
+
+export interface FolderFiles extends ProjectFiles {
+  /** The real path. */
+  readonly folder: string
+  /** What was left out on purpose. */
+  readonly skipped: readonly string[]
+  /** Why a path was not read. It grows while files are read. */
+  readonly unread: ReadonlyMap<string, string>
+}
+
+const SKIPPED = [
+  'node_modules',
+  'logs',
+  'site-packages',
+  '__pycache__',
+  '.git',
+  '.plenum',
+  '.venv',
+  '.tox',
+  '.cache',
+  '.terraform',
+  '.mypy_cache',
+  '.ruff_cache',
+  '.pytest_cache',
+  '.ipynb_checkpoints',
+]
+const MAX_MIB = 2
+
+/** `exclude` has paths or names, with `*` and `?`. @throws {CommandError} if this is no folder. */
+export function projectFiles(given: string, exclude: readonly string[] = []): FolderFiles {
+  if (!existsSync(given) || !statSync(given).isDirectory())
+    throw new CommandError('doctor-no-airflow', `${given} is no folder`, { status: 2 })
+  const folder = realpathSync(given)
+  const patterns = exclude.map((pattern) => pattern.replaceAll(/^\.\/|\/$/g, ''))
+  const paths: string[] = []
+  const skipped: string[] = []
+  const unread = new Map<string, string>()
+  const trying = <T>(path: string, work: (whole: string) => T): T | undefined => {
+    try {
+      return work(join(folder, path))
+    } catch (error) {
+      if (path === '' || !(error instanceof Error && 'syscall' in error && 'code' in error)) throw error
+      unread.set(path, `it cannot be read (${String(error.code)})`)
+      return undefined
+    }
+  }
+  const folders = ['']
+  for (const parent of folders) {
+    for (const entry of trying(parent, (whole) => readdirSync(whole, { withFileTypes: true })) ?? []) {
+      const path = posix.join(parent, entry.name)
+      const isExcluded = patterns.some((pattern) => matchesText(pattern, path) || matchesText(pattern, entry.name))
+      if (
+        isExcluded ||
+        (SKIPPED.includes(entry.name) && !/(?:^|\/)dags\/(?:.+\/)?logs$/.test(path)) ||
+        (entry.isDirectory() && existsSync(join(folder, path, 'pyvenv.cfg')))
+      )
+        skipped.push(path)
+      else if (entry.isDirectory()) folders.push(path)
+      else if (entry.isFile()) paths.push(path)
+      else if (entry.isSymbolicLink())
+        trying(path, (link) => {
+          if (!isInside(folder, realpathSync(link))) unread.set(path, 'it is a link that leaves the folder')
+          else if (statSync(link).isFile()) paths.push(path)
+        })
+    }
+  }
+  const listed = new Set(paths)
+  const read = (path: string): string | undefined => {
+    const most = MAX_MIB * 2 ** 20
+    const bytes = listed.has(path) ? trying(path, (whole) => readBytes(whole, most)) : undefined
+    if (bytes === undefined) return undefined
+    const text = textWithGaps({ bytes })
+    if (bytes.length <= most && !text.includes('\0')) return text
+    unread.set(path, bytes.length > most ? `it is larger than ${MAX_MIB} MiB` : 'it is no text')
+    return undefined
+  }
+  return {
+    folder,
+    paths: paths.sort(),
+    skipped,
+    unread,
+    read,
+    isShared: sharedFiles(folder),
+    exists: (path) => existsSync(resolve(folder, path)),
+    isIgnored: (path) => isIgnored(folder, path),
+  }
+}
+
+function runGit(folder: string, words: readonly string[]): SpawnSyncReturns<string> | undefined {
+  const git = installed('git', folder)
+  if (git === undefined) return undefined
+  // The repository's own configuration may name a program as its monitor, and a remote to fetch missing objects from.
+  const env = { ...process.env, GIT_ALLOW_PROTOCOL: '' }
+  const options = { cwd: folder, env, encoding: 'utf8', maxBuffer: 2 ** 26, timeout: 30_000 } as const
+  return spawnSync(git, ['-c', 'core.fsmonitor=false', ...words], options)
+}
+
+function isIgnored(folder: string, path: string): boolean {
+  const status = runGit(folder, ['check-ignore', '--quiet', '--', path])?.status
+  return status === 0 || (status !== 1 && /^(?!\.\.|\/)(?:.*\/)?\.env$/.test(path))
+}
+
+/** Where git does not know the folder, `.env` alone counts as private. */
+function sharedFiles(folder: string): (path: string) => boolean {
+  const answer = runGit(folder, [
+    'ls-files',
+    '-z',
+    '--others',
+    '--ignored',
+    '--exclude-standard',
+    '--directory',
+    ...SKIPPED.filter((name) => name !== 'logs').map((name) => `--exclude=${name}`),
+  ])
+  const ignored = new Set(answer?.status === 0 ? answer.stdout.split('\0') : ['./'])
+  if (ignored.has('./')) return (path) => posix.basename(path) !== '.env'
+  return (path) =>
+    !ignored.has(path) && ![...path.matchAll(/\//g)].some(({ index }) => ignored.has(path.slice(0, index + 1)))
+}

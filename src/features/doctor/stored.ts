@@ -1,0 +1,67 @@
+/**
+ * Looks at what Vault and Airflow's database hold, and keeps the names alone. It only reads, and only at an address that
+ * the caller gives: one in the project's files is never asked, as it would get the user's token.
+ */
+import { openAirflowDatabase, parseDsn } from '../../airflow/db/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { type Definition, definitionsIn, type Facts, foldersOf, prefixOf, type VaultSecret } from './model/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { listPlainSecrets, listSecrets, readPlainSecret, readSecret, type VaultClient } from '../../vault/index.ts'
+import { ambientTokens, endpointAt, openClient } from '../../core/runtime/endpoint.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+
+const AT_ONCE = 8
+
+export async function withVaultFacts(facts: Facts, address: string): Promise<Facts> {
+  const named = facts.backends.length > 0 ? facts.backends.flatMap(foldersOf) : facts.hubFolders
+  const folders = [...new Map(named.map((folder) => [prefixOf(folder), folder])).values()]
+  if (folders.length === 0)
+    throw new CommandError('doctor-not-asked', 'no file says which of its folders Airflow reads', {
+      hint: 'leave --address out; `plenum verify` checks the Vault of a hub',
+    })
+  const client = openClient(await endpointAt(address, '--address'), ambientTokens())
+  try {
+    const secrets = (await Promise.all(folders.map((folder) => secretsIn(client, folder)))).flat()
+    return {
+      ...facts,
+      vaultSecrets: [...facts.vaultSecrets, ...secrets],
+      definitions: [...facts.definitions, ...definitionsIn(secrets, folders)],
+    }
+  } finally {
+    await client.close()
+  }
+}
+
+async function secretsIn(
+  client: VaultClient,
+  { mount, path, isVersioned }: Facts['hubFolders'][number],
+): Promise<VaultSecret[]> {
+  const folders = [path === '' ? '' : `${path}/`]
+  const paths: string[] = []
+  for (const folder of folders)
+    for (const name of await (isVersioned ? listSecrets : listPlainSecrets)(client, mount, folder))
+      (name.endsWith('/') ? folders : paths).push(`${folder}${name}`)
+  const read = await mapBounded(paths, AT_ONCE, async (one) => {
+    const data = isVersioned
+      ? await readSecret(client, mount, one).then((secret) => (secret.kind === 'found' ? secret.data : undefined))
+      : await readPlainSecret(client, mount, one)
+    return data === undefined
+      ? []
+      : [{ path: `${mount}/${one}`, fields: Object.keys(data.reveal()), at: `${mount}/${one}` }]
+  })
+  return read.flat()
+}
+
+export async function withDatabaseFacts(facts: Facts, dsn: string): Promise<Facts> {
+  const database = await openAirflowDatabase({ target: parseDsn(sensitive(dsn)), access: 'read' })
+  const definitions: Definition[] = [...facts.definitions]
+  try {
+    await database.readRows((rows) => {
+      for (const { table, key } of rows)
+        definitions.push({ kind: table, id: key, store: 'database', at: `table ${table}` })
+    })
+  } finally {
+    await database.close()
+  }
+  return { ...facts, definitions, isDatabaseRead: true }
+}

@@ -1,0 +1,165 @@
+/**
+ * Asks ruff, gitleaks and hadolint for what they know better. Each runs with settings that Plenum gives it, so nothing
+ * in the project makes it write a file. Only places and the words of rules are taken from the answer: the rest may quote
+ * a value.
+ */
+import { execFile } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative, resolve, sep } from 'node:path'
+import { z } from 'zod'
+import { parseJsonText } from '../../airflow/index.ts'
+import { type DoctorFinding, type Facts, findingOf, kindOfFile, noteInSample } from './model/index.ts'
+import type { FilePlace } from '../../base/findings/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { installed } from './programs.ts'
+import type { FolderFiles } from './project-files.ts'
+
+export const TOOL_NAMES = ['ruff', 'gitleaks', 'hadolint'] as const
+
+interface Asking {
+  readonly files: FolderFiles
+  readonly facts: Facts
+  readonly run: <T>(words: readonly string[], item: z.ZodType<T>) => Promise<T[]>
+  /** Writes a file of settings outside the project, and returns its path. */
+  readonly settings: (name: string, text: string) => string
+  readonly place: (file: string, line: number, column: number) => FilePlace
+}
+
+/** Undefined if the tool is not installed. @throws {CommandError} if it gives no report. */
+export async function askTool(
+  name: (typeof TOOL_NAMES)[number],
+  files: FolderFiles,
+  facts: Facts,
+): Promise<DoctorFinding[] | undefined> {
+  const { folder } = files
+  const program = installed(name, folder)
+  if (program === undefined) return undefined
+  const scratch = mkdtempSync(join(tmpdir(), 'plenum-doctor-'))
+  try {
+    return await { ruff, gitleaks, hadolint }[name]({
+      files,
+      facts,
+      run: (words, item) =>
+        new Promise((done, fail) => {
+          execFile(program, words, { cwd: folder, maxBuffer: 2 ** 27, timeout: 120_000 }, (error, stdout) => {
+            const report = z.array(item).safeParse(parseJsonText(stdout)?.value).data
+            if (error === null && report !== undefined) done(report)
+            else
+              fail(
+                new CommandError(
+                  'doctor-not-asked',
+                  `it ended with ${error?.code ?? error?.signal ?? 0} and gave no report`,
+                ),
+              )
+          })
+        }),
+      settings(file, text) {
+        writeFileSync(join(scratch, file), text)
+        return join(scratch, file)
+      },
+      place: (file, line, column) => ({
+        file: relative(folder, resolve(folder, file)).replaceAll(sep, '/'),
+        line: Math.max(line, 1),
+        column: Math.max(column, 1),
+      }),
+    })
+  } finally {
+    rmSync(scratch, { recursive: true })
+  }
+}
+
+/** A command line has a limited length. */
+const FILES_AT_ONCE = 300
+
+/** What Airflow 3 has removed is a warning there, and a note while the project runs Airflow 2. */
+async function ruff({ facts, run, place }: Asking): Promise<DoctorFinding[]> {
+  const item = z.object({
+    code: z.string().nullable(),
+    message: z.string(),
+    filename: z.string(),
+    location: z.object({ row: z.number(), column: z.number() }),
+  })
+  const words = [
+    'check',
+    '--isolated',
+    '--no-cache',
+    '--no-fix',
+    '--exit-zero',
+    '--output-format=json',
+    '--select=AIR301,AIR302,AIR311,AIR312',
+  ]
+  const paths = facts.dags.files.filter((path) => path.endsWith('.py')).map((path) => `./${path}`)
+  const found: DoctorFinding[] = []
+  while (paths.length > 0) {
+    for (const { code, message, filename, location } of await run(
+      [...words, ...paths.splice(0, FILES_AT_ONCE)],
+      item,
+    )) {
+      if (code?.startsWith('AIR') !== true) continue
+      const level = code.startsWith('AIR30') && facts.airflow?.startsWith('3.') === true ? 'warning' : 'note'
+      found.push(
+        findingOf(
+          { code: `ruff/${code}`, level },
+          { at: place(filename, location.row, location.column), text: message, hint: `see \`ruff rule ${code}\`` },
+        ),
+      )
+    }
+  }
+  return found
+}
+
+async function gitleaks({ files, run, settings, place }: Asking): Promise<DoctorFinding[]> {
+  const item = z.object({ RuleID: z.string(), Description: z.string(), File: z.string(), StartLine: z.number() })
+  const skipped = [...files.skipped, '.git'].map((path) => `^${path.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')}(?:/|$)`)
+  const config = settings(
+    'gitleaks.toml',
+    `[extend]\nuseDefault = true\n[allowlist]\npaths = ${JSON.stringify(skipped)}\n`,
+  )
+  const words = [
+    'dir',
+    '.',
+    `--config=${config}`,
+    '--redact',
+    '--exit-code=0',
+    '--max-target-megabytes=2',
+    '--report-format=json',
+    '--report-path=-',
+  ]
+  return (await run(words, item)).flatMap(({ RuleID, Description, File, StartLine }) => {
+    const at = place(File, StartLine, 1)
+    const hit = {
+      at,
+      text: Description,
+      hint: 'move the secret to Vault, and replace it at its source',
+      level: noteInSample(at),
+    }
+    return files.isShared(at.file) ? [findingOf({ code: `gitleaks/${RuleID}`, level: 'error' }, hit)] : []
+  })
+}
+
+async function hadolint({ files, run, settings, place }: Asking): Promise<DoctorFinding[]> {
+  const item = z.object({
+    code: z.string(),
+    message: z.string(),
+    file: z.string(),
+    line: z.number(),
+    level: z.string(),
+  })
+  const paths = files.paths
+    .filter((path) => kindOfFile(path) === 'dockerfile' && !files.unread.has(path))
+    .map((path) => `./${path}`)
+  if (paths.length === 0) return []
+  // Doctor's own rules find root and images without a version, in compose files too.
+  const config = settings('hadolint.yaml', 'ignored: [DL3002, DL3006, DL3007]\n')
+  return (await run(['--config', config, '--no-fail', '--format', 'json', ...paths], item)).map(
+    ({ code, message, file, line, level }) => {
+      // The messages of its parser and of ShellCheck quote the file.
+      const text = /^DL[34]/.test(code) ? message : 'hadolint objects to this line: run it to see why'
+      return findingOf(
+        { code: `hadolint/${code}`, level: level === 'error' || level === 'warning' ? 'warning' : 'note' },
+        { at: place(file, line, 1), text },
+      )
+    },
+  )
+}

@@ -1,0 +1,150 @@
+/**
+ * `plenum set`, `add`, `edit`, `restore`, `remove` and `rename`: each shows its review, asks, and names the way back.
+ * After a failure the person can try again with what they typed, which is kept in memory alone.
+ */
+import { addEntry } from '../add.ts'
+import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
+import { removeEntry } from '../remove.ts'
+import { renameEntry } from '../rename.ts'
+import { restoreEntry } from '../restore.ts'
+import type { ChangeOptions, EntryChanged, EntryReview } from '../../../core/entries/review.ts'
+import { setField } from '../set.ts'
+import { describeFailure } from '../../../base/findings/failure.ts'
+import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { type ConnectionOptions, enterConnection } from './connection-form.ts'
+import { editText, enterValue } from '../../../terminal/input.ts'
+import { actionText, reviewText } from './output.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { askSecret, confirmed } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+interface Options extends GlobalOptions {
+  readonly yes?: boolean
+  readonly dryRun?: boolean
+  readonly project?: string
+}
+
+/** What lasts from one try to the next. */
+interface Memory {
+  typed?: Sensitive<string>
+  /** Whether the person was told of somebody else's version. */
+  hasLostRace?: boolean
+}
+
+export function set(
+  options: Options & { readonly unset?: boolean; readonly asJson?: boolean },
+  screen: Screen,
+  [name = '', field]: readonly string[],
+): Promise<number> {
+  return change(options, screen, (hub, how, memory) => {
+    const enter = async (question: string, isSecret: boolean) =>
+      (memory.typed ??= await enterValue(question, isSecret, how.signal))
+    return setField(hub, name, { ...how, field, value: options.unset === true ? null : enter, isJson: options.asJson })
+  })
+}
+
+export function addConnection(options: Options & ConnectionOptions, screen: Screen, id: string): Promise<number> {
+  return change(options, screen, (hub, how, memory) => {
+    const value = async () => (memory.typed ??= await enterConnection(options, screen.interactive, how.signal))
+    return addEntry(hub, { kind: 'connection', id, project: options.project, value }, how)
+  })
+}
+
+export function addVariable(options: Options, screen: Screen, id: string): Promise<number> {
+  return change(options, screen, (hub, how, memory) => {
+    const value = async () => (memory.typed ??= await enterValue(`value of variable ${id}`, true, how.signal))
+    return addEntry(hub, { kind: 'variable', id, project: options.project, value }, how)
+  })
+}
+
+export function edit(options: Options, screen: Screen, name: string): Promise<number> {
+  let draft: EntryDraft | undefined
+  return change(options, screen, async (hub, how, memory) => {
+    draft ??= await draftEntry(hub, name, how)
+    memory.typed ??= editText(sensitive(draft.text))
+    return saveDraft(hub, memory.hasLostRace === true ? { ...draft, version: undefined } : draft, memory.typed, how)
+  })
+}
+
+export function restore(options: Options, screen: Screen, [name = '', version]: readonly string[]): Promise<number> {
+  return change(options, screen, (hub, how) => restoreEntry(hub, name, Number(version), how))
+}
+
+export function remove(options: Options, screen: Screen, name: string): Promise<number> {
+  return change(options, screen, (hub, how) => removeEntry(hub, name, how))
+}
+
+export function rename(
+  options: Options,
+  screen: Screen,
+  [name = '', newName = '']: readonly string[],
+): Promise<number> {
+  return change(options, screen, (hub, how) => renameEntry(hub, name, newName, how))
+}
+
+function change(
+  options: Options,
+  screen: Screen,
+  work: (hub: OpenHub, how: ChangeOptions, memory: Memory) => Promise<EntryChanged>,
+): Promise<number> {
+  const approve = async (review: EntryReview): Promise<boolean> => {
+    screen.print(screen.calls(reviewText(review, screen.paint)))
+    return options.dryRun !== true && confirmOrFail(actionText(review), options, screen)
+  }
+  return interruptible(async (signal) => {
+    const memory: Memory = {}
+    for (;;) {
+      try {
+        return report(
+          await work(openHub(options, screen, 'unchecked'), { observer: screen, signal, approve }, memory),
+          options,
+          screen,
+        )
+      } catch (error) {
+        const failure = describeFailure(error)
+        const code = failure.problems[0]?.code ?? 'internal'
+        if (!screen.interactive || memory.typed === undefined || ['interrupted', 'internal'].includes(code)) throw error
+        screen.failure(failure)
+        if (!(await prepareRetry(code, memory, memory.typed))) return failure.status
+      }
+    }
+  })
+}
+
+async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>): Promise<boolean> {
+  const isOfText =
+    code.startsWith('hub-') || ['entry-value', 'entry-decided-elsewhere', 'entry-not-editable'].includes(code)
+  if (!(await confirmed(isOfText ? 'Correct what you typed in your editor?' : 'Try again with what you typed?')))
+    return false
+  if (isOfText) memory.typed = editText(typed)
+  if (code === 'entry-race') memory.hasLostRace = true
+  // A token in a file is read again by the next try. Nobody else can change this process's variable.
+  if (code.endsWith('-denied') && process.env['VAULT_TOKEN'] !== undefined) {
+    const token = (await askSecret('A new token, or nothing for the same')).reveal()
+    if (token !== '') process.env['VAULT_TOKEN'] = token
+  }
+  return true
+}
+
+function report(changed: EntryChanged, { dryRun = false }: Options, screen: Screen): number {
+  const { status, action, version, unfinished } = changed
+  const undo = changed.undo === null ? null : `\`${changed.undo}\``
+  screen.document({
+    ...changed,
+    notes: changed.notes.map((note) => screen.calls(note)),
+    undo: undo === null ? null : screen.calls(undo).slice(1, -1),
+  })
+  if (status !== 'saved') {
+    screen.say(status === 'unchanged' ? 'nothing to change: it is so already' : 'nothing was changed')
+    return status === 'unchanged' || dryRun ? 0 : 1
+  }
+  screen.say(
+    `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; ${undo} takes it back`}`,
+  )
+  for (const text of unfinished)
+    screen.fail(`it is saved, but not all that follows: ${text}`, '`plenum apply` does the rest', 'entry-unfinished')
+  return unfinished.length === 0 ? 0 : 1
+}

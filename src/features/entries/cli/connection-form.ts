@@ -1,0 +1,69 @@
+/** Gathers a new connection from options, and asks for the fields that its type needs beyond them. */
+import { type FormField, formOf } from '../../../airflow/index.ts'
+import { parsePort, PORT_TEXT } from '../../../hub/index.ts'
+import { objectIn } from '../../../core/entries/content.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { askSecret, askText, confirmed } from '../../../terminal/question.ts'
+import { enterValue } from '../../../terminal/input.ts'
+
+const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
+
+export interface ConnectionOptions
+  extends Partial<Readonly<Record<(typeof PLAIN)[number] | 'type' | 'extra', string>>> {
+  readonly uri?: boolean
+  readonly passwordStdin?: boolean
+}
+
+/** Returns a URI or JSON. @throws {CommandError} */
+export async function enterConnection(
+  options: ConnectionOptions,
+  canAsk: boolean,
+  signal: AbortSignal,
+): Promise<Sensitive<string>> {
+  const fields = new Map<string, Json>(
+    PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
+  )
+  if (options.uri === true || (!canAsk && options.type === undefined)) {
+    if (fields.size === 0 && options.extra === undefined && options.passwordStdin !== true)
+      return enterValue('URI or JSON of the connection', true, signal)
+    throw new CommandError('call-wrong', 'a connection needs a type', {
+      hint: 'add --type, such as postgres, http or generic',
+      status: 2,
+    })
+  }
+  const given = objectIn(options.extra ?? '{}')
+  if (given === undefined)
+    throw new CommandError('call-wrong', '--extra is no JSON object', {
+      hint: `for example --extra '{"sslmode": "require"}'`,
+      status: 2,
+    })
+  const extra = new Map(Object.entries(given))
+  const type =
+    options.type ??
+    (await askText('Type, such as postgres, http, aws or generic', (text) =>
+      /^[\w.+-]+$/.test(text) ? undefined : 'A type is one word',
+    ))
+  if (options.passwordStdin === true) fields.set('password', (await enterValue('password', true, signal)).reveal())
+  if (canAsk) {
+    const form = formOf(type)
+    await fillIn(fields, form.fields)
+    await fillIn(extra, form.extra)
+  }
+  return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
+}
+
+async function fillIn(values: Map<string, Json>, fields: readonly FormField[]): Promise<void> {
+  for (const field of fields.filter(({ name, isUsual }) => isUsual && !values.has(name))) {
+    const answer = await answerTo(field)
+    if (answer !== '') values.set(field.name, answer)
+  }
+}
+
+async function answerTo({ name, label, kind, isSecret }: FormField): Promise<Json> {
+  if (kind === 'boolean') return confirmed(`${label}?`)
+  if (isSecret) return (await askSecret(label)).reveal()
+  return askText(label, (text) =>
+    name !== 'port' || text === '' || parsePort(text) !== undefined ? undefined : `A port is ${PORT_TEXT}`,
+  )
+}

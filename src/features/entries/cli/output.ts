@@ -1,0 +1,86 @@
+/** Entries, versions, look-ups and reviews as text. Whatever others may have written is made harmless for a terminal. Pure. */
+import type { EntryReview } from '../../../core/entries/review.ts'
+import type { EntrySummary } from '../../../core/entries/summary.ts'
+import type { EntryVersion, ShownEntry } from '../show.ts'
+import type { ExplainedLookUp } from '../why.ts'
+import type { Paint } from '../../../core/plan/index.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { table } from '../../../terminal/table.ts'
+import { ageOf } from '../../../terminal/age.ts'
+
+export function listText(entries: readonly EntrySummary[], now: number, paint: Paint): string {
+  const [head = '', ...rows] = table([
+    ['PROJECT', 'KIND', 'ID', 'VERSION', 'AGE', 'FROM'],
+    ...entries.map((one) => [
+      one.project ?? '-',
+      one.kind,
+      one.id,
+      String(one.version ?? '-'),
+      ageOf(one.writtenAt, now),
+      one.sources.join(', '),
+    ]),
+  ])
+  const lines = entries.map(
+    ({ problem }, index) => `${rows[index]}${problem === null ? '' : paint.warn(`  ! ${problem}`)}`,
+  )
+  return [paint.dim(head), ...lines].join('\n')
+}
+
+export function entryText(entry: ShownEntry, now: number, paint: Paint): string {
+  const { kind, id, project, version, writtenAt, writtenBy, fields, problem } = entry
+  return [
+    `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` of project ${project}`}`,
+    paint.dim(
+      `version ${version}, written ${ageOf(writtenAt, now)} ago${writtenBy === null ? '' : ` by ${visible(writtenBy)}`}`,
+    ),
+    ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
+    ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
+  ].join('\n')
+}
+
+export function historyText(versions: readonly EntryVersion[], now: number, paint: Paint): string {
+  const [head = '', ...rows] = table([
+    ['VERSION', 'WRITTEN', 'AGE', 'BY'],
+    ...versions.map(({ version, writtenAt, writtenBy, state }) => [
+      String(version),
+      writtenAt?.replace(/\.\d+/, '') ?? '-',
+      ageOf(writtenAt, now),
+      writtenBy ?? '-',
+      state === 'kept' ? '' : state,
+    ]),
+  ])
+  return [paint.dim(head), ...rows].join('\n')
+}
+
+export function lookupText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {
+  const gets = `Airflow gets ${kind} ${visible(id)} from Vault`
+  const heads = {
+    found: paint.good(gets),
+    unknown: paint.warn(`it is not known whether ${gets}`),
+    'not-found': paint.bad(visible(message ?? '')),
+  }
+  return [
+    heads[outcome],
+    ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
+    ...(mend === null ? [] : [`mend:   ${mend.split('\n').map(visible).join('\n        ')}`]),
+    '',
+    ...table(steps.map(({ step, status, text }) => ['', status, step, text])),
+  ].join('\n')
+}
+
+/** `change connection warehouse in dev` */
+export function actionText({ action, kind, id, newId, environment }: EntryReview): string {
+  return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${environment}`)
+}
+
+const SIGNS = { added: '+', changed: '~', removed: '-' }
+
+export function reviewText(review: EntryReview, paint: Paint): string {
+  const { follows, fields, files, notes } = review
+  return [
+    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, now at version ${follows}`}`,
+    ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}`, change, place ?? ''])),
+    ...(fields.some(({ place }) => place !== null) ? [] : files.map((file) => `  edits ${file}`)),
+    ...notes.map((note) => paint.warn(`  ! ${visible(note)}`)),
+  ].join('\n')
+}

@@ -1,0 +1,59 @@
+/** Lists what a hub has, from plenum.yaml and Vault's metadata. No value is read. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { lossOf, readNames } from '../../core/entries/content.ts'
+import { type Entry, isInSync, isLive } from '../../core/entries/entry.ts'
+import { type EntryOptions, inSession } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { type EntrySummary, summaryOf } from '../../core/entries/summary.ts'
+
+export interface ListFilter {
+  /** A part of the id, in any case. */
+  readonly find?: string | undefined
+  readonly project?: string | undefined
+  /** Only what needs somebody. */
+  readonly problems?: boolean | undefined
+  /** Only what is deleted. */
+  readonly deleted?: boolean | undefined
+  /** Only what was last written before this time, in Unix ms. */
+  readonly olderThan?: number | undefined
+}
+
+/** The names of fields cost a request an entry, so only those of the latest that others wrote are checked. */
+const MAX_CHECKED = 200
+
+/** By project, kind and id. @throws {CommandError | VaultError} */
+export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilter): Promise<EntrySummary[]> {
+  if (options.project !== undefined) requireProject(hub.hub, options.project)
+  return inSession(hub, options, 'look', async (session) => {
+    const entries = (await readInventory(session)).filter((entry) => isWanted(entry, options))
+    const doubtful = entries
+      .filter(({ kind, stored }) => kind !== 'secret' && isLive(stored) && !isInSync(stored))
+      .sort((a, b) => writtenAt(b) - writtenAt(a))
+    const losses = new Map(
+      await mapBounded(doubtful.slice(0, MAX_CHECKED), session.client.pace, async (entry) => {
+        const names = await readNames(session, entry)
+        return [entry, typeof names === 'object' ? lossOf(hub.hub, entry, names) : undefined] as const
+      }),
+    )
+    return entries
+      .map((entry) => ({ entry, order: `${entry.project ?? '~'} ${entry.kind} ${entry.id}` }))
+      .sort((a, b) => (a.order < b.order ? -1 : 1))
+      .map(({ entry }) => summaryOf(hub.hub, entry, losses.get(entry)))
+      .filter(({ problem }) => options.problems !== true || problem !== null)
+  })
+}
+
+function isWanted(
+  entry: Entry,
+  { find = '', project = entry.project, deleted = false, olderThan }: ListFilter,
+): boolean {
+  const { id, declared, stored } = entry
+  if (project !== entry.project || !id.toLowerCase().includes(find.toLowerCase())) return false
+  if (olderThan !== undefined && writtenAt(entry) >= olderThan) return false
+  return deleted ? stored !== undefined && !isLive(stored) : declared !== undefined || isLive(stored)
+}
+
+function writtenAt({ stored }: Entry): number {
+  return stored?.versions.at(-1)?.createdAt ?? Number.POSITIVE_INFINITY
+}

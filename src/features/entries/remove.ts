@@ -1,0 +1,159 @@
+/**
+ * Removes an entry, and takes that back. Vault deletes its newest version softly. The files that declared or overrode
+ * it, which have no secret, are kept in `.plenum/removed/`, so that the declaration can come back too.
+ */
+import { createHash } from 'node:crypto'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { declarationPath, type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
+import {
+  allCopiers,
+  type DeclarationFile,
+  possiblePlaces,
+  requireNotLeftOut,
+  writtenPlaces,
+} from '../../core/entries/declarations.ts'
+import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { FileEdits } from '../../core/entries/file-edits.ts'
+import { findEntry, inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import {
+  type ChangeOptions,
+  type EntryChanged,
+  forOtherEnvironments,
+  propose,
+  requireChangeable,
+} from '../../core/entries/review.ts'
+import { declarationIn } from '../../core/entries/sources.ts'
+import { needsDeclaration } from '../../core/entries/summary.ts'
+import { copySteps, write } from '../../core/entries/write.ts'
+
+/** @throws {CommandError | ProblemsError | VaultError} */
+export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions): Promise<EntryChanged> {
+  return inSession(hub, options, 'change', async (session) => {
+    const entry = await findEntry(session, name)
+    const { declared, stored } = entry
+    if (declared === undefined && !isLive(stored)) throw missing(session, entry)
+    await requireChangeable(session, entry)
+    const users = [...new Set(allCopiers(hub, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
+    if (users.length > 0)
+      throw new CommandError('entry-in-use', `${titleOf(entry)} gives its value to ${users.join(', ')}`, {
+        hint: 'change or remove that first',
+      })
+    const edits = new FileEdits(session)
+    const written = declared === undefined ? [] : writtenPlaces(hub, edits, declared)
+    const places = written.map((place) => ({ ...place, before: edits.text(place.file) }))
+    for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
+    const elsewhere = (other: string): string =>
+      declared?.external === true
+        ? `${other} keeps it until \`plenum remove ${nameOf(hub, entry)} -e ${other}\``
+        : `\`plenum apply -e ${other}\` then deletes it there too`
+    return propose(
+      session,
+      {
+        action: 'remove',
+        entry,
+        edits,
+        fields: [],
+        notes: [
+          ...(stored === undefined
+            ? [`Vault has no version to restore; ${shown(keptFile(hub, entry, places[0]))} keeps the declaration`]
+            : []),
+          ...forOtherEnvironments(session, edits, elsewhere),
+        ],
+        undo: stored === undefined ? null : `plenum restore ${nameOf(hub, entry)} ${versionOf(entry)}`,
+        save() {
+          forget(hub, declared)
+          for (const place of places) {
+            prepareRunFolder(hub.run)
+            makePrivateFolder(dirname(keptFile(hub, entry)))
+            writePrivateFile(keptFile(hub, entry, place), place.before)
+          }
+          return write(session, entry, { kind: isLive(stored) ? 'delete' : 'none' })
+        },
+        finish: () => copySteps(session, entry, { kind: 'delete' }),
+      },
+      options,
+    )
+  })
+}
+
+/** Takes back the deletion of the newest version, which needs no right to read it. */
+export function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
+  const edits = new FileEdits(session)
+  const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
+  const declared = declarationIn(edits.result(), found)
+  const entry = { ...found, copies: declared?.copies ?? found.copies }
+  return propose(
+    session,
+    {
+      action: 'restore',
+      entry,
+      edits,
+      fields: [],
+      notes,
+      undo: `plenum remove ${nameOf(session, entry)}`,
+      save: () => write(session, entry, { kind: 'undelete' }),
+      finish: () => [...copySteps(session, entry, { kind: 'undelete' }), async () => forget(session, declared)],
+    },
+    options,
+  )
+}
+
+/** Returns notes for the review. */
+function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
+  const { hub } = session
+  requireNotLeftOut(session, entry)
+  const project =
+    entry.project ?? hub.projects.find(({ name }) => keptOf(session, { ...entry, project: name }).length > 0)?.name
+  if (project === undefined)
+    return needsDeclaration(hub, entry) ? ['its project is gone: declare it, or the next apply deletes it again'] : []
+  const kept = keptOf(session, { ...entry, project })
+  for (const [file, before] of new Map(kept.map((one) => [one.file, one.before]))) {
+    const here = kept.filter((one) => one.file === file)
+    edits.edit(file, (text) =>
+      here.reduce((rest, { keys }) => setValue(rest, keys, undefined), before) === text
+        ? before
+        : here.reduce((grown, { keys }) => setValue(grown, keys, writtenAt(before, keys)), text),
+    )
+  }
+  if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
+  const { file, keys } = declarationPath(hub, { ...entry, project })
+  edits.edit(file, (text) => setValue(text, keys, { external: true }))
+  return ['its old declaration is not on this machine, so it is declared as external']
+}
+
+/** The places from which the entry was removed, each with the text that its file had. */
+function keptOf(
+  open: OpenHub,
+  entry: Entry & { readonly project: string },
+): (DeclarationFile & { readonly before: string })[] {
+  return possiblePlaces(open, entry, !existsSync(keptFile(open, entry))).flatMap((place) => {
+    const kept = keptFile(open, entry, place)
+    const before = existsSync(kept) ? readFileSync(kept, 'utf8') : ''
+    return writtenAt(before, place.keys) === undefined ? [] : { ...place, before }
+  })
+}
+
+function forget(open: OpenHub, declared: DeclaredEntry | undefined): void {
+  if (declared === undefined) return
+  for (const place of [undefined, ...possiblePlaces(open, declared, declared.override?.isOnlyHere === true)])
+    rmSync(keptFile(open, declared, place), { force: true })
+}
+
+/** An id may be too long for the name of a file, and may have slashes. Default: the project's declaration. */
+function keptFile(
+  { run }: OpenHub,
+  { project, kind, id }: Pick<Entry, 'project' | 'kind' | 'id'>,
+  place?: DeclarationFile,
+): string {
+  const name = createHash('sha256').update(`${project} ${kind} ${id}`).digest('hex').slice(0, 16)
+  return join(
+    run.path,
+    'removed',
+    place?.environment === undefined ? `${name}.yaml` : `${name}.${place.environment}.yaml`,
+  )
+}

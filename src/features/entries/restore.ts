@@ -1,0 +1,64 @@
+/** Brings back an older version of an entry as a new one, together with the files that decide its fields. */
+import { unlessDenied } from '../../core/apply/index.ts'
+import { readSecret, undeleteSecretVersion } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { changeFields } from '../../core/entries/change-fields.ts'
+import { differences, fieldsOf, readContent } from '../../core/entries/content.ts'
+import { denied, type Entry, stateOf, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { FileEdits } from '../../core/entries/file-edits.ts'
+import { findEntry, inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { undelete } from './remove.ts'
+import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
+import { needsDeclaration } from '../../core/entries/summary.ts'
+
+/** @throws {CommandError | ProblemsError | VaultError} */
+export function restoreEntry(
+  hub: OpenHub,
+  name: string,
+  version: number,
+  options: ChangeOptions,
+): Promise<EntryChanged> {
+  return inSession(hub, options, 'change', async (session) => {
+    const { client, mount, signal } = session
+    const entry = await findEntry(session, name)
+    const wanted = entry.stored?.versions.find((one) => one.version === version)
+    if (wanted === undefined || wanted.destroyed) throw noVersion(session, entry, version)
+    await requireChangeable(session, entry)
+    const isDeleted = stateOf(wanted) === 'deleted'
+    if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options)
+    const content = await readContent(session, entry)
+    if (content === undefined && entry.declared === undefined && needsDeclaration(hub.hub, entry))
+      throw missing(session, entry)
+    if (content !== undefined && content.data === undefined) throw denied(hub.hub, entry, 'read')
+    if (isDeleted) {
+      const first = await makeReadable(session, entry, version, options)
+      if (first.status !== 'saved') return first
+    }
+    const old = await unlessDenied(() => readSecret(client, mount, entry.path, { version, exactNumbers: true, signal }))
+    if (old === 'hidden') throw denied(hub.hub, entry, 'read')
+    if (old.kind !== 'found') throw noVersion(session, entry, version)
+    const changes = differences(content?.fields ?? new Map(), fieldsOf(entry, old.data))
+    return changeFields(session, { entry, content, changes, restored: old.data }, options)
+  })
+}
+
+/** A deleted version cannot be compared before its deletion is taken back, so that is a question of its own. */
+function makeReadable(session: Session, entry: Entry, version: number, options: ChangeOptions): Promise<EntryChanged> {
+  const save = async (): Promise<number> => {
+    await undeleteSecretVersion(session.client, session.mount, entry.path, version)
+    return versionOf(entry)
+  }
+  const notes = [`version ${version} is deleted: this first step only makes it readable again`]
+  return propose(
+    session,
+    { action: 'restore', entry, edits: new FileEdits(session), fields: [], notes, undo: null, save, finish: () => [] },
+    options,
+  )
+}
+
+function noVersion(session: Session, entry: Entry, version: number): CommandError {
+  return new CommandError('entry-version', `Vault has no version ${version} of ${titleOf(entry)}`, {
+    hint: `\`plenum history ${nameOf(session, entry)}\` shows those that it has`,
+  })
+}

@@ -1,0 +1,95 @@
+/** Shows one entry: its fields with secrets masked, one value on request, and its versions. */
+import { CONNECTION_FIELDS, nearestWord } from '../../airflow/index.ts'
+import { splitFieldPath } from '../../hub/index.ts'
+import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { lossOf, readContent, textOf, UNREAD, type Values } from '../../core/entries/content.ts'
+import { denied, type Entry, isInSync, stateOf, titleOf } from '../../core/entries/entry.ts'
+import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
+import { mayShow, typeOf } from '../../core/entries/secrecy.ts'
+import { type EntrySummary, sourceOf, summaryOf } from '../../core/entries/summary.ts'
+
+export interface ShownEntry extends EntrySummary {
+  /** A masked value is null. */
+  readonly fields: readonly { readonly name: string; readonly value: string | null; readonly source: string }[]
+}
+
+/** @throws {CommandError | VaultError} */
+export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Promise<ShownEntry> {
+  return inSession(hub, options, 'look', async (session) => {
+    const entry = await findEntry(session, name)
+    const content = await readContent(session, entry)
+    if (content === undefined) throw missing(session, entry)
+    const type = typeOf(entry, content.fields)
+    const fields = [...inOrder(content.fields)].map(([field, stored]) => {
+      const written = entry.declared?.fields.get(field)
+      const value =
+        stored === UNREAD && written?.kind === 'literal' && isInSync(entry.stored) ? sensitive(written.value) : stored
+      return {
+        name: field,
+        value: mayShow(entry, type, field, value) ? textOf(value).reveal() : null,
+        source: sourceOf(hub.hub, entry, field),
+      }
+    })
+    return { ...summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content)), fields }
+  })
+}
+
+/** What is no text comes as JSON. @throws {CommandError | VaultError} */
+export function revealField(
+  hub: OpenHub,
+  name: string,
+  field: string,
+  options: EntryOptions,
+): Promise<Sensitive<string>> {
+  // This is no mere look, which may use a copy of the store: the audit log has to have it.
+  return inSession(hub, options, 'change', async (session) => {
+    const entry = await findEntry(session, name)
+    const content = await readContent(session, entry)
+    if (content === undefined) throw missing(session, entry)
+    if (content.data === undefined) throw denied(hub.hub, entry, 'read')
+    const whole = new Map(Object.entries(content.data.reveal())).get(field)
+    const value = content.fields.get(field) ?? (whole === undefined ? undefined : sensitive(whole))
+    if (value === undefined) throw noField(entry, field, [...content.fields.keys()])
+    return textOf(value)
+  })
+}
+
+export interface EntryVersion extends Pick<EntrySummary, 'writtenAt' | 'writtenBy'> {
+  readonly version: number
+  readonly state: 'current' | 'kept' | 'deleted' | 'destroyed'
+}
+
+/** The newest first. No value is read. @throws {CommandError | VaultError} */
+export function entryHistory(hub: OpenHub, name: string, options: EntryOptions): Promise<EntryVersion[]> {
+  return inSession(hub, options, 'look', async (session) => {
+    const entry = await findEntry(session, name)
+    if (entry.stored === undefined) throw missing(session, entry)
+    return entry.stored.versions.toReversed().map((one, index) => ({
+      version: one.version,
+      writtenAt: new Date(one.createdAt).toISOString(),
+      writtenBy: one.createdBy ?? null,
+      state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
+    }))
+  })
+}
+
+/** In the order of Airflow's own form. */
+export function inOrder(fields: Values): Values {
+  const rank = (name: string): number => CONNECTION_FIELDS.findIndex((one) => one === splitFieldPath(name)[0])
+  return new Map([...fields].sort(([a], [b]) => rank(a) - rank(b)))
+}
+
+/** The message does not repeat the name, which may be a value in the wrong place. */
+export function noField(entry: Entry, field: string, known: readonly string[]): CommandError {
+  const nearest = nearestWord(field, known) ?? known.find((one) => one === `extra.${field}`)
+  return new CommandError(
+    'entry-field',
+    field === '' ? `name a field of ${titleOf(entry)}` : `${titleOf(entry)} has no such field`,
+    {
+      hint: visible(nearest === undefined ? `there is ${[...new Set(known)].join(', ')}` : `did you mean ${nearest}?`),
+      status: 2,
+    },
+  )
+}

@@ -1,0 +1,228 @@
+/**
+ * Cleans up after an import: removes from its sources what has been proved to be in Vault. Everything that is removed
+ * is saved in Vault first. If a clean-up is killed and run again, it finishes what it had begun.
+ */
+import { randomBytes } from 'node:crypto'
+import { type AirflowDatabase, emptiedColumns } from '../../airflow/db/index.ts'
+import {
+  executeFinish,
+  continueFinish,
+  filesToEdit,
+  type FinishOutcome,
+  type FinishPlan,
+  type FinishRows,
+  isOfDatabase,
+  listUndo,
+  newUndoId,
+  planFinish,
+  readAllRows,
+  type UndoIndex,
+} from '../../sources/clean-up/index.ts'
+import { createRowReader, type ServiceReader, type TextFile } from '../../sources/read/index.ts'
+import { addressOf } from '../../core/plan/index.ts'
+import { fingerprintKey } from '../../base/sensitive/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { portsOf, storeOf } from './clean-up-places.ts'
+import { declaredEntries } from './declared-entries.ts'
+import { openText } from './files.ts'
+import { changesByFinish } from './finish-lookups.ts'
+import { proofOf } from './import.ts'
+import type { ImportOptions, ImportSource } from './options.ts'
+import { findReaders, type FoundReaders } from './readers.ts'
+import { openImport } from './selection.ts'
+import type { OpenedImport } from './opened-import.ts'
+import { databaseOfSource, openForWriting } from './sources.ts'
+
+export type CleanUpEvent =
+  /**
+   * An earlier clean-up was interrupted. `isOwn` means that it was about the same sources, and can be finished here.
+   */
+  | { readonly kind: 'interrupted'; readonly index: UndoIndex; readonly isOwn: boolean }
+  | { readonly kind: 'continued'; readonly outcome: FinishOutcome }
+  | { readonly kind: 'planned'; readonly plan: FinishPlan; readonly services: readonly ServiceReader[] }
+
+export type CleanUpQuestion =
+  | { readonly kind: 'continue'; readonly id: string }
+  | { readonly kind: 'carry-out'; readonly plan: FinishPlan }
+
+export interface CleanUpOptions {
+  readonly source: ImportSource
+  readonly paths: readonly string[]
+  readonly options: ImportOptions
+  readonly tell: (event: CleanUpEvent) => void
+  readonly approve: (question: CleanUpQuestion) => Promise<boolean>
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+export interface CleanedUp {
+  /** Undefined if an earlier clean-up was interrupted, and finishing it was not approved. */
+  readonly plan: FinishPlan | undefined
+  /** Earlier clean-ups that were interrupted and have been finished in this run. */
+  readonly continued: readonly FinishOutcome[]
+  /** Undefined if there was nothing to do, or it was not approved. */
+  readonly outcome: FinishOutcome | undefined
+  readonly isApproved: boolean
+}
+
+/** Whether the source has nothing left but what stays there on purpose. */
+export function isCleanedUp({ plan, continued, outcome, isApproved }: CleanedUp): boolean {
+  if (!isApproved || plan === undefined) return false
+  if (plan.left.some(({ reason }) => reason === 'not-proven' || reason === 'changed')) return false
+  return [...continued, outcome].every((one) => one === undefined || one.left.length === 0)
+}
+
+/** `first` is what was read from the sources. @throws {CommandError | FinishError | VaultError} */
+export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpOptions): Promise<CleanedUp> {
+  const { source, paths, options, observer, signal } = asked
+  return withVault({
+    hub,
+    port: options.port,
+    observer,
+    isLook: options.dryRun,
+    async work(endpoint, client) {
+      const continued = await goOn(asked, hub, client)
+      if (continued === 'not-now') return { plan: undefined, continued: [], outcome: undefined, isApproved: false }
+      // Finishing the interrupted clean-up has changed the sources, so they are read again.
+      const opened = continued.length === 0 ? first : await openImport(source, paths, options, observer, signal)
+      return { continued, ...(await cleanUpNow(asked, opened, endpoint, client)) }
+    },
+  })
+}
+
+/** Identifies the sources in undo records: the arguments of `plenum import` that name them. */
+function labelOf({ source, paths }: CleanUpOptions): string {
+  return [source, ...paths].join(' ')
+}
+
+/** Finishes clean-ups of the same sources that were interrupted. */
+async function goOn(
+  asked: CleanUpOptions,
+  hub: OpenHub,
+  client: VaultClient,
+): Promise<readonly FinishOutcome[] | 'not-now'> {
+  const { source, paths, options, signal, tell, approve } = asked
+  const listed = await listUndo(storeOf(hub, client), signal)
+  const prepared = listed.flatMap((one) => (one.kind === 'record' && one.index.state === 'prepared' ? [one.index] : []))
+  const outcomes: FinishOutcome[] = []
+  for (const index of prepared) {
+    const { id, rows } = index
+    if (index.source !== labelOf(asked)) {
+      tell({ kind: 'interrupted', index, isOwn: false })
+      continue
+    }
+    const database =
+      rows === 0 ? undefined : await openForWriting(options, await databaseOfSource(source, paths, options))
+    try {
+      const here = await database?.identity()
+      const isOwn = here === undefined || isOfDatabase(index, here)
+      tell({ kind: 'interrupted', index, isOwn })
+      if (!isOwn || options.dryRun === true) continue
+      if (!(await approve({ kind: 'continue', id }))) return 'not-now'
+      const outcome = await continueFinish(id, portsOf(hub, client, database, signal))
+      tell({ kind: 'continued', outcome })
+      outcomes.push(outcome)
+    } finally {
+      await database?.close()
+    }
+  }
+  return outcomes
+}
+
+async function cleanUpNow(
+  asked: CleanUpOptions,
+  opened: OpenedImport,
+  endpoint: Endpoint,
+  client: VaultClient,
+): Promise<Omit<CleanedUp, 'continued'>> {
+  const { options, observer, signal, tell, approve } = asked
+  const { entries } = opened.selection
+  const { hub } = opened.hub.declaring(entries)
+  const proof = await proofOf(hub, entries, { endpoint, observer, signal })
+  const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
+  const database = await openRows(opened, options)
+  try {
+    const readers = findReaders(opened, options)
+    const first = await finishPlan(hub, opened, { equal, readers, database }, options)
+    const changes = await changesByFinish(opened, first, options.environment)
+    const plan =
+      changes.length === 0
+        ? first
+        : await finishPlan(hub, opened, { equal, readers: { ...readers, changes }, database }, options)
+    tell({ kind: 'planned', plan, services: readers.services })
+    if (plan.rows.length === 0 && plan.files.length === 0) return { plan, outcome: undefined, isApproved: true }
+    if (options.dryRun === true || !(await approve({ kind: 'carry-out', plan })))
+      return { plan, outcome: undefined, isApproved: false }
+    const outcome = await executeFinish(plan, {
+      id: newUndoId(Date.now(), randomBytes(4)),
+      createdAt: Date.now(),
+      source: labelOf(asked),
+      contextKey: randomBytes(32),
+      ...portsOf(hub, client, database, signal),
+    })
+    return { plan, outcome, isApproved: true }
+  } finally {
+    await database?.close()
+  }
+}
+
+async function openRows(
+  { database, selection }: OpenedImport,
+  options: ImportOptions,
+): Promise<AirflowDatabase | undefined> {
+  const hasRows = selection.entries.some(({ origins }) => origins.some(({ place }) => place.kind === 'row'))
+  return hasRows && database !== undefined ? openForWriting(options, database) : undefined
+}
+
+interface FinishFacts {
+  /** Addresses of the objects that Vault has with the same value as the source. */
+  readonly equal: ReadonlySet<string>
+  readonly readers: FoundReaders
+  readonly database: AirflowDatabase | undefined
+}
+
+async function finishPlan(
+  hub: OpenHub,
+  opened: OpenedImport,
+  { equal, readers, database }: FinishFacts,
+  { finish = 'blank' }: ImportOptions,
+): Promise<FinishPlan> {
+  const { entries } = opened.selection
+  const declared = declaredEntries(hub.hub)
+  const files = new Map(
+    filesToEdit(entries).map((path): [string, TextFile] => [path, { ...openText(path), shown: shown(path) }]),
+  )
+  return planFinish({
+    entries,
+    isProven: ({ kind, id }) => equal.has(`${kind}:${id}`),
+    pathOf: ({ kind, id }) => `${hub.hub.vault.mount}/${declared.get(addressOf(kind, id))?.path ?? ''}`,
+    imported: opened.readings,
+    key: fingerprintKey(),
+    readers,
+    texts: {
+      mode: finish === 'remove' ? 'remove' : 'comment',
+      files,
+      readers: readers.texts,
+      reread: opened.reread,
+    },
+    rows: database === undefined ? undefined : await rowsOf(opened, database, finish),
+  })
+}
+
+async function rowsOf(
+  { database: source }: OpenedImport,
+  database: AirflowDatabase,
+  how: NonNullable<ImportOptions['finish']>,
+): Promise<FinishRows> {
+  const now = await readAllRows(database)
+  const reader = createRowReader(source?.fernetKeys)
+  return {
+    now,
+    read: (row) => reader.read(row),
+    becomes: (row) => (how === 'remove' ? undefined : emptiedColumns(row)),
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * `plenum import SOURCE --finish`: removes from the source what an import has brought into Vault. Shows first what
+ * would change, without any value, and asks.
+ */
+import type { FinishOutcome, FinishPlan, UndoIndex } from '../../../sources/clean-up/index.ts'
+import { cleanUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from '../clean-up.ts'
+import type { ImportOptions, ImportSource } from '../options.ts'
+import { openImport } from '../selection.ts'
+import { requireImported } from '../import-hub.ts'
+import { count, extentOf, confirmOrFail } from '../../../terminal/confirm.ts'
+import { finishDocument, tellFinishPlan, tellOutcome, warnOfAirflow } from './finish-output.ts'
+import { tellSelection } from './report.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export async function finishCommand(
+  source: ImportSource,
+  options: ImportOptions,
+  screen: Screen,
+  paths: readonly string[],
+): Promise<number> {
+  return interruptible(async (signal) => {
+    const first = await openImport(source, paths, options, screen, signal)
+    tellSelection(first, options, screen)
+    const current = requireImported(first.hub, 'finish')
+    const { plan, continued, outcome, isApproved } = await cleanUp(current, first, {
+      source,
+      paths,
+      options,
+      tell: (event) => tell(event, screen),
+      approve: (question) => confirmOrFail(whatIsAsked(question), options, screen),
+      observer: screen,
+      signal,
+    })
+    if (isApproved && plan !== undefined) return conclude(plan, continued, outcome, screen)
+    screen.say('nothing was changed')
+    if (plan !== undefined) screen.document(finishDocument(plan, continued, undefined))
+    return options.dryRun === true ? 0 : 1
+  })
+}
+
+function tell(event: CleanUpEvent, screen: Screen): void {
+  switch (event.kind) {
+    case 'interrupted':
+      if (event.isOwn) screen.say(`an earlier clean-up ended in the middle: ${extentOf(event.index)}`)
+      else tellOthers(event.index, screen)
+      return
+    case 'continued':
+      tellOutcome(event.outcome, screen)
+      return
+    case 'planned':
+      tellFinishPlan(event.plan, screen)
+      warnOfAirflow(event.services, screen)
+  }
+}
+
+/** The interrupted clean-up is about another source or database. Only a call for that one can finish it. */
+function tellOthers({ id, source, database }: UndoIndex, screen: Screen): void {
+  const whose = database === undefined ? '' : `, ${database.label},`
+  screen.warn(
+    `a clean-up of ${source}${whose} ended in the middle (${id})`,
+    `\`plenum import ${source} --finish\` goes on with it, --undo ${id} takes it back`,
+  )
+}
+
+function whatIsAsked(question: CleanUpQuestion): string {
+  if (question.kind === 'continue') return `go on with the clean-up ${question.id}`
+  const { rows, files } = question.plan
+  return [
+    ...(files.length > 0 ? [`edit ${files.map((file) => file.shown).join(', ')}`] : []),
+    ...(rows.length > 0 ? [`change ${count(rows.length, 'row')} of the database`] : []),
+  ].join(' and ')
+}
+
+function conclude(
+  plan: FinishPlan,
+  continued: readonly FinishOutcome[],
+  outcome: FinishOutcome | undefined,
+  screen: Screen,
+): number {
+  if (outcome !== undefined) tellOutcome(outcome, screen)
+  else if (continued.length === 0) screen.say('nothing to clean up')
+  screen.document(finishDocument(plan, continued, outcome))
+  return isCleanedUp({ plan, continued, outcome, isApproved: true }) ? 0 : 1
+}

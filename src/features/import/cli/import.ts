@@ -1,0 +1,118 @@
+/**
+ * `plenum import SOURCE`: reads a source, shows the plan, asks, writes everything to Vault and plenum.yaml, and proves
+ * that it arrived. `--check` only does the last part. `--finish` and `--undo` are in `import-finish.ts` and
+ * `import-undo.ts`.
+ */
+import type { ImportReport } from '../../../sources/read/index.ts'
+import { NOTHING_DONE } from '../../../core/apply/result.ts'
+import { importEntries, checkImport } from '../import.ts'
+import type { ImportOptions, ImportSource } from '../options.ts'
+import { type ImportOutcome, isImported } from '../outcome.ts'
+import { openImport } from '../selection.ts'
+import type { OpenedImport } from '../opened-import.ts'
+import type { Observer, OperationEvent } from '../../../core/runtime/observer.ts'
+import { shown } from '../../../core/runtime/open-hub.ts'
+import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
+import type { Positional } from '../../../terminal/command.ts'
+import { keepHeapTight } from '../../../terminal/heap.ts'
+import { modeOf } from './mode.ts'
+import { proofLines, proofSummary, translationWarning } from './outcome.ts'
+import { checkReportFile, tellSelection, writeReport } from './report.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { showingPlans } from '../../../terminal/plan-output.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { mayApply } from '../../../terminal/apply-report.ts'
+
+export async function importCommand(
+  source: ImportSource,
+  options: ImportOptions,
+  screen: Screen,
+  positional: Positional,
+): Promise<number> {
+  const mode = modeOf(options)
+  checkReportFile(options)
+  keepHeapTight()
+  if (mode === 'finish' || mode === 'undo') {
+    const command =
+      mode === 'finish'
+        ? (await import('./import-finish.ts')).finishCommand
+        : (await import('./import-undo.ts')).undoCommand
+    return command(source, options, screen, pathsOf(positional))
+  }
+  return interruptible(async (signal) => {
+    const opened = await openImport(source, pathsOf(positional), options, screen, signal)
+    const report = tellSelection(opened, options, screen)
+    const run: Run = { opened, report, options, screen, signal }
+    if (opened.selection.entries.length === 0) {
+      screen.say('nothing to import')
+      return conclude(run, undefined, true)
+    }
+    return mode === 'check' ? check(run) : runImport(run)
+  })
+}
+
+export function pathsOf(positional: Positional): readonly string[] {
+  return positional === undefined ? [] : typeof positional === 'string' ? [positional] : positional
+}
+
+/** What the steps of one call share, after its source was read. */
+interface Run {
+  readonly opened: OpenedImport
+  readonly report: ImportReport
+  readonly options: ImportOptions
+  readonly screen: Screen
+  readonly signal: AbortSignal
+}
+
+async function check(run: Run): Promise<number> {
+  const { opened, options, screen, signal } = run
+  return conclude(run, await checkImport(opened, { port: options.port, observer: screen, signal }))
+}
+
+async function runImport(run: Run): Promise<number> {
+  const { opened, options, screen, signal } = run
+  const { overwrite, port, dryRun = false, out } = options
+  const outcome = await importEntries(opened, {
+    overwrite,
+    port,
+    dryRun,
+    out,
+    approve: (plan, where) => mayApply(options, where, plan, options.yes === true, screen),
+    observer: {
+      person: screen.person,
+      tell: (event) => tell(event, showingPlans(screen, options.all === true), screen),
+    },
+    signal,
+  })
+  if (outcome !== undefined) return conclude(run, outcome)
+  screen.say('nothing was changed')
+  return conclude(run, undefined, dryRun)
+}
+
+function tell(event: OperationEvent, rest: Observer, screen: Screen): void {
+  if (event.kind === 'applied')
+    for (const line of notDoneLines(event.applied.notDone, screen.newsPaint)) screen.insist(line)
+  else if (event.kind === 'declared') screen.say(`${event.isNew ? 'wrote' : 'declared in'} ${shown(event.file)}`)
+  else rest.tell(event)
+}
+
+function conclude({ report, options, screen }: Run, outcome: ImportOutcome | undefined, isWanted = false): number {
+  const paint = screen.newsPaint
+  if (outcome !== undefined) {
+    const { applied, leftAlone, proof } = outcome
+    for (const line of problemLines(leftAlone, paint.warn('!'), paint)) screen.insist(line)
+    for (const line of proofLines(proof, paint)) screen.insist(line)
+    const translation = translationWarning(proof)
+    if (translation !== undefined) screen.warn(translation)
+    if (applied !== NOTHING_DONE) screen.say(applySummary(applied))
+    if (proof.length > 0) screen.say(proofSummary(proof))
+  }
+  writeReport(report, outcome, options, screen)
+  const { errors } = report.counts
+  if (errors > 0)
+    screen.fail(
+      `${errors} ${errors === 1 ? 'object' : 'objects'} of the source could not be read or were refused`,
+      'the report says which and why; everything else went on',
+    )
+  return errors === 0 && (outcome === undefined ? isWanted : isImported(outcome)) ? 0 : 1
+}

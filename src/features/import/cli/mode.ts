@@ -1,0 +1,35 @@
+/** Finds out which of its four jobs `plenum import` has to do, and refuses options that contradict each other. */
+import { CommandError } from '../../../base/findings/failure.ts'
+import type { ImportOptions } from '../options.ts'
+
+export type ImportMode = 'import' | 'check' | 'finish' | 'undo'
+
+/** @throws {CommandError} for two modes at once, or an option that belongs to another mode. */
+export function modeOf({ check, finish, moved, undo, list, forget, restored }: ImportOptions): ImportMode {
+  if (undo === undefined && (list === true || forget !== undefined))
+    throw belongsTo(list === true ? 'list' : 'forget', 'undo')
+  if (undo === undefined && restored === true) throw belongsTo('restored', 'undo')
+  if (finish === undefined && moved !== undefined) throw belongsTo('moved', 'finish')
+  if (list === true && forget !== undefined) throw twoThings('list', 'forget')
+  const modes: ImportMode[] = []
+  if (check === true) modes.push('check')
+  if (finish !== undefined) modes.push('finish')
+  if (undo !== undefined) modes.push('undo')
+  const [mode = 'import', other] = modes
+  if (other === undefined) return mode
+  throw twoThings(mode, other)
+}
+
+function belongsTo(one: string, other: string): CommandError {
+  return new CommandError('call-wrong', `--${one} belongs to --${other}`, {
+    hint: `write --${other} before it`,
+    status: 2,
+  })
+}
+
+function twoThings(one: string, other: string): CommandError {
+  return new CommandError('call-wrong', `--${one} and --${other} are two different things`, {
+    hint: 'do one after the other',
+    status: 2,
+  })
+}

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest'
+import type { ArrivalFinding } from '../../../core/verify/index.ts'
+import { isProved } from '../outcome.ts'
+import { translationWarning } from './outcome.ts'
+
+const proof = (count: number, translates: boolean): ArrivalFinding[] =>
+  Array.from({ length: count }, (_, index) => ({
+    kind: 'connection',
+    id: `c${index}`,
+    project: 'p',
+    path: `c${index}`,
+    outcome: translates ? { kind: 'equal', translatesType: true } : { kind: 'equal' },
+  }))
+
+it('connection types that Airflow changes when it reads them from Vault are a warning, not an error', () => {
+  expect(translationWarning(proof(3, false))).toBeUndefined()
+  expect(translationWarning(proof(1, true))).toContain(' for c0: ')
+  expect(translationWarning(proof(7, true))).toContain(' for c0, c1, c2, c3, c4, 2 more: ')
+  expect(isProved(proof(7, true))).toBe(true)
+})

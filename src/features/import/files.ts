@@ -1,0 +1,43 @@
+/** Gives the importers access to files on the disk and to the environment variables of this command. */
+import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
+import type { EnvSource } from '../../hub/index.ts'
+import { ImportError, type TextFile, type TextFiles } from '../../sources/read/index.ts'
+import { MAX_FILE_SIZE, readBytes } from '../../base/text/index.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { reading } from './reading.ts'
+
+export const PROCESS_ENV: EnvSource = { get: (name) => process.env[name] }
+
+export function isInShell(name: string): boolean {
+  return (process.env[name] ?? '') !== ''
+}
+
+/** Reads files from the disk, except those in `instead` (by absolute path), which replace what is there. */
+export function filesNamed(instead: ReadonlyMap<string, TextFile>): TextFiles {
+  return {
+    read(path, from) {
+      const absolute = resolve(from ?? '.', path)
+      const edited = instead.get(absolute)
+      if (edited !== undefined) return edited
+      try {
+        if (!statSync(absolute).isFile()) return undefined
+        return { ...openText(absolute), shown: shown(absolute) }
+      } catch (error) {
+        if (error instanceof ImportError || (error instanceof Error && 'syscall' in error)) return undefined
+        throw error
+      }
+    },
+  }
+}
+
+export function openText(path: string): TextFile {
+  const absolute = resolve(path)
+  return { shown: path, path: absolute, bytes: reading(path, () => bytesOf(absolute, path)) }
+}
+
+export function bytesOf(path: string, named: string = path): Buffer {
+  const bytes = readBytes(path)
+  if (bytes.length <= MAX_FILE_SIZE) return bytes
+  throw new ImportError('import-too-large', `${named} is larger than ${MAX_FILE_SIZE / 1024 / 1024} MB`)
+}

@@ -1,0 +1,46 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
+import type { Screen } from '../../terminal/screen.ts'
+import { openImportHub } from './import-hub.ts'
+import type { ImportOptions } from './options.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'plenum-import-hub-'))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+/** The versions of Airflow and its provider in the new plenum.yaml, and the warnings. */
+function made(lines: readonly string[], more: Partial<ImportOptions> = {}) {
+  const warnings: string[] = []
+  const screen = { warn: (text: string) => void warnings.push(text) } as unknown as Screen
+  const options = { hub: folder, environment: 'dev', ...more } as unknown as ImportOptions
+  const opened = openImportHub(options, screen, [{ of: 'airflow', versions: lines, where: 'the database' }])
+  const { hub, text } = opened.declaring([{ kind: 'variable', id: 'one', project: 'trading' }])
+  warnings.push(...opened.doubts.map((doubt) => doubt.text))
+  const { version, provider } = hub.hub.airflow
+  return { version, provider, warnings, isMarked: text.includes('# This is a guess') }
+}
+
+describe('a new plenum.yaml', () => {
+  it('has the version of Airflow that the database shows, without a warning', () => {
+    expect(made(['2.10'])).toEqual({ version: '2.10', provider: '4.0', warnings: [], isMarked: false })
+  })
+
+  it.each([
+    [['2.10', '2.11'], '2.11', 'the database may be of Airflow 2.10, 2.11; the new plenum.yaml guesses 2.11'],
+    [['2.7', '3.0'], '3.0', 'the database may be of Airflow 2.7, 3.0; the new plenum.yaml guesses 3.0'],
+    [[], '3.3', 'the database does not show its version of Airflow; the new plenum.yaml guesses 3.3'],
+  ])('guesses the version if the database may be of %j, and warns', (lines, version, warning) => {
+    expect(made(lines)).toMatchObject({ version, warnings: [warning], isMarked: true })
+  })
+
+  it('has the versions that the options name', () => {
+    const options = { airflowVersion: '2.10', provider: '4.1.0' }
+    expect(made(['2.10', '2.11'], options)).toEqual({
+      version: '2.10',
+      provider: '4.1.0',
+      warnings: [],
+      isMarked: false,
+    })
+  })
+})

@@ -1,0 +1,22 @@
+/** What other features use of `import`. */
+export { portsOf } from './clean-up-places.ts'
+export { declaredEntries } from './declared-entries.ts'
+export { filesNamed, isInShell, PROCESS_ENV } from './files.ts'
+export { filesOfFolder } from './folder.ts'
+export { type Declared, type ImportHub, openImportHub } from './import-hub.ts'
+export { importEntries } from './import.ts'
+export type { OpenedImport } from './opened-import.ts'
+export type { ImportOptions } from './options.ts'
+export { isImported } from './outcome.ts'
+export { variablesIn } from './readers.ts'
+export { type ProjectOptions, projectRules, selectWith } from './selection.ts'
+export {
+  databaseOf,
+  type DatabaseOptions,
+  type DatabaseSource,
+  openForWriting,
+  readDatabase,
+  readLocalSources,
+  type ReadSources,
+} from './sources.ts'
+export { removeRecord } from './undo.ts'

@@ -1,0 +1,163 @@
+/**
+ * The main steps of an import, which `import.ts` calls: plan what to write to Vault, and afterwards prove that every
+ * object arrives at its reader.
+ *
+ * Values are written to Vault first, declarations to plenum.yaml second. A value without its declaration is listed by
+ * the next plan and never deleted (`source: import` in its metadata); a declaration without its value would be reported
+ * as missing. If an import is killed in between and run again, it recognises what is already in Vault by its value, and
+ * writes no second version.
+ */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import {
+  accessOf,
+  flattenData,
+  type HubAccess,
+  type ResolvedEntry,
+  type ResolvedField,
+  SOURCE,
+} from '../../hub/index.ts'
+import type { ImportedEntry } from '../../sources/read/index.ts'
+import { type Address, addressOf, type Change, type Plan } from '../../core/plan/index.ts'
+import { fingerprintKey } from '../../base/sensitive/index.ts'
+import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
+import { type ArrivalFinding, type ExpectedObject, proveArrival } from '../../core/verify/index.ts'
+import { compareWithVault } from '../../core/reconcile/compare.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { openAsRole } from '../../core/reconcile/verify-roles.ts'
+import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
+import { begunHistory, type History } from './history.ts'
+import { beginStep, type Observer } from '../../core/runtime/observer.ts'
+
+export interface ImportPlan {
+  readonly plan: Plan
+  readonly access: HubAccess
+  readonly resolved: readonly ResolvedEntry[]
+}
+
+/** Plans the import. Other entries of the hub are not looked at. */
+export async function planImport(
+  hub: OpenHub,
+  entries: readonly ImportedEntry[],
+  { client, history, overwrite, observer, signal }: PlanImportOptions,
+): Promise<ImportPlan> {
+  const access = accessOf(hub.hub, hub.target)
+  const declared = declaredEntries(hub.hub)
+  const { mount } = hub.hub.vault
+  const merged = await mapBounded(entries, client.pace, async (entry) => {
+    const path = entry.kind === 'secret' ? declared.get(addressOf(entry.kind, entry.id))?.path : undefined
+    return path === undefined ? entry : withOtherFields(entry, { client, mount, path, signal })
+  })
+  const resolved = resolvedEntries(declared, merged)
+  const plan = await compareWithVault(hub, {
+    access,
+    resolved,
+    client,
+    overwrite,
+    observer,
+    signal,
+    partial: true,
+  })
+  const begun = await begunHistory(client, hub.hub, entries, history, signal)
+  return { plan: goingOn(plan, begun), access, resolved }
+}
+
+/**
+ * An interrupted run may have written only some of an object's older versions. Such an object counts as one to update,
+ * not as drifted, so that this run can finish it.
+ */
+function goingOn(plan: Plan, begun: ReadonlySet<Address>): Plan {
+  const ours = plan.drifted.filter(({ address, reason }) => reason === 'foreign' && begun.has(address))
+  const updates = ours.map(
+    ({ kind, address, version, fields }): Change => ({ action: 'update', kind, address, cas: version, fields }),
+  )
+  return {
+    ...plan,
+    changes: [...plan.changes, ...updates],
+    drifted: plan.drifted.filter((one) => !ours.includes(one)),
+  }
+}
+
+export interface PlanImportOptions {
+  readonly client: VaultClient
+  readonly history: History
+  readonly overwrite: boolean
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+/**
+ * A project's secret may have fields from several sources. Fields from other imports are kept: otherwise importing a
+ * second `.env` would remove the fields of the first.
+ */
+async function withOtherFields(
+  entry: ImportedEntry,
+  { client, mount, path, signal }: SecretPlace,
+): Promise<ImportedEntry> {
+  try {
+    const read = await readSecret(client, mount, path, { exactNumbers: true, signal })
+    if (read.kind !== 'found') return entry
+    return { ...entry, data: entry.data.map((fields) => ({ ...read.data.reveal(), ...fields })) }
+  } catch (error) {
+    // There is no mount yet: carrying out the plan makes it.
+    if (error instanceof VaultError && error.code === 'vault-not-found') return entry
+    throw error
+  }
+}
+
+interface SecretPlace {
+  readonly client: VaultClient
+  readonly mount: string
+  readonly path: string
+  readonly signal: AbortSignal
+}
+
+/** Imported entries are declared as external, which Plenum never writes. Only for this import they count as its own. */
+function resolvedEntries(declared: DeclaredEntries, entries: readonly ImportedEntry[]): ResolvedEntry[] {
+  return entries.flatMap(({ kind, id, data, metadata }): ResolvedEntry[] => {
+    const entry = declared.get(addressOf(kind, id))
+    if (entry === undefined) return []
+    const fields = [...flattenData(kind, data)].map(([name, value]): [string, ResolvedField] => [
+      name,
+      { kind: 'value', value },
+    ])
+    return [
+      { entry: { ...entry, external: false }, fields: new Map(fields), metadata: { ...metadata, [SOURCE]: 'import' } },
+    ]
+  })
+}
+
+export interface ProveOptions {
+  readonly access: HubAccess
+  readonly endpoint: Endpoint
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+/** Reads every object back with the role that reads it in practice, and compares it with the source. */
+export async function proveImport(
+  hub: OpenHub,
+  entries: readonly ImportedEntry[],
+  { access, endpoint, observer, signal }: ProveOptions,
+): Promise<readonly ArrivalFinding[]> {
+  const declared = declaredEntries(hub.hub)
+  const objects = entries.flatMap(({ kind, id, project, data }): ExpectedObject[] => {
+    const path = declared.get(addressOf(kind, id))?.path
+    return path === undefined ? [] : [{ kind, id, project, path, data }]
+  })
+  const progress = beginStep(observer, 'prove')
+  try {
+    return await proveArrival({
+      hub: hub.hub,
+      access,
+      objects,
+      key: fingerprintKey(),
+      concurrency: endpoint.connection.pace,
+      clientFor: (role) => openAsRole(hub, role, { access, endpoint }),
+      onProgress: (done, total) => progress.update(done, total),
+      signal,
+    })
+  } finally {
+    progress.end()
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * Finds out who still reads the files that a clean-up is about to edit, as far as that can be seen here: services in
+ * compose files beside them or in a folder nearby, and DAGs that read environment variables.
+ */
+import { existsSync, readdirSync } from 'node:fs'
+import { dirname, join, resolve, sep } from 'node:path'
+import { type Readers, readingCode } from '../../sources/clean-up/index.ts'
+import { kindOf } from '../../sources/read/compose/file-kind.ts'
+import {
+  type Container,
+  type DagFile,
+  ImportError,
+  readContainers,
+  readServices,
+  type ServiceReader,
+  type TextFile,
+} from '../../sources/read/index.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { filesNamed, openText, PROCESS_ENV } from './files.ts'
+import { filesOfFolder, type FolderFiles } from './folder.ts'
+import type { ImportOptions } from './options.ts'
+import { reading } from './reading.ts'
+import type { OpenedImport } from './opened-import.ts'
+
+export interface FoundReaders extends Readers {
+  /** Files that may use a variable as `${NAME}`. */
+  readonly texts: readonly TextFile[]
+}
+
+interface ComposeProject {
+  readonly files: readonly string[]
+  /** As in `FolderFiles`. */
+  readonly calledIn: string | undefined
+  /** Docker compose takes it only with `-f`. */
+  readonly isAside?: boolean
+}
+
+export function findReaders(
+  { files, dags }: Pick<OpenedImport, 'files' | 'dags'>,
+  { moved = [], environment }: Pick<ImportOptions, 'moved' | 'environment'>,
+): FoundReaders {
+  const { projects, beside } = projectsAround(files, environment)
+  const texts = opened([...projects, ...beside.flatMap((one) => one.texts)].flatMap((one) => one.files))
+  const code = readingCode(dags().map(({ path, text }) => ({ path: shown(path), text })))
+  return { services: projects.flatMap(servicesOf), code: variablesIn(code), moved, texts }
+}
+
+/**
+ * The services of the compose projects that use these files. `instead` replaces files on the disk, by absolute path.
+ */
+export function containersAround(
+  files: readonly string[],
+  environment: string,
+): (instead?: ReadonlyMap<string, TextFile>) => Container[] {
+  const { projects } = projectsAround(files, environment)
+  return (instead = new Map()) =>
+    projects.flatMap(({ files: paths, calledIn, isAside }) => {
+      const all = filesNamed(instead)
+      const own = isAside === true ? [] : paths.flatMap((path) => (isTree(path) ? (all.read(path) ?? []) : []))
+      // A file that only adds to another one names no image.
+      return readContainers(
+        own.filter(({ path }) => kindOf(path) === 'compose'),
+        { env: PROCESS_ENV, files: all, calledIn },
+      ).filter(({ image, build }) => (image ?? build) !== undefined)
+    })
+}
+
+function projectsAround(
+  files: readonly string[],
+  environment: string,
+): { projects: ComposeProject[]; beside: FolderFiles[] } {
+  const folders = [...new Set(files.map((file) => dirname(resolve(file))))]
+  const beside = folders.map((folder) => filesOfFolder(folder, environment))
+  const edited = new Set(files.map((file) => resolve(file)))
+  // A project in another folder counts only if a service gets one of the files: else it has nothing to do with them.
+  const getsFile = (project: ComposeProject): boolean =>
+    orNone(() => servicesOf(project)).some(({ variables }) =>
+      variables.some(({ places }) => places.some(({ file }) => edited.has(file))),
+    )
+  const nearby = foldersNear(folders).flatMap((folder) => orNone(() => projectsOf(filesOfFolder(folder, environment))))
+  const projects = [{ files, calledIn: undefined }, ...beside.flatMap(projectsOf), ...nearby.filter(getsFile)]
+  return { projects, beside }
+}
+
+const isTree = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path)
+
+function projectsOf({ texts, calledIn, passedOver }: FolderFiles): ComposeProject[] {
+  return [
+    ...texts.flatMap(({ source, files }) => (source === 'compose' ? [{ files, calledIn }] : [])),
+    // Compose files that are not read by default are checked one by one: each of them adds to the project's main file,
+    // or is a project itself.
+    ...passedOver.flatMap(({ source, file }) =>
+      source === 'compose' ? [{ files: [file], calledIn: undefined, isAside: true }] : [],
+    ),
+  ]
+}
+
+function servicesOf({ files, calledIn }: ComposeProject): readonly ServiceReader[] {
+  const texts = opened(files.filter(isTree))
+  return readServices(texts, { env: PROCESS_ENV, files: filesNamed(new Map()), calledIn })
+}
+
+/** Leaves out files that do not exist, which COMPOSE_FILE may name. */
+function opened(paths: readonly string[]): TextFile[] {
+  return [...new Set(paths.map((path) => resolve(path)))]
+    .filter((path) => existsSync(path))
+    .map((path) => ({ ...openText(path), shown: shown(path) }))
+}
+
+/**
+ * The folders from which a compose file may name a file, as `env/db.env` or `../.env`: those above the given ones up to
+ * the working folder, and the folders directly in any of them.
+ */
+function foldersNear(folders: readonly string[]): string[] {
+  const upwards = (folder: string): string[] =>
+    folder.startsWith(`${process.cwd()}${sep}`) ? [folder, ...upwards(dirname(folder))] : [folder]
+  const above = [...new Set(folders.flatMap(upwards))]
+  const below = above.flatMap((folder) =>
+    orNone(() => reading(folder, () => readdirSync(folder, { withFileTypes: true }))).flatMap((entry) =>
+      entry.isDirectory() ? [join(folder, entry.name)] : [],
+    ),
+  )
+  return [...new Set([...above, ...below])].filter((folder) => !folders.includes(folder))
+}
+
+/** A folder nearby may be closed to this user, as the data of a database are. That does not stop a clean-up. */
+function orNone<T>(read: () => readonly T[]): readonly T[] {
+  try {
+    return read()
+  } catch (error) {
+    if (error instanceof ImportError) return []
+    throw error
+  }
+}
+
+/**
+ * Names of Airflow's environment variables in DAGs, such as `os.environ["AIRFLOW_CONN_X"]` or `$AIRFLOW_VAR_X` in a
+ * Bash command. Such code never asks a secrets backend, so it fails without the variable.
+ */
+export function variablesIn(files: readonly DagFile[]): Map<string, string> {
+  const names = new Map<string, string>()
+  for (const { path, text } of files) {
+    for (const [name] of text.matchAll(/\bAIRFLOW_(?:CONN|VAR)_\w+/g))
+      if (!names.has(name)) names.set(name, shown(path))
+  }
+  return names
+}

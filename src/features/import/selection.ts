@@ -1,0 +1,224 @@
+/**
+ * Reads the sources of an import and selects the objects that it is about. These are all steps before the hub's Vault
+ * is changed.
+ */
+import { resolve } from 'node:path'
+import {
+  askedSpellings,
+  CLASSES,
+  type DagFile,
+  ENV_SECRET,
+  ImportError,
+  mentionsOf,
+  type NameClass,
+  parseProjectMap,
+  type ProjectRules,
+  type Reading,
+  readVaultSource,
+  type VaultReading,
+  selectObjects,
+  type Selection,
+  SOURCE_KINDS,
+  type SourceKind,
+  type SpellingRules,
+} from '../../sources/read/index.ts'
+import { fingerprintKey } from '../../base/sensitive/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { dagFiles, dagsAtHand } from './dags.ts'
+import { openText } from './files.ts'
+import { type ImportHub, openImportHub } from './import-hub.ts'
+import { otherVault } from './other-vault.ts'
+import type { ImportOptions, ImportSource } from './options.ts'
+import { readLocalSources } from './sources.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import type { OpenedImport } from './opened-import.ts'
+
+export async function openImport(
+  source: ImportSource,
+  paths: readonly string[],
+  options: ImportOptions,
+  observer: Observer,
+  signal: AbortSignal,
+): Promise<OpenedImport> {
+  if (options.projectMap !== undefined) warnOfEmptyMap(options.projectMap, observer)
+  if (source === 'vault') {
+    const hub = openImportHub(options, observer, [])
+    const read = await readOtherVault(hub, options, observer, signal)
+    const sources = {
+      readings: [read],
+      versions: [],
+      database: undefined,
+      passedOver: [],
+      files: [],
+      airflowHome: undefined,
+      reread: () => [],
+    }
+    const dags = dagsAtHand(options, sources, observer)
+    return { ...sources, hub, history: read.history, selection: selectFrom([read], hub, options, dags), dags }
+  }
+  const local = await readLocalSources(source, paths, options, signal)
+  const { readings } = local
+  for (const { file, why, call } of local.passedOver)
+    warn(observer, `${file} is not read: ${why}`, `\`${call}\` reads it`)
+  const hub = openImportHub(options, observer, local.versions)
+  const dags = dagsAtHand(options, local, observer)
+  const selection = selectFrom(readings, hub, options, dags)
+  return { ...local, hub, history: new Map(), selection, dags }
+}
+
+/** An empty map is probably the result of a script or a spreadsheet that failed. */
+function warnOfEmptyMap(path: string, observer: Observer): void {
+  if (parseProjectMap(openText(path)).length === 0)
+    warn(observer, `${path} has no rules: it assigns nothing to a project`)
+}
+
+function selectFrom(
+  readings: readonly Reading[],
+  hub: ImportHub,
+  options: ImportOptions,
+  dags: OpenedImport['dags'],
+): Selection {
+  const found = readings.flatMap((one) => one.found)
+  const caseless = found.filter(({ kind, environmentName }) =>
+    kind === 'name' ? options.names === 'variables' : environmentName !== undefined,
+  )
+  const asked = askedSpellings(
+    (caseless.length === 0 ? [] : dags()).map(({ path, text }) => ({ path: shown(path), text })),
+    caseless.map(({ id }) => id),
+  )
+  const rules = projectRules(
+    { ...options, holding: holdingOf(hub, options.holding) },
+    hub.current?.hub.projects.map(({ name }) => name) ?? [],
+    [...found.map(({ id }) => id), ...[...asked.values()].flatMap((spellings) => [...spellings.keys()])],
+    options.dags === undefined ? [] : dags(),
+  )
+  return selectWith(readings, hub, options, { asked, rules })
+}
+
+/** `plenum adopt` keeps what belongs to no team in the project `shared`, or in one with the hub's name. */
+function holdingOf({ current }: ImportHub, given: string): string {
+  if (current === undefined || given !== 'unassigned') return given
+  const { name, projects, entries } = current.hub
+  if (projects.some((project) => project.name === given)) return given
+  return ['shared', name].find((project) => entries.some(({ id }) => id === `${project}/${ENV_SECRET}`)) ?? given
+}
+
+/** For a caller that knows the code and the projects itself. */
+export function selectWith(
+  readings: readonly Reading[],
+  hub: ImportHub,
+  options: ImportOptions,
+  { asked, rules }: { readonly asked: SpellingRules['asked']; readonly rules: ProjectRules },
+): Selection {
+  const entries = hub.current?.hub.entries ?? []
+  return selectObjects(readings, {
+    only: options.only ?? [],
+    except: options.except ?? [],
+    withDefaults: options.withDefaults === true,
+    openTeams: options.openTeams === true,
+    areTeamsApart: hub.current?.hub.teams === 'apart',
+    rules,
+    names: options.names,
+    classes: classesOf(options),
+    prefer: preferred(options),
+    key: fingerprintKey(),
+    declared: new Map(entries.map(({ kind, id, external, project }) => [`${kind}:${id}`, { external, project }])),
+    spelling: { asked, otherwise: options.spelling },
+  })
+}
+
+/** The options that decide which project an object goes to. */
+export type ProjectOptions = Pick<ImportOptions, 'project' | 'projectMap' | 'dags' | 'holding'>
+
+/**
+ * `projects` are the declared ones, `ids` the objects to look for in the DAGs, and `files` the DAGs in the folder
+ * `dags`.
+ */
+export function projectRules(
+  { project = [], projectMap, dags, holding }: ProjectOptions,
+  projects: readonly string[],
+  ids: readonly string[],
+  files: readonly DagFile[] = dags === undefined ? [] : dagFiles(dags),
+): ProjectRules {
+  const given = project.map(parseRule)
+  const rules = given.flatMap((one) => (one.pattern === undefined ? [] : [{ ...one, pattern: one.pattern }]))
+  const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
+  const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
+  return {
+    // A rule without a pattern matches everything. It was given explicitly, so it counts before names and DAGs, but
+    // after the map.
+    rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
+    map: rest.length === 0 ? map : [],
+    projects,
+    mentions: dags === undefined ? new Map() : mentionsOf(files, ids, resolve(dags)),
+    holding,
+  }
+}
+
+/** `PATTERN=PROJECT`, or only a project, which then gets everything. */
+function parseRule(text: string): { readonly pattern: string | undefined; readonly project: string } {
+  const at = text.lastIndexOf('=')
+  const pattern = at === -1 ? undefined : text.slice(0, at)
+  const project = text.slice(at + 1)
+  if (pattern !== '' && project !== '') return { pattern, project }
+  throw wrongCall(`--project ${text} is not a rule`, "write --project 'trading_*=trading', or --project trading")
+}
+
+function classesOf({ class: given }: ImportOptions): readonly NameClass[] {
+  const classes = given ?? ['secret']
+  return classes.map((one) => {
+    const known = CLASSES.find((name) => name === one)
+    if (known !== undefined) return known
+    throw wrongCall(`--class ${one} does not exist`, `it is one of ${CLASSES.join(', ')}`)
+  })
+}
+
+function preferred({ prefer }: ImportOptions): SourceKind | undefined {
+  if (prefer === undefined) return undefined
+  const known = SOURCE_KINDS.find((kind) => kind === prefer)
+  if (known !== undefined) return known
+  throw wrongCall(`--prefer ${prefer} is not a source`, `it is one of ${SOURCE_KINDS.join(', ')}`)
+}
+
+function wrongCall(message: string, hint: string): CommandError {
+  return new CommandError('call-wrong', message, { hint, status: 2 })
+}
+
+async function readOtherVault(
+  { current }: ImportHub,
+  options: ImportOptions,
+  observer: Observer,
+  signal: AbortSignal,
+): Promise<VaultReading> {
+  const { mount = 'secret', prefix = '', kvVersion, connectionsPath, variablesPath, projectsPath } = options
+  const read = {
+    mount,
+    prefix,
+    version: kvVersion === '1' ? (1 as const) : (2 as const),
+    layout: { connections: connectionsPath, variables: variablesPath, projects: projectsPath },
+    withVersions: options.withVersions === true,
+    signal,
+  }
+  const other = await otherVault(options)
+  if (other !== undefined) {
+    try {
+      return await readVaultSource(other, { ...read, concurrency: other.pace })
+    } finally {
+      await other.close()
+    }
+  }
+  if (current === undefined)
+    throw new ImportError('import-no-vault', 'there is no plenum.yaml here that says which Vault to read', {
+      hint: 'name the Vault with --from-address and --from-token-file',
+    })
+  const { port } = options
+  return withVault({
+    hub: current,
+    port,
+    observer,
+    isLook: true,
+    work: (_, client) => readVaultSource(client, { ...read, concurrency: client.pace }),
+  })
+}

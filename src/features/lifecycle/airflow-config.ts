@@ -1,0 +1,143 @@
+/** Chooses and writes out the settings for one process of Airflow. They hold no secret, and no file is changed. */
+import { existsSync } from 'node:fs'
+import {
+  type AirflowSetting,
+  type AirflowSettings,
+  type ProcessKind,
+  renderComposeService,
+  renderPodTemplate,
+  renderSettings,
+  type SettingsFormat,
+  type TeamProcess,
+  teamProcess,
+} from '../../airflow/index.ts'
+import {
+  accessOf,
+  centralReader,
+  type Hub,
+  roleOf,
+  type RolePurpose,
+  shortRoleName,
+  vaultNameOf,
+} from '../../hub/index.ts'
+import {
+  type AirflowEndpoint,
+  airflowCredentialFiles,
+  airflowSettings,
+  composeService,
+  podTemplate,
+} from '../../core/credentials/airflow-files.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { callFor, type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
+import { addressAt, portFor } from '../../core/runtime/ports.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
+import { readServerFile } from '../../core/runtime/server-file.ts'
+
+export interface AirflowConfigOptions {
+  readonly format: SettingsFormat | 'compose' | 'pod'
+  /** The team whose process it is. */
+  readonly project?: string | undefined
+  /** Default: the workers of `project`; without one, the processes that serve all teams. */
+  readonly process?: ProcessKind | 'api-server' | undefined
+  readonly observer: Observer
+}
+
+export interface AirflowConfig {
+  readonly text: string
+  readonly settings: readonly AirflowSetting[]
+  /** Where teams have roles: how to start the process, and what it reads. */
+  readonly note: string | undefined
+}
+
+/** @throws {CommandError | AirflowSettingsError} */
+export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptions): Promise<AirflowConfig> {
+  const { format, process = 'worker', observer } = options
+  const { purpose, start, title } = choose(hub.hub, options)
+  const role = roleOf(accessOf(hub.hub, hub.target), purpose)
+  const endpoint = await whereAirflowLooks(hub, observer)
+  const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
+  const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
+  if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
+    warn(observer, LOOPBACK_ALONE, LISTEN_HINT)
+  if (format === 'pod' && hub.target.kind === 'embedded')
+    warn(observer, 'no pod reaches the embedded server', 'choose an environment with the address of a Vault: -e')
+  const common = airflowSettings(hub, role, endpoint)
+  for (const warning of common.warnings) warn(observer, warning)
+  const { kwargs } = airflowCredentialFiles(hub, role)
+  if (role.login === undefined && !existsSync(kwargs))
+    warn(observer, `${shown(kwargs)} is not there yet`, "`plenum up` issues Airflow's credentials and writes it")
+
+  const settings: AirflowSettings = {
+    ...common,
+    settings: [...(service?.settings ?? common).settings, ...(start?.settings ?? [])],
+  }
+  const isPodOfTask = format === 'pod' && process === 'worker'
+  const command = isPodOfTask ? undefined : start?.command
+  const text =
+    service !== undefined
+      ? renderComposeService({ ...service, settings, command, purpose: title })
+      : format === 'pod'
+        ? renderPodTemplate({ ...podTemplate(hub, role, endpoint), settings, command })
+        : renderSettings(settings, format as SettingsFormat)
+  const how =
+    start === undefined
+      ? CENTRAL
+      : isPodOfTask
+        ? "the team's tasks name the file as pod_template_file in their executor_config"
+        : `start it with \`airflow ${start.command.join(' ')}\`; ${start.needs}`
+  return { text, settings: settings.settings, note: title && `for ${title}: ${how}` }
+}
+
+interface Chosen {
+  readonly purpose: RolePurpose
+  readonly start?: TeamProcess
+  readonly title?: string
+}
+
+function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
+  const wrong = (text: string, hint: string): CommandError => new CommandError('call-wrong', text, { hint, status: 2 })
+  if (hub.teams === undefined && (project ?? process) !== undefined)
+    throw wrong(
+      'all processes of this Airflow have the same settings',
+      'with  teams: apart  in plenum.yaml each team has its own',
+    )
+  if (project === undefined) {
+    if (process !== undefined && process !== 'api-server')
+      throw wrong(`each team has a ${process} of its own`, 'name the team with --project')
+    const purpose: RolePurpose = process === undefined ? centralReader(hub) : { kind: 'shared' }
+    return purpose.kind === 'shared'
+      ? { purpose, title: 'the API server (or webserver) and the scheduler' }
+      : { purpose }
+  }
+  requireProject(hub, project)
+  if (process === 'api-server')
+    throw wrong("the API server hands what it reads to every task, so it gets no team's role", 'leave out --project')
+  const kind = process ?? 'worker'
+  const start = teamProcess(kind, vaultNameOf(hub, project), hub.airflow.version)
+  return { purpose: { kind: 'team', project }, start, title: `a ${kind} of project ${project}` }
+}
+
+const CENTRAL =
+  "they read only what is shared with all, and so does a LocalExecutor, DAG processor or triggerer with these settings. --project prints a team's own"
+const LOOPBACK_ALONE =
+  'the embedded server listens on 127.0.0.1 alone: containers reach it through the network of the host'
+const LISTEN_HINT =
+  "to give them a network of their own, write  listen: 172.17.0.1:8200  beside vault: embedded in plenum.yaml (the address of Docker's bridge)"
+
+/**
+ * The address of Vault for the settings. They can be shown before the embedded server runs: then this is the address
+ * that it will have.
+ */
+async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<AirflowEndpoint> {
+  if (hub.target.kind === 'remote') return endpointOf(hub)
+  const running = readServerFile(hub.run)
+  const address = running?.address ?? addressAt(await portFor(hub))
+  if (running === undefined)
+    warn(
+      observer,
+      `the embedded server is not running; these settings are for ${address}`,
+      `\`${callFor('up', hub)}\` starts it`,
+    )
+  return { address, namespace: undefined, caCertFile: undefined, connection: {} }
+}

@@ -1,0 +1,31 @@
+/** `plenum plan`: shows what apply would do, without any value. */
+import { findingsOfPlan } from '../../../core/reconcile/report-findings.ts'
+import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
+import { planHub } from '../../../core/reconcile/plan-and-apply.ts'
+import { isEmptyPlan, planDocument, renderPlan } from '../../../core/plan/index.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { reportingToCi } from '../../../terminal/ci-report.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export interface PlanCommandOptions extends GlobalOptions {
+  readonly exitCode?: boolean
+  readonly all?: boolean
+  readonly overwrite?: boolean
+  readonly atOnce?: boolean
+  readonly project?: string
+  readonly sarif?: string
+}
+
+const STATUS_CHANGES = 3
+
+export async function plan(options: PlanCommandOptions, screen: Screen): Promise<number> {
+  const { all = false, overwrite, atOnce, project, exitCode = false, sarif } = options
+  return reportingToCi(sarif, screen, async (observer) => {
+    const hub = openHub(options, observer, referencesOf(project))
+    const made = await interruptible((signal) => planHub(hub, { overwrite, atOnce, project, observer, signal }))
+    screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
+    screen.document(planDocument(made))
+    return { status: exitCode && !isEmptyPlan(made) ? STATUS_CHANGES : 0, findings: findingsOfPlan(hub.hub, made) }
+  })
+}

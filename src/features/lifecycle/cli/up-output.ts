@@ -1,0 +1,80 @@
+/** Describes in words what `plenum up` did. Pure. */
+import type { UpReport } from '../../../core/reconcile/up-report.ts'
+import type { Paint } from '../../../core/plan/index.ts'
+import { findingLines, verifyDocument, verifySums } from '../../../core/verify/index.ts'
+import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
+
+/** Only the problems, for `-q`. */
+export function upProblems(report: UpReport, paint: Paint): string[] {
+  return [...applyProblems(report, paint), ...findingLines(report.verify, paint)]
+}
+
+export function renderUp(report: UpReport, paint: Paint): string {
+  return [
+    ...vaultLines(report),
+    ...applyLines(report, paint),
+    ...verifyLines(report, paint),
+    ...block('page', ['`plenum ui` shows the hub in your browser']),
+    '',
+    ...(report.teams === undefined ? airflowLines(report) : teamLines(report.teams)),
+  ].join('\n')
+}
+
+export function upDocument({ verify, ...rest }: UpReport): object {
+  return { ...rest, verify: verifyDocument(verify) }
+}
+
+export const DEV_WARNING =
+  'dev mode: NOT SAFE for production (the server unseals itself with a key in your configuration folder).'
+
+const MARGIN = '  '
+const COLUMN = 9
+
+function block(label: string, [first = '', ...rest]: readonly string[]): string[] {
+  return [`${MARGIN}${label.padEnd(COLUMN)}${first}`, ...rest.map((line) => `${MARGIN}${' '.repeat(COLUMN)}${line}`)]
+}
+
+function vaultLines({ vault: { kind, address, containers, data } }: UpReport): string[] {
+  const where = kind === 'embedded' ? `embedded at ${address}, unsealed` : address
+  return block('vault', [
+    data === undefined ? where : `${where}; data in ${data}`,
+    ...(containers === undefined ? [] : [`for containers at ${containers}: \`plenum airflow config compose\``]),
+  ])
+}
+
+function applyLines(report: UpReport, paint: Paint): string[] {
+  return block('apply', [applySummary(report.apply), ...applyProblems(report, paint)])
+}
+
+function applyProblems({ apply, leftAlone }: UpReport, paint: Paint): string[] {
+  return [...notDoneLines(apply.notDone, paint), ...problemLines(leftAlone, paint.warn('!'), paint)]
+}
+
+function verifyLines({ verify }: UpReport, paint: Paint): string[] {
+  return block('verify', [...verifySums(verify), ...findingLines(verify, paint)])
+}
+
+function airflowLines({ airflow: { file, lines, example } }: UpReport): string[] {
+  return [
+    `${MARGIN}Airflow's settings are in ${file}:`,
+    ...lines.map((line) => `${MARGIN}${MARGIN}${line}`),
+    `${MARGIN}Try:`,
+    `${MARGIN}${MARGIN}set -a; . ${file}; set +a`,
+    ...(example === undefined ? [] : [`${MARGIN}${MARGIN}airflow connections get ${example}`]),
+  ]
+}
+
+function teamLines({ state, settings }: NonNullable<UpReport['teams']>): string[] {
+  const width = Math.max(...settings.map(({ role }) => role.length))
+  const advice =
+    state === 'apart'
+      ? [
+          "A team's workers, DAG processor and triggerer get its settings; the API server and the scheduler get airflow-shared.",
+        ]
+      : [
+          'The walls do not stand while the hub moves. Switch the workers of each team, then DAG processors and triggerers,',
+          'last the API server (airflow-shared), and write  teams: apart . Or give airflow to all, and write  teams: together .',
+        ]
+  const files = settings.map(({ role, file }) => `${MARGIN}${role.padEnd(width)}  ${file}`)
+  return ["Airflow's settings, by role:", ...files, ...advice].map((line) => `${MARGIN}${line}`)
+}

@@ -1,0 +1,127 @@
+/**
+ * `plenum up`: makes a hub ready to use. Starts the embedded server if the environment has one, and keeps it running.
+ * On any Vault it applies plenum.yaml, issues credentials, writes Airflow's settings and verifies.
+ */
+import { resolveEntries } from '../../../hub/index.ts'
+import { callFor, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import type { Endpoint } from '../../../core/runtime/endpoint.ts'
+import { isAllWell, type UpReport } from '../../../core/reconcile/up-report.ts'
+import { bringUpHere, bringUpThere, placeToBringUp, type StartedHub } from '../up.ts'
+import { renderPlan } from '../../../core/plan/index.ts'
+import { reportFailureToParent, reportToParent, startDetached, warningParent } from './detached.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { keepHeapModest } from '../../../terminal/heap.ts'
+import { interruptible, watchInterruption } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { DEV_WARNING, renderUp, upDocument, upProblems } from './up-output.ts'
+import { mayApply } from '../../../terminal/apply-report.ts'
+
+export interface UpCommandOptions extends GlobalOptions {
+  readonly port?: number
+  readonly detach?: boolean
+  readonly yes?: boolean
+  readonly overwrite?: boolean
+  readonly atOnce?: boolean
+  readonly reportToParent?: boolean
+}
+
+export async function up(options: UpCommandOptions, screen: Screen): Promise<number> {
+  const hub = openHub(options, screen)
+  // Done before anything is started, to find references that lead nowhere.
+  resolveEntries(hub)
+  screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
+  const place = await placeToBringUp(hub, { port: options.port, observer: screen })
+  if (place.kind === 'there') {
+    const { endpoint, running } = place
+    if (running !== undefined)
+      screen.say(`  already running at ${running.address} (process ${running.pid}); applying to it`)
+    return upOn(endpoint, hub, options, screen)
+  }
+  const here = { ...options, port: place.port }
+  if (options.detach === true) return upDetached(hub, here, screen)
+  if (options.reportToParent !== true) return upHere(hub, here, screen, async () => undefined)
+  try {
+    return await upHere(hub, here, screen, reportToParent)
+  } catch (error) {
+    await reportFailureToParent(error)
+    throw error
+  }
+}
+
+type UpHereOptions = UpCommandOptions & { readonly port: number }
+
+/** Runs the embedded server in this process until a signal arrives. */
+async function upHere(
+  hub: OpenHub,
+  options: UpHereOptions,
+  screen: Screen,
+  ready: (report: UpReport) => Promise<void>,
+): Promise<number> {
+  keepHeapModest()
+  let started: StartedHub | undefined
+  // In a terminal, SIGHUP means that the terminal was closed. A detached server gets it after log rotation.
+  const onHangup = options.reportToParent === true ? () => started?.reopenAudit() : undefined
+  const interruption = watchInterruption(process, onHangup)
+  const { overwrite, atOnce, port } = options
+  const observer = options.reportToParent === true ? warningParent(screen) : screen
+  try {
+    started = await bringUpHere(hub, port, { overwrite, atOnce, observer, signal: interruption.signal })
+    tell(started.report, screen)
+    await ready(started.report)
+    screen.say(`\n${DEV_WARNING}\nCtrl-C stops it, the data stays.`)
+    await interruption.arrived
+    screen.say('stopping')
+    return 0
+  } finally {
+    await started?.close()
+    interruption.release()
+  }
+}
+
+async function upDetached(
+  hub: OpenHub,
+  { port, overwrite, atOnce, debug }: UpHereOptions,
+  screen: Screen,
+): Promise<number> {
+  const { pid, report } = await startDetached(hub, screen, [
+    '--port',
+    String(port),
+    ...(overwrite === true ? ['--overwrite'] : []),
+    ...(atOnce === true ? ['--at-once'] : []),
+    ...(debug === true ? ['--debug'] : []),
+  ])
+  tell(report, screen)
+  screen.say(
+    `\n${DEV_WARNING}\nIt runs in the background (process ${pid}); \`${callFor('down', hub)}\` stops it, the data stays.`,
+  )
+  return isAllWell(report) ? 0 : 1
+}
+
+/** On a Vault that runs elsewhere, in another process or on another machine. */
+async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpCommandOptions, screen: Screen): Promise<number> {
+  const { overwrite, atOnce, yes = false } = options
+  const report = await interruptible((signal) =>
+    bringUpThere(hub, endpoint, {
+      overwrite,
+      atOnce,
+      observer: screen,
+      signal,
+      async approve(plan) {
+        screen.say(`${renderPlan(plan, { paint: screen.newsPaint, all: false, now: Date.now() })}\n`)
+        return mayApply(hub, endpoint, plan, yes, screen)
+      },
+    }),
+  )
+  if (report === undefined) {
+    screen.say('nothing was changed')
+    return 1
+  }
+  tell(report, screen)
+  return isAllWell(report) ? 0 : 1
+}
+
+function tell(report: UpReport, screen: Screen): void {
+  screen.say(renderUp(report, screen.newsPaint))
+  if (screen.quiet) for (const line of upProblems(report, screen.newsPaint)) screen.insist(line)
+  screen.document(upDocument(report))
+}

@@ -1,0 +1,45 @@
+/**
+ * `plenum verify`: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may.
+ */
+import { findingsOfVerification } from '../../../core/reconcile/report-findings.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { isVerified, type RealReport, verifyOpenHub } from '../../../core/reconcile/verify-hub.ts'
+import type { Paint } from '../../../core/plan/index.ts'
+import { renderVerify, verifyDocument } from '../../../core/verify/index.ts'
+import { reportingToCi } from '../../../terminal/ci-report.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export interface VerifyCommandOptions extends GlobalOptions {
+  /** Path of a Python interpreter. */
+  readonly airflow?: string
+  readonly project?: string
+  readonly sarif?: string
+}
+
+export async function verify(options: VerifyCommandOptions, screen: Screen): Promise<number> {
+  return reportingToCi(options.sarif, screen, async (observer) => {
+    const hub = openHub(options, observer, 'unchecked')
+    const { airflow: python, project } = options
+    const verified = await interruptible((signal) => verifyOpenHub(hub, { python, project, observer, signal }))
+    const { report, real } = verified
+    screen.print(screen.calls(renderVerify(report, screen.paint)))
+    if (real !== undefined) screen.print(renderReal(real, screen.paint))
+    screen.document({ ...(verifyDocument(report) as object), ...(real === undefined ? {} : { real }) })
+    return { status: isVerified(verified) ? 0 : 1, findings: findingsOfVerification(hub.hub, verified) }
+  })
+}
+
+function renderReal({ airflow, provider, findings, causes }: RealReport, paint: Paint): string {
+  const different = findings.filter(({ difference }) => difference !== undefined)
+  const width = Math.max(0, ...different.map(({ id }) => id.length))
+  return [
+    ...different.map(
+      ({ kind, id, difference }) =>
+        `${paint.bad('x')} ${kind.padEnd(10)}  ${id.padEnd(width)}  the real VaultBackend: ${difference ?? ''}`,
+    ),
+    ...causes.flatMap(({ text, hint }) => [`${paint.bad('x')} ${text}`, `  ${paint.dim(hint)}`]),
+    `${findings.length - different.length} of ${findings.length} look-ups give the same result in the real VaultBackend (Airflow ${airflow}, provider ${provider})`,
+  ].join('\n')
+}

@@ -1,0 +1,32 @@
+/** Stops the embedded server of an environment, and waits until its process has ended. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { CommandError } from '../../base/findings/failure.ts'
+import { findRun, type HubOptions, shown } from '../../core/runtime/open-hub.ts'
+import { findRunning } from '../../core/runtime/running.ts'
+import { isAlive } from '../../core/runtime/server-file.ts'
+
+const TIMEOUT_MS = 15_000
+
+export interface StoppedServer {
+  readonly pid: number
+  /** The folder in which its data stays. */
+  readonly data: string
+}
+
+/** For a server in another process; `StartedHub.close` stops one in this. Undefined if none runs. @throws {CommandError} */
+export async function bringDown(options: HubOptions): Promise<StoppedServer | undefined> {
+  const folder = findRun(options)
+  const running = await findRunning(folder)
+  if (running === undefined) return undefined
+  process.kill(running.pid, 'SIGTERM')
+  const deadline = Date.now() + TIMEOUT_MS
+  while (isAlive(running.pid)) {
+    if (Date.now() > deadline) {
+      throw new CommandError('down-timeout', `process ${running.pid} did not stop within ${TIMEOUT_MS / 1000} s`, {
+        hint: `look at ${shown(folder.serverLog)}; \`kill -9 ${running.pid}\` loses no acknowledged write`,
+      })
+    }
+    await sleep(50)
+  }
+  return { pid: running.pid, data: folder.vault }
+}

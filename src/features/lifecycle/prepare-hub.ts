@@ -1,0 +1,82 @@
+/**
+ * What `plenum up` does once the hub's Vault runs, embedded or not: apply, issue credentials, write Airflow's files,
+ * verify.
+ */
+import { renderSettings } from '../../airflow/index.ts'
+import { accessOf, readersOf, shortRoleName, type ResolvedEntry } from '../../hub/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { settingsFile } from '../../core/credentials/airflow-files.ts'
+import { executePlan } from '../../core/reconcile/execute-plan.ts'
+import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
+import { compareWithVault } from '../../core/reconcile/compare.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { publishAfter } from '../../core/reconcile/publish.ts'
+import { warnOfEndings } from '../../core/credentials/expiry-warnings.ts'
+import { leftAloneOf, type UpReport } from '../../core/reconcile/up-report.ts'
+import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import type { Approve } from '../../core/runtime/approve.ts'
+
+export interface ReadyOptions {
+  readonly resolved: readonly ResolvedEntry[]
+  readonly endpoint: Endpoint
+  readonly client: VaultClient
+  readonly overwrite: boolean
+  readonly atOnce?: boolean | undefined
+  readonly observer: Observer
+  readonly signal: AbortSignal
+  readonly approve: Approve
+}
+
+/** `undefined` when the plan was not approved. */
+export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
+  const { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve } = options
+  const access = accessOf(hub.hub, hub.target)
+  const plan = await compareWithVault(hub, { access, resolved, client, overwrite, atOnce, observer, signal })
+  const idle = plan.changes.length === 0
+  // The embedded server is this person's own, so `up` changes it without a question.
+  if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
+  const apply = idle ? NOTHING_DONE : await executePlan(hub, plan, { access, resolved, client, observer, signal })
+  if (signal.aborted) throw interrupted(apply)
+  await publishAfter(hub.hub, plan, apply, { client, observer, signal })
+
+  const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
+  for (const warning of settings.warnings) warn(observer, warning)
+  await warnOfEndings(hub, access, endpoint.storeId, observer)
+  const verify = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
+
+  return {
+    hub: hub.hub.name,
+    environment: hub.environment,
+    vault: {
+      kind: endpoint.kind,
+      address: endpoint.address,
+      containers: endpoint.containers?.address,
+      data: endpoint.kind === 'embedded' ? shown(hub.run.home) : undefined,
+    },
+    apply,
+    leftAlone: leftAloneOf(plan),
+    credentials,
+    verify,
+    airflow: {
+      file: shown(hub.run.airflowEnv(hub.environment)),
+      lines: renderSettings(settings, 'env')
+        .split('\n')
+        .filter((line) => line !== '' && !line.startsWith('#')),
+      example: verify.lookups.find(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')?.id,
+    },
+    teams: hub.hub.teams && {
+      state: hub.hub.teams,
+      settings: readersOf(access).map((role) => ({ role: shortRoleName(role), file: shown(settingsFile(hub, role)) })),
+    },
+  }
+}
+
+function interrupted({ done, left, notDone }: ApplyResult): CommandError {
+  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
+    hint: 'run it again: it goes on where it stopped',
+  })
+}

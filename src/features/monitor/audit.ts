@@ -1,0 +1,63 @@
+/** Follows the audit logs through their rotations. Logs that cannot show every look-up make the check fail. */
+import { statSync } from 'node:fs'
+import {
+  type AuditPosition,
+  type AuditRecord,
+  isOfNamespace,
+  lossesOf,
+  readAuditLogs,
+} from '../../core/audit-log/index.ts'
+import { accessOf } from '../../hub/index.ts'
+import { lookupJudge, Tally } from './model/lookups.ts'
+import { findAuditLogs } from '../../core/audit-log/find.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { Checked } from './checked.ts'
+
+interface Following {
+  readonly auditLog: readonly string[] | undefined
+  readonly windowMs: number
+  /** The monitor makes requests itself, so a log that is silent for longer is not being written. */
+  readonly silenceMs: number
+}
+
+export function auditCheck({
+  auditLog,
+  windowMs,
+  silenceMs,
+}: Following): (hub: OpenHub, signal: AbortSignal) => Promise<Checked> {
+  const tally = new Tally(windowMs)
+  let from: AuditPosition = {}
+  let newest = 0
+  let damage = { at: 0, gaps: [] as string[] }
+  return async (hub, signal) => {
+    const namespace = hub.target.kind === 'remote' ? (await endpointOf(hub)).namespace : undefined
+    const { logs, nodes } = findAuditLogs(hub, auditLog)
+    const since = Date.now() - windowMs
+    const recent = logs.map((log) => ({
+      ...log,
+      files: log.files.filter((file) => file === log.name || statSync(file).mtimeMs >= since),
+    }))
+    const judge = lookupJudge(hub.hub, accessOf(hub.hub, hub.target))
+    // A pass that fails is made again, so it must not count.
+    const pass = new Tally(windowMs)
+    let last: number | undefined
+    const visit = (record: AuditRecord): void => {
+      if (!isOfNamespace(record, namespace)) return
+      last = Math.max(last ?? 0, record.time)
+      if (record.time >= since) for (const one of judge(record)) pass.add(one, record.time)
+    }
+    const { position, damaged } = await readAuditLogs(recent, visit, { from, signal })
+    const now = Date.now()
+    tally.absorb(pass)
+    from = position
+    newest = last ?? newest
+    // A missing rotated file is no loss here: it has no date, and is most likely older than the window.
+    if (damaged.length > 0) damage = { at: now, gaps: lossesOf([], damaged) }
+    const gaps = damage.at >= since ? [...damage.gaps] : []
+    if (logs.length < nodes)
+      gaps.push(`there are audit logs of ${logs.length} of ${nodes} nodes: name them with --audit-log`)
+    else if (newest < now - silenceMs) gaps.push("the audit logs lack the monitor's own recent requests")
+    return { samples: tally.samples(now), gaps }
+  }
+}

@@ -1,0 +1,102 @@
+/** `plenum monitor`: prints the alerts once, or serves the metrics and logs each alert's start and end. */
+import { TIMER } from '../../../hub/index.ts'
+import type { Firing } from '../model/alerts.ts'
+import { readCredentials } from '../../../core/runtime/credential-files.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { Monitor, type MonitorOptions } from '../monitor.ts'
+import { type MonitoringFilesOptions, setUpMonitor, writeMonitoringFiles } from '../setup.ts'
+import { openHub, shown } from '../../../core/runtime/open-hub.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import type { ListenPlace } from '../../../terminal/arguments.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { listenForStatus, urlOf } from '../../../terminal/status-listener.ts'
+
+interface Options extends GlobalOptions, Omit<MonitorOptions, 'signal' | 'syncUrl'> {
+  readonly once?: boolean
+  readonly listen: ListenPlace | 'none'
+  readonly sync?: ListenPlace | 'none'
+}
+
+const MAX_NOTES = 10
+const DAY = 86_400_000
+
+export function monitor(options: Options, screen: Screen): Promise<number> {
+  const { once = false, listen, sync = 'none', interval, fullEvery } = options
+  if (!once && (options.window < 2 * interval || Math.max(interval, fullEvery) > DAY))
+    throw new CommandError('call-wrong', 'the monitor would miss faults with these times', {
+      hint: '--window must be at least twice --interval; --interval and --full-every may be at most 1d',
+      status: 2,
+    })
+  const hub = openHub(options, screen, 'unchecked')
+  if (readCredentials(hub.run.credentials(hub.environment, TIMER.monitor)) === undefined)
+    screen.warn("the monitor uses the operator's login, which can end", '`plenum monitor setup` gives it its own')
+  return interruptible(async (signal) => {
+    const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
+    if (once) return report(await watch.once(), screen)
+    // A restart mends no fault of the hub, so /healthz says only that the process lives.
+    const status = { health: () => ({ status: 'ok' as const }), metrics: () => watch.metrics() }
+    const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
+    if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)
+    screen.document({ url: listener?.url ?? null })
+    try {
+      await watch.run(logChanges(screen))
+    } finally {
+      await listener?.close()
+    }
+    return 0
+  })
+}
+
+function report(alerts: readonly Firing[], screen: Screen): number {
+  // Checks that failed for one reason have it once, below the last of them.
+  for (const [index, alert] of alerts.entries()) {
+    const next = alerts[index + 1]
+    const isSame = next?.name === alert.name && next.notes.join() === alert.notes.join()
+    screen.print(screen.calls(alertText(isSame ? { ...alert, notes: [] } : alert)))
+  }
+  screen.say(alerts.length === 0 ? 'no alerts' : 'docs/alerts.md says what to do about each alert')
+  screen.document({ alerts })
+  return alerts.length === 0 ? 0 : 1
+}
+
+function logChanges(screen: Screen): (alerts: readonly Firing[]) => void {
+  let before = new Set<string>()
+  return (alerts) => {
+    const now = new Set(alerts.map(titleOf))
+    const time = new Date().toISOString()
+    for (const alert of alerts) if (!before.has(titleOf(alert))) screen.insist(`${time} ${alertText(alert)}`)
+    for (const title of before) if (!now.has(title)) screen.insist(`${time} resolved ${title}`)
+    before = now
+  }
+}
+
+function titleOf({ name, labels }: Firing): string {
+  const pairs = Object.entries(labels).flatMap(([key, value]) => (value === '' ? [] : `${key}=${value}`))
+  return visible([name, ...pairs].join(' '))
+}
+
+function alertText(alert: Firing): string {
+  const { severity, summary, notes } = alert
+  return [
+    `${severity.padEnd(8)} ${titleOf(alert)}: ${summary}`,
+    ...notes.slice(0, MAX_NOTES).map((note) => visible(note)),
+    ...(notes.length > MAX_NOTES ? [`and ${notes.length - MAX_NOTES} more`] : []),
+  ].join('\n           ')
+}
+
+export async function setup(options: GlobalOptions, screen: Screen): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const done = await interruptible((signal) => setUpMonitor(hub, { observer: screen, signal }))
+  screen.say(`the monitor logs in as ${done.role}, with the credentials in ${shown(done.folder)}`)
+  screen.document(done)
+  return 0
+}
+
+export function config(options: GlobalOptions & Omit<MonitoringFilesOptions, 'observer'>, screen: Screen): number {
+  const files = writeMonitoringFiles(openHub(options, screen, 'unchecked'), { ...options, observer: screen })
+  for (const file of files) screen.print(shown(file))
+  screen.document({ files })
+  return 0
+}

@@ -1,0 +1,122 @@
+/** The checks that the monitor makes with its own login. They read metadata and Plenum's records, and no secret. */
+import { readBackupState } from '../../core/backups/state.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { accessOf, type Hub, TIMER, writtenVersion } from '../../hub/index.ts'
+import { type MetricName, type Sample, sample } from './model/metrics.ts'
+import { readRaftMembers, readSecretVersions } from '../../vault/index.ts'
+import { readLastReview } from '../access/index.ts'
+import { memberProblems } from '../cluster/index.ts'
+import { compareWithVault } from '../../core/reconcile/compare.ts'
+import { isLive } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { credentialsIn, type ListedCredential } from '../credentials/index.ts'
+import { rotationsIn } from '../rotate/index.ts'
+import { isRaft, nodesOf } from './outside.ts'
+import type { Checked } from './checked.ts'
+
+const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
+
+export const unseen = (what: string): string => `this login may not see ${what}: run \`plenum monitor setup\``
+
+/** One sample for each project, and one for what belongs to none. */
+export function byProject(
+  metric: MetricName,
+  { projects }: Hub,
+  found: readonly { project?: string | undefined; note: string }[],
+): Sample[] {
+  return ['', ...projects.map(({ name }) => name)].map((name) => {
+    const notes = found.filter(({ project = '' }) => project === name).map(({ note }) => note)
+    return sample(metric, notes.length, { project: name }, notes)
+  })
+}
+
+export async function checkCredentials(session: Session): Promise<Checked> {
+  const { credentials, hidden } = await credentialsIn(session, session.endpoint, session.client, session)
+  const named = (kind: ListedCredential['kind']) => {
+    const all = credentials.filter((one) => one.kind === kind && one.state !== 'hidden')
+    return [...new Set(all.map(({ name }) => name))].map((name) => ({
+      name,
+      own: all.filter((one) => one.name === name),
+    }))
+  }
+  const ofRoles = named('secret-id').map(({ name, own }) => {
+    const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
+    // A pipeline may still have a replaced one. The timer and the operator take the new one at once.
+    const here = own.filter(
+      ({ place, state }) => place !== undefined || (state === 'replaced' && ![TIMER.renew, 'operator'].includes(name)),
+    )
+    const left = here.length > 0 ? Math.min(...here.map(leftOf)) : Math.max(...own.map(leftOf))
+    return sample('plenum_credential_left_seconds', left, { role: name, project })
+  })
+  const ofCertificates = named('certificate').map(({ name, own }) =>
+    sample('plenum_certificate_left_seconds', Math.min(...own.map(leftOf)), { certificate: name }),
+  )
+  return {
+    samples: [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates],
+    gaps: hidden.map((role) => unseen(`the secret-ids of ${role}`)),
+  }
+}
+
+function leftOf({ state, expiresAt = Infinity }: ListedCredential): number {
+  return state === 'ended' ? 0 : secondsUntil(expiresAt)
+}
+
+/** Policies and roles are compared as a plan does it. An entry has drifted if Plenum did not write its newest version. */
+export async function checkDrift(session: Session): Promise<Checked> {
+  const { hub, target, client, mount, signal } = session
+  const plan = await compareWithVault(session, {
+    ...session,
+    access: accessOf(hub, target),
+    resolved: [],
+    overwrite: false,
+    partial: true,
+  })
+  const own = hub.entries.filter(({ external }) => !external)
+  const entries = await mapBounded(own, client.pace, async ({ kind, id, path, project }) => {
+    const stored = await readSecretVersions(client, mount, path, signal)
+    const isSame =
+      stored !== undefined && isLive(stored) && writtenVersion(stored.customMetadata) === stored.currentVersion
+    return isSame ? [] : [{ project, note: `${kind}:${id}` }]
+  })
+  const settings = [...plan.changes, ...plan.drifted, ...plan.blocked].map(({ address }) => ({ note: address }))
+  return { samples: byProject('plenum_drift', hub, [...settings, ...entries.flat()]), gaps: plan.hidden.map(unseen) }
+}
+
+export async function checkRotations(session: Session): Promise<Checked> {
+  const samples = (await rotationsIn(session)).flatMap(({ kind, id, project, dueAt }) =>
+    dueAt === null
+      ? []
+      : sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), { project, entry: `${kind}:${id}` }),
+  )
+  return { samples }
+}
+
+export async function checkBackup({ client, hub }: Session): Promise<Checked> {
+  const { last, proven, failed } = await readBackupState(client, hub)
+  return {
+    samples: [
+      sample('plenum_backup_age_seconds', -secondsUntil(last?.takenAt ?? -Infinity)),
+      sample('plenum_proven_backup_age_seconds', -secondsUntil(proven?.takenAt ?? -Infinity)),
+      sample('plenum_backup_proof_failed', failed !== undefined, {}, failed && [`${failed.name}: ${failed.code}`]),
+    ],
+  }
+}
+
+export async function checkReview({ client, hub }: Session): Promise<Checked> {
+  const { at = -Infinity, dueAt = -Infinity } = (await readLastReview(client, hub)) ?? {}
+  return {
+    samples: [
+      sample('plenum_access_review_age_seconds', -secondsUntil(at)),
+      sample('plenum_access_review_left_seconds', secondsUntil(dueAt)),
+    ],
+  }
+}
+
+export async function checkMembers(session: Session): Promise<Checked> {
+  const { endpoint, client, signal } = session
+  const nodes = await nodesOf(session, signal)
+  // Members belong to no namespace.
+  if (!isRaft(nodes) || endpoint.namespace !== undefined) return { samples: [] }
+  const notes = memberProblems(nodes, await readRaftMembers(client, signal)).map(({ message }) => message)
+  return { samples: [sample('plenum_cluster_problems', notes.length, { kind: 'members' }, notes)] }
+}

@@ -1,0 +1,98 @@
+/** The alerts. Each compares one gauge with a limit, so Prometheus and `--once` judge by the same table. Pure. */
+import type { Labels } from '../../../base/text/exposition.ts'
+import type { MetricName, Sample } from './metrics.ts'
+
+export interface Alert {
+  readonly name: string
+  readonly severity: 'critical' | 'warning'
+  readonly when: readonly [metric: MetricName, is: '<' | '>', limit: number, only?: Labels]
+  /** How long Prometheus waits before it fires. */
+  readonly minutes: number
+  readonly summary: string
+}
+
+const DAY = 86_400
+const of =
+  (severity: Alert['severity']) =>
+  (name: string, when: Alert['when'], minutes: number, summary: string): Alert => ({
+    name,
+    severity,
+    when,
+    minutes,
+    summary,
+  })
+const [critical, warning] = [of('critical'), of('warning')]
+
+export const ALERTS: readonly Alert[] = [
+  critical(
+    'PlenumVaultDown',
+    ['plenum_vault_serving', '<', 1],
+    1,
+    'Vault does not serve, and Airflow may use old values',
+  ),
+  critical('PlenumSealed', ['plenum_node_sealed', '>', 0], 2, 'a node is sealed'),
+  critical('PlenumLookupsFailing', ['plenum_recent_lookup_failures', '>', 0], 0, "Airflow's look-ups fail"),
+  critical(
+    'PlenumVerifyFailing',
+    ['plenum_verify_failures', '>', 0],
+    6,
+    'a role does not get what it should, or gets more',
+  ),
+  critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret-id no longer works'),
+  critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'the proof of a backup failed'),
+  warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check cannot be made'),
+  warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is away or behind'),
+  warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault refuses logins'),
+  warning(
+    'PlenumDatabaseFallback',
+    ['plenum_recent_fallbacks', '>', 0, { kind: 'connection' }],
+    0,
+    'Airflow may have taken a connection from its database',
+  ),
+  warning('PlenumDrift', ['plenum_drift', '>', 0], 30, 'Vault differs from plenum.yaml'),
+  warning(
+    'PlenumCredentialEnding',
+    ['plenum_credential_left_seconds', '<', 12 * DAY],
+    0,
+    'a secret-id has less than 12 days left',
+  ),
+  warning(
+    'PlenumCertificateEnding',
+    ['plenum_certificate_left_seconds', '<', 14 * DAY],
+    0,
+    'a certificate has less than 14 days left',
+  ),
+  warning(
+    'PlenumRotationOverdue',
+    ['plenum_rotation_left_seconds', '<', -2 * DAY],
+    0,
+    'a rotation is more than 2 days overdue',
+  ),
+  warning('PlenumBackupOld', ['plenum_backup_age_seconds', '>', 2 * DAY], 0, 'there is no backup of the last 2 days'),
+  warning(
+    'PlenumBackupUnproven',
+    ['plenum_proven_backup_age_seconds', '>', 8 * DAY],
+    0,
+    'there is no proven backup of the last 8 days',
+  ),
+  warning('PlenumAccessReviewDue', ['plenum_access_review_left_seconds', '<', 0], 0, 'an access review is due'),
+  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'sync lags, or waits for somebody'),
+]
+
+export interface Firing extends Pick<Alert, 'name' | 'severity' | 'summary'>, Pick<Sample, 'labels' | 'notes'> {}
+
+export function firingOf(samples: readonly Sample[]): Firing[] {
+  return ALERTS.flatMap(({ name, severity, summary, when: [wanted, is, limit, only = {}] }) =>
+    samples
+      .filter(({ metric, value }) => metric === wanted && (is === '<' ? value < limit : value > limit))
+      .filter(({ labels }) => Object.entries(only).every(([key, value]) => labels[key] === value))
+      .map((one) => ({ name, severity, summary, labels: one.labels, notes: notesOf(one) })),
+  )
+}
+
+function notesOf({ metric, value, notes }: Sample): readonly string[] {
+  if (!metric.endsWith('_seconds')) return notes
+  if (!Number.isFinite(value)) return ['there never was one']
+  const word = metric.includes('_age_') ? 'old' : value < 0 ? 'over' : 'left'
+  return [`${Math.abs(value / DAY).toFixed(1)} days ${word}`]
+}

@@ -1,0 +1,120 @@
+/** The files for Prometheus, Alertmanager and Grafana. Pure. */
+import { createHash } from 'node:crypto'
+import { stringify } from 'yaml'
+import type { Project } from '../../../hub/index.ts'
+import { type Alert, ALERTS } from './alerts.ts'
+import { labelsText } from '../../../base/text/exposition.ts'
+import { METRICS, type Scope } from './metrics.ts'
+
+const nameOf = ({ hub, environment }: Scope): string => `plenum-${hub}-${environment}`
+
+/** Both programs read YAML 1.1, in which an environment named `no` would be false. */
+function yamlText(value: unknown): string {
+  return `# Written by \`plenum monitor config\`.\n${stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false })}`
+}
+
+/** `runbook` is where people read docs/alerts.md. */
+export function rulesText(scope: Scope, runbook: string): string {
+  const rule = ({ name, minutes, severity, summary }: Omit<Alert, 'when'>, expr: string) => ({
+    alert: name,
+    expr,
+    for: `${minutes}m`,
+    labels: { severity },
+    // An annotation is a template.
+    annotations: { summary, runbook_url: `${runbook.replaceAll('{', '%7B')}#${name.toLowerCase()}` },
+  })
+  const rules = [
+    rule(
+      { name: 'PlenumMonitorDown', severity: 'critical', minutes: 5, summary: 'nothing watches the hub' },
+      `absent(plenum_check_ok${labelsText(scope)})`,
+    ),
+    ...ALERTS.map(({ when: [metric, is, limit, only], ...alert }) =>
+      rule(alert, `${metric}${labelsText({ ...scope, ...only })} ${is} ${limit}`),
+    ),
+  ]
+  return yamlText({ groups: [{ name: nameOf(scope), rules }] })
+}
+
+/** It allows no braces, because Alertmanager takes an address for a template. */
+export function isMailAddress(text: string | undefined): text is string {
+  return /^[\w.+'-]+@[\w.-]+$/.test(text ?? '')
+}
+
+export interface Mail {
+  /** Gets every alert. */
+  readonly mailTo: string
+  /** HOST:PORT */
+  readonly smtp: string
+}
+
+export function routesText(scope: Scope, projects: readonly Project[], { mailTo, smtp }: Mail): string {
+  const all = nameOf(scope)
+  const owned = projects.flatMap(({ name, owner }) =>
+    isMailAddress(owner) && owner !== mailTo ? { project: name, name: `${all}-${name}`, to: owner } : [],
+  )
+  const toOwners = owned.map(({ project, name }) => ({
+    receiver: name,
+    matchers: [labelsText({ project })],
+    continue: true,
+  }))
+  const inhibit = (source: string, targets: string, ...equal: string[]) => ({
+    source_matchers: [`alertname="${source}"`],
+    target_matchers: [`alertname=~"${targets}"`],
+    equal: ['hub', 'environment', ...equal],
+  })
+  return yamlText({
+    global: { smtp_smarthost: smtp, smtp_from: mailTo, smtp_require_tls: !/^(?:localhost|127\.0\.0\.1):/.test(smtp) },
+    route: {
+      receiver: all,
+      routes: [
+        {
+          matchers: [labelsText(scope)],
+          group_by: ['alertname', 'hub', 'environment', 'project'],
+          routes: [...toOwners, { receiver: all }],
+        },
+      ],
+    },
+    receivers: [{ name: all, to: mailTo }, ...owned].map(({ name, to }) => ({
+      name,
+      email_configs: [{ to, send_resolved: true }],
+    })),
+    inhibit_rules: [
+      inhibit('PlenumVaultDown', 'PlenumCheckFailed|PlenumClusterDegraded|PlenumSyncFailing'),
+      inhibit('PlenumCredentialEnded', 'PlenumCredentialEnding', 'role'),
+    ],
+  })
+}
+
+/** One panel shows the alerts that fire, and one each metric. */
+export function dashboardText(scope: Scope): string {
+  const datasource = { type: 'prometheus', uid: '$datasource' }
+  const shown = [['ALERTS', 'Alerts that fire'] as const, ...Object.entries(METRICS)]
+  const panels = shown.map(([metric, title], index) => {
+    const series = metric + labelsText(metric === 'ALERTS' ? { ...scope, alertstate: 'firing' } : scope)
+    const [isRate, isTime] = [metric.endsWith('_total'), metric.endsWith('_seconds')]
+    const expr = `max without (hub, environment, job, instance) (${isRate ? `rate(${series}[5m])` : series})`
+    return {
+      id: index + 1,
+      title,
+      type: isTime ? 'stat' : 'timeseries',
+      datasource,
+      gridPos: { x: (index % 3) * 8, y: Math.floor(index / 3) * 8, w: 8, h: 8 },
+      fieldConfig: {
+        defaults: { unit: isTime ? 's' : isRate ? 'reqps' : 'none', color: { mode: 'palette-classic' } },
+        overrides: [],
+      },
+      targets: [{ refId: 'A', datasource, expr, instant: isTime }],
+    }
+  })
+  const dashboard = {
+    // Grafana allows 40 characters.
+    uid: `plenum-${createHash('sha256').update(labelsText(scope)).digest('hex').slice(0, 16)}`,
+    title: `Plenum: ${scope.hub} (${scope.environment})`,
+    schemaVersion: 39,
+    refresh: '1m',
+    time: { from: 'now-24h', to: 'now' },
+    templating: { list: [{ name: 'datasource', type: 'datasource', query: 'prometheus' }] },
+    panels,
+  }
+  return `${JSON.stringify(dashboard, undefined, 2)}\n`
+}

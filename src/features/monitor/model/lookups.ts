@@ -1,0 +1,114 @@
+/**
+ * Counts Airflow's look-ups in audit records. Pure.
+ *
+ * Airflow swallows every failure of Vault and asks its environment and database next. So each look-up that Vault did not
+ * answer is a possible fall-back. It is a failure too, unless it merely missed a name that nobody declared.
+ */
+import type { AuditRecord } from '../../../core/audit-log/index.ts'
+import {
+  foldersAsked,
+  type Hub,
+  type HubAccess,
+  isMeantFor,
+  OBJECT_KINDS,
+  placeOfRole,
+  projectOfRole,
+  readersOf,
+} from '../../../hub/index.ts'
+import { NO_SUCH } from '../../../core/verify/checks.ts'
+import { type Sample, sample } from './metrics.ts'
+
+/** Makes the function that says which series a record adds to. */
+export function lookupJudge(hub: Hub, access: HubAccess): (record: AuditRecord) => Sample[] {
+  const readers = readersOf(access)
+  const logins = new Set(readers.map((role) => `auth/${placeOfRole(role).mount}/login`))
+  const declared = new Map(hub.entries.map((entry) => [`${entry.kind}:${entry.id}`, entry]))
+  const folders = new Map(
+    readers.map((role) => [
+      role.name,
+      OBJECT_KINDS.flatMap((kind) =>
+        foldersAsked(hub, role.purpose, kind).map((folder, index, all) => ({
+          kind,
+          purpose: role.purpose,
+          team: projectOfRole(role),
+          start: `${hub.vault.mount}/data/${folder}/`,
+          isLast: index === all.length - 1,
+        })),
+      ),
+    ]),
+  )
+  return ({ who, path, operation, outcome, isProbe }) => {
+    if (isProbe === true) return []
+    if (logins.has(path) && outcome !== 'ok')
+      return [sample('plenum_recent_login_failures', 1, {}, [`the last came from ${who.address}`])]
+    if (operation !== 'read') return []
+    const folder = who.policies.flatMap((name) => folders.get(name) ?? []).find(({ start }) => path.startsWith(start))
+    // After a miss in a team's folder Airflow asks the shared one.
+    if (folder === undefined || (outcome === 'empty' && !folder.isLast)) return []
+    const { kind, team, start, purpose } = folder
+    const id = path.slice(start.length)
+    if (id === NO_SUCH) return []
+    const entry = declared.get(`${kind}:${id}`)
+    // The wall between teams holds. `plenum verify` tries that too.
+    if (outcome === 'empty' && entry !== undefined && !isMeantFor(purpose, entry)) return []
+    const owner = entry?.project
+    const project = team ?? owner ?? ''
+    const reason = outcome !== 'empty' ? outcome : owner === undefined ? 'undeclared' : 'missing'
+    const total = sample('plenum_lookups_total', 1, { project, outcome: reason })
+    if (reason === 'ok') return [total]
+    const notes = [`the last was ${kind} ${id.slice(0, 250)}`]
+    const failed =
+      reason === 'undeclared' ? [] : [sample('plenum_recent_lookup_failures', 1, { project, reason }, notes)]
+    return [total, sample('plenum_recent_fallbacks', 1, { project, kind }, notes), ...failed]
+  }
+}
+
+/** These are there before anything has happened, so that a healthy hub shows zeros. */
+const ZEROS = [
+  sample('plenum_lookups_total', 0, { project: '', outcome: 'ok' }),
+  sample('plenum_recent_lookup_failures', 0, { project: '', reason: 'failed' }),
+  sample('plenum_recent_fallbacks', 0, { project: '', kind: 'connection' }),
+  sample('plenum_recent_login_failures', 0),
+]
+const SLICES = 60
+
+/** Adds up counters for good, and gauges over a window. It keeps the window in slices, whatever the traffic. */
+export class Tally {
+  readonly #windowMs: number
+  /** By the time until which they count. */
+  readonly #slices = new Map<number, Map<string, Sample>>()
+
+  constructor(windowMs: number) {
+    this.#windowMs = windowMs
+  }
+
+  add(one: Sample, time: number): void {
+    const step = this.#windowMs / SLICES
+    addTo(this.#slice(one.metric.endsWith('_total') ? Infinity : Math.ceil(time / step) * step + this.#windowMs), one)
+  }
+
+  absorb(other: Tally): void {
+    for (const [until, slice] of other.#slices) for (const one of slice.values()) addTo(this.#slice(until), one)
+  }
+
+  samples(now: number): Sample[] {
+    const sums = new Map<string, Sample>()
+    for (const one of ZEROS) addTo(sums, one)
+    for (const [until, slice] of this.#slices) {
+      if (until < now) this.#slices.delete(until)
+      else for (const one of slice.values()) addTo(sums, one)
+    }
+    return [...sums.values()]
+  }
+
+  #slice(until: number): Map<string, Sample> {
+    const slice = this.#slices.get(until) ?? new Map<string, Sample>()
+    this.#slices.set(until, slice)
+    return slice
+  }
+}
+
+function addTo(sums: Map<string, Sample>, one: Sample): void {
+  const key = [one.metric, ...Object.values(one.labels)].join(' ')
+  sums.set(key, { ...one, value: one.value + (sums.get(key)?.value ?? 0) })
+}

@@ -1,0 +1,34 @@
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { firingOf } from './alerts.ts'
+import { rulesText } from './files.ts'
+import { METRICS, metricsText, sample } from './metrics.ts'
+
+const scope = { hub: 'h', environment: 'e' }
+const page = (name: string): string => readFileSync(new URL(`../../../../docs/${name}.md`, import.meta.url), 'utf8')
+
+it('keeps a label on its line, and the notes out', () => {
+  const text = metricsText(scope, [sample('plenum_drift', -Infinity, { entry: 'a\\"} 1\nb' }, ['particular'])])
+  expect(text).toContain(String.raw`plenum_drift{hub="h",environment="e",entry="a\\\"} 1\nb"} -Inf`)
+  expect(text).not.toContain('particular')
+})
+
+it('tells times in days', () => {
+  const samples = [
+    sample('plenum_certificate_left_seconds', 129_600),
+    sample('plenum_rotation_left_seconds', -259_200),
+    sample('plenum_backup_age_seconds', 259_200),
+    sample('plenum_access_review_left_seconds', -Infinity),
+  ]
+  expect(firingOf(samples).flatMap(({ notes }) => notes)).toEqual([
+    '1.5 days left',
+    '3.0 days over',
+    '3.0 days old',
+    'there never was one',
+  ])
+})
+
+it('has a section for each alert, and a row for each metric', () => {
+  expect(page('alerts').match(/(?<=^## )\w+/gm)).toEqual(rulesText(scope, '').match(/(?<=alert: )\w+/g))
+  for (const name of Object.keys(METRICS)) expect(page('monitoring')).toContain(`\`${name}\``)
+})

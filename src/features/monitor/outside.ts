@@ -1,0 +1,47 @@
+/** The checks that need no login: the seal of each node, and the state of a running sync. */
+import { sample } from './model/metrics.ts'
+import { findCluster, lookAtNodes, type NodeState, problemsOfNodes } from '../cluster/index.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { findRunning } from '../../core/runtime/running.ts'
+import { askSync } from '../sync/index.ts'
+import type { Checked } from './checked.ts'
+
+/** Empty if the embedded server does not run. */
+export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeState[]> {
+  if (hub.target.kind !== 'embedded') return lookAtNodes(await findCluster(hub, { observer: silent, signal }))
+  if ((await findRunning(hub.run)) === undefined) return []
+  const endpoint = await endpointOf(hub)
+  return lookAtNodes({ endpoint, addresses: [endpoint.address], signal })
+}
+
+export const isRaft = (nodes: readonly NodeState[]): boolean => nodes.some(({ seal }) => seal?.storageType === 'raft')
+
+export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Checked> {
+  const nodes = await nodesOf(hub, signal)
+  // A single server has no leader.
+  const problems = problemsOfNodes(nodes).filter(({ code }) => code !== 'cluster-leader' || isRaft(nodes))
+  const notes = nodes.length === 0 ? ['the embedded server does not run'] : problems.map(({ message }) => message)
+  const isServing =
+    nodes.some(({ seal }) => seal?.sealed === false) && problems.every(({ code }) => code !== 'cluster-leader')
+  return {
+    samples: [
+      sample('plenum_vault_serving', isServing, {}, notes),
+      sample('plenum_cluster_problems', problems.length, { kind: 'nodes' }, notes),
+      ...nodes.map(({ address, state }) => sample('plenum_node_sealed', state === 'sealed', { node: address })),
+    ],
+  }
+}
+
+export async function checkSync(url: string): Promise<Checked> {
+  const health = await askSync(url)
+  if (health === undefined) return { gaps: [`no plenum sync answers at ${url}`] }
+  const { lagSeconds, problems, status } = health
+  return {
+    samples: [
+      sample('plenum_sync_age_seconds', lagSeconds ?? Infinity),
+      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, ['`plenum sync --status` says more']),
+    ],
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * Verifies the hub on a schedule, with the readers' own credentials. Two things differ from `plenum verify`:
+ *
+ * - Each request is marked, so that it does not pass for a reader's use of a grant, a secret-id or a new password.
+ * - It logs in only with a secret-id that Vault has just confirmed. Five refused logins lock a role out, Airflow included.
+ */
+import { PROBE } from '../../core/audit-log/index.ts'
+import { accessOf } from '../../hub/index.ts'
+import { Elsewhere, verifyHub } from '../../core/verify/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { readHoldings } from '../credentials/index.ts'
+import { elsewhereOf, openAsRole } from '../../core/reconcile/verify-roles.ts'
+import { byProject, unseen } from './inside.ts'
+import type { Checked } from './checked.ts'
+
+export async function checkVerify(session: Session): Promise<Checked> {
+  const { hub, target, endpoint, client, signal } = session
+  const access = accessOf(hub, target)
+  const held = new Map((await readHoldings(session, endpoint, client, session)).map((one) => [one.name, one]))
+  const marked = { access, endpoint: { ...endpoint, connection: { ...endpoint.connection, mark: PROBE } } }
+  const { lookups, isolation } = await verifyHub({
+    hub,
+    // A pipeline's credentials belong in CI.
+    access: { ...access, roles: access.roles.filter(({ purpose }) => purpose.kind !== 'team-ci') },
+    concurrency: client.pace,
+    signal,
+    clientFor(role) {
+      const { info, credential } = held.get(role.name) ?? {}
+      if (role.login !== undefined || info !== undefined)
+        return elsewhereOf(session, role, marked) ?? openAsRole(session, role, marked)
+      return new Elsewhere(credential?.state === 'hidden' ? unseen('its secret-id') : 'no valid secret-id is here', '')
+    },
+  })
+  const ofLookups = lookups.flatMap(({ kind, id, project, outcome }) =>
+    outcome.kind === 'resolved' || outcome.kind === 'untried'
+      ? []
+      : { project, note: `${kind} ${id}: ${outcome.kind}` },
+  )
+  const ofRoles = isolation.flatMap(({ role, subject, problem, isUntried = false }) =>
+    problem === undefined
+      ? []
+      : { isUntried, project: 'project' in subject ? subject.project : undefined, note: `${role}: ${problem.text}` },
+  )
+  return {
+    samples: byProject('plenum_verify_failures', hub, [...ofLookups, ...ofRoles.filter(({ isUntried }) => !isUntried)]),
+    gaps: ofRoles.filter(({ isUntried }) => isUntried).map(({ note }) => note),
+  }
+}

@@ -1,0 +1,67 @@
+/** `plenum people`: lists who has access; its subcommands show a change, ask, and make it. */
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { describeGrant } from '../grants.ts'
+import { changeGroup } from '../group.ts'
+import { listPeople } from '../list.ts'
+import { changePerson, type PersonChange, type PersonChanged } from '../person.ts'
+import type { AccessChanged } from '../../../core/runtime/steps.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { type AccessCommandOptions, approving } from '../../../terminal/approving.ts'
+
+type Changed = AccessChanged & Partial<PersonChanged>
+
+export async function people(options: GlobalOptions, screen: Screen): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const { holders, hidden } = await interruptible((signal) => listPeople(hub, { observer: screen, signal }))
+  const width = Math.max(...holders.map(({ name }) => name.length))
+  for (const { kind, name, grants, otherPolicies } of holders) {
+    const rights = [...grants.map(describeGrant), ...otherPolicies.map((policy) => `policy ${policy}`)]
+    screen.print(`${kind.padEnd('person'.length)}  ${name.padEnd(width)}  ${rights.join(', ') || 'no rights'}`)
+  }
+  if (holders.length + hidden.length === 0)
+    screen.say('nobody has been given access yet: `plenum people add NAME --right edit --project PROJECT`')
+  for (const mount of hidden)
+    screen.warn(`this token may not see the groups of auth/${mount}`, "an administrator's token lists them too")
+  screen.document({ holders, hidden })
+  return 0
+}
+
+export async function changeAccess(
+  kind: PersonChange['kind'],
+  name: string,
+  options: AccessCommandOptions,
+  screen: Screen,
+): Promise<number> {
+  const { right, project = [], allProjects = false, group = false, oidcMount, url, valid } = options
+  const hub = openHub(options, screen, 'unchecked')
+  const change: PersonChange =
+    kind === 'add' || kind === 'change' ? { kind, right, projects: allProjects ? 'all' : project } : { kind }
+  const { link, ...changed } = await interruptible<Changed>((signal) => {
+    const how = { url, approve: approving(options, screen), observer: screen, signal }
+    return group && change.kind !== 'link'
+      ? changeGroup(hub, name, change, { ...how, oidcMount })
+      : changePerson(hub, name, change, { ...how, validMs: valid })
+  })
+  const shown = link === undefined ? null : { url: link.url.reveal(), expires: new Date(link.expiresAt).toISOString() }
+  screen.document({ ...changed, link: shown })
+  if (shown === null) screen.say(outcomeText(changed, name, group))
+  else {
+    screen.say(`give this link to ${name} alone; it sets the password, once, until ${shown.expires.slice(0, 16)}Z`)
+    screen.print(shown.url)
+    if (url === undefined) screen.say('it opens where `plenum ui` runs; --url names a page that serves others')
+  }
+  return changed.outcome === 'declined' || changed.sessions === 'left' ? 1 : 0
+}
+
+function outcomeText({ outcome }: Changed, name: string, isGroup: boolean): string {
+  switch (outcome) {
+    case 'declined':
+      return 'nothing was changed'
+    case 'unchanged':
+      return `${name} has this right already${isGroup ? '' : `; \`plenum people link ${name}\` makes a new link`}`
+    case 'changed':
+      return isGroup ? 'done; what was taken is gone at once, also for members who are signed in' : 'done'
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Decides which policies a person or a group has after a change.
+ *
+ * Invariant: only policies for people that Plenum wrote for this hub are given or taken. All others stay.
+ */
+import { isMarkedPolicy } from '../../core/apply/index.ts'
+import {
+  type Grant,
+  grantPolicy,
+  grantsOf,
+  type Hub,
+  isGrantPolicy,
+  type Right,
+  singlePathsOf,
+} from '../../hub/index.ts'
+import { readPolicy } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { requireProject } from '../../core/runtime/open-hub.ts'
+import type { AtVault } from '../../core/runtime/steps.ts'
+
+/** `add` sets the right for the named projects and leaves the others; `change` takes every other right away. */
+export type AccessChange =
+  | { readonly kind: 'add' | 'change'; readonly right: Right; readonly projects: readonly string[] | 'all' }
+  | { readonly kind: 'remove' }
+
+export interface PolicyChange {
+  readonly given: readonly string[]
+  readonly taken: readonly string[]
+}
+
+/** @throws {CommandError} for a project that the hub does not have, or a policy that cannot be given */
+export async function decidePolicies(
+  at: AtVault,
+  present: readonly string[],
+  change: AccessChange,
+): Promise<PolicyChange> {
+  const { hub, client, signal } = at
+  const grants = grantsAsked(hub, change)
+  for (const grant of grants) await checkGrant(at, grant)
+  const wanted = grants.map((grant) => grantPolicy(hub, grant))
+  const taken = []
+  for (const name of present) {
+    if (wanted.includes(name) || !isGrantPolicy(hub, name)) continue
+    const held = grantNamed(hub, name)
+    if (change.kind === 'add' && !grants.some(({ project }) => held !== undefined && held.project === project)) continue
+    // The name alone may also be that of a hub whose name begins like this one's.
+    const text = await readPolicy(client, name, signal)
+    if (text === undefined || isMarkedPolicy(hub, text)) taken.push(name)
+  }
+  return { given: wanted.filter((name) => !present.includes(name)), taken }
+}
+
+export function policiesAfter(present: readonly string[], { given, taken }: PolicyChange): string[] {
+  return [...new Set([...present.filter((name) => !taken.includes(name)), ...given])]
+}
+
+/** One line for each right that is given or taken. */
+export function describePolicies(hub: Hub, who: string, { given, taken }: PolicyChange): string[] {
+  const words = (name: string): string => {
+    const grant = grantNamed(hub, name)
+    return grant === undefined ? `policy ${name}` : `${describeGrant(grant)} (policy ${name})`
+  }
+  return [
+    ...taken.map((name) => `take from ${who}: ${words(name)}`),
+    ...given.map((name) => `give ${who}: ${words(name)}`),
+  ]
+}
+
+export function describeGrant({ right, project }: Grant): string {
+  return `${right} in ${project ?? 'all projects'}`
+}
+
+export function grantNamed(hub: Hub, policy: string): Grant | undefined {
+  return grantsOf(hub).find((grant) => grantPolicy(hub, grant) === policy)
+}
+
+export function notPlenums(what: string): CommandError {
+  return new CommandError('people-name-taken', `${what} was not made by Plenum for this hub, and is left alone`, {
+    hint: 'have its owner rename or remove it; then run `plenum apply`, and this again',
+  })
+}
+
+export function nobodyNamed(who: string): CommandError {
+  return new CommandError('people-unknown', `${who} has no access to this hub`, {
+    hint: '`plenum people` lists who has',
+  })
+}
+
+export function changedMeanwhile(who: string): CommandError {
+  return new CommandError('people-changed-meanwhile', `somebody else has just changed the access of ${who}`, {
+    hint: 'see `plenum people`, and run it again',
+  })
+}
+
+function grantsAsked(hub: Hub, change: AccessChange): Grant[] {
+  if (change.kind === 'remove') return []
+  const { right, projects } = change
+  if (projects === 'all') return [{ right }]
+  if (projects.length === 0) {
+    const hint = `add --all-projects, or --project with one of: ${hub.projects.map(({ name }) => name).join(', ')}`
+    throw new CommandError('call-wrong', 'the right needs the projects that it is for', { hint, status: 2 })
+  }
+  for (const project of projects) requireProject(hub, project)
+  return [...new Set(projects)].map((project) => ({ right, project }))
+}
+
+async function checkGrant({ hub, client, observer, signal }: AtVault, grant: Grant): Promise<void> {
+  const name = grantPolicy(hub, grant)
+  const text = await readPolicy(client, name, signal)
+  if (text === undefined)
+    throw new CommandError('people-policy-missing', `Vault has no policy ${name} yet`, {
+      hint: "the operator's `plenum apply` writes it",
+    })
+  if (!isMarkedPolicy(hub, text)) throw notPlenums(`policy ${name}`)
+  if (grant.project === undefined || singlePathsOf(hub, grant.project) !== undefined) return
+  warn(
+    observer,
+    `project ${grant.project} has too many entries outside its own folders and prefix: this right leaves them out`,
+    'give the right with --all-projects, or give each project its own folders with  teams: apart',
+    'people-project-too-large',
+  )
+}

@@ -1,0 +1,66 @@
+/** Lists the people and groups that have been given access to a hub, as Vault has them now. */
+import { unlessDenied } from '../../core/apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { type Grant, type Hub, oidcRole, peopleMount, personPolicyPrefix } from '../../hub/index.ts'
+import { findGroup, listUsers, readAuthMounts, readRole, readUserPolicies } from '../../vault/index.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { grantNamed } from './grants.ts'
+import { groupsOf } from './oidc-role.ts'
+import { type AtVault, atVault, type PeopleOptions } from '../../core/runtime/steps.ts'
+
+export interface Holder {
+  readonly kind: 'person' | 'group'
+  readonly name: string
+  /** The auth method, below `auth/`. */
+  readonly mount: string
+  readonly grants: readonly Grant[]
+  /** Policies that somebody else gave, and those of projects that the hub no longer has. */
+  readonly otherPolicies: readonly string[]
+}
+
+export interface People {
+  readonly holders: readonly Holder[]
+  /** The OIDC methods whose groups this token may not see. */
+  readonly hidden: readonly string[]
+}
+
+/** @throws {CommandError | VaultError} */
+export function listPeople(hub: OpenHub, options: PeopleOptions): Promise<People> {
+  return atVault(hub, options, async (at) => {
+    const methods = await readAuthMounts(at.client, at.signal)
+    const holders = methods.get(`${peopleMount(at.hub)}/`)?.type === 'userpass' ? await persons(at) : []
+    const hidden = []
+    for (const [path, { type, accessor }] of methods) {
+      if (type !== 'oidc') continue
+      const mount = path.slice(0, -1)
+      const seen = await unlessDenied(() => groups(at, mount, accessor))
+      if (seen === 'hidden') hidden.push(mount)
+      else holders.push(...seen)
+    }
+    return { holders, hidden }
+  })
+}
+
+async function persons({ hub, client, signal }: AtVault): Promise<Holder[]> {
+  const mount = peopleMount(hub)
+  return mapBounded(await listUsers(client, mount, signal), client.pace, async (name): Promise<Holder> => {
+    const all = (await readUserPolicies(client, { mount, name }, signal)) ?? []
+    const policies = all.filter((policy) => policy !== `${personPolicyPrefix(hub)}${name}`)
+    return { kind: 'person', name, mount, ...rightsOf(hub, policies) }
+  })
+}
+
+async function groups({ hub, client, signal }: AtVault, mount: string, accessor: string): Promise<Holder[]> {
+  const role = await readRole(client, mount, oidcRole(hub), signal)
+  return mapBounded(groupsOf(role ?? {}).sort(), client.pace, async (name): Promise<Holder> => {
+    const group = await findGroup(client, { name, accessor }, signal)
+    return { kind: 'group', name, mount, ...rightsOf(hub, group?.policies ?? []) }
+  })
+}
+
+function rightsOf(hub: Hub, policies: readonly string[]): Pick<Holder, 'grants' | 'otherPolicies'> {
+  return {
+    grants: policies.toSorted().flatMap((name) => grantNamed(hub, name) ?? []),
+    otherPolicies: policies.filter((name) => grantNamed(hub, name) === undefined),
+  }
+}

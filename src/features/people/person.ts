@@ -1,0 +1,201 @@
+/**
+ * Gives, changes and takes the access of one person, who is a user of the hub's own userpass method.
+ *
+ * Nobody else learns a password: the first one is random, and leaves this process only for Vault, which keeps it behind
+ * the one-time link. A token keeps the policies of its login, so every change ends the person's sessions.
+ */
+import { randomBytes } from 'node:crypto'
+import { isMarkedPolicy, unlessDenied } from '../../core/apply/index.ts'
+import { hasDenial, peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import {
+  deletePolicy,
+  deleteUser,
+  enableAuth,
+  type JsonRecord,
+  readAuthMounts,
+  readPolicy,
+  readUserPolicies,
+  revokeLogins,
+  type UserPlace,
+  wrapData,
+  type Wrapped,
+  writePolicy,
+  writeUser,
+} from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { liftHint } from '../../core/credentials/revocation-guards.ts'
+import { originOf, DEFAULT_ORIGIN } from '../../core/runtime/ui-address.ts'
+import {
+  type AccessChange,
+  changedMeanwhile,
+  decidePolicies,
+  describePolicies,
+  nobodyNamed,
+  notPlenums,
+  policiesAfter,
+} from './grants.ts'
+import {
+  type AccessChanged,
+  type AccessOptions,
+  type AccessStep,
+  type AtVault,
+  atVault,
+  takeSteps,
+} from '../../core/runtime/steps.ts'
+
+/** `link` replaces a forgotten password. */
+export type PersonChange = AccessChange | { readonly kind: 'link' }
+
+export interface PersonOptions extends AccessOptions {
+  /** How long a link is valid. Default: a day. */
+  readonly validMs?: number | undefined
+}
+
+export interface PersonChanged extends AccessChanged {
+  /** Whoever opens it first sets the person's password. `expiresAt` is in Unix ms. */
+  readonly link: { readonly url: Sensitive<string>; readonly expiresAt: number } | undefined
+  /** `left`: the token may not revoke them, and a warning has said how long they last. */
+  readonly sessions: 'ended' | 'left' | undefined
+}
+
+const DAY_MS = 86_400_000
+
+/** @throws {CommandError | VaultError} */
+export async function changePerson(
+  hub: OpenHub,
+  name: string,
+  change: PersonChange,
+  options: PersonOptions,
+): Promise<PersonChanged> {
+  const user = { mount: peopleMount(hub.hub), name: loginName(name) }
+  const welcome = `${originOf(options.url ?? DEFAULT_ORIGIN)}/ui/${hub.environment}/welcome`
+  return atVault(hub, options, async (at) => {
+    const person = new PersonSteps(at, user, Math.ceil((options.validMs ?? DAY_MS) / 1000))
+    const changed = await takeSteps(at, await person.decide(change), options)
+    const { wrapped, sessions } = person
+    if (wrapped === undefined) return { ...changed, sessions, link: undefined }
+    const url = sensitive(`${welcome}#wrap=${encodeURIComponent(wrapped.token.reveal())}`)
+    return { ...changed, sessions, link: { url, expiresAt: wrapped.expiresAt } }
+  })
+}
+
+/** The name as Vault keeps it. @throws {CommandError} */
+export function loginName(name: string): string {
+  if (/^[A-Za-z0-9](?:[\w.-]{0,62}[A-Za-z0-9])?$/.test(name)) return name.toLowerCase()
+  throw new CommandError('call-wrong', `${JSON.stringify(name)} cannot be the name of a person in Vault`, {
+    hint: 'use up to 64 letters and digits, with . _ - between them; of an e-mail address take the part before the @',
+    status: 2,
+  })
+}
+
+export function passwordSignInStep({ hub, client, signal }: AtVault): AccessStep {
+  const mount = peopleMount(hub)
+  return {
+    says: [`enable sign-in by password at auth/${mount}`],
+    take: () => enableAuth(client, mount, { type: 'userpass', description: `people of hub ${hub.name}` }, signal),
+  }
+}
+
+/** The steps for one person, and what came of them once they are taken. */
+class PersonSteps {
+  wrapped: Wrapped | undefined
+  sessions: PersonChanged['sessions']
+  readonly #at: AtVault
+  readonly #user: UserPlace
+  readonly #validSeconds: number
+
+  constructor(at: AtVault, user: UserPlace, validSeconds: number) {
+    this.#at = at
+    this.#user = user
+    this.#validSeconds = validSeconds
+  }
+
+  async decide(change: PersonChange): Promise<AccessStep[]> {
+    const { hub, client, signal } = this.#at
+    const { mount, name } = this.#user
+    const method = (await readAuthMounts(client, signal)).get(`${mount}/`)
+    if (method !== undefined && method.type !== 'userpass') throw notPlenums(`the auth method ${mount}`)
+    const present = method === undefined ? undefined : await readUserPolicies(client, this.#user, signal)
+    const own = personPolicy(hub, name)
+    const ownText = await readPolicy(client, own.name, signal)
+    const hasOwn = ownText !== undefined && isMarkedPolicy(hub, ownText)
+    if (change.kind === 'remove') {
+      if (present === undefined && !hasOwn) throw nobodyNamed(name)
+      const taken = describePolicies(hub, name, { given: [], taken: (present ?? []).filter((one) => one !== own.name) })
+      const says = method === undefined ? [] : [...taken, `remove the user ${name}`]
+      return [
+        this.#endingSessions(says, () => deleteUser(client, this.#user, signal)),
+        { says: hasOwn ? [`remove policy ${own.name}`] : [], take: () => deletePolicy(client, own.name, signal) },
+      ]
+    }
+    if (hasDenial(ownText))
+      throw new CommandError('revocation-in-force', `${name} is revoked`, { hint: liftHint(`person:${name}`) })
+    if (present === undefined && change.kind !== 'add') throw nobodyNamed(name)
+    if (ownText !== undefined && !hasOwn) throw notPlenums(`policy ${own.name}`)
+    return [
+      ...(method === undefined ? [passwordSignInStep(this.#at)] : []),
+      {
+        says: ownText?.trim() === own.text.trim() ? [] : [`let ${name} set their own password (policy ${own.name})`],
+        take: () => writePolicy(client, own.name, own.text, signal),
+      },
+      await this.#userStep(change, present, own.name),
+    ]
+  }
+
+  async #userStep(change: PersonChange, present: readonly string[] | undefined, own: string): Promise<AccessStep> {
+    const { hub, client, signal } = this.#at
+    const { name } = this.#user
+    const policies =
+      change.kind === 'link' ? { given: [], taken: [] } : await decidePolicies(this.#at, present ?? [], change)
+    const rights = describePolicies(hub, name, policies)
+    // Vault has no check-and-set for users, and the question may have been open for long.
+    const settings = async (): Promise<JsonRecord> => {
+      const now = await readUserPolicies(client, this.#user, signal)
+      if (now?.join() !== present?.join()) throw changedMeanwhile(name)
+      return { ...SESSION, token_policies: policiesAfter([own, ...(now ?? [])], policies) }
+    }
+    const invite = async (): Promise<void> => this.#invite(await settings())
+    if (present === undefined) return { says: [`add the user ${name}, with a one-time link`, ...rights], take: invite }
+    if (change.kind === 'link')
+      return this.#endingSessions([`replace the password of ${name}, and any earlier link, by a one-time link`], invite)
+    return this.#endingSessions(rights, async () => writeUser(client, this.#user, sensitive(await settings()), signal))
+  }
+
+  /** The link is made first: if Vault refuses it, the old password still works. */
+  async #invite(settings: JsonRecord): Promise<void> {
+    const { client, signal } = this.#at
+    const password = randomBytes(32).toString('base64url')
+    this.wrapped = await wrapData(
+      client,
+      sensitive({ username: this.#user.name, password }),
+      this.#validSeconds,
+      signal,
+    )
+    await writeUser(client, this.#user, sensitive({ ...settings, password }), signal)
+  }
+
+  /** Sessions end before the write, because one could set the password back, and after it, for a login in between. */
+  #endingSessions(says: readonly string[], write: () => Promise<void>): AccessStep {
+    const { client, observer, signal } = this.#at
+    const { mount, name } = this.#user
+    const end = () => unlessDenied(() => revokeLogins(client, this.#user, signal))
+    return {
+      says: says.length === 0 ? [] : [...says, `end the sessions of ${name}`],
+      take: async () => {
+        await end()
+        await write()
+        this.sessions = (await end()) === 'hidden' ? 'left' : 'ended'
+        if (this.sessions === 'ended') return
+        warn(
+          observer,
+          `this token may not end the sessions of ${name}: each keeps its rights until ${SESSION.token_max_ttl / 3600} hours after its sign-in at most`,
+          `an administrator ends them with \`vault lease revoke -prefix auth/${mount}/login\`, which signs out all of the hub's people`,
+          'people-sessions-left',
+        )
+      },
+    }
+  }
+}

@@ -1,0 +1,95 @@
+/** `plenum promote` and `plenum compare`: the commands that work on several environments at once. */
+import { compareEnvironments } from '../compare.ts'
+import { promote, type PromoteOptions, type Promotion, type PromotionPlan } from '../promote.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { silent } from '../../../core/runtime/observer.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { comparisonText, promotionText } from './output.ts'
+import { counted } from '../../../base/text/plural.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { confirmed } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export interface CompareCommandOptions extends GlobalOptions, Pick<PromoteOptions, 'project'> {
+  readonly all?: boolean
+}
+
+export interface PromoteCommandOptions
+  extends CompareCommandOptions,
+    Pick<PromoteOptions, 'newest' | 'overwrite' | 'dryRun'> {
+  readonly from: string
+  readonly to: string
+  readonly yes?: boolean
+}
+
+export async function promoteCommand(
+  ids: readonly string[],
+  options: PromoteCommandOptions,
+  screen: Screen,
+): Promise<number> {
+  const { hub, all = false, yes = false } = options
+  const from = openHub({ hub, environment: options.from }, silent, 'unchecked')
+  const to = openHub({ hub, environment: options.to }, screen, 'unchecked')
+  const show = (plan: PromotionPlan): void => screen.print(promotionText(plan, screen.paint, all))
+  const approve = async (plan: PromotionPlan): Promise<boolean> => {
+    show(plan)
+    if (yes) return true
+    if (screen.interactive) return confirmed(`Write this to environment ${plan.to} at ${plan.address}?`)
+    throw new CommandError('apply-unconfirmed', `writing to ${plan.to} needs a yes, and there is nobody to ask`, {
+      hint: 'add --yes',
+      status: 2,
+    })
+  }
+  const promotion = await interruptible((signal) =>
+    promote(from, to, { ...options, ids, approve, observer: screen, signal }),
+  )
+  if (promotion.status === 'unchanged' || promotion.status === 'planned') show(promotion.plan)
+  screen.document(promotion)
+  return report(promotion, screen)
+}
+
+function report({ plan, status, verified, failed, left }: Promotion, screen: Screen): number {
+  const entries = (count: number): string => counted(count, 'entry', 'entries')
+  if (status === 'declined') {
+    screen.say('nothing was changed')
+    return 1
+  }
+  for (const { address, message, hint, code } of failed) screen.fail(visible(`${address}: ${message}`), hint, code)
+  if (verified.length > 0) screen.say(`${entries(verified.length)} written to ${plan.to} and read back`)
+  if (status === 'done' && plan.steps.some(({ action }) => action === 'update'))
+    screen.say(`\`plenum restore ID VERSION -e ${plan.to}\` brings an earlier value back`)
+  if (status === 'unfinished')
+    screen.fail(
+      `${entries(failed.length + left)} left; one that was cut off may have an older version as its newest`,
+      'run it again: it goes on where it stopped',
+      'promotion-unfinished',
+    )
+  const held = plan.steps.filter(({ action }) => action === 'conflict' || action === 'blocked').length
+  if (held > 0)
+    screen.fail(`${entries(held)} in conflict or blocked, and left alone`, 'the plan says why', 'promotion-held')
+  if (held > 0 || status === 'unfinished') return 1
+  return status === 'planned' ? 3 : 0
+}
+
+export async function compareCommand(
+  names: readonly string[],
+  { hub, project, all = false }: CompareCommandOptions,
+  screen: Screen,
+): Promise<number> {
+  const hubs = names.map((environment, index) =>
+    openHub({ hub, environment }, index === 0 ? screen : silent, 'unchecked'),
+  )
+  const comparison = await interruptible((signal) => compareEnvironments(hubs, { project, observer: screen, signal }))
+  screen.print(comparisonText(comparison, screen.paint, all))
+  screen.document(comparison)
+  const isMissing = comparison.entries.some(({ cells }) => cells.includes('missing'))
+  const isShared = comparison.sharedSecrets.length > 0
+  if (isMissing) screen.say('`plenum apply -e ENV` writes what plenum.yaml decides; `plenum promote` copies the rest')
+  if (isShared)
+    screen.say(
+      '`plenum set ID FIELD -e ENV` gives an environment a secret of its own; an env reference needs its own env_files first',
+    )
+  return isMissing || isShared ? 1 : 0
+}

@@ -1,0 +1,91 @@
+/** The plan of a promotion and a comparison of environments, as people read them. Pure. */
+import type { ComparedEntry, EnvironmentComparison, SecretPlace } from '../matrix.ts'
+import type { PromotionStep } from '../plan-entry.ts'
+import type { PromotionPlan } from '../promote.ts'
+import { changeRow, type Paint, renderRows, type Row } from '../../../core/plan/index.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { table } from '../../../terminal/table.ts'
+import { counted } from '../../../base/text/plural.ts'
+
+const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['tone'], counted: string])[] = [
+  ['update', '~', 'warn', 'to change'],
+  ['create', '+', 'good', 'to add'],
+  ['mark', '=', 'dim', 'to mark'],
+  ['conflict', '!', 'warn', 'in conflict'],
+  ['blocked', 'x', 'bad', 'blocked'],
+  ['skip', '?', 'dim', 'not promoted'],
+  ['unchanged', '', 'dim', 'unchanged'],
+]
+
+export function promotionText(plan: PromotionPlan, paint: Paint, all: boolean): string {
+  const groups = [plan.setUp.map((change) => changeRow(change, all))]
+  const counts = plan.setUp.length === 0 ? [] : [`${plan.setUp.length} to set up`]
+  for (const [action, sign, tone, counted] of ACTIONS) {
+    const steps = plan.steps.filter((step) => step.action === action)
+    if (steps.length > 0) counts.push(`${steps.length} ${counted}`)
+    if (action !== 'unchanged')
+      groups.push(steps.map((step) => ({ sign, tone, kind: step.kind, id: step.id, ...stepText(step, plan) })))
+  }
+  return renderRows(groups, paint.bold(`${plan.from} -> ${plan.to}: ${counts.join(', ') || 'no entries'}`), {
+    paint,
+    all,
+  })
+}
+
+function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, 'text' | 'note' | 'hint'> {
+  const { action, reason, follows, versions, gone, leavesHistory, fields, own } = step
+  if (action === 'mark') return { text: 'has its value, and gets its metadata', note: '', hint: '' }
+  if (reason !== null) {
+    const hint = action === 'conflict' ? '--overwrite writes the next version; an override keeps a value apart' : ''
+    return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
+  }
+  const parts = [
+    versions.length === 0 ? `as ${to} declares it` : counted(versions.length, 'version'),
+    fields.length > 0 && `changes ${fields.join(', ')}`,
+    versions.length > 0 && own.length > 0 && `${own.join(', ')} as ${to} declares`,
+    gone.length > 0 && `without ${gone.length === 1 ? 'version' : 'versions'} ${gone.join(', ')}, deleted in ${from}`,
+    leavesHistory && `${to} keeps its own history`,
+  ]
+  const note = follows === 0 ? '' : `(version ${follows} -> ${follows + Math.max(1, versions.length)})`
+  return { text: visible(parts.filter(Boolean).join('; ')), note, hint: '' }
+}
+
+export function comparisonText(
+  { environments, entries, sharedSecrets }: EnvironmentComparison,
+  paint: Paint,
+  all: boolean,
+): string {
+  const unequal = entries.filter(({ cells }) => cells.some((cell) => cell !== 1))
+  const rows = (all ? entries : unequal).map(({ kind, id, cells, differing }) => [
+    kind,
+    id,
+    ...cells.map(cellText),
+    differing.join(', '),
+  ])
+  const missing = entries.filter(({ cells }) => cells.includes('missing')).length
+  const summary = `${counted(entries.length, 'entry', 'entries')}: ${entries.length - unequal.length} equal, ${unequal.length - missing} different, ${missing} missing somewhere; ${counted(sharedSecrets.length, 'secret')} shared`
+  const blocks = [
+    rows.length === 0
+      ? []
+      : [
+          ...table([['KIND', 'ID', ...environments, 'DIFFERS IN'], ...rows]),
+          paint.dim('same letter: same value; -: not declared there'),
+        ],
+    sharedSecrets.map((places) => `${paint.warn('!')} same secret: ${placesText(places)}`),
+    [paint.bold(summary)],
+  ]
+  return blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n')
+}
+
+function cellText(cell: ComparedEntry['cells'][number]): string {
+  return typeof cell === 'number' ? (cell + 9).toString(36).toUpperCase() : cell === 'missing' ? cell : '-'
+}
+
+function placesText(places: readonly SecretPlace[]): string {
+  const environments = new Map<string, string[]>()
+  for (const { environment, kind, id, field } of places) {
+    const name = kind === 'variable' ? `variable ${id}` : `${field} of ${kind} ${id}`
+    environments.set(name, [...(environments.get(name) ?? []), environment])
+  }
+  return visible([...environments].map(([name, where]) => `${name} in ${where.join(', ')}`).join('; '))
+}

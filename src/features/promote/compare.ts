@@ -1,0 +1,77 @@
+/**
+ * Compares the newest versions in several environments. Changes nothing.
+ *
+ * Invariant: a value becomes a digest as soon as it is read, under a key that is made for this run and never leaves it.
+ */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { fingerprint, type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
+import { fieldsOf, textOf, type Value, type Values } from '../../core/entries/content.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
+import { looksSecret, typeOf } from '../../core/entries/secrecy.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { beginStep } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { type Column, type Digested, type EnvironmentComparison, matrixOf } from './matrix.ts'
+import { addressOfEntry, newestData, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
+
+export interface CompareEnvironmentsOptions extends SideOptions {
+  /** Default: the whole hub. */
+  readonly project?: string | undefined
+}
+
+/** `all` is the same hub, opened for each environment. @throws {CommandError | VaultError} */
+export async function compareEnvironments(
+  all: readonly OpenHub[],
+  options: CompareEnvironmentsOptions,
+): Promise<EnvironmentComparison> {
+  if (all.length < 2)
+    throw new CommandError('call-wrong', 'a comparison needs two environments or more', {
+      hint: 'for example `plenum compare dev prod`',
+      status: 2,
+    })
+  const { project } = options
+  const key = fingerprintKey()
+  const columns: Column[] = []
+  for (const hub of all) {
+    if (project !== undefined) requireProject(hub.hub, project)
+    columns.push(await withSide(hub, { ...options, all, isLook: true }, (side) => readColumn(side, project, key)))
+  }
+  return matrixOf(columns)
+}
+
+async function readColumn(side: Side, project: string | undefined, key: FingerprintKey): Promise<Column> {
+  const { environment, observer, client } = side
+  const isWanted = (entry: Entry): boolean =>
+    (project === undefined || entry.project === project) && (entry.declared !== undefined || isLive(entry.stored))
+  requireSeen(side, isWanted)
+  const wanted = [...side.entries.values()].filter(isWanted)
+  const progress = beginStep(observer, `read ${environment}`)
+  let done = 0
+  try {
+    const entries = await mapBounded(wanted, client.pace, async (entry): Promise<[string, Digested]> => {
+      const { kind, id, declared } = entry
+      const data = await newestData(side, entry)
+      done += 1
+      progress.update(done, wanted.length)
+      return [
+        addressOfEntry(entry),
+        { kind, id, isDeclared: declared !== undefined, fields: data && digests(entry, fieldsOf(entry, data), key) },
+      ]
+    })
+    return { environment, entries: new Map(entries) }
+  } finally {
+    progress.end()
+  }
+}
+
+function digests(entry: Entry, fields: Values, key: FingerprintKey): Digested['fields'] {
+  const type = typeOf(entry, fields)
+  const isSecret = (field: string, value: Value): boolean => {
+    const source = entry.declared?.fields.get(field)?.kind
+    if (source === 'literal' || ['', 'null'].includes(textOf(value).reveal())) return false
+    return source === 'generate' || source === 'prompt' || looksSecret(entry, type, field, value)
+  }
+  return new Map(
+    [...fields].map(([field, value]) => [field, { digest: fingerprint(value, key), isSecret: isSecret(field, value) }]),
+  )
+}

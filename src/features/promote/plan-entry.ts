@@ -1,0 +1,183 @@
+/** Reads one entry in both Vaults, and plans its promotion. Writes nothing. */
+import { ApplyError } from '../../core/apply/index.ts'
+import { HubReferenceError, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
+import { canonicalJson } from '../../base/sensitive/index.ts'
+import { readVersions, type SecretData } from '../../vault/index.ts'
+import { differences, fieldsOf } from '../../core/entries/content.ts'
+import { type Entry, isInSync, isLive, type Kind, stateOf, versionOf } from '../../core/entries/entry.ts'
+import { needsDeclaration } from '../../core/entries/summary.ts'
+import { dueVersions, type Version } from './versions-to-copy.ts'
+import { promotedMarks } from './marks.ts'
+import { recordIn } from './record.ts'
+import { shape, type Shaped } from './shape.ts'
+import { addressOfEntry, newestData, type Side } from './side.ts'
+
+/** One line of the plan. It holds no value. */
+export interface PromotionStep {
+  readonly kind: Kind
+  readonly id: string
+  /**
+   * `mark`: only metadata and copies are due. `conflict`: the target has a value of its own. `blocked`: somebody has to do
+   * something first. `skip`: the entry is not meant to travel.
+   */
+  readonly action: 'create' | 'update' | 'mark' | 'unchanged' | 'conflict' | 'blocked' | 'skip'
+  /** Why it is blocked, skipped or in conflict. */
+  readonly reason: string | null
+  /** The newest version in the target, or 0. */
+  readonly follows: number
+  /** The versions of the source that are written. */
+  readonly versions: readonly number[]
+  /** Versions of the source that stay behind, because they are deleted or destroyed. */
+  readonly gone: readonly number[]
+  /** Whether older versions stay behind, because the target has a history of its own. */
+  readonly leavesHistory: boolean
+  /** The fields that change in a value which the target has. */
+  readonly fields: readonly string[]
+  /** The fields that the target's declaration decides, in place of the source. */
+  readonly own: readonly string[]
+}
+
+export interface PlannedEntry {
+  readonly step: PromotionStep
+  /** Undefined when nothing comes from the source. */
+  readonly source: Entry | undefined
+  readonly target: Entry
+  readonly due: readonly Version[]
+}
+
+export interface Promoting {
+  readonly from: Side
+  readonly to: Side
+  readonly newest: boolean
+  readonly overwrite: boolean
+  /** The entries that are planned already, by path. */
+  readonly planned: ReadonlyMap<string, PlannedEntry>
+}
+
+/** `entry` is of either side. @throws {VaultError} */
+export async function planEntry(entry: Entry, promoting: Promoting): Promise<PlannedEntry> {
+  const { from, to } = promoting
+  const source = from.entries.get(entry.path)
+  const target = to.entries.get(entry.path) ?? { ...entry, declared: undefined, stored: undefined }
+  const stays = whyItStays(source, target, promoting)
+  const isDecided = target.declared?.external === false
+  const marks = target.stored?.customMetadata ?? {}
+  if (isCopy(marks) || isOfOtherHub(target, to))
+    return idle(target, 'blocked', `its path in ${to.environment} holds a copy, or an entry of another hub`)
+  // What the target's files decide by themselves is made along with the rest, so that a new environment is complete.
+  const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
+  if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
+  try {
+    return await planWrite(stays === undefined ? source : undefined, target, promoting)
+  } catch (error) {
+    if (!(error instanceof ApplyError || error instanceof HubReferenceError)) throw error
+    return idle(target, 'blocked', error.message.replaceAll('\n', '; '))
+  }
+}
+
+function whyItStays(source: Entry | undefined, target: Entry, { from, to }: Promoting): string | undefined {
+  for (const [{ hub, environment }, entry] of [
+    [to, target],
+    [from, source],
+  ] as const) {
+    const override = entry?.declared?.override
+    if (hub.leftOut?.has(addressOfEntry(target)) === true) return `the overrides of ${environment} leave it out`
+    if (override !== undefined && override.parts === undefined) return `the overrides of ${environment} decide it`
+  }
+  if (source?.stored === undefined || versionOf(source) === 0) return `${from.environment} does not have it`
+  if (!isLive(source.stored)) return `it is deleted in ${from.environment}`
+  if (isOfOtherHub(source, from)) return 'it belongs to another hub'
+  return target.declared === undefined && needsDeclaration(from.hub, source) ? 'it is no longer declared' : undefined
+}
+
+function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
+  return stored !== undefined && isMarked(stored.customMetadata) && !isMarkedFor(stored.customMetadata, hub.name)
+}
+
+/** A new entry with one version is written without a record before it, so it is known by its lack of metadata. */
+function isUnfinished(target: Entry, from: string): boolean {
+  const marks = target.stored?.customMetadata ?? {}
+  return recordIn(marks, from)?.isOpen === true || (versionOf(target) === 1 && Object.keys(marks).length === 0)
+}
+
+function idle(target: Entry, action: PromotionStep['action'], reason: string | null): PlannedEntry {
+  const { kind, id } = target
+  const step = {
+    kind,
+    id,
+    action,
+    reason,
+    follows: versionOf(target),
+    versions: [],
+    gone: [],
+    leavesHistory: false,
+    fields: [],
+    own: [],
+  }
+  return { step, source: undefined, target, due: [] }
+}
+
+async function planWrite(source: Entry | undefined, target: Entry, promoting: Promoting): Promise<PlannedEntry> {
+  const { from, to, newest, overwrite } = promoting
+  const follows = versionOf(target)
+  const marks = target.stored?.customMetadata ?? {}
+  const record = recordIn(marks, from.environment)
+  // Only what may be written is read. A promotion that was cut off is recognised by the versions that it wrote.
+  const after = follows === 0 ? 0 : (record?.source ?? Number.POSITIVE_INFINITY)
+  const listed = (source?.stored?.versions ?? []).filter(
+    ({ version }, index, all) => index === all.length - 1 || (version > after && (!newest || record?.isOpen === true)),
+  )
+  const [{ found: read, gone }, present] = await Promise.all([
+    readVersions(from.client, from.mount, target.path, listed, from.signal),
+    newestData(to, target),
+  ])
+  if (source !== undefined && read.at(-1)?.version !== versionOf(source))
+    return idle(target, 'skip', `it is deleted in ${from.environment}`)
+  const { versions, own } = await shapeFor(target, read, present, promoting)
+  const found = dueVersions(versions, { version: follows, data: present, record })
+  const due = newest ? found.due.slice(-1) : found.due
+  const last = due.at(-1)
+  const { step } = idle(target, 'unchanged', null)
+  if (last === undefined) {
+    const wanted = promotedMarks({ hub: to.hub, from: from.environment, source, target }, marks, follows)
+    const isDue =
+      isUnfinished(target, from.environment) || (!found.isOwn && canonicalJson(wanted) !== canonicalJson(marks))
+    return { step: { ...step, action: isDue ? 'mark' : 'unchanged' }, source, target, due }
+  }
+  const fields =
+    present === undefined ? [] : [...differences(fieldsOf(target, present), fieldsOf(target, last.data)).keys()].sort()
+  if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
+    const reason =
+      present === undefined ? `it was deleted in ${to.environment}` : `${to.environment} has a value of its own`
+    return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
+  }
+  const hasHistory = (source?.stored?.versions.filter((one) => stateOf(one) === 'kept').length ?? 0) > 1
+  const written = {
+    versions: source === undefined ? [] : due.map(({ version }) => version),
+    gone,
+    leavesHistory: found.isOwn && hasHistory && !newest,
+  }
+  return {
+    step: { ...step, ...written, action: present === undefined ? 'create' : 'update', fields, own },
+    source,
+    target,
+    due,
+  }
+}
+
+async function shapeFor(
+  { declared, path }: Entry,
+  versions: readonly Version[],
+  present: SecretData | undefined,
+  { from, to, planned }: Promoting,
+): Promise<Shaped> {
+  if (declared?.external !== false) return { versions, own: [] }
+  const coming = (other: string) => planned.get(other)?.due.at(-1)?.data
+  return shape(versions, { to, declared, inSource: from.entries.get(path)?.declared, present, coming })
+}
+
+/** Whether an apply would make the same change without `--overwrite`. */
+function isOnlyBehindFiles({ declared, stored }: Entry, fields: readonly string[]): boolean {
+  const isKept = (field: string): boolean => ['generate', 'prompt'].includes(declared?.fields.get(field)?.kind ?? '')
+  return declared?.external === false && isLive(stored) && isInSync(stored) && !fields.some(isKept)
+}

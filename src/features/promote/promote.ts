@@ -1,0 +1,212 @@
+/**
+ * Promotes entries from one environment to another: plans, asks, writes and reads back. A target that lacks the hub's
+ * mount, policies or roles gets them first.
+ *
+ * Invariant: the source is only read, nothing is deleted in the target, and values stay in memory.
+ */
+import { nearestWord } from '../../airflow/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { accessOf } from '../../hub/index.ts'
+import type { Change, Plan } from '../../core/plan/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { VaultError } from '../../vault/index.ts'
+import { executePlan } from '../../core/reconcile/execute-plan.ts'
+import { compareWithVault } from '../../core/reconcile/compare.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import { parseName } from '../../core/entries/find.ts'
+import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
+import { beginStep } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { publishHub } from '../../core/reconcile/publish.ts'
+import { copyEntry } from './copy-entry.ts'
+import { planEntry, type PlannedEntry, type PromotionStep } from './plan-entry.ts'
+import { addressOfEntry, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
+
+export interface PromoteOptions extends SideOptions {
+  /** Ids, or `variable:id`. Default: all entries. */
+  readonly ids?: readonly string[] | undefined
+  readonly project?: string | undefined
+  /** Only the newest version of each entry. Default false. */
+  readonly newest?: boolean | undefined
+  /** Also replace values that the target has of its own. Default false. */
+  readonly overwrite?: boolean | undefined
+  /** Only make the plan. Default false. */
+  readonly dryRun?: boolean | undefined
+  /** Only called if something would be written. */
+  readonly approve: (plan: PromotionPlan) => Promise<boolean>
+}
+
+export interface PromotionPlan {
+  readonly formatVersion: 1
+  readonly from: string
+  readonly to: string
+  /** The target's address. */
+  readonly address: string
+  /** The mount, auth method, policies and roles that the target lacks. */
+  readonly setUp: readonly Change[]
+  readonly steps: readonly PromotionStep[]
+}
+
+export interface Promotion {
+  readonly plan: PromotionPlan
+  readonly status: 'unchanged' | 'planned' | 'declined' | 'done' | 'unfinished'
+  /** The entries that were written and read back, as `kind:id`. */
+  readonly verified: readonly string[]
+  readonly failed: readonly (Problem & { readonly address: string })[]
+  /** How many entries were not tried, after an interruption or an outage. */
+  readonly left: number
+}
+
+/** Both are the same hub, opened for two environments. @throws {CommandError | VaultError} */
+export async function promote(from: OpenHub, to: OpenHub, options: PromoteOptions): Promise<Promotion> {
+  const { project, dryRun = false } = options
+  if (project !== undefined) requireProject(to.hub, project)
+  const how = { ...options, all: [from, to] }
+  return withSide(from, { ...how, isLook: true }, (source) =>
+    withSide(to, { ...how, isLook: dryRun }, (target) => between(source, target, options)),
+  )
+}
+
+async function between(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
+  const { project, ids = [], dryRun = false, approve } = options
+  const entries = chosen(from, to, options)
+  const settings = await planSetUp(to)
+  const planned = await planEntries(entries, from, to, options)
+  const plan: PromotionPlan = {
+    formatVersion: 1,
+    from: from.environment,
+    to: to.environment,
+    address: to.endpoint.address,
+    setUp: settings.changes,
+    steps: planned.map(({ step }) => step).sort((a, b) => (addressOfEntry(a) < addressOfEntry(b) ? -1 : 1)),
+  }
+  const work = planned.filter(({ step }) => ['create', 'update', 'mark'].includes(step.action))
+  const nothing = { plan, verified: [], failed: [], left: 0 }
+  if (work.length + plan.setUp.length === 0) return { ...nothing, status: 'unchanged' }
+  if (dryRun) return { ...nothing, status: 'planned' }
+  if (!(await approve(plan))) return { ...nothing, status: 'declined' }
+  await setUp(to, settings)
+  // This comes before the entries, because a second run that finds none due writes nothing.
+  if (ids.length === 0) await publishHub(to.hub, { ...to, project })
+  const result = await copyAll(work, from.environment, to)
+  return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
+}
+
+function chosen(from: Side, to: Side, { ids = [], project }: PromoteOptions): Entry[] {
+  const names = ids.map(parseName)
+  const fits = ({ kind, id }: (typeof names)[number], entry: Entry): boolean =>
+    id === entry.id && (kind ?? entry.kind) === entry.kind
+  const isOfProject = (entry: Entry): boolean => project === undefined || entry.project === project
+  const isWanted = (entry: Entry): boolean =>
+    isOfProject(entry) && (ids.length === 0 || names.some((name) => fits(name, entry)))
+  for (const side of [from, to]) requireSeen(side, isWanted)
+  const onlyThere = [...to.entries.values()].filter(
+    ({ path, declared }) => declared !== undefined && !from.entries.has(path),
+  )
+  const known = [...from.entries.values(), ...onlyThere].filter(isOfProject)
+  const unknown = names.find((name) => !known.some((entry) => fits(name, entry)))
+  if (unknown === undefined) return known.filter(isWanted)
+  const nearest = nearestWord(
+    unknown.id,
+    known.map(({ id }) => id),
+  )
+  throw new CommandError('entry-unknown', `there is no entry ${visible(unknown.id)} in ${from.environment}`, {
+    hint:
+      nearest === undefined
+        ? `\`plenum list -e ${from.environment}\` shows what there is`
+        : `did you mean ${visible(nearest)}?`,
+  })
+}
+
+function settingsOf(to: Side) {
+  return { ...to, access: accessOf(to.hub, to.target), resolved: [] }
+}
+
+/** Changing a policy or role that is there is the work of an apply. */
+async function planSetUp(to: Side): Promise<Plan> {
+  const plan = await compareWithVault(to, { ...settingsOf(to), overwrite: false, partial: true })
+  const mount = plan.blocked.find(({ kind }) => kind === 'mount')
+  if (mount !== undefined)
+    throw new CommandError('promotion-unfinished', `${to.environment}: ${mount.address}: ${mount.text}`, {
+      hint: mount.hint,
+    })
+  return { ...plan, changes: plan.changes.filter(({ action }) => action === 'create') }
+}
+
+async function setUp(to: Side, plan: Plan): Promise<void> {
+  const [first] = (await executePlan(to, plan, settingsOf(to))).notDone
+  if (first !== undefined)
+    throw new CommandError(
+      'promotion-unfinished',
+      `no entry was promoted, because ${first.address} could not be made: ${first.text}`,
+      {
+        hint: first.hint ?? 'run it again',
+      },
+    )
+}
+
+/** An entry is planned after those from which it copies a value. */
+async function planEntries(
+  entries: readonly Entry[],
+  from: Side,
+  to: Side,
+  { newest = false, overwrite = false }: PromoteOptions,
+): Promise<PlannedEntry[]> {
+  const planned = new Map<string, PlannedEntry>()
+  const waiting = new Map(entries.map((entry) => [entry.path, entry]))
+  const waits = ({ path }: Entry): boolean =>
+    [...(to.entries.get(path)?.declared?.fields.values() ?? [])].some(
+      (one) => one.kind === 'vault' && waiting.has(one.path),
+    )
+  const progress = beginStep(to.observer, 'read both Vaults')
+  try {
+    while (waiting.size > 0) {
+      const ready = [...waiting.values()].filter((entry) => !waits(entry))
+      await mapBounded(ready.length > 0 ? ready : [...waiting.values()], from.client.pace, async (entry) => {
+        planned.set(entry.path, await planEntry(entry, { from, to, newest, overwrite, planned }))
+        waiting.delete(entry.path)
+        progress.update(planned.size, entries.length)
+      })
+    }
+    return [...planned.values()]
+  } finally {
+    progress.end()
+  }
+}
+
+/** The errors that are about one entry. After any other, the next entry would fail too. */
+const OF_ONE_ENTRY: readonly VaultError['code'][] = [
+  'vault-denied',
+  'vault-cas-mismatch',
+  'vault-bad-request',
+  'vault-too-large',
+]
+
+async function copyAll(
+  work: readonly PlannedEntry[],
+  from: string,
+  to: Side,
+): Promise<Pick<Promotion, 'verified' | 'failed' | 'left'>> {
+  const verified: string[] = []
+  const failed: Promotion['failed'][number][] = []
+  let isDown = false
+  const progress = beginStep(to.observer, 'promote')
+  try {
+    await mapBounded(work, to.client.pace, async (one) => {
+      if (isDown || to.signal.aborted) return
+      const address = addressOfEntry(one.target)
+      try {
+        await copyEntry(one, from, to)
+        verified.push(address)
+      } catch (error) {
+        if (!(error instanceof VaultError || error instanceof CommandError)) throw error
+        isDown ||= error instanceof VaultError && !OF_ONE_ENTRY.includes(error.code)
+        failed.push(...describeFailure(error).problems.map((problem) => ({ address, ...problem })))
+      }
+      progress.update(verified.length + failed.length, work.length)
+    })
+  } finally {
+    progress.end()
+  }
+  return { verified: verified.sort(), failed, left: work.length - verified.length - failed.length }
+}

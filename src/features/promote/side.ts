@@ -1,0 +1,93 @@
+/** One of the environments that a command works on at once: its Vault, and the entries there. */
+import { type Address, addressOf } from '../../core/plan/index.ts'
+import { readSecret, type SecretData, VaultError } from '../../vault/index.ts'
+import { declaredEntry, denied, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
+import type { EntryOptions, Session } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { readSession } from '../../core/runtime/saved-session.ts'
+import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { isSameVault, variablesFor } from './variables.ts'
+
+export interface Side extends Session {
+  /** All that the token may see, by path. */
+  readonly entries: ReadonlyMap<string, Entry>
+  /** The declared entries that it may not see. */
+  readonly hidden: readonly Entry[]
+}
+
+export interface SideOptions extends EntryOptions {
+  /** Has the `VAULT_*` variables. Default: those of the process. */
+  readonly env?: NodeJS.ProcessEnv
+}
+
+/** Runs `work` on `hub`, which is one of `all`. @throws {CommandError | VaultError} */
+export function withSide<T>(
+  hub: OpenHub,
+  {
+    all,
+    isLook,
+    observer,
+    signal,
+    env = process.env,
+  }: SideOptions & { readonly all: readonly OpenHub[]; readonly isLook: boolean },
+  work: (side: Side) => Promise<T>,
+): Promise<T> {
+  const twin = all.toSpliced(all.indexOf(hub), 1).find((other) => isSameVault(hub, other))
+  if (twin !== undefined)
+    throw new CommandError('call-wrong', `${hub.environment} and ${twin.environment} are the same Vault`, {
+      hint: 'name environments with different servers or namespaces',
+      status: 2,
+    })
+  return withVault({
+    hub,
+    observer,
+    isLook,
+    env: variablesFor(hub, all, env, (connection) => readSession(hub, { connection })),
+    async work(endpoint, client) {
+      const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+      const entries = new Map((await entriesIn(session)).map((entry) => [entry.path, entry]))
+      const hidden = hub.hub.entries
+        .filter(({ path }) => !entries.has(path))
+        .map((one) => declaredEntry(one, undefined))
+      return work({ ...session, entries, hidden })
+    },
+  })
+}
+
+async function entriesIn(session: Session): Promise<Entry[]> {
+  const { hub, client, signal, environment } = session
+  try {
+    await requireLayoutApplied(hub, client, signal)
+    return await readInventory(session)
+  } catch (cause) {
+    // A new Vault does not have the mount yet.
+    if (cause instanceof VaultError && cause.code === 'vault-not-found')
+      return hub.entries.map((one) => declaredEntry(one, undefined))
+    if (!(cause instanceof CommandError)) throw cause
+    throw inEnvironment(environment, cause)
+  }
+}
+
+/** What cannot be seen must not pass for missing. @throws {CommandError} */
+export function requireSeen({ hub, environment, hidden }: Side, isWanted: (entry: Entry) => boolean): void {
+  const first = hidden.find(isWanted)
+  if (first !== undefined) throw inEnvironment(environment, denied(hub, first, 'see'))
+}
+
+function inEnvironment(environment: string, cause: CommandError): CommandError {
+  const hint = cause.hint?.replace('`plenum apply`', `\`plenum apply -e ${environment}\``) ?? ''
+  return new CommandError(cause.code, `${environment}: ${cause.message}`, { hint, cause })
+}
+
+export function addressOfEntry({ kind, id }: Pick<Entry, 'kind' | 'id'>): Address {
+  return addressOf(kind, id)
+}
+
+export async function newestData({ client, mount, signal }: Side, entry: Entry): Promise<SecretData | undefined> {
+  if (!isLive(entry.stored)) return undefined
+  const read = await readSecret(client, mount, entry.path, { version: versionOf(entry), exactNumbers: true, signal })
+  return read.kind === 'found' ? read.data : undefined
+}

@@ -1,0 +1,110 @@
+/** `plenum revoke`: revokes, drills, lifts or lists, and says what is left to do. */
+import { CommandError } from '../../../base/findings/failure.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { liftHint } from '../../../core/credentials/revocation-guards.ts'
+import { type Lifted, liftRevocation, listRevocations, type Revocation } from '../lift.ts'
+import { revoke, type Revoked } from '../revoke.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { approving } from '../../../terminal/approving.ts'
+
+export interface RevokeCommandOptions extends GlobalOptions {
+  readonly drill?: boolean
+  readonly since?: number
+  readonly auditLog?: readonly string[]
+  readonly lift?: boolean
+  readonly atOnce?: boolean
+  readonly yes?: boolean
+}
+
+const time = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`
+
+export async function revokeCommand(
+  name: string | undefined,
+  options: RevokeCommandOptions,
+  screen: Screen,
+): Promise<number> {
+  const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
+  const wrong = (text: string) =>
+    new CommandError('call-wrong', text, { hint: 'see `plenum revoke --help`', status: 2 })
+  if (atOnce && !lift) throw wrong('--at-once needs --lift')
+  if (name === undefined && (drill || lift || yes || since !== undefined))
+    throw wrong('name a project, role, person or entry')
+  const hub = openHub(options, screen, 'unchecked')
+  return interruptible(async (signal) => {
+    const how = { observer: screen, signal, approve: approving(options, screen) }
+    if (name === undefined) return sayList(await listRevocations(hub, how), screen)
+    if (lift) return sayLifted(await liftRevocation(hub, name, { ...how, atOnce }), screen)
+    const revoked = await revoke(hub, name, { ...how, isDrill: drill, since, auditLogs: auditLog })
+    return revoked === undefined ? sayDeclined(screen) : sayRevoked(revoked, screen)
+  })
+}
+
+function sayDeclined(screen: Screen): number {
+  screen.say('nothing was changed')
+  return 1
+}
+
+function sayList(revocations: readonly Revocation[], screen: Screen): number {
+  screen.document({ revocations })
+  if (revocations.length === 0) screen.say('nothing is revoked; `plenum revoke --help` says how')
+  for (const { of, at, safeAt } of revocations)
+    screen.print(
+      `${visible(of)}  since ${time(at)}  ${safeAt === undefined ? 'not finished: revoke it again' : `can be lifted from ${time(safeAt)}`}`,
+    )
+  return 0
+}
+
+function sayLifted(lifted: Lifted, screen: Screen): number {
+  if (lifted.outcome === 'declined') return sayDeclined(screen)
+  screen.document(lifted)
+  screen.say(['lifted', ...lifted.next.map((call) => `\`${call}\` issues new credentials`)].join('; '))
+  return 0
+}
+
+function sayRevoked(revoked: Revoked, screen: Screen): number {
+  const { of, steps, secretIds, tokens, batchTokensEndAt, notEnded, reach, readers, since } = revoked
+  const isDrill = revoked.outcome === 'drill'
+  const section = (head: string, lines: readonly string[]) =>
+    screen.print(
+      [head, ...(lines.length === 0 ? ['none'] : lines.map((line) => visible(screen.calls(line))))].join('\n  '),
+    )
+  const seconds = `${Math.max(0.1, revoked.milliseconds / 1000).toFixed(1)} s`
+  const counts =
+    of.startsWith('role:') || of.startsWith('project:') ? ` (secret_ids: ${secretIds}, service tokens: ${tokens})` : ''
+  screen.document({ ...revoked, readers: readers ?? null })
+  if (isDrill) section('a drill: nothing was changed. Without --drill this would:', steps)
+  screen.print(
+    isDrill
+      ? `it would take about ${seconds}${counts}, and then the rotations`
+      : `${visible(of)} is revoked, in ${seconds}${counts}`,
+  )
+  if (batchTokensEndAt !== undefined)
+    screen.print(
+      `batch tokens cannot be ended: the denial ${isDrill ? 'would have' : 'has'} to stay until ${time(batchTokensEndAt)}`,
+    )
+  section(
+    'within reach:',
+    reach.map(({ entry, text }) => `${entry}  ${text}`),
+  )
+  if (readers === undefined)
+    screen.warn('who read them is unknown: no audit log can be read here', 'run it with --drill --audit-log FILE')
+  else
+    section(
+      `reads since ${time(since)}:`,
+      readers.map(
+        ({ entry, who, address, reads, last }) =>
+          `${entry}  ${who}  from ${address || 'this machine'}  ${reads}x, last ${time(last)}`,
+      ),
+    )
+  for (const what of notEnded)
+    screen.fail(
+      `this token may not end ${what}`,
+      'run `plenum apply` as the operator, whose policy may lack newer rules, and then this again',
+      'revocation-denied',
+    )
+  if (!isDrill) screen.say(liftHint(of))
+  return notEnded.length > 0 || reach.some(({ state }) => state === 'failed') ? 1 : 0
+}

@@ -1,0 +1,115 @@
+/**
+ * Lists the revocations in force, and lifts one. A policy counts at once for every token that has it, also for a stolen
+ * one. So a denial stays until no such token can be alive.
+ */
+import { shellQuote } from '../../airflow/index.ts'
+import { withoutDenials } from '../../hub/index.ts'
+import { serverTime } from '../../vault/index.ts'
+import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type AccessChanged, type AccessOptions, takeSteps } from '../../core/runtime/steps.ts'
+import { monitorRole, timerRoles } from '../../core/credentials/timer-roles.ts'
+import { endLogin, endTokens } from './revoke-logins.ts'
+import { denialsOf, editPolicy, type Policies, readHubPolicies } from './policies.ts'
+import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
+
+/** Times are Unix ms, by Vault's clock. */
+export interface Revocation {
+  readonly of: string
+  readonly at: number
+  /** From when it can be lifted. Undefined if it did not get to end all credentials. */
+  readonly safeAt: number | undefined
+  readonly policies: readonly string[]
+}
+
+export interface LiftOptions extends Omit<AccessOptions, 'url'> {
+  /** Also while stolen tokens may be alive, which then work again. Default false. */
+  readonly atOnce?: boolean | undefined
+}
+
+export interface Lifted extends AccessChanged {
+  /** The commands that issue new credentials. */
+  readonly next: readonly string[]
+}
+
+/** @throws {CommandError | VaultError} */
+export function listRevocations(hub: OpenHub, options: EntryOptions): Promise<Revocation[]> {
+  return inSession(hub, options, 'look', async (session) => revocationsIn(await readHubPolicies(session)))
+}
+
+function revocationsIn(policies: Policies): Revocation[] {
+  const all = denialsOf(policies)
+  return [...new Set(all.map(({ of }) => of))].map((of) => {
+    const denials = all.filter((one) => one.of === of)
+    const at = Math.min(...denials.map((one) => one.at))
+    const ends = denials.flatMap(({ safeAt }) => safeAt ?? [])
+    const safeAt = ends.length < denials.length ? undefined : Math.max(at, ...ends)
+    return { of, at, safeAt, policies: denials.map(({ policy }) => policy) }
+  })
+}
+
+/** @throws {CommandError | VaultError} */
+export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions): Promise<Lifted> {
+  return inSession(hub, options, 'change', async (session) => {
+    const policies = await readHubPolicies(session)
+    const found = revocationsIn(policies).filter(({ of }) => isCalled(session, of, name))
+    requireUnambiguous(found.map(({ of }) => of))
+    const [revocation] = found
+    if (revocation === undefined)
+      throw new CommandError('revocation-unknown', 'nothing of this name is revoked', {
+        hint: '`plenum revoke` lists what is',
+      })
+    const { of } = revocation
+    const cut = denialsOf(policies).flatMap((one) => (one.of === of && one.isWhole ? one.policy : []))
+    const logins = loginsOf(session, policies).filter(({ policy }) => cut.includes(policy))
+    const risk = await riskOf(session, revocation, logins)
+    if (risk !== undefined && options.atOnce !== true)
+      throw new CommandError('revocation-too-early', risk.text, {
+        hint: `${risk.mend}; --at-once lifts it all the same`,
+      })
+    const platforms = logins.filter(({ kind }) => kind === 'platform')
+    const steps = [
+      {
+        says: platforms.map(
+          ({ name, mount }) => `trust auth/${mount} again for ${name}: a stolen identity must have ended there`,
+        ),
+        // These roles could go on signing in.
+        take: async () =>
+          void (await endTokens(
+            session,
+            platforms.map(({ policy }) => policy),
+            false,
+          )),
+      },
+      { says: risk === undefined ? [] : [`DANGER: ${risk.text}`], take: async () => undefined },
+      ...revocation.policies.map((policy) => ({
+        says: [`take the denial of ${of} out of policy ${policy}`],
+        take: () => editPolicy(session, policy, (text) => withoutDenials(text, of)),
+      })),
+    ]
+    return {
+      ...(await takeSteps(session, steps, options)),
+      next: [...new Set(logins.flatMap((one) => issuerOf(session, one)))],
+    }
+  })
+}
+
+async function riskOf(session: Session, { of, safeAt }: Revocation, logins: readonly Login[]) {
+  const again = `run \`plenum revoke ${shellQuote(of)}\` again`
+  if (safeAt === undefined)
+    return { text: `not all credentials of ${of} were ended, and they would work again`, mend: again }
+  for (const login of logins)
+    if ((await endLogin(session, login, true)).secretIds > 0)
+      return { text: `somebody has issued a secret_id of ${login.name} since it was revoked`, mend: again }
+  if ((await serverTime(session.client, session.signal)) >= safeAt) return undefined
+  const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and read the new values`
+  return { text, mend: 'wait until then' }
+}
+
+function issuerOf(hub: OpenHub, { kind, name }: Login): string[] {
+  if (kind === 'platform') return []
+  if (kind === 'person') return [`plenum people link ${name}`]
+  if (name === monitorRole(hub).name) return ['plenum monitor setup']
+  return [timerRoles(hub).some((timer) => timer.name === name) ? 'plenum cluster harden' : 'plenum up']
+}

@@ -1,0 +1,54 @@
+/** The hub's policies as Vault has them now: what they allowed before any revocation, and which revocations they hold. */
+import { isMarkedPolicy } from '../../core/apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { type Denial, denialsIn, namePrefix, withoutDenials } from '../../hub/index.ts'
+import { compileAcl } from '../../server/policy/acl.ts'
+import { parsePolicy } from '../../server/policy/parse.ts'
+import { formatPattern } from '../../server/policy/pattern.ts'
+import { againAfterLostAnswer, listPolicies, readPolicy, writePolicy } from '../../vault/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { timerRoles } from '../../core/credentials/timer-roles.ts'
+
+/** From name to text. */
+export type Policies = ReadonlyMap<string, string>
+
+export async function readHubPolicies(session: Session): Promise<Policies> {
+  const { hub, client, signal } = session
+  const timers = timerRoles(session).map(({ name }) => name)
+  const names = (await listPolicies(client, signal)).filter((name) => name.startsWith(namePrefix(hub)))
+  const read = await mapBounded(names, client.pace, async (name) => {
+    const text = await readPolicy(client, name, signal)
+    return text !== undefined && (isMarkedPolicy(hub, text) || timers.includes(name)) ? [[name, text] as const] : []
+  })
+  return new Map(read.flat())
+}
+
+export function denialsOf(policies: Policies): (Denial & { readonly policy: string })[] {
+  return [...policies].flatMap(([policy, text]) => denialsIn(text).map((denial) => ({ ...denial, policy })))
+}
+
+/** Policies have no check-and-set, and a question may have been open for long. So the text is read just before. */
+export function editPolicy({ client, signal }: Session, name: string, edit: (text: string) => string): Promise<void> {
+  return againAfterLostAnswer(async () => {
+    const text = await readPolicy(client, name, signal)
+    if (text !== undefined) await writePolicy(client, name, edit(text), signal)
+  })
+}
+
+export interface Rights {
+  /** The paths of all rules, but for templates. */
+  readonly patterns: readonly string[]
+  may(capability: 'read' | 'update', path: string): boolean
+}
+
+/** What a token with all these policies could do if nothing were revoked. Pure. */
+export function rightsIn(texts: readonly string[]): Rights {
+  const policies = texts.map((text, index) => parsePolicy(`policy-${index}`, withoutDenials(text)))
+  const acl = compileAcl(policies, undefined, 0)
+  return {
+    patterns: policies.flatMap(({ rules }) =>
+      rules.flatMap(({ path }) => (path.kind === 'template' ? [] : formatPattern(path))),
+    ),
+    may: (capability, path) => acl.capabilitiesOn(path).has(capability),
+  }
+}

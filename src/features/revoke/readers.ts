@@ -1,0 +1,63 @@
+/** Says who has read some entries, in any version and through any copy, as far as the audit logs tell. */
+import { isOfNamespace } from '../../core/audit-log/index.ts'
+import { readHubLogs } from '../../core/audit-log/find.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { dataPaths } from './scope.ts'
+
+export interface EntryReads {
+  readonly entry: string
+  readonly who: string
+  readonly address: string
+  readonly reads: number
+  /** Unix ms. */
+  readonly last: number
+}
+
+export interface ReadsFound {
+  /** Undefined without an audit log that can be read, which is not the same as nobody. */
+  readonly readers: readonly EntryReads[] | undefined
+  /** Why reads may be missing. Each was a warning too. */
+  readonly logGaps: readonly string[]
+}
+
+/** A log that ends longer ago is an old copy, or no longer written. */
+const STALE_MS = 3_600_000
+
+export async function readersOf(
+  session: Session,
+  entries: readonly Entry[],
+  auditLogs: readonly string[] | undefined,
+  since: number,
+): Promise<ReadsFound> {
+  const { observer, signal, endpoint } = session
+  const names = new Map(
+    entries.flatMap((one) => dataPaths(session, one).map((path) => [path, `${one.kind}:${one.id}`])),
+  )
+  const found = new Map<string, EntryReads>()
+  const read = await readHubLogs(
+    session,
+    auditLogs,
+    (record) => {
+      const { time, operation, outcome, path } = record
+      const entry = names.get(path)
+      if (entry === undefined || operation !== 'read' || outcome !== 'ok' || !isOfNamespace(record, endpoint.namespace))
+        return
+      const { kind, name, address } = record.who
+      const who = `${kind} ${name}`
+      const key = `${entry}\n${who}\n${address}`
+      const { reads = 0, last = 0 } = found.get(key) ?? {}
+      found.set(key, { entry, who, address, reads: reads + 1, last: Math.max(last, time) })
+    },
+    { since, signal },
+  )
+  const logGaps = [...read.gaps]
+  if (read.since !== undefined) {
+    if (read.since > since) logGaps.push(`an audit log begins only at ${new Date(read.since).toISOString()}`)
+    if (read.until < Date.now() - STALE_MS) logGaps.push(`the audit logs end at ${new Date(read.until).toISOString()}`)
+  }
+  for (const gap of logGaps) warn(observer, `reads may be missing: ${gap}`)
+  const readers = [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, reads]) => reads)
+  return { readers: read.since === undefined ? undefined : readers, logGaps }
+}

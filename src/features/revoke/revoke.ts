@@ -1,0 +1,141 @@
+/**
+ * `plenum revoke`: denies, ends credentials, rotates, reports. The denial comes first, because it is quick and stops
+ * batch tokens too. Each step can be taken twice, so the same call finishes one that was interrupted.
+ *
+ * A drill takes the same way, and leaves out every write.
+ */
+import { unlessDenied } from '../../core/apply/index.ts'
+import { type Denial, denialsIn, namePrefix, withDenial } from '../../hub/index.ts'
+import { serverTime } from '../../vault/index.ts'
+import { findAuditLogs } from '../../core/audit-log/find.ts'
+import { type Entry, titleOf } from '../../core/entries/entry.ts'
+import { inSession, type Session } from '../../core/entries/find.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { AccessOptions } from '../../core/runtime/steps.ts'
+import { endLogin, endTokens, pathToEnd } from './revoke-logins.ts'
+import { editPolicy } from './policies.ts'
+import { readersOf, type ReadsFound } from './readers.ts'
+import { type Replacement, replaceValues, rotatesAlone } from './replace.ts'
+import { notWritable, type PolicyDenial, readScope, type Scope } from './scope.ts'
+import type { Login } from './subject.ts'
+
+export interface RevokeOptions extends Omit<AccessOptions, 'url'> {
+  /** Changes nothing, and asks nothing. Default false. */
+  readonly isDrill?: boolean | undefined
+  /** Unix ms. Reads are reported from then on. Default: a week ago. */
+  readonly since?: number | undefined
+  /** Default: the logs of the embedded server, or of the cluster's folder. */
+  readonly auditLogs?: readonly string[] | undefined
+}
+
+interface Closed {
+  readonly secretIds: number
+  readonly tokens: number
+  /** Unix ms, by Vault's clock. Batch tokens live until then. Undefined if there are none. */
+  readonly batchTokensEndAt: number | undefined
+  /** What this token may not end. The denial holds all the same. */
+  readonly notEnded: readonly string[]
+}
+
+export interface Revoked extends Closed, ReadsFound {
+  readonly outcome: 'revoked' | 'drill'
+  readonly of: string
+  readonly steps: readonly string[]
+  /** What stays open. Each was a warning too. */
+  readonly gaps: readonly string[]
+  /** Until credentials and tokens had ended. An estimate in a drill. */
+  readonly milliseconds: number
+  readonly reach: readonly Replacement[]
+  readonly since: number
+}
+
+const WEEK_MS = 7 * 86_400_000
+/** A drill's reads become about as many writes again, and a write takes about twice as long. */
+const DRILL_FACTOR = 3
+/** For a login that was under way, and for the clocks of other nodes. */
+const MARGIN_MS = 60_000
+
+/** Undefined if it was not approved. @throws {CommandError | VaultError} */
+export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
+  const { isDrill = false, since = Date.now() - WEEK_MS, auditLogs = [], observer } = options
+  if (since > Date.now())
+    throw new CommandError('call-wrong', '--since lies in the future', { hint: 'give 7d, or a past date', status: 2 })
+  // A mistyped path is refused before anything is changed.
+  if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
+  const done = await inSession(hub, options, isDrill ? 'look' : 'change', async (session) => {
+    const scope = await readScope(session, name)
+    const steps = stepsOf(session, scope)
+    for (const gap of scope.gaps) warn(observer, gap)
+    if (!isDrill && !(await options.approve(steps, session.client.address))) return undefined
+    const began = performance.now()
+    const closed = await close(session, scope, isDrill)
+    const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
+    return { session, scope, result: { of: scope.of, steps, gaps: scope.gaps, ...closed, milliseconds, since } }
+  })
+  if (done === undefined) return undefined
+  const { session, scope, result } = done
+  const reach = await replaceValues(hub, scope.reach, { ...options, isDrill })
+  const reads = await readersOf(session, scope.reach, auditLogs, since)
+  return { outcome: isDrill ? 'drill' : 'revoked', ...result, reach, ...reads }
+}
+
+async function close(session: Session, { of, denials, logins }: Scope, isDrill: boolean): Promise<Closed> {
+  const at = await serverTime(session.client, session.signal)
+  const deny = async ({ policy, patterns, loses }: PolicyDenial, safeAt: Denial['safeAt']): Promise<void> => {
+    if (isDrill) return
+    await editPolicy(session, policy, (text) => {
+      const earlier = denialsIn(text).find((one) => one.of === of)
+      return withDenial(text, { of, isWhole: loses === 'everything', at: earlier?.at ?? at, safeAt }, patterns)
+    })
+  }
+  for (const one of denials) await deny(one, one.loses === 'everything' ? undefined : 0)
+
+  const notEnded = []
+  let secretIds = 0
+  let lingersMs = 0
+  for (const login of logins) {
+    const isAllowed = (await notWritable(session, pathToEnd(login))).length === 0
+    const ended = isAllowed ? await unlessDenied(() => endLogin(session, login, isDrill)) : 'hidden'
+    if (ended === 'hidden') notEnded.push(`the credentials of ${login.name}`)
+    else {
+      secretIds += ended.secretIds
+      lingersMs = Math.max(lingersMs, ended.lingersMs)
+    }
+  }
+  const batchTokensEndAt =
+    lingersMs === 0 ? undefined : (await serverTime(session.client, session.signal)) + lingersMs + MARGIN_MS
+  const ofRoles = logins.flatMap(({ kind, policy }) => (kind === 'person' ? [] : policy))
+  const tokens = await unlessDenied(() => endTokens(session, ofRoles, isDrill))
+  if (tokens === 'hidden') notEnded.push('service tokens')
+  if (notEnded.length === 0)
+    for (const one of denials) if (one.loses === 'everything') await deny(one, batchTokensEndAt ?? 0)
+  return { secretIds, tokens: tokens === 'hidden' ? 0 : tokens, batchTokensEndAt, notEnded }
+}
+
+function stepsOf({ hub }: Session, { denials, logins, reach }: Scope): string[] {
+  const short = (name: string): string => name.replace(namePrefix(hub), '')
+  const ending = ({ kind, name, mount }: Login): string =>
+    ({
+      approle: `end the role_id, secret_ids and service tokens of ${short(name)}, for good`,
+      platform: `end the service tokens of ${short(name)}; only its platform can end what it shows to auth/${mount}`,
+      person: `end the password and the sessions of ${name}, for good`,
+    })[kind]
+  const rotating = reach.filter(rotatesAlone)
+  return [
+    ...denials.map(({ policy, loses }) =>
+      loses === 'everything'
+        ? `deny everything to ${short(policy)}: whatever signs in as it STOPS WORKING`
+        : `deny to ${short(policy)} ${some(loses)}: what needs that STOPS WORKING`,
+    ),
+    ...logins.map(ending),
+    ...(rotating.length === 0 ? [] : [`rotate ${some(rotating)}: whoever still uses an old value fails`]),
+    `list the entries within reach (${reach.length}), and who read them`,
+  ]
+}
+
+function some(entries: readonly Entry[], most = 8): string {
+  const more = entries.length > most ? ` and ${entries.length - most} more` : ''
+  return `${entries.slice(0, most).map(titleOf).join(', ')}${more}`
+}

@@ -1,0 +1,141 @@
+/** Works out what a revocation has to deny, whose credentials it ends, and which entries were within reach. Only reads. */
+import { unlessDenied } from '../../core/apply/index.ts'
+import { policiesOfRole } from '../../core/apply/read-access.ts'
+import { accessOf, isReader } from '../../hub/index.ts'
+import { capabilitiesSelf, lookupSelf, readPolicy, readRole, readUserPolicies } from '../../vault/index.ts'
+import { copiersOf, type Entry, stateOf, titleOf } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Policies, readHubPolicies, type Rights, rightsIn } from './policies.ts'
+import { findSubject, labelOf, type Login, loginsOf } from './subject.ts'
+
+export interface PolicyDenial {
+  readonly policy: string
+  readonly patterns: readonly string[]
+  /** What its holders lose. */
+  readonly loses: 'everything' | readonly Entry[]
+}
+
+export interface Scope {
+  readonly of: string
+  readonly denials: readonly PolicyDenial[]
+  readonly logins: readonly Login[]
+  readonly reach: readonly Entry[]
+  /** What stays open, each with what to do about it. */
+  readonly gaps: readonly string[]
+}
+
+export function dataPaths({ mount }: Session, { path, copies = [] }: Entry): string[] {
+  return [path, ...copies].map((one) => `${mount}/data/${one}`)
+}
+
+/** @throws {CommandError | VaultError} */
+export async function readScope(session: Session, name: string): Promise<Scope> {
+  const policies = await readHubPolicies(session)
+  const { of, cut, owns } = await findSubject(session, policies, name)
+  const all = loginsOf(session, policies)
+  const logins = all.filter(({ policy }) => cut.includes(policy))
+  const gaps: string[] = []
+  const rights = new Map<string, Rights>()
+  for (const policy of cut) rights.set(policy, await rightsBeside(session, policy, logins, gaps))
+  const could = (capability: 'read' | 'update', path: string) =>
+    [...rights.values()].some((one) => one.may(capability, path))
+  for (const other of all)
+    if (
+      other.kind === 'approle' &&
+      !logins.includes(other) &&
+      could('update', `auth/${other.mount}/role/${other.name}/secret-id`)
+    )
+      gaps.push(`it could issue credentials of another role: consider \`plenum revoke ${labelOf(session, other)}\``)
+
+  // An entry whose newest version is deleted still gives its older ones to whoever asks.
+  const entries = (await readInventory(session)).filter(({ stored }) =>
+    stored?.versions.some((one) => stateOf(one) === 'kept'),
+  )
+  const owned = entries.filter(owns)
+  const reach = entries.filter((entry) => owns(entry) || dataPaths(session, entry).some((path) => could('read', path)))
+  if (cut.length === 0)
+    for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
+      gaps.push(`${titleOf(entry)} takes a value from it: revoke that too`)
+  const denials = [
+    ...[...rights].map(
+      ([policy, { patterns }]): PolicyDenial => ({
+        policy,
+        patterns: [...patterns, 'auth/token/renew-self'],
+        loses: 'everything',
+      }),
+    ),
+    ...entryDenials(session, policies, cut, owned, gaps),
+  ]
+  await requireRights(session, denials)
+  return { of, denials, logins, reach, gaps }
+}
+
+/** The rights of a policy together with all others that its tokens have: a rule of those could be more specific. */
+async function rightsBeside(
+  { client, signal }: Session,
+  policy: string,
+  logins: readonly Login[],
+  gaps: string[],
+): Promise<Rights> {
+  const names = new Set([policy])
+  for (const login of logins.filter((one) => one.policy === policy)) {
+    const held =
+      login.kind === 'person'
+        ? await readUserPolicies(client, login, signal)
+        : policiesOfRole((await readRole(client, login.mount, login.name, signal)) ?? {})
+    for (const name of held ?? []) if (name !== 'default') names.add(name)
+  }
+  const texts = []
+  for (const name of names) {
+    const text = await unlessDenied(() => readPolicy(client, name, signal))
+    if (text === 'hidden')
+      gaps.push(`policy ${name} cannot be read, so what it allows is not denied: let an administrator run this`)
+    else if (text !== undefined) texts.push(text)
+  }
+  return rightsIn(texts)
+}
+
+/** Those who manage the entries keep them, because they have to replace the values. */
+function entryDenials(
+  session: Session,
+  policies: Policies,
+  cut: readonly string[],
+  owned: readonly Entry[],
+  gaps: string[],
+): PolicyDenial[] {
+  const isLiteral = ({ path }: Entry): boolean => !/\*|\{\{|\$\{|\/\+(?:\/|$)/.test(path)
+  for (const entry of owned)
+    if (!isLiteral(entry)) gaps.push(`no policy can name ${titleOf(entry)}, so it is not denied: remove it`)
+  return accessOf(session.hub, session.target).roles.flatMap(({ name: policy, purpose }) => {
+    const text = policies.get(policy)
+    if (text === undefined || cut.includes(policy) || !(isReader(purpose) || purpose.kind === 'project')) return []
+    const rights = rightsIn([text])
+    const open = (entry: Entry) => dataPaths(session, entry).filter((path) => rights.may('read', path))
+    const loses = owned.filter((entry) => isLiteral(entry) && open(entry).length > 0)
+    return loses.length === 0 ? [] : { policy, patterns: loses.flatMap(open), loses }
+  })
+}
+
+async function requireRights(session: Session, denials: readonly PolicyDenial[]): Promise<void> {
+  const { policies: own } = await lookupSelf(session.client, session.signal)
+  const held = denials.find(({ policy }) => own.includes(policy))
+  if (held !== undefined)
+    throw new CommandError('revocation-of-self', `your own token has policy ${held.policy}, and would be locked out`, {
+      hint: "run it with an administrator's token in VAULT_TOKEN; docs/emergency.md says how to get one",
+    })
+  const [closed] = await notWritable(
+    session,
+    denials.map(({ policy }) => `sys/policies/acl/${policy}`),
+  )
+  if (closed !== undefined)
+    throw new CommandError('revocation-denied', `this token may not write ${closed}`, {
+      hint: "run it as the hub's operator",
+    })
+}
+
+export async function notWritable({ client, signal }: Session, paths: readonly string[]): Promise<string[]> {
+  const rights = await capabilitiesSelf(client, paths, signal)
+  return paths.filter((path) => !rights.get(path)?.some((right) => right === 'update' || right === 'root'))
+}

@@ -1,0 +1,104 @@
+/** Finds the project, role, person or entry that a name means. A name that fits two is refused, and never guessed. */
+import {
+  accessOf,
+  namePrefix,
+  peopleMount,
+  personPolicyPrefix,
+  pipelineRole,
+  pipelinesOf,
+  placeOfRole,
+  projectOfRole,
+  type RolePlace,
+  vaultRoles,
+} from '../../hub/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import { entryNamed, type Session } from '../../core/entries/find.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { timerRoles } from '../../core/credentials/timer-roles.ts'
+import type { Policies } from './policies.ts'
+
+/** A role or user that signs in, with the one policy that every token of it has. */
+export interface Login extends RolePlace {
+  readonly kind: 'approle' | 'platform' | 'person'
+  readonly policy: string
+}
+
+export interface Subject {
+  /** `project:trading` */
+  readonly of: string
+  /** The policies whose holders lose everything. */
+  readonly cut: readonly string[]
+  /** Whether Airflow and the services lose this entry. */
+  readonly owns: (entry: Entry) => boolean
+}
+
+export function loginsOf(session: Session, policies: Policies): Login[] {
+  const { hub, target } = session
+  const prefix = personPolicyPrefix(hub)
+  const timers = timerRoles(session).map(({ name }) => ({ name, policies: [name], login: undefined }))
+  const roles = [...vaultRoles(accessOf(hub, target)), ...timers].flatMap((role) =>
+    role.policies.map(
+      (policy): Login => ({ ...placeOfRole(role), kind: role.login === undefined ? 'approle' : 'platform', policy }),
+    ),
+  )
+  const persons = [...policies.keys()]
+    .filter((policy) => policy.startsWith(prefix))
+    .map((policy): Login => ({ kind: 'person', mount: peopleMount(hub), name: policy.slice(prefix.length), policy }))
+  return [...roles.filter(({ policy }) => policies.has(policy)), ...persons]
+}
+
+export function labelOf({ hub }: Session, { kind, name }: Login): string {
+  return kind === 'person' ? `person:${name}` : `role:${name.slice(namePrefix(hub).length)}`
+}
+
+/** Whether `name` is this label, with or without its kind. A role may also have its name in Vault. */
+export function isCalled({ hub }: Session, of: string, name: string): boolean {
+  const bare = of.slice(of.indexOf(':') + 1)
+  const names = of.startsWith('role:') ? [of, bare, `${namePrefix(hub)}${bare}`] : [of, bare]
+  return names.includes(of.startsWith('person:') ? name.toLowerCase() : name)
+}
+
+/** @throws {CommandError} if there are several */
+export function requireUnambiguous(labels: readonly string[]): void {
+  if (labels.length > 1)
+    throw new CommandError('call-wrong', 'this name has several meanings', {
+      hint: `write ${visible(labels.join(' or '))}`,
+      status: 2,
+    })
+}
+
+/** @throws {CommandError | VaultError} */
+export async function findSubject(session: Session, policies: Policies, name: string): Promise<Subject> {
+  const entry = await entryNamed(session, name)
+  const known: Subject[] = [
+    ...session.hub.projects.map((project) => projectSubject(session, policies, project.name)),
+    ...loginsOf(session, policies).map((login) => ({
+      of: labelOf(session, login),
+      cut: [login.policy],
+      owns: () => false,
+    })),
+  ]
+  const found = known.filter(({ of }) => isCalled(session, of, name))
+  if (entry !== undefined)
+    found.push({ of: `${entry.kind}:${entry.id}`, cut: [], owns: ({ path }) => path === entry.path })
+  requireUnambiguous(found.map(({ of }) => of))
+  if (found[0] !== undefined) return found[0]
+  // The name is not repeated: in a hurry it may be the leaked value itself.
+  throw new CommandError(
+    'revocation-unknown',
+    `${session.environment} has no project, role, person or entry of this name`,
+    {
+      hint: `give an id of \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`,
+    },
+  )
+}
+
+function projectSubject({ hub, target }: Session, policies: Policies, project: string): Subject {
+  const roles = [
+    ...accessOf(hub, target).roles.filter((role) => projectOfRole(role) === project),
+    ...pipelinesOf(target).flatMap((one) => (one.project === project ? pipelineRole(hub, one, 'plan') : [])),
+  ]
+  const cut = roles.flatMap((role) => role.policies).filter((name) => policies.has(name))
+  return { of: `project:${project}`, cut, owns: (entry) => entry.project === project }
+}

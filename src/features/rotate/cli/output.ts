@@ -1,0 +1,39 @@
+/** What `plenum rotate` says. */
+import type { RotationRule } from '../../../hub/index.ts'
+import { titleOf } from '../../../core/entries/entry.ts'
+import type { Rotated, Rotation } from '../outcome.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { table } from '../../../terminal/table.ts'
+
+export function listText(rotations: readonly Rotation[]): string {
+  const rows = rotations.map(({ id, project, by, rotatedAt, dueAt, isDue, stage }) => [
+    visible(id),
+    project,
+    by,
+    rotatedAt?.slice(0, 10) ?? 'never',
+    dueAt?.slice(0, 10) ?? '-',
+    stage === null ? (isDue ? 'due' : 'ok') : `at the stage ${stage}`,
+  ])
+  return table([['ID', 'PROJECT', 'BY', 'ROTATED', 'DUE', 'STATE'], ...rows]).join('\n')
+}
+
+export function intentText(rotation: Rotation, { by, field, users }: RotationRule): string {
+  if (rotation.stage !== null) return `the rotation of ${titleOf(rotation)} stands at the stage ${rotation.stage}`
+  const endsAtOnce = (by === 'postgres' || by === 'mysql') && users.length < 2
+  const risk = endsAtOnce ? '; the old one ends at once, so a task that has just read it cannot log in' : ''
+  return `${titleOf(rotation)} is to get a new ${visible(field)}${risk}`
+}
+
+const STATUS: Readonly<Record<Rotated['status'], string>> = {
+  rotated: 'is rotated',
+  waiting: 'has its new value, and the old one stays valid for now',
+  'needs-person': 'needs you',
+  abandoned: 'keeps its value, and its rotation is given up',
+  unchanged: 'has no open rotation',
+  declined: 'was not changed',
+}
+
+export function outcomeText(rotated: Rotated): string {
+  const next = rotated.status === 'waiting' ? ['`plenum rotate --due` goes on later; --after sets a limit'] : []
+  return [`${titleOf(rotated)} ${STATUS[rotated.status]}`, ...rotated.notes, ...next].join('\n  ')
+}

@@ -1,0 +1,70 @@
+/** `plenum rotate`: the list, one entry, or all that are due. */
+import { titleOf } from '../../../core/entries/entry.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { listRotations } from '../list.ts'
+import type { RotateOptions } from '../outcome.ts'
+import { abandonRotation, rotateDue, rotateEntry } from '../rotate.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { enterValue } from '../../../terminal/input.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { intentText, listText, outcomeText } from './output.ts'
+import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+interface Options extends ScheduleOptions, Pick<RotateOptions, 'wait' | 'retired' | 'auditLog'> {
+  readonly due?: boolean
+  readonly after?: number
+  readonly abandon?: boolean
+  readonly yes?: boolean
+}
+
+export async function rotate(options: Options, screen: Screen, id: string | undefined): Promise<number> {
+  const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
+  requireFitting(options, id)
+  if (options.schedule !== undefined)
+    return writeSchedule({ name: 'rotate', summary: 'Rotate what is due', flags: ['--yes'] }, options, screen)
+  const hub = openHub(options, screen, 'unchecked')
+  const approve: RotateOptions['approve'] = async (rotation, rule) => {
+    screen.say(intentText(rotation, rule))
+    return confirmOrFail(
+      `${abandon ? 'give up rotating' : 'rotate'} ${titleOf(rotation)} in ${hub.environment}`,
+      options,
+      screen,
+    )
+  }
+  return interruptible(async (signal) => {
+    const how = { observer: screen, signal, approve, afterMs, wait, retired, auditLog }
+    if (id === undefined) return (due ? allDue : list)(hub, how, screen)
+    const value = (question: string) => enterValue(question, true, signal)
+    const rotated = await (abandon ? abandonRotation : rotateEntry)(hub, id, { ...how, value })
+    screen.print(screen.calls(outcomeText(rotated)))
+    screen.document(rotated)
+    return rotated.status === 'declined' || rotated.status === 'needs-person' ? 1 : 0
+  })
+}
+
+function requireFitting({ due, schedule, wait, after, retired, abandon }: Options, id: string | undefined): void {
+  const wrong = (message: string): CommandError =>
+    new CommandError('call-wrong', message, { hint: '`plenum rotate --help` has examples', status: 2 })
+  if (due === true && id !== undefined) throw wrong('give an id or --due, not both')
+  if (due !== true && schedule !== undefined) throw wrong('--schedule needs --due')
+  if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('the id is missing')
+}
+
+async function list(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<number> {
+  const rotations = await listRotations(hub, how)
+  if (rotations.length === 0) screen.say('no entry has a rule such as  rotate: { every: 90d, by: postgres }')
+  else screen.print(listText(rotations))
+  screen.document({ rotations })
+  return 0
+}
+
+async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<number> {
+  const done = await rotateDue(hub, how)
+  for (const rotated of done.rotations) screen.print(screen.calls(outcomeText(rotated)))
+  for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
+  if (done.rotations.length + done.errors.length === 0) screen.say('nothing is due')
+  screen.document(done)
+  return done.needsAttention ? 1 : 0
+}

@@ -1,0 +1,44 @@
+/** What the operations of rotation take and give. */
+import type { RotationRule } from '../../hub/index.ts'
+import type { Stage } from './model/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import type { Kind } from '../../core/entries/entry.ts'
+import type { EntryOptions } from '../../core/entries/find.ts'
+
+export interface Rotation {
+  readonly kind: Kind
+  readonly id: string
+  readonly project: string
+  readonly by: RotationRule['by']
+  /** ISO 8601. Null if it never was. */
+  readonly rotatedAt: string | null
+  /** ISO 8601. Null without `every`, or without a value in Vault. */
+  readonly dueAt: string | null
+  readonly isDue: boolean
+  /** What an unfinished rotation does next. */
+  readonly stage: Stage | null
+}
+
+export interface RotateOptions extends EntryOptions {
+  /** Asked before anything is changed. Default: yes. */
+  readonly approve?: ((rotation: Rotation, rule: RotationRule) => Promise<boolean>) | undefined
+  /** Retires the old value so long after Vault got the new one, whoever still uses it. */
+  readonly afterMs?: number | undefined
+  /** `due` begins none that is not due. `anew` begins another after it has finished an open one, whose value may have leaked. */
+  readonly begin?: 'due' | 'anew' | undefined
+  /** Stays until the old value can be retired. */
+  readonly wait?: boolean | undefined
+  /** Files and folders of Vault's audit log. Default: where the hub has them. */
+  readonly auditLog?: readonly string[] | undefined
+  /** By hand: gives the new value. */
+  readonly value?: ((question: string) => Promise<Sensitive<string>>) | undefined
+  /** By hand: the person has ended the old value at its provider. */
+  readonly retired?: boolean | undefined
+}
+
+export interface Rotated extends Rotation {
+  /** With `waiting`, Vault has the new value and the old one is still valid. */
+  readonly status: 'rotated' | 'waiting' | 'needs-person' | 'abandoned' | 'unchanged' | 'declined'
+  /** What it waits for, or what the person has to do. */
+  readonly notes: readonly string[]
+}

@@ -1,0 +1,111 @@
+/** Rotates one entry or all that are due, goes on with what is unfinished, or gives it up. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ProviderError } from './model/index.ts'
+import { titleOf } from '../../core/entries/entry.ts'
+import { inSession, nameOf, type Session } from '../../core/entries/find.ts'
+import { requireChangeable } from '../../core/entries/review.ts'
+import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { Journal } from './journal.ts'
+import { rotationOf } from './list.ts'
+import type { Rotated, RotateOptions } from './outcome.ts'
+import { type Halt, Stages } from './stages.ts'
+import { readSubject, rotatorOf, type Subject } from './subject.ts'
+
+const UNCHANGED: Halt = { status: 'unchanged', notes: [] }
+const DECLINED: Halt = { status: 'declined', notes: [] }
+
+/** Goes on with the entry's open rotation, or begins one. @throws {CommandError | VaultError} */
+export function rotateEntry(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
+  return withRotation(hub, name, options, async (session, subject, journal) => {
+    const { begin, retired, approve } = options
+    const rotation = rotationOf(subject.entry, subject.rule, journal.record)
+    const isOpen = rotation.stage !== null
+    if (!isOpen && (retired === true || (begin === 'due' && !rotation.isDue))) return UNCHANGED
+    await requireChangeable(session, subject.entry)
+    if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
+    const stages = new Stages(session, subject, journal, options)
+    if (isOpen) {
+      const halt = await patiently(await stages.goOn(), stages, options)
+      if (halt.status !== 'rotated' || begin !== 'anew') return halt
+    }
+    return patiently(await stages.begin(), stages, options)
+  })
+}
+
+export interface RotatedDue {
+  readonly rotations: readonly Rotated[]
+  readonly errors: readonly Problem[]
+  /** Something failed, needs a person, or has waited until it is due again. */
+  readonly needsAttention: boolean
+}
+
+/** One that fails holds up no other. */
+export async function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
+  const rotations: Rotated[] = []
+  const errors: Problem[] = []
+  for (const { kind, id } of hub.hub.entries.filter(({ rotate }) => rotate !== undefined)) {
+    try {
+      const rotated = await rotateEntry(hub, `${kind}:${id}`, { ...options, begin: 'due' })
+      if (rotated.status !== 'unchanged') rotations.push(rotated)
+    } catch (error) {
+      const { problems, status } = describeFailure(error)
+      if (options.signal.aborted || status === 2) throw error
+      errors.push(...problems)
+    }
+  }
+  const isStuck = rotations.some(({ status, isDue }) => status === 'needs-person' || (status !== 'rotated' && isDue))
+  return { rotations, errors, needsAttention: isStuck || errors.length > 0 }
+}
+
+/** Gives an open rotation up, if the provider accepts what the entry holds. @throws {CommandError | VaultError} */
+export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
+  return withRotation(hub, name, options, async (session, subject, journal) => {
+    const { entry, rule, current } = subject
+    if (journal.record.open === null) return UNCHANGED
+    if ((await options.approve?.(rotationOf(entry, rule, journal.record), rule)) === false) return DECLINED
+    await journal.holding(async () => {
+      await (await rotatorOf(session, subject)).test?.(current)
+      await journal.save({ open: null })
+    })
+    return { status: 'abandoned', notes: ['nothing was retired, so the provider may still accept both values'] }
+  })
+}
+
+async function patiently(first: Halt, stages: Stages, { wait, signal, observer }: RotateOptions): Promise<Halt> {
+  if (wait !== true || first.status !== 'waiting') return first
+  warn(observer, `waiting to retire the old value: ${first.notes.join('; ')}`)
+  let halt = first
+  for (let pause = 500; halt.status === 'waiting'; pause = Math.min(pause * 1.3, 60_000)) {
+    await sleep(pause, undefined, { signal }).finally(() => signal.throwIfAborted())
+    halt = await stages.goOn()
+  }
+  return halt
+}
+
+function withRotation(
+  hub: OpenHub,
+  name: string,
+  options: RotateOptions,
+  work: (session: Session, subject: Subject, journal: Journal) => Promise<Halt>,
+): Promise<Rotated> {
+  return inSession(hub, options, 'change', async (session) => {
+    const subject = await readSubject(session, name)
+    const { entry, rule } = subject
+    const journal = await Journal.read(session, entry)
+    try {
+      const halt = await work(session, subject, journal)
+      return { ...rotationOf(entry, rule, journal.record), ...halt }
+    } catch (error) {
+      if (!(error instanceof ProviderError)) throw error
+      const stage = journal.record.open?.stage
+      throw new CommandError('rotation-provider', `${titleOf(entry)}: ${error.message}`, {
+        hint:
+          stage === undefined
+            ? 'nothing was changed; correct that, and try again'
+            : `Vault keeps both values, and \`plenum rotate ${nameOf(session, entry)}\` goes on at the stage ${stage}`,
+      })
+    }
+  })
+}

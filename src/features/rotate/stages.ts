@@ -1,0 +1,154 @@
+/**
+ * Takes one rotation as far as it can go now: make > set > test > write > wait > retire.
+ *
+ * Invariant: Vault has the new value before the provider sees it, and the old one is retired only while the entry holds
+ * the new one.
+ */
+import { randomBytes } from 'node:crypto'
+import { generateValue } from '../../core/apply/index.ts'
+import { DEFAULT_RECIPE } from '../../hub/index.ts'
+import { type Change, type OpenRotation, type Stage, STAGES } from './model/index.ts'
+import { type Sensitive, visible } from '../../base/sensitive/index.ts'
+import { badValue } from '../../core/entries/change-fields.ts'
+import { isSame } from '../../core/entries/content.ts'
+import { titleOf } from '../../core/entries/entry.ts'
+import { nameOf, type Session } from '../../core/entries/find.ts'
+import { beginStep } from '../../core/runtime/observer.ts'
+import type { Journal } from './journal.ts'
+import type { Rotated, RotateOptions } from './outcome.ts'
+import { reasonsToWait } from './still-used.ts'
+import { changedMeanwhile, holds, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
+
+export type Halt = Pick<Rotated, 'status' | 'notes'>
+
+export class Stages {
+  readonly #session: Session
+  readonly #subject: Subject
+  readonly #journal: Journal
+  readonly #options: RotateOptions
+
+  constructor(session: Session, subject: Subject, journal: Journal, options: RotateOptions) {
+    this.#session = session
+    this.#subject = subject
+    this.#journal = journal
+    this.#options = options
+  }
+
+  async begin(): Promise<Halt> {
+    const subject = await this.#readAgain()
+    const { current: old, rule } = subject
+    await (await rotatorOf(this.#session, subject)).check?.(old)
+    const value = await this.#make()
+    if (value === undefined) return this.#askPerson('make a new value at its provider, and enter it with', '')
+    if (value.reveal() === '' || isSame(value, old.value))
+      throw badValue('this is no new value', 'make another one at its provider')
+    const next = { login: rule.users.find((user) => user !== old.login) ?? old.login, value }
+    await this.#journal.holding(async () => {
+      const values = await this.#journal.keepValues({ old, next })
+      await this.#journal.save({
+        open: { stage: 'set', since: Date.now(), rule: this.#ruleText(), values, written: [] },
+      })
+      await this.#work()
+    })
+    return this.goOn()
+  }
+
+  /** Waiting changes nothing, so it keeps nobody else out. */
+  async goOn(): Promise<Halt> {
+    const journal = this.#journal
+    for (let { open } = journal.record; open !== null; { open } = journal.record) {
+      const halt = open.stage === 'wait' ? await this.#wait(open) : undefined
+      if (halt !== undefined) return halt
+      await journal.holding(async () => {
+        if (open?.stage === 'wait') await this.#reach(open, 'retire')
+        await this.#work()
+      })
+    }
+    return { status: 'rotated', notes: [] }
+  }
+
+  /** Goes on to the end, or to the stage `wait`. Ctrl-C does not stop it, because one user's tasks fail until `write`. */
+  async #work(): Promise<void> {
+    const step = beginStep(this.#session.observer, 'rotate')
+    try {
+      for (
+        let { open } = this.#journal.record;
+        open !== null && open.stage !== 'wait';
+        { open } = this.#journal.record
+      ) {
+        step.update(STAGES.indexOf(open.stage), STAGES.length)
+        await this.#take(open, { ...this.#session, signal: new AbortController().signal })
+      }
+    } finally {
+      step.end()
+    }
+  }
+
+  async #take(open: OpenRotation, session: Session): Promise<void> {
+    const { subject, change } = await this.#look(open, session)
+    const rotator = await rotatorOf(session, subject)
+    if (open.stage === 'set') {
+      await rotator.set?.(change)
+      return this.#reach(open, 'test')
+    }
+    if (open.stage === 'write') {
+      const written = await writeNew(session, subject, change)
+      const hasOld = rotator.retire !== undefined || subject.rule.by === 'hand'
+      return this.#reach({ ...open, written }, hasOld ? 'wait' : 'retire')
+    }
+    // Days may lie between the first test and the end of the old value.
+    await rotator.test?.(change.next)
+    if (open.stage === 'test') return this.#reach(open, 'write')
+    await rotator.retire?.(change.old)
+    return this.#journal.save({ open: null, rotatedAt: open.written[0]?.at ?? Date.now() })
+  }
+
+  async #wait(open: OpenRotation): Promise<Halt | undefined> {
+    const { subject, change } = await this.#look(open, this.#session)
+    const { by, graceMs } = subject.rule
+    if (by === 'hand' && this.#options.retired === true) return undefined
+    const sessions = async () => (await rotatorOf(this.#session, subject)).sessions?.(change.old) ?? 0
+    const oldSince = this.#journal.record.rotatedAt ?? 0
+    const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions }, this.#options)
+    if (notes.length > 0) return { status: 'waiting', notes }
+    return by === 'hand' ? this.#askPerson('end the old value at its provider, and then run', ' --retired') : undefined
+  }
+
+  /** Refuses to go on over what somebody has changed since the last stage. */
+  async #look(open: OpenRotation, session: Session): Promise<{ subject: Subject; change: Change }> {
+    const subject = await this.#readAgain(session)
+    if (open.rule !== this.#ruleText()) throw changedMeanwhile(session, subject.entry, 'rule')
+    const change = await this.#journal.values(open.values)
+    if (holds(subject, change.next) || (open.written.length === 0 && holds(subject, change.old)))
+      return { subject, change }
+    throw changedMeanwhile(session, subject.entry, 'value')
+  }
+
+  async #make(): Promise<Sensitive<string> | undefined> {
+    const { entry, rule } = this.#subject
+    if (rule.by === 'hand') return this.#options.value?.(`new ${visible(rule.field)} of ${titleOf(entry)}`)
+    const declared = entry.declared?.fields.get(rule.field)
+    return generateValue(declared?.kind === 'generate' ? declared : DEFAULT_RECIPE, randomBytes)
+  }
+
+  #reach(open: OpenRotation, stage: Stage): Promise<void> {
+    return this.#journal.save({ open: { ...open, stage, since: Date.now() } })
+  }
+
+  #readAgain(session = this.#session): Promise<Subject> {
+    return readSubject(session, `${this.#subject.entry.kind}:${this.#subject.entry.id}`)
+  }
+
+  /** Times, the command and the admin may be corrected while a rotation is open. */
+  #ruleText(): string {
+    const { entry, rule } = this.#subject
+    return JSON.stringify([entry.project, rule.by, rule.field, ...rule.users])
+  }
+
+  #askPerson(what: string, flag: string): Halt {
+    return {
+      status: 'needs-person',
+      notes: [`${what} \`plenum rotate ${nameOf(this.#session, this.#subject.entry)}${flag}\``],
+    }
+  }
+}

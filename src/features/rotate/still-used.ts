@@ -1,0 +1,45 @@
+/** Says why the old value cannot be retired yet. What is not known counts as a reason. */
+import { lossesOf, readAuditLogs } from '../../core/audit-log/index.ts'
+import { accessOf } from '../../hub/index.ts'
+import { type OpenRotation, Readers } from './model/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { findAuditLogs } from '../../core/audit-log/find.ts'
+import type { Session } from '../../core/entries/find.ts'
+import type { RotateOptions } from './outcome.ts'
+
+interface Waiting {
+  readonly open: OpenRotation
+  readonly graceMs: number
+  /** When Vault got the old value, or 0. */
+  readonly oldSince: number
+  readonly sessions: () => Promise<number>
+}
+
+/** Empty when it can. The log comes last, because it may be long. */
+export async function reasonsToWait(
+  session: Session,
+  { open, graceMs, oldSince, sessions }: Waiting,
+  { afterMs = Infinity, auditLog }: RotateOptions,
+): Promise<string[]> {
+  const waited = Math.max(0, Date.now() - open.since)
+  if (waited >= afterMs) return []
+  if (waited < graceMs)
+    return [`its time of grace lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
+  const count = await sessions()
+  if (count > 0) return [`the old user has ${count} open ${count === 1 ? 'session' : 'sessions'}`]
+  const { logs, nodes } = findAuditLogs(session, auditLog)
+  const policies = accessOf(session.hub, session.target).roles.flatMap((role) =>
+    ['airflow', 'shared', 'team', 'project'].includes(role.purpose.kind) ? role.policies : [],
+  )
+  const readers = new Readers(session.mount, open.written, policies)
+  const { damaged } = await readAuditLogs(logs, (record) => readers.see(record), {
+    since: oldSince,
+    signal: session.signal,
+  })
+  const losses = lossesOf(logs, damaged)
+  if (losses.length > 0) return losses.map((loss) => `its readers are not known: ${loss}`)
+  const behind = logs.length < nodes ? undefined : readers.behind()
+  return behind?.map((reader) => `${visible(reader)} has not read the new value`) ?? [NO_LOG]
+}
+
+const NO_LOG = 'its readers are not known without the present audit log of each node (--audit-log)'

@@ -1,0 +1,120 @@
+/** The entry that is rotated, as Vault has it now: its credential, its provider, and how it gets a new value. */
+import { refreshCopies } from '../../core/apply/index.ts'
+import { mergeMarks, type RotationRule, writtenVersion } from '../../hub/index.ts'
+import {
+  type Change,
+  commandRotator,
+  type Connection,
+  type Credential,
+  databaseRotator,
+  ProviderError,
+  type Rotator,
+  type Written,
+} from './model/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { readSecret, readSecretVersions } from '../../vault/index.ts'
+import { changeFields } from '../../core/entries/change-fields.ts'
+import { type Content, differences, fieldsOf, isSame, readContent, textOf } from '../../core/entries/content.ts'
+import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { firstMarks, mark } from '../../core/entries/write.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+
+export interface Subject {
+  readonly entry: Entry
+  readonly rule: RotationRule
+  readonly content: Content
+  readonly current: Credential
+}
+
+/** @throws {CommandError | VaultError} */
+export async function readSubject(session: Session, name: string): Promise<Subject> {
+  const entry = await findEntry(session, name)
+  const rule = entry.declared?.rotate
+  if (rule === undefined)
+    throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rule for its rotation`, {
+      hint: 'declare one beside its fields, such as  rotate: { every: 90d, by: hand }',
+    })
+  const content = await readWhole(session, entry)
+  const texts = textsOf(content)
+  const value = texts.get(rule.field)
+  if (value === undefined) throw missing(session, entry)
+  const login = rule.by === 'postgres' || rule.by === 'mysql' ? texts.get('login')?.reveal() : undefined
+  return { entry, rule, content, current: { login: login ?? '', value } }
+}
+
+export async function rotatorOf(session: Session, { entry, rule, content }: Subject): Promise<Rotator> {
+  const { by, admin, users, command } = rule
+  if (by === 'generate' || by === 'hand') return {}
+  if (by === 'command')
+    return commandRotator(command, session.hub.folder, {
+      PLENUM_ROTATE_ID: entry.id,
+      PLENUM_ROTATE_ENV: session.environment,
+    })
+  const adminEntry = admin === undefined ? undefined : await findEntry(session, `connection:${admin}`)
+  // Any project could claim an entry that none declares.
+  if (adminEntry !== undefined && adminEntry.declared === undefined)
+    throw new ProviderError('its admin is not declared')
+  const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
+  return databaseRotator({ kind: by, connection: textsOf(content), admin: adminFields, users })
+}
+
+export function holds({ current }: Subject, { login, value }: Credential): boolean {
+  return current.login === login && isSame(current.value, value)
+}
+
+export function changedMeanwhile(session: Session, entry: Entry, what: 'value' | 'rule'): CommandError {
+  return new CommandError('rotation-changed', `the ${what} of ${titleOf(entry)} was changed during its rotation`, {
+    hint: `take that change back, or keep it with \`plenum rotate ${nameOf(session, entry)} --abandon\``,
+  })
+}
+
+/** Gives the entry and its copies the new value, as far as they lack it. @throws {CommandError | VaultError} */
+export async function writeNew(session: Session, subject: Subject, { next }: Change): Promise<Written[]> {
+  const { client, mount, hub } = session
+  const { entry, content, rule } = subject
+  const changes = new Map([[rule.field, next.value]])
+  if (rule.users.length === 2) changes.set('login', sensitive(next.login))
+  if (holds(subject, next)) await finishMark(session, subject, [...changes.keys()])
+  else {
+    const changed = await changeFields(session, { entry, content, changes }, { ...session, approve: async () => true })
+    if (changed.unfinished.length > 0) throw unfinished(changed.unfinished.join('; '))
+  }
+  const left = await refreshCopies(client, hub, entry)
+  if (left.length > 0) throw unfinished(`somebody else wrote ${left.join(', ')}`)
+  return Promise.all(
+    [entry.path, ...(entry.copies ?? [])].map(async (path) => {
+      const newest = (await readSecretVersions(client, mount, path))?.versions.at(-1)
+      if (newest === undefined) throw missing(session, entry)
+      return { path, version: newest.version, at: newest.createdAt }
+    }),
+  )
+}
+
+/** A run that ended between its write and its mark has left a version that looks like somebody else's. */
+async function finishMark(session: Session, { entry, content }: Subject, rotated: readonly string[]): Promise<void> {
+  const marks = entry.stored?.customMetadata ?? {}
+  const version = versionOf(entry) - 1
+  if (writtenVersion(marks) !== version) return
+  const before = await readSecret(session.client, session.mount, entry.path, { version, exactNumbers: true })
+  if (before.kind !== 'found') return
+  if ([...differences(fieldsOf(entry, before.data), content.fields).keys()].every((field) => rotated.includes(field)))
+    await mark(session, entry, mergeMarks(marks, firstMarks(session, entry), versionOf(entry)))
+}
+
+function unfinished(why: string): CommandError {
+  return new CommandError('entry-unfinished', `the entry has the new value, but ${why}`, {
+    hint: '`plenum plan` shows what is left; then run this again',
+  })
+}
+
+async function readWhole(session: Session, entry: Entry): Promise<Content> {
+  const content = await readContent(session, entry)
+  if (content === undefined) throw missing(session, entry)
+  if (content.data === undefined) throw denied(session.hub, entry, 'read')
+  return content
+}
+
+function textsOf({ fields }: Content): Connection {
+  return new Map([...fields].map(([name, value]) => [name, textOf(value)]))
+}

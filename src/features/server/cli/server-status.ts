@@ -1,0 +1,92 @@
+/**
+ * `plenum server status`: shows the state of a server, and changes nothing. Whether it is sealed can be asked without a
+ * token; the rest is added if there is a token. The exit status is that of `vault status`: 0 unsealed, 2 sealed, 1
+ * unknown.
+ */
+import { noToken, sealStatus, serverStatus, type TokenProvider, VaultClient, VaultError } from '../../../vault/index.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { nearestHub, openHub } from '../../../core/runtime/open-hub.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { type Details, statusDocument, statusText } from './status-output.ts'
+import {
+  ambientTokens,
+  DEFAULT_ADDRESS,
+  operatorTokens,
+  type Endpoint,
+  endpointAt,
+  endpointOf,
+} from '../../../core/runtime/endpoint.ts'
+
+export interface ServerStatusOptions extends GlobalOptions {
+  readonly address?: string
+}
+
+interface Target {
+  readonly endpoint: Endpoint
+  /** @throws {CommandError} when no token is to be had. */
+  readonly tokens: () => TokenProvider
+}
+
+/** Errors that mean that there is no token, as opposed to a wrong one. */
+const TOKENLESS: ReadonlySet<string> = new Set(['token-missing', 'operator-credentials-missing'])
+
+export async function serverStatusCommand(options: ServerStatusOptions, screen: Screen): Promise<number> {
+  const { endpoint, tokens } = await targetOf(options, screen)
+  const seal = await withClient(endpoint, noToken, (client) => sealStatus(client))
+  const details = seal.sealed ? ({ kind: 'sealed' } as const) : await detailsOf(endpoint, tokens)
+  const report = { address: endpoint.address, source: endpoint.source, seal, details }
+  screen.print(statusText(report, screen.paint))
+  screen.document(statusDocument(report))
+  return seal.sealed ? 2 : 0
+}
+
+/** The server in `--address` or VAULT_ADDR, else the hub's, else the default address of `plenum server`. */
+async function targetOf(options: ServerStatusOptions, screen: Screen): Promise<Target> {
+  const { address } = options
+  const named = address ?? process.env['VAULT_ADDR'] ?? ''
+  if (named !== '') {
+    const endpoint = await endpointAt(named, address === undefined ? 'VAULT_ADDR' : '--address')
+    return { endpoint, tokens: () => ambientTokens() }
+  }
+  if (options.hub === undefined && nearestHub() === undefined) {
+    return { endpoint: await endpointAt(DEFAULT_ADDRESS, 'the default address'), tokens: () => ambientTokens() }
+  }
+  const hub = openHub(options, screen, 'unchecked')
+  const endpoint = await endpointOf(hub)
+  return { endpoint, tokens: () => operatorTokens(hub, endpoint) }
+}
+
+async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promise<Details> {
+  try {
+    const status = await withClient(endpoint, tokens(), (client) => serverStatus(client))
+    return { kind: 'known', status }
+  } catch (error) {
+    if (error instanceof CommandError && TOKENLESS.has(error.code)) return { kind: 'no-token' }
+    const kind = error instanceof VaultError ? UNKNOWN[error.code] : undefined
+    if (kind === undefined) throw error
+    return { kind }
+  }
+}
+
+/** Errors that explain why the details are missing. Any other error ends the command. */
+const UNKNOWN: Readonly<Partial<Record<VaultError['code'], Exclude<Details['kind'], 'known'>>>> = {
+  'vault-denied': 'denied',
+  'vault-not-found': 'not-plenum',
+  // The server was sealed between the two requests.
+  'vault-sealed': 'sealed',
+}
+
+async function withClient<T>(
+  { connection }: Endpoint,
+  tokens: TokenProvider,
+  work: (client: VaultClient) => Promise<T>,
+): Promise<T> {
+  // No retries by default: the command shows the state at this moment.
+  const client = new VaultClient({ ...connection, maxRetries: connection.maxRetries ?? 0, tokens })
+  try {
+    return await work(client)
+  } finally {
+    await client.close()
+  }
+}

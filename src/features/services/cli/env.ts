@@ -1,0 +1,44 @@
+/** `plenum env`: lists a project's variables, writes them to a file, or prints them. */
+import { CommandError } from '../../../base/findings/failure.ts'
+import { type EnvFormat, envText } from '../env-text.ts'
+import { readVariables, writeEnvFile } from '../env.ts'
+import type { ServiceChoice } from '../find-service.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+interface EnvOptions extends ServiceChoice {
+  readonly format?: EnvFormat
+  readonly out?: string
+  readonly reveal?: boolean
+}
+
+export async function env(options: EnvOptions, screen: Screen): Promise<number> {
+  const { format = 'shell', out, reveal = false } = options
+  if (out !== undefined && options.format === undefined)
+    throw new CommandError('call-wrong', '--out needs --format, because each reader has its own quoting', {
+      hint: 'choose shell, compose or systemd',
+      status: 2,
+    })
+  if (out === undefined && !reveal && options.format !== undefined)
+    throw new CommandError('call-wrong', '--format needs a place for the values', {
+      hint: 'add --out FILE, or --reveal to print them',
+      status: 2,
+    })
+  const variables = await readVariables(options, screen)
+  if (out !== undefined) {
+    writeEnvFile(out, envText(variables, format))
+    screen.say(`Wrote ${out} for ${format}. It holds secrets: never commit it.`)
+  } else if (!reveal) {
+    for (const { name } of variables) screen.print(name)
+    screen.say('These are the names. --out FILE writes the values, and --reveal prints them.')
+  } else if (!screen.json) screen.print(envText(variables, format).reveal().trimEnd())
+  screen.document({
+    file: out,
+    variables: variables.map(({ name, secret, field, value }) => ({
+      name,
+      secret,
+      field,
+      value: reveal ? value.reveal() : undefined,
+    })),
+  })
+  return 0
+}

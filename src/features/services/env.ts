@@ -1,0 +1,33 @@
+/** Reads a project's secrets once, for a tool that takes its variables from a file. */
+import { lstatSync } from 'node:fs'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import { readBytes } from '../../base/text/index.ts'
+import { openSecrets } from '../../vault/service.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { writePrivateFile } from '../../base/system/private-files.ts'
+import { ENV_HEAD } from './env-text.ts'
+import { findService, type ServiceChoice } from './find-service.ts'
+import { type Variable, variablesOf } from './variables.ts'
+
+export async function readVariables(choice: ServiceChoice, observer: Observer): Promise<Variable[]> {
+  const secrets = await openSecrets({
+    ...(await findService(choice, observer)),
+    refreshMs: 0,
+    onError: ({ message }) => warn(observer, message),
+  })
+  await secrets.close()
+  return variablesOf(secrets.fields(), choice.prefix)
+}
+
+/** Replaces only an empty file or one of its own: a person's `.env` may hold the only copy of a value. */
+export function writeEnvFile(path: string, text: Sensitive<string>): void {
+  const there = lstatSync(path, { throwIfNoEntry: false })
+  const isFree =
+    there === undefined || (there.isFile() && (there.size === 0 || readBytes(path).indexOf(ENV_HEAD) === 0))
+  if (!isFree)
+    throw new CommandError('file-unwritable', `${path} exists, and plenum env did not write it`, {
+      hint: 'choose another name, or move it away',
+    })
+  writePrivateFile(path, text.reveal())
+}

@@ -1,0 +1,51 @@
+/** Finds a service's credential folder. Loading the parser of plenum.yaml is slow, so that happens only after a change. */
+import { existsSync, readdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { readServiceFile, SERVICE_FILE } from '../../vault/service-folder.ts'
+import { findHub } from '../../core/runtime/find-hub.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
+import type { HubOptions } from '../../core/runtime/open-hub.ts'
+import { runFolder } from '../../core/runtime/run-folder.ts'
+import { stampOf } from '../../core/credentials/stamp.ts'
+
+export interface ServiceChoice extends HubOptions {
+  readonly project?: string | undefined
+  /** A credential folder, in place of hub, environment and project. */
+  readonly credentials?: string | undefined
+  /** Default: all of the project. */
+  readonly secret?: readonly string[] | undefined
+  /** Stands before the name of each variable. */
+  readonly prefix?: string | undefined
+}
+
+interface FoundService {
+  readonly credentials: string
+  readonly secrets: ServiceChoice['secret']
+  readonly env: NodeJS.ProcessEnv
+}
+
+export async function findService(choice: ServiceChoice, observer: Observer): Promise<FoundService> {
+  const { credentials, secret: secrets } = choice
+  if (credentials) return { credentials, secrets, env: process.env }
+  // An operator's shell may point at another Vault, which must not get this environment's credentials.
+  const env = { ...process.env, VAULT_ADDR: undefined, VAULT_NAMESPACE: undefined }
+  const folder =
+    currentFolder(choice) ??
+    (await import('../../core/credentials/service-file.ts')).updateServiceFile(choice, choice.project, observer)
+  return { credentials: folder, secrets, env }
+}
+
+function currentFolder({ hub, environment, project }: ServiceChoice): string | undefined {
+  const home = findHub(hub).folder
+  const { folder } = runFolder(home, environment, environment).credentials(environment, `project-${project ?? ''}`)
+  const [only, another] = project === undefined ? beginningWith(folder) : [folder]
+  if (only === undefined || another !== undefined || !existsSync(join(only, SERVICE_FILE))) return undefined
+  const { sources, stamp, isOnlyProject } = readServiceFile(only)
+  return stampOf(home, sources) === stamp && (project !== undefined || isOnlyProject === true) ? only : undefined
+}
+
+function beginningWith(start: string): string[] {
+  const parent = dirname(start)
+  const paths = existsSync(parent) ? readdirSync(parent).map((name) => join(parent, name)) : []
+  return paths.filter((path) => path.startsWith(start))
+}

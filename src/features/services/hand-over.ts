@@ -1,0 +1,98 @@
+/** Makes the environment and the files for one run of a program: all of them, or nothing. */
+import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import type { ServiceField } from '../../vault/service.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { fitsVariable, label, type Variable, variablesOf } from './variables.ts'
+
+export interface HandOverOptions {
+  readonly prefix?: string | undefined
+  /** Names of variables that become files whatever they hold. */
+  readonly file?: readonly string[] | undefined
+  /** Default: a memory disk. */
+  readonly filesIn?: string | undefined
+  /** What happens to a variable that has another value already. Default: an error. */
+  readonly existing?: 'keep' | 'replace' | undefined
+}
+
+export interface HandOver {
+  readonly env: NodeJS.ProcessEnv
+  removeFiles(): void
+}
+
+/** The types that Linux gives tmpfs and ramfs. */
+const IN_MEMORY: ReadonlySet<number> = new Set([0x01021994, 0x858458f6])
+const ELSEWHERE = 'name a folder with room on a memory disk with --files-in'
+
+/** @throws {CommandError} */
+export function handOver(
+  fields: readonly ServiceField[],
+  inherited: NodeJS.ProcessEnv,
+  options: HandOverOptions,
+): HandOver {
+  const variables = chosen(fields, inherited, options)
+  const env = { ...inherited }
+  let folder: string | undefined
+  const removeFiles = () => {
+    if (folder !== undefined) rmSync(folder, { recursive: true, force: true })
+  }
+  try {
+    for (const one of variables) {
+      if (one.isFile) {
+        folder ??= mkdtempSync(resolve(options.filesIn ?? memoryDisk(inherited), 'plenum-exec-'))
+        const path = join(folder, one.name)
+        writeFileSync(path, bytesOf(one), { mode: 0o400 })
+        env[one.name] = path
+      } else env[one.name] = one.value.reveal()
+    }
+  } catch (cause) {
+    removeFiles()
+    if (!(cause instanceof Error && 'syscall' in cause)) throw cause
+    throw new CommandError('exec-files', `the program's files cannot be written: ${cause.message}`, {
+      hint: ELSEWHERE,
+      cause,
+    })
+  }
+  return { env, removeFiles }
+}
+
+function chosen(
+  fields: readonly ServiceField[],
+  inherited: NodeJS.ProcessEnv,
+  { prefix, file = [], existing }: HandOverOptions,
+): Variable[] {
+  const all = variablesOf(
+    fields,
+    prefix,
+    (one, name) => one.isBinary || !fitsVariable(one.value) || file.includes(name),
+  )
+  const names = (some: readonly Variable[]) => some.map(({ name }) => name).join(', ')
+  const unknown = file.find((wanted) => !all.some(({ name, isFile }) => isFile && name === `${wanted}_FILE`))
+  if (unknown !== undefined)
+    throw new CommandError('call-wrong', `--file: there is no variable ${unknown}`, {
+      hint: `there are: ${names(all)}`,
+      status: 2,
+    })
+  const taken = all.filter(({ name, value }) => inherited[name] !== undefined && inherited[name] !== value.reveal())
+  if (taken.length > 0 && existing === undefined)
+    throw new CommandError('variable-collision', `the environment has another value for ${names(taken)}`, {
+      hint: 'unset it, or add --existing replace or --existing keep',
+    })
+  return existing === 'keep' ? all.filter((one) => !taken.includes(one)) : all
+}
+
+function bytesOf(one: Variable): Buffer {
+  const text = one.value.reveal()
+  if (!one.isBinary) return Buffer.from(text)
+  const bytes = Buffer.from(text, 'base64')
+  if (bytes.toString('base64') === text.replaceAll(/\s/g, '')) return bytes
+  throw new CommandError('variable-unfit', `${label(one)} is declared as base64, but Vault holds something else`, {
+    hint: '`plenum plan` shows whether somebody changed it',
+  })
+}
+
+function memoryDisk({ XDG_RUNTIME_DIR = '' }: NodeJS.ProcessEnv): string {
+  const found = [XDG_RUNTIME_DIR, '/dev/shm'].find((path) => existsSync(path) && IN_MEMORY.has(statfsSync(path).type))
+  if (found !== undefined) return found
+  throw new CommandError('exec-files', 'a secret needs a file, and no memory disk was found', { hint: ELSEWHERE })
+}

@@ -1,0 +1,55 @@
+/** `plenum sync --undelete`: restores in Vault what sync deleted there. */
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { type FoundDeleted, passName, undeleteSynced } from '../undelete.ts'
+import { count, confirmOrFail } from '../../../terminal/confirm.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import type { SyncCommandOptions } from './options.ts'
+import { deletedLine } from './output.ts'
+
+export async function undelete(options: SyncCommandOptions, screen: Screen): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const { undelete: pass = 'last', since, port, dryRun = false } = options
+  const { chosen, isDone, ...found } = await interruptible((signal) =>
+    undeleteSynced(hub, {
+      pass,
+      since,
+      port,
+      isDryRun: dryRun,
+      approve: (deleted) => confirmUndelete(deleted, options, screen),
+      observer: screen,
+      signal,
+    }),
+  )
+  const objects = chosen.flat()
+  if (isDone)
+    screen.say(`restored ${count(objects.length, 'object')}, which stay in Vault also without a row in Airflow`)
+  screen.document({
+    isDone,
+    objects: objects.map(({ address, version, at }) => ({ address, version, deletedAt: new Date(at).toISOString() })),
+    passes: found.passes.map((one) => ({ pass: passName(one), objects: one.length })),
+  })
+  return isDone || dryRun || objects.length === 0 ? 0 : 1
+}
+
+async function confirmUndelete(
+  { passes, chosen }: FoundDeleted,
+  options: SyncCommandOptions,
+  screen: Screen,
+): Promise<boolean> {
+  const objects = chosen.flat()
+  for (const { address, version } of objects) screen.print(deletedLine(address, version, screen.paint))
+  for (const pass of passes.filter((one) => !chosen.includes(one))) {
+    screen.say(
+      `not included: ${count(pass.length, 'object')} that sync deleted at ${passName(pass)} (--undelete ${passName(pass)})`,
+    )
+  }
+  if (objects.length === 0) {
+    screen.say('there is nothing that sync deleted')
+    return false
+  }
+  const what = `restore ${count(objects.length, 'object')} that sync deleted at ${chosen.map(passName).join(', ')}`
+  if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true
+  screen.say(options.dryRun === true ? `would ${what}` : 'nothing was changed')
+  return false
+}

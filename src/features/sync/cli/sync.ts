@@ -1,0 +1,163 @@
+/**
+ * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` makes a single pass,
+ * `--dry-run` only shows what one would do. `--status` and `--undelete` are in files of their own.
+ */
+import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
+import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
+import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { followDatabase, isInStep, type SyncCall, syncOnce } from '../sync.ts'
+import { ReportFilter, type Outcome, type SyncEvent, SyncStatus } from '../model/index.ts'
+import { keepHeapSmall } from '../../../terminal/heap.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import type { SyncCommandOptions } from './options.ts'
+import { listenForStatus } from '../../../terminal/status-listener.ts'
+import { CONFLICT_HINT, countText, eventJson, objectLine, seconds } from './output.ts'
+
+export async function sync(options: SyncCommandOptions, screen: Screen): Promise<number> {
+  if (options.printTrigger === true) {
+    process.stdout.write(NOTIFY_SQL)
+    return 0
+  }
+  if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
+  if (options.undelete !== undefined) return (await import('./sync-undelete.ts')).undelete(options, screen)
+  try {
+    if (options.since !== undefined) throw new CommandError('call-wrong', '--since goes with --undelete', { status: 2 })
+    const hub = openHub(options, screen, 'unchecked')
+    return await interruptible(async (signal) => {
+      const teller = new Teller(screen)
+      const call: SyncCall = {
+        options,
+        onOutcome: (address, outcome) => teller.outcome(address, outcome),
+        onEvent: (event) => teller.tell(event),
+        observer: screen,
+        signal,
+      }
+      return options.once === true || options.dryRun === true
+        ? onePass(hub, call, options, screen)
+        : follow(hub, call, options, teller, screen)
+    })
+  } catch (error) {
+    if (!screen.json) throw error
+    // The error is one line of JSON like all other events: a program that reads line by line could not read a document
+    // of several lines.
+    const { problems, status } = describeFailure(error)
+    for (const { code, message, hint } of problems) screen.fail(message, hint, code)
+    const errors = problems.map((problem) => ({ ...problem, hint: problem.hint && screen.calls(problem.hint) }))
+    process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), event: 'failed', errors })}\n`)
+    return status
+  }
+}
+
+async function onePass(
+  hub: OpenHub,
+  call: SyncCall,
+  { port, dryRun }: SyncCommandOptions,
+  screen: Screen,
+): Promise<number> {
+  const { result, outcomes } = await syncOnce(hub, { ...call, port })
+  screen.say(`${dryRun === true ? 'nothing was written; ' : ''}${countText(outcomes)}`)
+  return isInStep({ result, outcomes }) ? 0 : 1
+}
+
+async function follow(
+  hub: OpenHub,
+  call: SyncCall,
+  { interval, fullEvery, listen }: SyncCommandOptions,
+  teller: Teller,
+  screen: Screen,
+): Promise<number> {
+  keepHeapSmall()
+  await followDatabase(hub, {
+    ...call,
+    intervalMs: interval,
+    fullEveryMs: fullEvery,
+    async onStart({ from, to, outcomes }) {
+      const status = new SyncStatus(Date.now, interval, outcomes)
+      teller.also((event) => status.note(event))
+      const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
+      screen.say(`plenum sync: ${hub.hub.name}: ${from} -> ${to}, every ${seconds(interval)}`)
+      if (listener !== undefined) screen.say(`  ${listener.url}/healthz and /metrics`)
+      let isFirst = true
+      teller.also((event) => {
+        if (event.kind !== 'pass' || !isFirst) return
+        isFirst = false
+        screen.say(`  ${countText(outcomes())} (${seconds(event.durationMs)}); following; Ctrl-C stops it`)
+      })
+      return async () => listener?.close()
+    },
+  })
+  screen.say('plenum sync: stopped')
+  return 0
+}
+
+/** Reports the events of sync: each piece of news once, to the terminal or as JSON, and to all listeners. */
+class Teller {
+  readonly #screen: Screen
+  readonly #news = new ReportFilter()
+  readonly #listeners: ((event: SyncEvent) => void)[] = []
+  /** The hint for the current trouble, which is shown once for as long as the trouble lasts. */
+  #hint: string | undefined
+
+  constructor(screen: Screen) {
+    this.#screen = screen
+  }
+
+  also(listener: (event: SyncEvent) => void): void {
+    this.#listeners.push(listener)
+  }
+
+  outcome(address: string, outcome: Outcome): void {
+    if (this.#news.isNews(address, outcome)) this.tell({ kind: 'object', address, outcome })
+  }
+
+  tell(event: SyncEvent): void {
+    for (const listener of this.#listeners) listener(event)
+    if (event.kind === 'pass') {
+      for (const finding of this.#news.newFindings(event.result.findings ?? [])) this.tell({ kind: 'finding', finding })
+      // Passes that found no changes are not reported. There are thousands a day.
+      if (event.result.kind === 'changes' && event.result.looked === 0) return
+    }
+    if (this.#screen.json) process.stdout.write(`${eventJson(event, Date.now())}\n`)
+    else this.#show(event)
+  }
+
+  #show(event: SyncEvent): void {
+    const screen = this.#screen
+    switch (event.kind) {
+      case 'object': {
+        const { outcome, address } = event
+        // If only sync's own record of an object was updated, people need not know, unless a rule has decided a
+        // conflict.
+        if (outcome.kind === 'recorded' && outcome.conflict === undefined) return
+        screen.print(objectLine(address, outcome, screen.paint))
+        if (outcome.kind === 'conflict') screen.say(`      ${CONFLICT_HINT}`)
+        return
+      }
+      case 'finding': {
+        const { severity, code, where, id, text, hint } = event.finding
+        const message = `${where}${id === undefined ? '' : ` (${id})`}: ${text}`
+        if (severity === 'error') screen.fail(message, hint, code)
+        else screen.warn(message, hint, code)
+        return
+      }
+      case 'trouble': {
+        const { trouble, retryInMs } = event
+        const isNew = trouble.hint !== this.#hint
+        this.#hint = trouble.hint
+        screen.fail(
+          `${trouble.text}; trying again in ${seconds(retryInMs)}`,
+          isNew ? trouble.hint : undefined,
+          trouble.code,
+        )
+        return
+      }
+      case 'recovered':
+        this.#hint = undefined
+        screen.say(`back after ${seconds(event.afterMs)}`)
+        return
+      case 'pass':
+        return
+    }
+  }
+}

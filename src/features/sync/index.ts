@@ -1,0 +1,2 @@
+/** What other features use of `sync`. */
+export { askSync } from './fetch-status.ts'

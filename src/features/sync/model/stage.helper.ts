@@ -1,0 +1,91 @@
+/** An Airflow and a Vault in memory, for tests of whole passes. */
+import type { ConflictRule } from './decide.ts'
+import type { AirflowRow } from './follow.ts'
+import type { GoneAnswer } from './bulk-deletion.ts'
+import { KEY, MemoryVault, rowOf } from './memory-vault.helper.ts'
+import type { Outcome } from './outcome.ts'
+import { Passes, type PassOptions } from './pass.ts'
+
+/** An Airflow table and a Vault, and one process of sync between them. */
+export class Stage {
+  readonly vault: MemoryVault = new MemoryVault()
+  /** Value by address; an unusable row has none. */
+  readonly rows: Map<string, string | undefined> = new Map()
+  readonly told: string[] = []
+  readonly stop: AbortController = new AbortController()
+  readonly declared: Set<string> = new Set()
+  /** The key that encrypts the rows. */
+  key: string = 'one'
+  passes: Passes
+
+  constructor(options: { readonly isDryRun?: boolean; readonly rule?: ConflictRule } = {}) {
+    this.passes = this.process(options)
+  }
+
+  process({
+    isDryRun = false,
+    rule = 'report',
+    answer,
+  }: {
+    readonly isDryRun?: boolean
+    readonly rule?: ConflictRule
+    readonly answer?: GoneAnswer
+  }): Passes {
+    const { vault, rows } = this
+    const digests = (): Map<string, string> =>
+      new Map([...rows].map(([id, value]) => [id, `${value} under key ${this.key}`]))
+    const wholeOf = (all: ReadonlyMap<string, string>): string => JSON.stringify([...all])
+    const state = (id: string, value: string | undefined): AirflowRow =>
+      value === undefined ? { kind: 'unusable' } : rowOf(id, value)
+    const sides: PassOptions['sides'] = {
+      database: 'a database',
+      readTablesDigest: () => {
+        vault.asked.push('read digest')
+        return Promise.resolve(wholeOf(digests()))
+      },
+      readRowDigests: () => {
+        vault.asked.push('read digests')
+        return Promise.resolve({ whole: wholeOf(digests()), rows: digests() })
+      },
+      readContent: () => {
+        vault.asked.push('read content')
+        const content = new Map([...rows].map(([id, value]) => [id, state(id, value)]))
+        return Promise.resolve({ digests: digests(), rows: content, raw: new Map(), findings: [] })
+      },
+      listVault: () => {
+        vault.asked.push('list')
+        return Promise.resolve([...vault.secrets.keys()])
+      },
+      pathOf: (address) => (address.includes(' ') ? undefined : address),
+      isDeclaredElsewhere: (address) => this.declared.has(address),
+    }
+    return new Passes({
+      following: { vault, hub: 'hub', rule, key: KEY },
+      sides,
+      isDryRun,
+      answer,
+      concurrency: 2,
+      onOutcome: (address, { kind }) => this.told.push(`${address} ${kind}`),
+      signal: this.stop.signal,
+    })
+  }
+
+  outcomes(): Record<string, Outcome['kind']> {
+    return Object.fromEntries([...this.passes.outcomes()].map(([address, { kind }]) => [address, kind]))
+  }
+
+  /** What was asked, and what was told, since the last time. */
+  since(): { readonly asked: readonly string[]; readonly told: readonly string[] } {
+    return { asked: this.vault.asked.splice(0), told: this.told.splice(0) }
+  }
+}
+
+/** A stage on which sync has already brought rows with these ids to Vault. */
+export async function inStep(...ids: readonly string[]): Promise<Stage> {
+  const stage = new Stage()
+  for (const id of ids) stage.rows.set(id, `${id} one`)
+  await stage.passes.full()
+  await stage.passes.changes(false)
+  stage.since()
+  return stage
+}

@@ -1,0 +1,265 @@
+/**
+ * Holds what `plenum sync` works with: the connection to Airflow's database, the hub as plenum.yaml currently describes
+ * it, and the Vault client. Each connection is opened when it is first needed, and kept.
+ *
+ * If the database or Vault is not available, a pass fails and the next one tries again; so sync may be started before
+ * either of them.
+ */
+import { randomBytes } from 'node:crypto'
+import { Fernet } from '../../airflow/index.ts'
+import { refreshCopies } from '../../core/apply/index.ts'
+import { classifyName } from '../../airflow/detect/index.ts'
+import { type Hub, HubReferenceError, ownFolder } from '../../hub/index.ts'
+import { type AirflowDatabase, openAirflowDatabase } from '../../airflow/db/index.ts'
+import {
+  createRowReader,
+  type Reading,
+  type RowReader,
+  selectObjects,
+  type Selection,
+} from '../../sources/read/index.ts'
+import { type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
+import {
+  writeBack,
+  type WriteBackContext,
+  type GoneAnswer,
+  Passes,
+  type PassResult,
+  type Outcome,
+  readContent,
+  readRowDigests,
+  readTablesDigest,
+  syncKey,
+  type SyncSides,
+  vaultOf,
+} from './model/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type DatabaseSource, openForWriting, projectRules } from '../import/index.ts'
+import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
+import type { SyncOptions } from './options.ts'
+import { SyncedObjects } from './objects.ts'
+
+export interface SessionOptions {
+  readonly options: SyncOptions
+  readonly source: DatabaseSource
+  /** Reads plenum.yaml again. Called before every full pass, because declarations change while sync runs. */
+  readonly reopenHub: () => OpenHub
+  readonly hub: OpenHub
+  readonly client: VaultClient
+  readonly onOutcome: (address: string, outcome: Outcome) => void
+  /** Called when the database reports a change. */
+  readonly onNotify: () => void
+  /** Called if plenum.yaml cannot be read. The last version that could be read is used then. */
+  readonly onHubProblem: (error: ProblemsError | CommandError | HubReferenceError) => void
+  readonly signal: AbortSignal
+}
+
+export class Session {
+  readonly #options: SessionOptions
+  readonly #reader: RowReader
+  #hub: Hub
+  #objects: SyncedObjects
+  #database: AirflowDatabase | undefined
+  #passes: Passes | undefined
+
+  /** @throws {ImportError} 'import-fernet-key' */
+  constructor(options: SessionOptions) {
+    this.#options = options
+    this.#hub = options.hub.hub
+    this.#objects = new SyncedObjects(this.#hub)
+    this.#reader = createRowReader(options.source.fernetKeys)
+  }
+
+  /** Connects to both sides. @throws {AirflowDatabaseError | VaultError | SyncKeyError} */
+  async open(): Promise<void> {
+    await this.#opened()
+  }
+
+  outcomes(): Iterable<readonly [string, Outcome]> {
+    return this.#passes?.outcomes() ?? []
+  }
+
+  async full(): Promise<PassResult> {
+    const { client, signal } = this.#options
+    const { teams } = this.#hub
+    this.#reloadHub()
+    if ((teams ?? this.#hub.teams) !== undefined) await requireLayoutApplied(this.#hub, client, signal)
+    return (await this.#opened()).full()
+  }
+
+  async changes(withTroubles: boolean): Promise<PassResult> {
+    return (await this.#opened()).changes(withTroubles)
+  }
+
+  async close(): Promise<void> {
+    await this.#database?.close()
+  }
+
+  async #opened(): Promise<Passes> {
+    const database = await this.#openDatabase()
+    this.#passes ??= await this.#makePasses(database)
+    return this.#passes
+  }
+
+  async #openDatabase(): Promise<AirflowDatabase> {
+    if (this.#database !== undefined) return this.#database
+    const { source, onNotify } = this.#options
+    const database = await openAirflowDatabase({ target: source.target, access: 'read' })
+    this.#database = database
+    await database.listen?.(onNotify)
+    return database
+  }
+
+  async #makePasses(database: AirflowDatabase): Promise<Passes> {
+    const { client, options, onOutcome, signal } = this.#options
+    const { mount } = this.#hub.vault
+    const isDryRun = options.dryRun === true
+    const path = `${ownFolder(this.#hub)}/sync`
+    // A dry run writes no key to Vault. For a single pass, a temporary key does the same.
+    const key = (await syncKey({ client, mount, path, randomBytes, signal }, isDryRun)) ?? fingerprintKey()
+    return new Passes({
+      following: {
+        vault: vaultOf(client, mount, Date.now, signal),
+        hub: this.#hub.name,
+        rule: options.onConflict,
+        key,
+      },
+      sides: this.#sides(database, key),
+      isDryRun,
+      answer: answerOf(options),
+      concurrency: client.pace,
+      onOutcome,
+      signal,
+    })
+  }
+
+  #sides(database: AirflowDatabase, key: FingerprintKey): SyncSides {
+    const { client, options } = this.#options
+    return {
+      database: database.target.label,
+      ...(options.bothWays === true ? { carryBack: this.#carryingBack(key) } : {}),
+      readTablesDigest: (signal) => readTablesDigest(database, key, signal),
+      readRowDigests: (signal) => readRowDigests(database, key, signal),
+      readContent: (signal) =>
+        readContent(
+          database,
+          {
+            reader: this.#reader,
+            key,
+            select: (reading) => this.#assigned(this.#select(reading, key)),
+            ownerOf: (project) => this.#hub.projects.find(({ name }) => name === project)?.owner,
+            keepRaw: this.#options.options.bothWays === true,
+          },
+          signal,
+        ),
+      listVault: (signal) => this.#objects.list(client, signal),
+      pathOf: (address) => this.#objects.pathOf(address),
+      refreshCopies: async (address) => {
+        const object = this.#objects.placeOf(address)
+        return object === undefined ? [] : refreshCopies(client, this.#hub, object)
+      },
+      isDeclaredElsewhere: (address) => this.#declared().get(address)?.external === false,
+    }
+  }
+
+  #carryingBack(key: FingerprintKey): NonNullable<SyncSides['carryBack']> {
+    const { client, options, source, signal } = this.#options
+    const { fernetKeys } = source
+    const fernet = fernetKeys === undefined || fernetKeys.reveal().trim() === '' ? undefined : new Fernet(fernetKeys)
+    const carrying: WriteBackContext = {
+      vault: vaultOf(client, this.#hub.vault.mount, Date.now, signal),
+      key,
+      reader: this.#reader,
+      encrypt:
+        fernet === undefined ? undefined : (text) => fernet.encrypt(text, { now: Date.now(), iv: randomBytes(16) }),
+      isSecret: (name, value) => classifyName(name, value).kind === 'secret',
+      changeRow: async (change) => {
+        const database = await openForWriting(options, source)
+        try {
+          await database.changeRows([change])
+        } finally {
+          await database.close()
+        }
+      },
+      isDryRun: options.dryRun === true,
+    }
+    return (subject, version, content) => writeBack(subject, version, content, carrying)
+  }
+
+  /** Gives new objects their teams' folders, and warns of those that no team gets. */
+  #assigned(selection: Selection): Selection {
+    if (this.#hub.teams === undefined) return selection
+    const where = this.#options.source.target.label
+    const text = 'it belongs to no project of plenum.yaml, so no team reads it from Vault'
+    const hint = 'declare it in a project with  external: true , and run `plenum apply`'
+    const lost = selection.entries.filter(({ kind, id, project }) => !this.#objects.assign(`${kind}:${id}`, project))
+    const findings = lost.map(
+      ({ id }) => ({ severity: 'warning', code: 'sync-no-team', where, id, text, hint }) as const,
+    )
+    return { ...selection, findings: [...selection.findings, ...findings] }
+  }
+
+  #select(reading: Reading, key: FingerprintKey): Selection {
+    const { options } = this.#options
+    const projects = this.#hub.projects.map(({ name }) => name)
+    return selectObjects([reading], {
+      only: options.only ?? [],
+      except: options.except ?? [],
+      withDefaults: options.withDefaults === true,
+      openTeams: options.openTeams === true,
+      areTeamsApart: this.#hub.teams === 'apart',
+      rules: projectRules(
+        options,
+        projects,
+        reading.found.map(({ id }) => id),
+      ),
+      names: 'none',
+      classes: [],
+      prefer: undefined,
+      key,
+      findDuplicates: false,
+      // All declared entries count as external here: if plenum.yaml declares another value for a row, the row must not
+      // be left out but reported.
+      declared: new Map([...this.#declared()].map(([address, one]) => [address, { ...one, external: true }])),
+    })
+  }
+
+  #declared(): ReadonlyMap<string, { readonly external: boolean; readonly project: string }> {
+    this.#declaredNow ??= new Map(
+      this.#hub.entries.map(({ kind, id, external, project }) => [`${kind}:${id}`, { external, project }]),
+    )
+    return this.#declaredNow
+  }
+  #declaredNow: ReadonlyMap<string, { readonly external: boolean; readonly project: string }> | undefined
+
+  #reloadHub(): void {
+    const { reopenHub, onHubProblem } = this.#options
+    try {
+      const { hub } = reopenHub()
+      // If the hub has moved to other paths in Vault, nothing that was remembered about its objects is true any more.
+      if (placeOf(hub) !== placeOf(this.#hub)) this.#passes = undefined
+      this.#hub = hub
+      this.#objects = new SyncedObjects(hub)
+      this.#declaredNow = undefined
+    } catch (error) {
+      if (!isHubProblem(error)) throw error
+      onHubProblem(error)
+    }
+  }
+}
+
+function answerOf({ deleteGone, keepGone }: SyncOptions): GoneAnswer | undefined {
+  if (deleteGone !== undefined) return { set: deleteGone, meant: 'delete' }
+  return keepGone === undefined ? undefined : { set: keepGone, meant: 'keep' }
+}
+
+/** Where the hub keeps its objects. */
+function placeOf({ name, vault, teams }: Hub): string {
+  return JSON.stringify([name, vault, teams])
+}
+
+function isHubProblem(error: unknown): error is ProblemsError | CommandError | HubReferenceError {
+  return error instanceof ProblemsError || error instanceof CommandError || error instanceof HubReferenceError
+}

@@ -1,0 +1,100 @@
+/**
+ * Restores objects that sync deleted in Vault: those of the last mass deletion, those of one pass, or all since a given
+ * time. Needs no connection to Airflow's database. Sync does not touch these objects again until their rows are back.
+ */
+import { refreshCopies } from '../../core/apply/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { bringBack, type DeletedTogether, findDeleted, inPasses, lastBulkDeletion, vaultOf } from './model/index.ts'
+import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { SyncedObjects } from './objects.ts'
+import { clientOfRole } from './role-client.ts'
+
+export interface UndeleteOptions {
+  /** A pass, named by the time of its first deletion, or `last` for the last mass deletion. */
+  readonly pass: string
+  /** Restores everything that was deleted since this time, instead of one pass. Unix ms. */
+  readonly since?: number | undefined
+  readonly port?: number | undefined
+  readonly isDryRun: boolean
+  /** Called with what was found, even if that is nothing. */
+  readonly approve: (found: FoundDeleted) => Promise<boolean>
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
+export interface FoundDeleted {
+  /** Everything that sync deleted, grouped by pass. */
+  readonly passes: readonly DeletedTogether[]
+  readonly chosen: readonly DeletedTogether[]
+}
+
+export interface Undeleted extends FoundDeleted {
+  readonly isDone: boolean
+}
+
+/** @throws {CommandError | VaultError} */
+export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<Undeleted> {
+  const { port, isDryRun, approve, observer, signal } = options
+  return withVault({
+    hub,
+    port,
+    observer,
+    isLook: isDryRun,
+    async work(endpoint, client) {
+      const vault = vaultOf(client, hub.hub.vault.mount, Date.now, signal)
+      const objects = new SyncedObjects(hub.hub)
+      const pathOf = (address: string): string | undefined => objects.pathOf(address)
+      const addresses = await objects.list(client, signal)
+      const passes = inPasses(await findDeleted(addresses, { vault, pathOf, concurrency: client.pace }))
+      const found = { passes, chosen: choose(passes, options) }
+      if (!(await approve(found))) return { ...found, isDone: false }
+      await undeleteAll(hub, endpoint, client, found.chosen, signal)
+      const restored = found.chosen.flat().flatMap(({ address }) => objects.placeOf(address) ?? [])
+      const left = await mapBounded(restored, client.pace, (one) => refreshCopies(client, hub.hub, one))
+      for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')
+      return { ...found, isDone: true }
+    },
+  })
+}
+
+/** @throws {CommandError} if there is no such pass. */
+function choose(passes: readonly DeletedTogether[], { pass, since }: UndeleteOptions): readonly DeletedTogether[] {
+  if (since !== undefined) return passes.filter((one) => (one.at(-1) ?? one[0]).at >= since)
+  const found = pass === 'last' ? lastBulkDeletion(passes) : passes.find((one) => passName(one) === pass)
+  if (found !== undefined) return [found]
+  if (pass === 'last') return []
+  throw new CommandError('sync-pass-unknown', `sync deleted nothing at ${pass} that could be restored`, {
+    hint: passes.length === 0 ? 'there is nothing that sync deleted' : `there are: ${passes.map(passName).join(', ')}`,
+  })
+}
+
+/** A pass is named by the time of its first deletion: `2026-01-31T12:00:00Z`. */
+export function passName([first]: DeletedTogether): string {
+  return new Date(first.at).toISOString().replace(/\.\d+Z$/, 'Z')
+}
+
+async function undeleteAll(
+  hub: OpenHub,
+  endpoint: Endpoint,
+  client: VaultClient,
+  passes: readonly DeletedTogether[],
+  signal: AbortSignal,
+): Promise<void> {
+  const { mount } = hub.hub.vault
+  // Restoring also changes metadata. The operator may lack the right to do that, but sync's role has it.
+  const role = clientOfRole(hub, endpoint)
+  try {
+    const vault = vaultOf(role ?? client, mount, Date.now, signal)
+    // The first deletion is restored last, so that the pass keeps its name until everything is restored.
+    await mapBounded(passes.flat().reverse(), client.pace, (one) =>
+      bringBack(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
+    )
+  } finally {
+    await role?.close()
+  }
+}

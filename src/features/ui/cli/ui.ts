@@ -1,0 +1,51 @@
+/** `plenum ui`: serves the page until Ctrl-C, and starts a browser or says what to open. */
+import { pathToFileURL } from 'node:url'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import type { PlaceOptions } from '../../../core/runtime/ui-address.ts'
+import { type ServedUi, serveUi } from '../serve.ts'
+import type { ListenPlace } from '../../../terminal/arguments.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { watchInterruption } from '../../../terminal/interrupt.ts'
+import { openBrowser } from './browser.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+
+export interface UiCommandOptions extends GlobalOptions, Omit<PlaceOptions, 'host'> {
+  readonly listen?: ListenPlace
+  readonly open: boolean
+  readonly printLink?: boolean
+}
+
+export async function ui(options: UiCommandOptions, screen: Screen): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const interruption = watchInterruption()
+  let served: ServedUi | undefined
+  try {
+    served = await serveUi(hub, { ...options, ...options.listen, observer: screen, signal: interruption.signal })
+    screen.say(`plenum ui: ${hub.hub.name}, environment ${hub.environment}, at ${served.address}/ui/`)
+    await leadThere(served, options, screen)
+    screen.say('Ctrl-C stops it')
+    await interruption.arrived
+    return 0
+  } finally {
+    await served?.close()
+    interruption.release()
+  }
+}
+
+async function leadThere(served: ServedUi, { open, printLink, url }: UiCommandOptions, screen: Screen): Promise<void> {
+  const page = `${served.address}/ui/`
+  const handOver = await served.handOver()
+  const link = printLink === true ? handOver?.link.reveal() : undefined
+  screen.document({ page, signInFile: handOver?.file ?? null, link })
+  if (link !== undefined) return screen.print(link)
+  if (url !== undefined) return screen.say('everybody signs in on the page; `plenum people` shows who can')
+  const target = handOver === undefined ? page : pathToFileURL(handOver.file).href
+  const isOpen = open && printLink !== true && (await openBrowser(target))
+  const advice =
+    handOver === undefined
+      ? 'open it in a browser, and sign in there'
+      : `to be signed in, open ${target} within a minute`
+  screen.say(isOpen ? 'your browser opens it' : advice)
+  if (handOver !== undefined)
+    screen.say('if your browser cannot read files of this machine, use `plenum ui --print-link`')
+}

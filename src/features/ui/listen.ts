@@ -1,0 +1,58 @@
+/** Opens the socket of the page. A client that is slow or silent cannot hold a connection for good. */
+import { once } from 'node:events'
+import { createServer, type Server } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
+import type { AddressInfo, Socket } from 'node:net'
+import { readBytes } from '../../base/text/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { UiAddress } from '../../core/runtime/ui-address.ts'
+
+const LIMITS = { headersTimeout: 10_000, requestTimeout: 30_000, connectionsCheckingInterval: 2000 }
+const MAX_CONNECTIONS = 1024
+const MAX_SILENCE_MS = 120_000
+
+interface Listening {
+  readonly server: Server
+  readonly port: number
+  /** Ends every connection at once. */
+  readonly close: () => Promise<void>
+}
+
+/** @throws {CommandError} */
+export async function listenAt({ host, port, tls }: UiAddress): Promise<Listening> {
+  const server = tls === undefined ? createServer(LIMITS) : withTls(tls)
+  server.maxConnections = MAX_CONNECTIONS
+  server.timeout = MAX_SILENCE_MS
+  // `closeAllConnections` does not know those whose TLS handshake is under way.
+  const sockets = new Set<Socket>()
+  server.on('connection', (socket) => sockets.add(socket.once('close', () => sockets.delete(socket))))
+  try {
+    await once(server.listen(port, host), 'listening')
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException
+    const isTaken = code === 'EADDRINUSE'
+    throw new CommandError(
+      isTaken ? 'listen-port-taken' : 'listen-refused',
+      `cannot listen on ${host}:${port}: ${isTaken ? 'the port is taken, perhaps by another plenum ui' : message}`,
+      { hint: 'choose another place with --port or --listen; --port 0 takes any free port', cause },
+    )
+  }
+  const close = async (): Promise<void> => {
+    const closed = once(server.close(), 'close')
+    for (const socket of sockets) socket.destroy()
+    await closed
+  }
+  return { server, port: (server.address() as AddressInfo).port, close }
+}
+
+function withTls(files: NonNullable<UiAddress['tls']>): Server {
+  try {
+    const [cert, key] = [readBytes(files.cert), readBytes(files.key)]
+    return createTlsServer({ ...LIMITS, cert, key, minVersion: 'TLSv1.2', handshakeTimeout: LIMITS.headersTimeout })
+  } catch (cause) {
+    throw new CommandError('listen-tls', `${files.cert} and ${files.key} cannot be used: ${(cause as Error).message}`, {
+      hint: 'give both as PEM files that belong together; the key must not have a passphrase',
+      cause,
+    })
+  }
+}

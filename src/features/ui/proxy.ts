@@ -1,0 +1,70 @@
+/**
+ * Passes one request of the page on to Vault, within limits of size and time.
+ *
+ * Invariant: the request gains no right on the way. It gets no token, and cannot log in with this machine's certificate.
+ */
+import { isUtf8 } from 'node:buffer'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { describeFailure } from '../../base/findings/failure.ts'
+import type { EnvironmentVault } from './environment-vault.ts'
+import { refusal, type Reply } from './reply.ts'
+import { mayBeCertificateLogin, type ToVault } from './route.ts'
+
+/** Vault on raft stores 1 MiB in an entry; the rest is room for JSON's escapes. */
+const MAX_BODY_BYTES = 4 * 1024 * 1024
+
+interface Passage {
+  readonly vault: EnvironmentVault
+  readonly kvMount: string
+  readonly timeoutMs: number
+}
+
+export async function passOn(
+  { method, path, query, headers }: ToVault,
+  response: ServerResponse,
+  { vault, kvMount, timeoutMs }: Passage,
+): Promise<Reply> {
+  const bytes = await readBody(response.req)
+  if (!Buffer.isBuffer(bytes)) return bytes
+  if (!isUtf8(bytes)) return refusal(400, 'the body is not UTF-8')
+  const ending = new AbortController()
+  const timer = setTimeout(() => ending.abort(), timeoutMs)
+  response.once('close', () => ending.abort())
+  try {
+    const { relay, hasCertificate } = await vault.way()
+    if (hasCertificate && mayBeCertificateLogin(path, kvMount))
+      return refusal(403, 'this login is not passed on, because it could use the client certificate of plenum ui')
+    const body = bytes.length === 0 ? undefined : bytes.toString()
+    const { status, text, retryAfter, index } = await relay.pass({
+      method,
+      path,
+      query,
+      headers,
+      body,
+      signal: ending.signal,
+    })
+    return { status, body: text, headers: { 'retry-after': retryAfter, 'x-vault-index': index } }
+  } catch (error) {
+    const [problem] = describeFailure(error).problems
+    if (problem === undefined || problem.code === 'internal') throw error
+    const advice = problem.code === 'embedded-not-running' ? `: ${problem.hint}` : ''
+    return refusal(problem.code === 'vault-timeout' ? 504 : 502, `${problem.message}${advice}`)
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+/** What comes beyond the limit is read and dropped, so that the sender gets to see the refusal. */
+function readBody(request: IncomingMessage): Promise<Buffer | Reply> {
+  return new Promise((resolve) => {
+    const chunks: Buffer[] = []
+    let size = 0
+    request.on('data', (chunk: Buffer) => {
+      size += chunk.length
+      if (size <= MAX_BODY_BYTES) chunks.push(chunk)
+      else resolve(refusal(413, `a request may have at most ${MAX_BODY_BYTES} bytes`))
+    })
+    request.once('end', () => resolve(Buffer.concat(chunks)))
+    request.once('error', () => resolve(refusal(400, 'the request broke off')))
+  })
+}

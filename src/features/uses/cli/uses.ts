@@ -1,0 +1,46 @@
+/** `plenum uses`: a table of all ids, or the places of one. */
+import type { Needed } from '../join.ts'
+import { listUses, type UsesOptions } from '../list.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { table } from '../../../terminal/table.ts'
+
+const STORES = { hub: 'plenum.yaml', vault: 'Vault', environment: 'environment', database: 'database' }
+
+export async function uses(options: UsesOptions, screen: Screen, id: string | undefined): Promise<number> {
+  const report = await interruptible((signal) => listUses({ ...options, id, observer: screen, signal }))
+  const { entries, duplicates } = report
+  if (entries.length === 0) screen.say('no connection or variable is used or defined')
+  else screen.print(id === undefined ? overview(entries) : entries.map(places).join('\n\n'))
+  for (const names of duplicates ?? []) screen.print(`\none credential:\n  ${names.map(visible).join('\n  ')}`)
+  if (duplicates?.length === 0) screen.say('no credential is stored under several names')
+  if (entries.some(({ state }) => state === 'unused'))
+    screen.say(
+      "what is unused here may still be read by Airflow's settings, by other code, or by an id built at run time",
+    )
+  screen.document(report)
+  return entries.some(({ state }) => state === 'missing') ? 1 : 0
+}
+
+const storesOf = ({ definedIn }: Needed): string => definedIn.map((store) => STORES[store]).join(', ')
+
+function overview(entries: readonly Needed[]): string {
+  const rows = entries.map((one) => {
+    const users = [...new Set(one.uses.flatMap(({ dags, file }) => (dags.length > 0 ? dags : file)))]
+    const more = users.length > 3 ? ` and ${users.length - 3} more` : ''
+    return [one.kind, one.id, one.state, storesOf(one) || '-', users.slice(0, 3).join(', ') + more || '-']
+  })
+  return table([['KIND', 'ID', 'STATE', 'DEFINED IN', 'USED BY'], ...rows]).join('\n')
+}
+
+function places(one: Needed): string {
+  const rows = one.uses.map(({ file, line, column, by, how, atParseTime, dags }) => [
+    `${file}:${line}:${column}`,
+    by,
+    how === 'read' && atParseTime ? 'read at parse time' : how,
+    dags.join(', '),
+  ])
+  const defined = one.definedIn.length === 0 ? '' : `, in ${storesOf(one)}`
+  return [`${one.kind} ${visible(one.id)}: ${one.state}${defined}`, ...table(rows)].join('\n  ')
+}

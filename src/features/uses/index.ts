@@ -1,0 +1,2 @@
+/** What other features use of `uses`. */
+export { joinUses } from './join.ts'

@@ -1,0 +1,123 @@
+/** Lists what the DAG code of a folder needs, beside what is declared and stored. It changes nothing. */
+import { nearestWord } from '../../airflow/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { gatherFacts, hasAirflow, projectFiles } from '../doctor/index.ts'
+import { assembleData } from '../../hub/index.ts'
+import { duplicatesOf } from '../../sources/read/duplicates.ts'
+import { matchesText } from '../../sources/read/patterns.ts'
+import { fingerprintKey, visible } from '../../base/sensitive/index.ts'
+import { VaultError } from '../../vault/index.ts'
+import { readContent } from '../../core/entries/content.ts'
+import { denied, type Entry, isLive } from '../../core/entries/entry.ts'
+import { type EntryOptions, inSession, parseName, type Session } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
+import { type Defined, joinUses, type Needed } from './join.ts'
+
+export interface UsesOptions extends HubOptions {
+  readonly id?: string | undefined
+  /** The folder with the code. Default: that of the hub, else the current one. */
+  readonly dags?: string | undefined
+  readonly offline?: boolean | undefined
+  /** Reads the values in Vault to compare them. */
+  readonly duplicates?: boolean | undefined
+}
+
+export interface UsesReport {
+  readonly entries: readonly Needed[]
+  readonly isVaultAsked: boolean
+  /** Each has the names under which one credential is stored. Null if values were not compared. */
+  readonly duplicates: readonly (readonly string[])[] | null
+}
+
+/** @throws {CommandError | VaultError} */
+export async function listUses(options: UsesOptions & EntryOptions): Promise<UsesReport> {
+  const { observer } = options
+  const file = options.hub ?? (nearestHub(options.dags) ?? nearestHub())?.file
+  const hub =
+    file === undefined && !options.duplicates ? undefined : openHub({ ...options, hub: file }, observer, 'unchecked')
+  const files = projectFiles(options.dags ?? hub?.hub.folder ?? '.')
+  const facts = await gatherFacts(files)
+  if (!hasAirflow(facts) && facts.dags.uses.length === 0)
+    throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, {
+      hint: 'name the folder with --dags',
+      status: 2,
+    })
+  if (facts.dags.files.length + facts.dags.uses.length === 0)
+    warn(observer, `there is no DAG code in ${files.folder}`, 'name its folder with --dags')
+  for (const [path, why] of files.unread) warn(observer, `${visible(path)} is left out: ${why}`)
+  for (const { at } of facts.unread)
+    warn(observer, `${visible(at.file)}:${at.line} does not parse, so the list may lack something`)
+
+  const vault = hub === undefined || options.offline ? undefined : await askVault(hub, options)
+  const stored = vault?.entries ?? []
+  const entries = joinUses(facts.dags.uses, {
+    hasHub: hub !== undefined,
+    definitions: [
+      ...definedBy(hub?.hub.entries ?? [], 'hub'),
+      ...definedBy(
+        stored.filter((one) => isLive(one.stored)),
+        'vault',
+      ),
+      ...facts.definitions.filter(
+        ({ store }) => (store === 'hub' ? hub : store === 'vault' ? vault : undefined) === undefined,
+      ),
+    ],
+    valueless: definedBy(
+      stored.filter((one) => !isLive(one.stored)),
+      'hub',
+    ),
+  })
+  const report = { entries, isVaultAsked: vault !== undefined, duplicates: vault?.duplicates ?? null }
+  return options.id === undefined ? report : narrowed(report, options.id)
+}
+
+function definedBy(entries: readonly Pick<Entry, 'kind' | 'id'>[], store: Defined['store']): Defined[] {
+  return entries.flatMap(({ kind, id }) => (kind === 'secret' ? [] : { kind, id, store }))
+}
+
+async function askVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
+  try {
+    return await inSession(hub, options, 'look', async (session) => {
+      const entries = await readInventory(session)
+      return { entries, duplicates: options.duplicates ? await sameValues(session, entries) : null }
+    })
+  } catch (error) {
+    if (error instanceof CommandError || error instanceof VaultError)
+      warn(options.observer, 'Vault could not be asked', '--offline compares the code with the files alone')
+    throw error
+  }
+}
+
+async function sameValues(session: Session, entries: readonly Entry[]): Promise<UsesReport['duplicates']> {
+  const named = await mapBounded(entries, session.client.pace, async (entry) => {
+    const content = await readContent(session, entry)
+    if (content === undefined) return []
+    if (content.data === undefined) throw denied(session.hub, entry, 'read')
+    return [{ kind: entry.kind, id: entry.id, data: assembleData(entry.kind, content.fields) }]
+  })
+  return duplicatesOf(named.flat(), fingerprintKey()).map(({ names }) => names)
+}
+
+/** Keeps the entry, and the ids built at run time that may be it. */
+function narrowed(report: UsesReport, name: string): UsesReport {
+  const { kind, id } = parseName(name)
+  const entries = report.entries.filter(
+    (one) =>
+      (kind ?? one.kind) === one.kind &&
+      (one.id === id || (one.id.includes('*') && /[^\W_]/.test(one.id) && matchesText(one.id, id))),
+  )
+  if (entries.length === 0) {
+    const nearest = nearestWord(
+      id,
+      report.entries.map((one) => one.id),
+    )
+    throw new CommandError('entry-unknown', `no connection or variable ${visible(name)} is used or defined`, {
+      hint: nearest === undefined ? '`plenum uses` shows what there is' : `did you mean ${visible(nearest)}?`,
+    })
+  }
+  const isMeant = (text: string): boolean => entries.some((one) => `${text}:`.startsWith(`${one.kind} ${one.id}:`))
+  return { ...report, entries, duplicates: report.duplicates?.filter((names) => names.some(isMeant)) ?? null }
+}

@@ -1,0 +1,50 @@
+/**
+ * Gives one variable of a `.env` text a new value. `export`, blanks, the comment and all other lines stay, and so do the
+ * quotes where they can hold the value. Pure.
+ *
+ * Invariant: the new text is parsed again, and has to have this value and the same other variables.
+ */
+import { parseDotenv } from '../../hub/index.ts'
+import { statementsOf, valueAt } from './dotenv-statements.ts'
+
+/** A variable that is not set is added at the end. Undefined when no way to write it reads back rightly. */
+export function setVariable(text: string, name: string, value: string): string | undefined {
+  const { head, old, tail } = cut(text, name)
+  const others = (one: string): string =>
+    JSON.stringify(statementsOf(one).flatMap((found) => (found.name === name ? [] : one.slice(found.start, found.end))))
+  return spellings(value, old.charAt(0))
+    .map((written) => head + written + tail)
+    .find(
+      (one) => parseDotenv(one, new Map()).values.get(name)?.value.reveal() === value && others(one) === others(text),
+    )
+}
+
+function cut(text: string, name: string): { head: string; old: string; tail: string } {
+  const statements = statementsOf(text)
+  const last = statements.findLast((one) => one.name === name)
+  if (last?.isSet !== true) {
+    const newline = /\r\n|[\r\n]/.exec(text)?.[0] ?? '\n'
+    const gap = text === '' || /[\r\n]$/.test(text) ? '' : newline
+    return {
+      head: `${text}${gap}${statements.at(-1)?.isExported === true ? 'export ' : ''}${name}=`,
+      old: '',
+      tail: newline,
+    }
+  }
+  const [head, rest] = [text.slice(0, last.valueStart), text.slice(last.valueStart)]
+  // In `KEY= # comment` the value belongs before the blank.
+  if (rest.startsWith('#') && !head.endsWith('='))
+    return { head: head.trimEnd(), old: '', tail: text.slice(head.trimEnd().length) }
+  const written = new RegExp(valueAt(rest.charAt(0))).exec(rest)?.[0] ?? ''
+  const old = /^["']/.test(written) ? written : written.replace(/\s+#.*/, '').trimEnd()
+  return { head, old, tail: rest.slice(old.length) }
+}
+
+/** The best first. Compose and shells read such files too, and expand `$` everywhere but in single quotes. */
+function spellings(value: string, quote: string): string[] {
+  const single = `'${value.replaceAll(/'|\\(?=[\\']|$)/g, '\\$&')}'`
+  const double = `"${value.replaceAll(/[\\"]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`
+  if (/[$`]/.test(value)) return [single, double]
+  if (quote === '"' || /['\r\n]/.test(value)) return [double, single]
+  return quote !== "'" && /^[\w@%+=:,./-]*$/.test(value) ? [value] : [single, double]
+}

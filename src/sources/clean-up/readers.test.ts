@@ -1,0 +1,105 @@
+import { resolve } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { readCompose, readEnvFiles, readServices } from '../read/index.ts'
+import type { Reading } from '../read/found.ts'
+import type { TextFile } from '../read/text-files.ts'
+import { entryFor, KEY, MemoryFiles } from './hub-before.helper.ts'
+import type { FinishPlan, Readers } from './finish-plan.ts'
+import { planFinish } from './plan.ts'
+
+const NOWHERE = { get: () => undefined }
+
+/** Plans a clean-up of the `.env` and compose files. `texts` are the files as it would leave them. */
+function clean(contents: Record<string, string>, given: Partial<Readers> = {}): FinishPlan & { texts: string[] } {
+  const files = new MemoryFiles(contents).asTextFiles()
+  const read = (now: ReadonlyMap<string, TextFile>): Reading[] => {
+    const disk = { read: (path: string, from = '/') => now.get(resolve(from, path)) }
+    const named = (pattern: RegExp): TextFile[] => [...now.values()].filter(({ path }) => pattern.test(path))
+    return [
+      readEnvFiles(named(/\.env$/), { env: NOWHERE }),
+      readCompose(named(/\.yml$/), { env: NOWHERE, files: disk }),
+    ]
+  }
+  const imported = read(files)
+  const disk = { read: (path: string, from = '/') => files.get(resolve(from, path)) }
+  const composed = [...files.values()].filter(({ path }) => path.endsWith('.yml'))
+  const services = readServices(composed, { env: NOWHERE, files: disk })
+  const plan = planFinish({
+    entries: imported.flatMap(({ found }) => found.map(entryFor)),
+    isProven: () => true,
+    pathOf: ({ id }) => `secret/p/${id}`,
+    imported,
+    key: KEY,
+    readers: { services, code: new Map(), moved: [], ...given },
+    texts: { mode: 'remove', files, reread: (changed) => read(new Map([...files, ...changed])) },
+  })
+  const changed = new Map(plan.files.map(({ path, after }) => [path, after.reveal().toString()]))
+  return { ...plan, texts: Object.entries(contents).map(([path, text]) => changed.get(path) ?? text) }
+}
+
+const readOf = ({ left }: FinishPlan) =>
+  left.filter(({ reason }) => reason === 'still-read').map(({ name, text }) => `${name}: ${text}`)
+
+describe('what a clean-up leaves because a program reads it there', () => {
+  it('is every variable that is not for Airflow, with the services that get it', () => {
+    const compose = `services:
+  scheduler:
+    image: \${IMAGE:-apache/airflow:2.11.0}
+    env_file: .env
+  db:
+    image: postgres:16
+    environment:
+      POSTGRES_PASSWORD: planted-1
+  init:
+    image: apache/airflow:2.11.0
+    environment:
+      _AIRFLOW_WWW_USER_PASSWORD: \${WWW:-planted-2}
+`
+    const env = 'AIRFLOW_CONN_LAKE=postgres://a:planted-3@lake/l\nAPI_KEY=planted-4\n'
+    const made = clean({ '/.env': env, '/c.yml': compose })
+    expect(made.texts).toEqual(['API_KEY=planted-4\n', compose])
+    expect(readOf(made)).toEqual([
+      'API_KEY: read by scheduler',
+      'POSTGRES_PASSWORD: read by db',
+      '_AIRFLOW_WWW_USER_PASSWORD: read by init',
+    ])
+    expect(made.byHand).toEqual([])
+  })
+
+  it('is a connection that only a service beside Airflow gets', () => {
+    const compose = `services:
+  gateway:
+    image: example/gateway:2
+    environment: { AIRFLOW_CONN_BROKER: 'http://x:planted-1@b' }
+  worker:
+    image: example/hub:1
+    command: [celery, worker]
+    environment: { AIRFLOW_CONN_LAKE: 'http://x:planted-2@l', AIRFLOW_VAR_A: planted-3 }
+`
+    const made = clean({ '/c.yml': compose })
+    expect(made.texts[0]).toBe(
+      compose.replace("{ AIRFLOW_CONN_LAKE: 'http://x:planted-2@l', AIRFLOW_VAR_A: planted-3 }", '{}'),
+    )
+    expect(readOf(made)).toEqual(['AIRFLOW_CONN_BROKER: read by gateway'])
+  })
+
+  it('is what code reads from its environment', () => {
+    const env = 'AIRFLOW_VAR_A=planted-1\nAIRFLOW_VAR_B=planted-2\n'
+    const made = clean({ '/.env': env }, { code: new Map([['AIRFLOW_VAR_A', 'dags/a.py']]) })
+    expect(made.texts).toEqual(['AIRFLOW_VAR_A=planted-1\n'])
+    expect(readOf(made)).toEqual(['AIRFLOW_VAR_A: dags/a.py reads it from its environment'])
+  })
+
+  it('is a file that containers mount as a secret, without advice to delete it', () => {
+    const compose = 'services: {}\nsecrets:\n  api: { file: api.txt }\n'
+    const made = clean({ '/c.yml': compose, '/api.txt': 'planted-1' })
+    expect(readOf(made)).toEqual(['api: read by the containers that mount it'])
+    expect(made.byHand).toEqual([])
+  })
+
+  it('is not a name whose program asks Vault now', () => {
+    const made = clean({ '/.env': 'API_KEY=planted-1\nAPI_URL_TOKEN=planted-2\n' }, { moved: ['API_K*'] })
+    expect(made.texts).toEqual(['API_URL_TOKEN=planted-2\n'])
+    expect(readOf(made)).toEqual(['API_URL_TOKEN: read by the programs that get it from here'])
+  })
+})

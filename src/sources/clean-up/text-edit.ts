@@ -1,0 +1,165 @@
+/**
+ * Applies edits of the decoded text of a file to its bytes. Everything outside the edits stays byte for byte, including
+ * a byte order mark and lines that are not UTF-8. Pure.
+ *
+ * Bytes are handled as `latin1` strings, in which each character is one byte.
+ */
+import { decodeText, type TextFile } from '../read/text-files.ts'
+
+/** What takes the place of a removed line: a comment that says where the value is now, or nothing. */
+export type TextMode = 'comment' | 'remove'
+
+export interface TextEdit {
+  readonly name: string
+  /** Where the edit begins in the decoded text. */
+  readonly start: number
+  readonly end: number
+  readonly text: string
+  /** The old and the new lines for a diff, without their values. */
+  readonly minus: readonly string[]
+  readonly plus: readonly string[]
+}
+
+/** Whole lines of a file, and the lines that replace them. */
+export interface Hunk {
+  readonly names: readonly string[]
+  /** Index of the first line, in the file before and after the edit. */
+  readonly lineBefore: number
+  readonly lineAfter: number
+  /** The lines with their line ends, as `latin1`; empty when there are none. */
+  readonly before: string
+  readonly after: string
+}
+
+/** The comment that takes the place of a line. */
+export function movedComment(name: string, path: string): string {
+  return `# ${onOneLine(name)} is in Vault: ${onOneLine(path)} (moved by Plenum)`
+}
+
+/**
+ * Escapes line ends and control characters as JSON does, so that a name stays on its line and cannot control a
+ * terminal.
+ */
+export function onOneLine(text: string): string {
+  return text.replaceAll(/[\p{Cc}\u2028\u2029]/gu, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)
+}
+
+/** Combines edits into hunks of whole lines. The edits may come in any order, but must not overlap. */
+export function hunksOf(file: TextFile, edits: readonly TextEdit[]): Hunk[] {
+  const bytes = file.bytes.toString('latin1')
+  const offset = byteOffsets(file)
+  const pieces = [...edits]
+    .sort((a, b) => a.start - b.start || a.end - b.end)
+    .map(({ name, start, end, text }) => ({
+      name,
+      start: offset(start),
+      end: offset(end),
+      text: Buffer.from(text, 'utf8').toString('latin1'),
+    }))
+  const hunks: Hunk[] = []
+  let drift = 0
+  for (let rest = pieces; rest.length > 0; ) {
+    const { taken, from, to, after } = gather(bytes, rest)
+    const before = bytes.slice(from, to)
+    const lineBefore = linesOf(bytes.slice(0, from)).length
+    const names = [...new Set(taken.map(({ name }) => name))]
+    hunks.push({ names, lineBefore, lineAfter: lineBefore + drift, before, after })
+    drift += linesOf(after).length - linesOf(before).length
+    rest = rest.slice(taken.length)
+  }
+  return hunks
+}
+
+interface Piece {
+  readonly name: string
+  readonly start: number
+  readonly end: number
+  readonly text: string
+}
+
+/** Collects the first edits that touch the same or adjacent lines, with the whole lines around them. */
+function gather(bytes: string, pieces: readonly Piece[]) {
+  const from = lineStart(bytes, pieces[0]?.start ?? 0)
+  let to = from
+  let done = from
+  let after = ''
+  let count = 0
+  for (;;) {
+    const piece = pieces[count]
+    if (piece !== undefined && (count === 0 || piece.start < to || lineStart(bytes, piece.start) === to)) {
+      if (piece.start < done) throw new RangeError('two edits of one file reach into each other')
+      after += bytes.slice(done, piece.start) + piece.text
+      done = piece.end
+      to = Math.max(to, lineEnd(bytes, piece.start, piece.end))
+      count += 1
+      continue
+    }
+    const text = after + bytes.slice(done, to)
+    // The line's end was removed but its beginning stays (a byte order mark, for example), so the next line joins it.
+    if (text === '' || text.endsWith('\n') || to >= bytes.length) {
+      return { taken: pieces.slice(0, count), from, to, after: text }
+    }
+    to = lineEnd(bytes, to, to)
+  }
+}
+
+/** Replaces the lines of all hunks in the bytes of the file. */
+export function withHunks(bytes: Buffer, hunks: readonly Hunk[]): Buffer {
+  const lines = linesOf(bytes.toString('latin1'))
+  for (const { lineBefore, before, after } of [...hunks].reverse()) {
+    lines.splice(lineBefore, linesOf(before).length, after)
+  }
+  return Buffer.from(lines.join(''), 'latin1')
+}
+
+/** Splits a text into lines. Each keeps its `\n`, which the last one may lack. */
+export function linesOf(text: string): string[] {
+  return text === '' ? [] : text.split(/(?<=\n)/)
+}
+
+function lineStart(bytes: string, at: number): number {
+  return at === 0 ? 0 : bytes.lastIndexOf('\n', at - 1) + 1
+}
+
+function lineEnd(bytes: string, start: number, end: number): number {
+  if (end > start && bytes[end - 1] === '\n') return end
+  const next = bytes.indexOf('\n', end)
+  return next === -1 ? bytes.length : next + 1
+}
+
+/** Returns a function that turns an offset in the decoded text into an offset in the bytes. */
+function byteOffsets(file: TextFile): (at: number) => number {
+  const { text, badLines } = decodeText(file)
+  const bad = new Set(badLines)
+  const textLines = linesOf(text)
+  const byteLines = linesOf(file.bytes.toString('latin1'))
+  const starts: number[] = []
+  const byteStarts: number[] = []
+  let start = 0
+  let byteStart = 0
+  for (const [index, bytes] of byteLines.entries()) {
+    const line = textLines[index] ?? ''
+    starts.push(start)
+    // Bytes that decoding dropped at the front of a line are a byte order mark.
+    byteStarts.push(byteStart + (bad.has(index + 1) ? 0 : bytes.length - Buffer.byteLength(line)))
+    start += line.length
+    byteStart += bytes.length
+  }
+  return (at) => {
+    const index = lastAtMost(starts, at)
+    const from = starts[index] ?? 0
+    if (index === starts.length - 1 && at >= text.length) return file.bytes.length
+    return (byteStarts[index] ?? 0) + Buffer.byteLength(text.slice(from, at))
+  }
+}
+
+export function lastAtMost(sorted: readonly number[], value: number): number {
+  let low = 0
+  let high = sorted.length - 1
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2)
+    if ((sorted[middle] ?? 0) <= value) low = middle
+    else high = middle - 1
+  }
+  return low
+}

@@ -1,0 +1,313 @@
+/**
+ * Plans the clean-up of text files: which lines of `.env` and compose files are removed. Pure.
+ *
+ * Compose files are edited first. Then `.env` files are edited, where variables stay that the edited compose files
+ * still use. The importers read the result again. When an edit uncovers an older value that had been overridden (in a
+ * base file under an override, or in a merged mapping), that value is removed as well. If anything else changed, no
+ * file is edited.
+ */
+import type { FoundEntry, Reading } from '../read/found.ts'
+import { decodeText, type TextFile } from '../read/text-files.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { editCompose, lineCounter, type PlacedTarget } from './compose-edit.ts'
+import { hiddenDiff } from './diff.ts'
+import { namesTaken } from './compose-names.ts'
+import { statementsOf } from './dotenv-statements.ts'
+import { editDotenv, type FileEdits, mentions } from './dotenv-edit.ts'
+import {
+  type ByHand,
+  type FileEdit,
+  type FinishTexts,
+  type ImportedValues,
+  type LeftPlace,
+  leftPlace,
+  type ProvenPlace,
+} from './finish-plan.ts'
+import { editorOf } from './places.ts'
+import { withoutComments } from './reading-code.ts'
+import { type Hunk, hunksOf, linesOf, onOneLine, withHunks } from './text-edit.ts'
+
+export interface TextPlan {
+  readonly files: readonly FileEdit[]
+  readonly left: readonly LeftPlace[]
+  /** Other places in the files that hold a copy of a removed value. */
+  readonly copies: readonly ByHand[]
+}
+
+const NOTHING: TextPlan = { files: [], left: [], copies: [] }
+
+export function planTexts(
+  places: readonly ProvenPlace[],
+  imported: ImportedValues,
+  texts: FinishTexts | undefined,
+): TextPlan {
+  const editable = places.filter(({ origin }) => editorOf(origin) !== undefined)
+  if (texts === undefined || editable.length === 0) return NOTHING
+  const now = texts.reread(texts.files)
+  const left: LeftPlace[] = []
+  const goals = editable.flatMap((place) => goalsOf(place, imported, now, left))
+  const planned = settle(goals, imported, now, texts)
+  if (planned === undefined) {
+    const rest = goals.map(({ place }) => leftPlace(place, 'kept', 'removing it would change how the files are read'))
+    return { ...NOTHING, left: [...left, ...rest] }
+  }
+  const kept = [...planned].flatMap(([file, { result }]) => keptPlaces(file.path, result, goals))
+  const setters = settersOf(planned, texts)
+  const files = [...planned]
+    .filter(([, { hunks }]) => hunks.length > 0)
+    .map(([file, one]) => fileEdit(file, one, setters))
+    .sort((a, b) => (a.path < b.path ? -1 : 1))
+  return { files, left: [...left, ...kept], copies: copiesOf(planned) }
+}
+
+/** A place to clean up, at the lines where it is now. */
+interface Goal extends PlacedTarget {
+  readonly identity: string
+  readonly file: string
+  readonly editor: 'dotenv' | 'compose'
+  readonly place: ProvenPlace
+}
+
+function goalsOf(place: ProvenPlace, imported: ImportedValues, now: readonly Reading[], left: LeftPlace[]): Goal[] {
+  const there = foundIn(now).filter((one) => isSamePlace(one, place))
+  const value = imported.at(place.origin)
+  const same = there.filter((one) => imported.of(one) === value)
+  if (there.length === 0) left.push(leftPlace(place, 'gone', 'it is no longer there'))
+  else if (same.length === 0)
+    left.push(leftPlace(place, 'changed', 'it was changed since it was imported: import it again'))
+  return same.flatMap((one) => goalAt(one, place, imported))
+}
+
+function goalAt(found: FoundEntry, place: ProvenPlace, imported: ImportedValues): Goal[] {
+  const { origin } = found
+  const editor = editorOf(origin)
+  if (origin.place.kind !== 'lines' || editor === undefined) return []
+  const { file, line, lastLine, name } = origin.place
+  return [{ file, editor, name, line, lastLine, path: place.path, place, identity: identityOf(found, imported) }]
+}
+
+function isSamePlace({ origin }: FoundEntry, place: ProvenPlace): boolean {
+  const [a, b] = [origin.place, place.origin.place]
+  return a.kind === 'lines' && b.kind === 'lines' && a.file === b.file && a.name === b.name
+}
+
+interface Planned {
+  readonly result: FileEdits
+  readonly hunks: readonly Hunk[]
+  readonly after: TextFile
+}
+
+type PlannedFiles = ReadonlyMap<TextFile, Planned>
+
+/** The most rounds of editing. Each uncovers one more layer of overridden values, and no hub has that many. */
+const MAX_ROUNDS = 8
+
+/**
+ * Plans the edits, and more of them for the values that they uncover. Undefined when anything else would change its
+ * meaning.
+ */
+function settle(
+  goals: readonly Goal[],
+  imported: ImportedValues,
+  now: readonly Reading[],
+  texts: FinishTexts,
+): PlannedFiles | undefined {
+  const identity = (found: FoundEntry): string => identityOf(found, imported)
+  let all = goals
+  for (let round = 0; round < MAX_ROUNDS; round += 1) {
+    const planned = editFiles(all, texts)
+    const files = new Map(texts.files)
+    for (const [{ path }, { after }] of planned) files.set(path, after)
+    const again = texts.reread(files)
+    const staying = foundIn(now).filter((found) => !isMeant(found, all, identity(found)))
+    const known = new Set([...staying.map(identity), ...keptGoals(planned, all).map((goal) => goal.identity)])
+    const surfaced = foundIn(again).filter((found) => !known.has(identity(found)))
+    const more = surfaced.flatMap((found) => goalUnder(found, all, planned, imported))
+    if (more.length < surfaced.length) return undefined
+    if (more.length > 0) {
+      all = [...all, ...more]
+      continue
+    }
+    const remaining = new Set(foundIn(again).map(identity))
+    const lost = staying.filter((found) => !remaining.has(identity(found)))
+    return lost.length === 0 && errorsIn(again) <= errorsIn(now) ? planned : undefined
+  }
+  return undefined
+}
+
+function foundIn(readings: readonly Reading[]): readonly FoundEntry[] {
+  return readings.flatMap(({ found }) => found)
+}
+
+function errorsIn(readings: readonly Reading[]): number {
+  return readings.flatMap(({ findings }) => findings).filter(({ severity }) => severity === 'error').length
+}
+
+function identityOf(found: FoundEntry, imported: ImportedValues): string {
+  return `${found.kind}:${found.id}:${imported.of(found)}`
+}
+
+function isMeant({ origin: { place } }: FoundEntry, goals: readonly Goal[], identity: string): boolean {
+  if (place.kind !== 'lines') return false
+  return goals.some((goal) => goal.file === place.file && goal.name === place.name && goal.identity === identity)
+}
+
+/**
+ * The goal for a value that an edit uncovered: an older value of the same variable, which is removed too. Its lines are
+ * those in the file before the edit.
+ */
+function goalUnder(found: FoundEntry, goals: readonly Goal[], planned: PlannedFiles, imported: ImportedValues): Goal[] {
+  const { place } = found.origin
+  const above = place.kind === 'lines' ? goals.find(({ name }) => name === place.name) : undefined
+  if (place.kind !== 'lines' || above === undefined) return []
+  const hunks = [...planned].find(([file]) => file.path === place.file)?.[1].hunks ?? []
+  const drift = hunks.reduce(
+    (sum, hunk) => (hunk.lineAfter < place.line ? sum + linesOf(hunk.before).length - linesOf(hunk.after).length : sum),
+    0,
+  )
+  return goalAt(found, above.place, imported).map((goal) => ({
+    ...goal,
+    line: goal.line + drift,
+    lastLine: goal.lastLine + drift,
+  }))
+}
+
+function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: FinishTexts): PlannedFiles {
+  const planned = new Map<TextFile, Planned>()
+  const inFile = (path: string, editor: Goal['editor']): Goal[] =>
+    goals.filter((goal) => goal.file === path && goal.editor === editor)
+  const plan = (file: TextFile, result: FileEdits): void => {
+    const hunks = hunksOf(file, result.edits)
+    planned.set(file, { result, hunks, after: { ...file, bytes: withHunks(file.bytes, hunks) } })
+  }
+  for (const file of files.values()) {
+    const targets = inFile(file.path, 'compose')
+    if (targets.length === 0) continue
+    plan(file, editCompose(decodeText(file).text, distinct(targets), mode, !/\.json$/i.test(file.path)))
+  }
+  // A compose file may use variables of a `.env` even if it is not edited itself.
+  const composed = [...files.values()].flatMap((file) => {
+    const others = inFile(file.path, 'dotenv').length > 0 ? [] : [file]
+    return planned.get(file)?.after ?? others
+  })
+  const others = [...readers.filter((one) => !files.has(one.path)), ...composed]
+  const needed = new Map(
+    others.flatMap((file) =>
+      [...mentions([withoutComments(file.path, decodeText(file).text)]), ...takenBy(file)].map((name) => [
+        name,
+        file.shown,
+      ]),
+    ),
+  )
+  for (const file of files.values()) {
+    const targets = inFile(file.path, 'dotenv')
+    if (targets.length > 0) plan(file, editDotenv(decodeText(file).text, distinct(targets), mode, needed))
+  }
+  return planned
+}
+
+function takenBy(file: TextFile): readonly string[] {
+  return isTree(file) ? namesTaken(decodeText(file).text) : []
+}
+
+/** Whether the file is YAML or JSON, not a list of assignments. */
+function isTree({ path }: TextFile): boolean {
+  return /\.(?:ya?ml|json)$/i.test(path)
+}
+
+/** Drops duplicates: several services may get the same entry through an anchor, and a `.env` file is edited by name. */
+function distinct(goals: readonly Goal[]): Goal[] {
+  return [
+    ...new Map(
+      goals.map((goal) => [goal.editor === 'dotenv' ? goal.name : `${goal.line} ${goal.name}`, goal]),
+    ).values(),
+  ]
+}
+
+function keptGoals(planned: PlannedFiles, goals: readonly Goal[]): Goal[] {
+  return [...planned].flatMap(([{ path }, { result }]) =>
+    goals.filter((goal) => goal.file === path && result.kept.some(({ name }) => name === goal.name)),
+  )
+}
+
+function keptPlaces(file: string, { kept }: FileEdits, goals: readonly Goal[]): LeftPlace[] {
+  return kept.flatMap(({ name, text }) => {
+    const goal = goals.find((one) => one.file === file && one.name === name)
+    return goal === undefined ? [] : [leftPlace(goal.place, 'kept', text)]
+  })
+}
+
+function fileEdit(file: TextFile, { result, hunks, after }: Planned, setters: ReadonlyMap<string, TextFile>): FileEdit {
+  const { edits, notes, values } = result
+  return {
+    path: file.path,
+    shown: file.shown,
+    before: sensitive(file.bytes),
+    after: sensitive(after.bytes),
+    hunks: sensitive(hunks),
+    names: [...new Set(edits.map(({ name }) => name))],
+    diff: hiddenDiff(file.shown, decodeText(file).text, edits),
+    notes: isTree(file) ? [...notes, ...sourcesLeft(values, setters)] : notes,
+  }
+}
+
+/** The names that `.env` files still set after the clean-up, each with its file. */
+function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts): Map<string, TextFile> {
+  const others = readers.filter(({ path }) => !files.has(path))
+  const now = [...files.values(), ...others].map((file) => planned.get(file)?.after ?? file)
+  return new Map(
+    now
+      .filter((file) => !isTree(file))
+      .flatMap((file) =>
+        statementsOf(decodeText(file).text).flatMap(({ name, isSet }): [string, TextFile][] =>
+          isSet ? [[name, file]] : [],
+        ),
+      ),
+  )
+}
+
+/**
+ * Notes on variables that a removed value used as `${NAME}` and that a `.env` file still sets: the secret is still
+ * there.
+ */
+function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: ReadonlyMap<string, TextFile>): string[] {
+  return [...values].flatMap(([name, value]) => {
+    const taken = [...mentions([value.reveal().replaceAll('$$', '')])]
+    return taken.flatMap((variable) => {
+      const file = setters.get(variable)
+      return file === undefined
+        ? []
+        : [`${onOneLine(name)}: its value came from ${variable}, which stays in ${file.shown}`]
+    })
+  })
+}
+
+/** The shortest value whose copies are looked for, in characters. Shorter texts occur everywhere. */
+const SHORTEST_COPY = 8
+
+/** Finds copies of the values: comments with an old password, other names with the same value. */
+function copiesOf(planned: PlannedFiles): ByHand[] {
+  const values = [...planned.values()].flatMap(({ result }) => [...result.values])
+  return [...planned.values()].flatMap(({ after }) => {
+    const { text } = decodeText(after)
+    const lineOf = lineCounter(text)
+    return values.flatMap(([name, value]): ByHand[] => {
+      const at = positionOf(text, value)
+      if (at === undefined) return []
+      const where = [`${after.shown}:${lineOf(at)}`]
+      return [
+        {
+          where,
+          ids: [name],
+          text: `the value of ${onOneLine(name)} is here once more: remove it when nothing reads it here`,
+        },
+      ]
+    })
+  })
+}
+
+function positionOf(text: string, value: Sensitive<string>): number | undefined {
+  const clear = value.reveal()
+  const at = clear.length < SHORTEST_COPY ? -1 : text.indexOf(clear)
+  return at === -1 ? undefined : at
+}

@@ -1,0 +1,93 @@
+/** Parses Python files and keeps their facts alone. In a large project a second thread takes half of them. */
+import { once } from 'node:events'
+import { availableParallelism } from 'node:os'
+import { Worker } from 'node:worker_threads'
+import { LRUCache } from 'lru-cache'
+import type { CodeFile, CodePlace } from './facts.ts'
+import { Follower } from './follow.ts'
+import { pythonParser } from './parser.ts'
+import { placesIn } from './positions.ts'
+import { type PythonFacts, pythonFacts } from './python-facts.ts'
+import { type Module, moduleOf } from './scopes.ts'
+import { moduleFinder, type Survey } from './survey.ts'
+import { firstError, syntaxOf } from './syntax.ts'
+
+/** Up to this many files all are parsed, so that each syntax error is told, and a thread is not worth its start. */
+const FEW_FILES = 500
+/** The characters of imported modules whose scopes are kept. */
+const MAX_KEPT = 16_000_000
+
+export interface Share {
+  readonly files: readonly CodeFile[]
+  readonly wanted: readonly string[]
+  readonly imported: ReadonlySet<string>
+  readonly airflowModules: readonly string[]
+}
+
+export async function readPython(
+  files: readonly CodeFile[],
+  { code, scripts, telling, importers, airflowModules }: Survey,
+): Promise<Map<string, ReadFile>> {
+  const wanted = [...scripts, ...code].filter((path) => code.size <= FEW_FILES || telling.has(path))
+  const imported = new Set(importers.keys())
+  // A thread cannot load the sources, only the build.
+  if (wanted.length <= FEW_FILES || availableParallelism() < 2 || import.meta.url.endsWith('.ts'))
+    return readShare({ files, wanted, imported, airflowModules })
+  const half = new Set(wanted.splice(Math.ceil(wanted.length / 2)))
+  const texts = files
+    .filter(({ path }) => half.has(path) || imported.has(path))
+    .map(({ path, text }) => ({ path, text }))
+  const workerData: Share = { files: texts, wanted: [...half], imported, airflowModules }
+  const thread = new Worker(new URL('./read-thread.js', import.meta.url), { workerData, execArgv: [] })
+  try {
+    const [[second], first] = await Promise.all([
+      once(thread, 'message'),
+      readShare({ files, wanted, imported, airflowModules }),
+    ])
+    return new Map([...first, ...(second as typeof first)])
+  } finally {
+    await thread.terminate()
+  }
+}
+
+interface Parsed extends Module {
+  readonly text: string
+  readonly errorAt: number | undefined
+}
+
+export interface ReadFile extends PythonFacts {
+  readonly top: string
+  readonly error: CodePlace | undefined
+}
+
+export async function readShare({ files, wanted, imported, airflowModules }: Share): Promise<Map<string, ReadFile>> {
+  const read = new Map<string, ReadFile>()
+  if (wanted.length === 0) return read
+  const parse = await pythonParser()
+  const byPath = new Map(files.map((file) => [file.path, file]))
+  const find = moduleFinder(
+    byPath.keys(),
+    airflowModules.filter((path) => byPath.has(path)),
+  )
+  const parsed = (path: string): Parsed => {
+    const text = byPath.get(path)?.text ?? ''
+    return parse(text, (root) => ({ ...moduleOf(path, text, syntaxOf(root, text)), text, errorAt: firstError(root) }))
+  }
+  const kept = new LRUCache<string, Parsed>({
+    maxSize: MAX_KEPT,
+    sizeCalculation: ({ text }) => text.length + 1,
+    memoMethod: parsed,
+  })
+  const code = new Follower((module, from) => {
+    const path = find(module, from)
+    return path === undefined ? undefined : kept.memo(path).top
+  })
+  for (const path of wanted) {
+    const module = imported.has(path) ? kept.memo(path) : parsed(path)
+    const placeOf = placesIn(path, module.text)
+    const error = module.errorAt === undefined ? undefined : placeOf(module.errorAt)
+    // A slice of a string keeps the whole file alive. Its copy does not.
+    read.set(path, structuredClone({ ...pythonFacts(code, module, placeOf), top: module.top.key, error }))
+  }
+  return read
+}

@@ -1,0 +1,59 @@
+/**
+ * Reads the DAG code of a project into facts, one file after the other. Parse time is whatever can be reached, by calls
+ * and imports, from the top of a file that Airflow loads.
+ */
+import type { CodeFile, CodePlace, DagFacts, Use } from './facts.ts'
+import { placesIn } from './positions.ts'
+import { readPython } from './read-python.ts'
+import { IN_DAG_FOLDER, reachable, survey } from './survey.ts'
+import { isYamlDag, mentionsInJinja, readYamlDag } from './templates.ts'
+
+export function isCodeFile(path: string): boolean {
+  return /\.(?:py|ya?ml|sql|hql|sh|json|html|j2|jinja2?)$/.test(path)
+}
+
+export async function readDagCode(given: Iterable<CodeFile>): Promise<DagFacts> {
+  const files = [...given].filter(({ path }) => isCodeFile(path))
+  const python = files.filter(({ path }) => path.endsWith('.py'))
+  const project = survey(python)
+  const read = await readPython(python, project)
+  const others = files.filter(({ path }) => !path.endsWith('.py')).map(readOther)
+  const all = [...read].flatMap(([path, file]) => (project.scripts.has(path) ? [] : file))
+  const tops = [...read].flatMap(([path, { top }]) => (project.loaded.has(path) ? top : []))
+  const parseTime = reachable(tops, new Map(all.flatMap(({ runs }) => [...runs])))
+  const tasks = new Set(all.flatMap((one) => one.tasks))
+  const timed = <T extends { scope: string }>({ scope, ...fact }: T) => ({ ...fact, atParseTime: parseTime.has(scope) })
+  const uses = [...read].flatMap(([path, file]): Use[] => {
+    if (project.scripts.has(path))
+      return file.uses.filter(({ id }) => id !== '*').map((use) => ({ ...timed(use), dags: [], isInScript: true }))
+    const owners = file.dags.length > 0 || file.uses.length === 0 ? [path] : [...reachable([path], project.importers)]
+    const dags = [...new Set(owners.flatMap((owner) => read.get(owner)?.dags ?? []))]
+    return file.uses.map((use) => ({ ...timed(use), dags })).sort((a, b) => a.line - b.line || a.column - b.column)
+  })
+  return {
+    files: [...project.code],
+    uses: [...uses, ...others.flatMap((one) => one.uses)],
+    leaks: all.flatMap(({ leaks }) =>
+      leaks.filter((one) => one.through !== 'return' || tasks.has(one.scope)).map(timed),
+    ),
+    clients: all.flatMap(({ clients }) => clients.map(timed)),
+    unparsed: [...all, ...others].flatMap(({ error }) => error ?? []),
+  }
+}
+
+function readOther(file: CodeFile): { readonly uses: Use[]; readonly error?: CodePlace | undefined } {
+  const { path } = file
+  const isYaml = /\.ya?ml$/.test(path)
+  const isTemplate = IN_DAG_FOLDER.test(path) || /(?:^|\/)include\/|\.sql$/.test(path)
+  if ((!isYaml && !isTemplate) || /^tests?\//.test(path)) return { uses: [] }
+  const { text } = file
+  const placeOf = placesIn(path, text)
+  const { mentions, dags, errorAt } =
+    isYaml && isYamlDag(text)
+      ? readYamlDag(text)
+      : { mentions: isTemplate ? [...mentionsInJinja(text)] : [], dags: [], errorAt: undefined }
+  return {
+    uses: mentions.map(({ at, ...one }) => ({ ...one, ...placeOf(at), atParseTime: one.how === 'read', dags })),
+    error: errorAt === undefined ? undefined : placeOf(errorAt),
+  }
+}

@@ -1,0 +1,150 @@
+/** Recognises the calls and subscripts that need a connection, a variable, the environment or another secret store. */
+import type { TextSpan, Use } from './facts.ts'
+import { argument, beside, type Follower, type Value } from './follow.ts'
+import { connectionTypeOf, isId, namesSecret, takesConnection } from './names.ts'
+import type { Call, Expression, Item, Pair } from './scopes.ts'
+
+export type Reference = Pick<Use, 'kind' | 'id' | 'how' | 'by' | 'hasDefault' | 'literal'>
+
+const VARIABLE = /(?:\bVariable(?:\(\))?\.(?:get|setdefault)|\bvar\.(?:value|json)\.get)$/
+const ENVIRONMENT =
+  /^(?:(?:os\.)?(?:getenv|environ\.(?:get|pop))|decouple\.config|environs?\.Env\(\)(?:\.str)?|(?:dotenv\.)?dotenv_values\(\)\.get)$/
+const LOOKUP =
+  /(?:Hook(?:\(\))?\.(?:a?get_connection|get_hook)|(?:^|^airflow\..*\.)Connection\.(?:get|async_get|get_connection_from_secrets))$/
+const OPENS =
+  /Hook\(\)\.(?:get_(?:uri|conn|records|first|credentials|pandas_df|df|session|client|sqlalchemy_engine|cursor)|run|list_keys|read_key)$/
+
+/** The last names of a dotted name. */
+export function lastOf(name: string, count: 1 | 2 = 1): string {
+  const dot = name.lastIndexOf('.')
+  return name.slice((count === 1 ? dot : name.lastIndexOf('.', dot - 1)) + 1).replaceAll('()', '')
+}
+
+function idsOf(code: Follower, value: Value): string[] {
+  return [...new Set(code.textsOf(value).map((text) => (isId(text) ? text : '*')))]
+}
+
+/** What a step reads or writes itself. `name` is that of what it calls or indexes. */
+export function accessesOf(code: Follower, here: Value, step: Call | Item, name: string): Reference[] {
+  const found = (kind: Use['kind'], how: Use['how'], key?: Expression, hasDefault = false): Reference[] =>
+    idsOf(code, beside(here, key)).map((id) => ({ kind, id, how, by: lastOf(name, 2), hasDefault }))
+  if (step.is === 'item') {
+    if (/^(?:(?:os\.)?environ|(?:dotenv\.)?dotenv_values\(\))$/.test(name))
+      return found('environment', step.assigned ? 'written' : 'read', step.key)
+    return /\.var\.(?:value|json)$/.test(name) ? found('variable', 'read', step.key) : []
+  }
+  const key = argument(step, 0, 'key', 'conn_id')
+  const hasDefault = argument(step, 1, 'default', 'default_var') !== undefined
+  if (VARIABLE.test(name)) return found('variable', 'read', key, hasDefault)
+  if (ENVIRONMENT.test(name)) return found('environment', 'read', key, hasDefault)
+  if (LOOKUP.test(name)) return found('connection', 'read', key)
+  if (/\bVariable\.(?:set|update|delete)$/.test(name))
+    return found('variable', 'written', key).map((one) =>
+      namesSecret(one.id) ? { ...one, literal: literalOf(code, beside(here, argument(step, 1, 'value'))) } : one,
+    )
+  if (/(?:^|^airflow\..*\.)Connection$/.test(name))
+    return found('connection', 'written', key).map((one) => ({
+      ...one,
+      by: 'Connection',
+      literal: passwordIn(code, here, step.pairs),
+    }))
+  if (/^(?:os\.)?(?:putenv|environ\.setdefault)$/.test(name)) return found('environment', 'written', key)
+  if (/^(?:os\.)?environ\.update$/.test(name)) {
+    const { it } = code.follow(beside(here, key))
+    const pairs = it.is === 'dict' ? it.pairs : step.pairs
+    return pairs.flatMap(({ name: text }) => found('environment', 'written', { is: 'text', text }))
+  }
+  if (step.of.is !== 'attribute') return []
+  if (step.of.name === 'get_connection' && inheritsFromHook(code, beside(here, step.of.of)))
+    return found('connection', 'read', key)
+  if (!OPENS.test(name)) return []
+  const hook = code.follow(beside(here, step.of.of))
+  const named = hook.it.is === 'call' ? namedBy(code, hook, hook.it, code.nameOf(beside(hook, hook.it.of))) : []
+  return named.length === 0
+    ? found('connection', 'read')
+    : named.map((one) => ({ ...one, how: 'read', by: lastOf(name, 2) }))
+}
+
+/** The string that a value is, or that it falls back on: `"x"`, `os.getenv("A", "x")`, `a or "x"`. */
+function literalOf(code: Follower, value: Value, depth = 0): TextSpan | undefined {
+  const found = code.follow(value)
+  const { it, scope } = found
+  if (it.is === 'text')
+    return it.at === undefined ? undefined : { file: scope.file, start: it.at, end: it.at + it.text.length }
+  const isLookup = it.is === 'call' && ENVIRONMENT.test(code.nameOf(beside(found, it.of)))
+  const fallback = isLookup ? argument(it, 1, 'default') : it.is === 'either' ? it.parts.at(-1) : undefined
+  return fallback === undefined || depth > 3 ? undefined : literalOf(code, beside(found, fallback), depth + 1)
+}
+
+function passwordIn(code: Follower, here: Value, pairs: readonly Pair[]): TextSpan | undefined {
+  const pair = pairs.find(({ name }) => /^(?:conn_)?(?:password|uri)$/.test(name))
+  return pair && literalOf(code, beside(here, pair.value))
+}
+
+/** The connection that these arguments or entries of a dict define. */
+export function createdBy(code: Follower, here: Value, pairs: readonly Pair[], by: string): Reference[] {
+  return namedIn(code, here, pairs, by).map((one) => ({
+    ...one,
+    how: 'written',
+    literal: passwordIn(code, here, pairs),
+  }))
+}
+
+function inheritsFromHook(code: Follower, value: Value): boolean {
+  const { it, scope } = code.follow(value)
+  return it.is === 'instance' && it.scope.bases.some((base) => code.nameOf({ it: base, scope }).endsWith('Hook'))
+}
+
+/** The connections that arguments, entries of dicts or defaults name. */
+export function namedIn(code: Follower, here: Value, pairs: readonly Pair[], by: string): Reference[] {
+  return pairs
+    .filter(({ name }) => takesConnection(name))
+    .flatMap(({ value }) => idsOf(code, beside(here, value)))
+    .flatMap((id) => (id === '*' ? [] : { kind: 'connection', id, how: 'named', by, hasDefault: false }))
+}
+
+/** The connections that a call hands to an operator, a hook or any other function. */
+export function namedBy(code: Follower, here: Value, call: Call, name: string): Reference[] {
+  const by = lastOf(name.replace(/\.(?:partial|expand)\b/g, ''))
+  const named = (value: Expression) => namedIn(code, here, [{ name: 'conn_id', value, at: call.at }], by)
+  if (by === 'Connection') return createdBy(code, here, call.pairs, by)
+  // Airbyte and BigQuery have connections of their own.
+  const pairs = call.pairs.filter((pair) => pair.name !== 'connection_id' || !/^(?:Airbyte|BigQuery)/.test(by))
+  if (pairs.some((pair) => takesConnection(pair.name))) return namedIn(code, here, pairs, by)
+  const [first] = call.values
+  if (by === 'ObjectStoragePath') {
+    const addresses = code.textsOf(beside(here, first))
+    return addresses.flatMap((address) => named({ is: 'text', text: /^\w+:\/\/([\w.-]+)@/.exec(address)?.[1] ?? '' }))
+  }
+  if (!/(?:Hook|Operator|Sensor)$/.test(by)) return []
+  const isHook = by.endsWith('Hook')
+  const own = code.calleeOf(beside(here, call.of))
+  if (own !== undefined)
+    return own.parameters.flatMap((one, index) => {
+      const given = call.values[index]
+      return given !== undefined && takesConnection(one.name) ? named(given) : []
+    })
+  const given = by === 'HttpHook' ? call.values[1] : first
+  if (isHook && given !== undefined) return named(given)
+  const type = connectionTypeOf(by)
+  if (type === undefined || call.pairs.some((pair) => pair.name === '**')) return []
+  // An operator may get another id from `default_args`.
+  const text = `${type.replace('_platform', '')}_default`
+  return named({ is: 'text', text }).map((one) => ({ ...one, hasDefault: !isHook || type === 'ssh' }))
+}
+
+const CLIENTS: readonly (readonly [RegExp, string])[] = [
+  [/^hvac\.(?:v1\.)?Client$/, 'Vault'],
+  [/\bSecretManagerService(?:Async)?Client$/, 'Google Secret Manager'],
+  [/^(?:azure\.keyvault\.[\w.]+\.)?SecretClient$/, 'Azure Key Vault'],
+  [/^onepassword[\w.]*\.(?:new_client\w*|Client|authenticate)$/, '1Password'],
+  [/^consul\.Consul$/, 'Consul'],
+]
+
+/** The secret store for which this call makes a client, or at which it logs in. */
+export function storeOf(code: Follower, here: Value, call: Call, name: string): string | undefined {
+  const first = (): string => code.textsOf(beside(here, argument(call, 0, 'service_name', 'url'))).join(' ')
+  if (name.endsWith('.client') && first() === 'secretsmanager') return 'AWS Secrets Manager'
+  if (/\.(?:post|put)$/.test(name) && /\/v1\/auth\/\S+\/login/.test(first())) return 'Vault'
+  return CLIENTS.find(([client]) => client.test(name))?.[1]
+}

@@ -1,0 +1,301 @@
+/**
+ * Reduces a Python file to what matters for following a value: its scopes, the names that each binds, and the calls
+ * that each makes when it runs. Defaults and decorators belong to the scope around their function, as they do in Python.
+ */
+import { part, type Syntax } from './syntax.ts'
+
+/** `at` is an offset in the file. */
+export type Expression =
+  | { readonly is: 'text'; readonly text: string; readonly at?: number }
+  | { readonly is: 'name'; readonly name: string; readonly at: number }
+  | { readonly is: 'attribute'; readonly of: Expression; readonly name: string }
+  /** A text that is put together, a list, or one of several values. */
+  | { readonly is: 'joined' | 'list' | 'either'; readonly parts: readonly Expression[] }
+  | { readonly is: 'import'; readonly module: string; readonly name?: string }
+  | { readonly is: 'definition' | 'instance'; readonly scope: Scope }
+  | { readonly is: 'parameter'; readonly name: string }
+  | { readonly is: 'element'; readonly of: Expression }
+  | { readonly is: 'dict'; readonly pairs: readonly Pair[] }
+  | { readonly is: 'unknown' }
+  | Call
+  | Item
+
+export interface Pair {
+  /** `**` for a mapping that is spread. */
+  readonly name: string
+  readonly value: Expression
+  readonly at: number
+}
+
+export interface Call {
+  readonly is: 'call'
+  readonly of: Expression
+  readonly values: readonly Expression[]
+  readonly pairs: readonly Pair[]
+  readonly at: number
+  readonly into: string | undefined
+}
+
+export interface Item {
+  readonly is: 'item'
+  readonly of: Expression
+  readonly key: Expression
+  readonly at: number
+  readonly into: string | undefined
+  readonly assigned?: Expression
+}
+
+export class Scope {
+  readonly kind: 'module' | 'class' | 'function' | 'main'
+  readonly file: string
+  readonly name: string
+  readonly parent: Scope | undefined
+  /** The same each time that the file is read. */
+  readonly key: string
+  /** Each holds from its `at` on. A class also has what its methods assign to `self`. */
+  readonly bindings: Map<string, Pair[]> = new Map()
+  readonly steps: (Call | Item)[] = []
+  /** The entries of each dict. */
+  readonly dicts: (readonly Pair[])[] = []
+  readonly returns: Pair[] = []
+  readonly imports: { readonly module: string; readonly name?: string }[] = []
+  /** With their defaults. */
+  readonly parameters: Pair[] = []
+  decorators: readonly Expression[] = []
+  bases: readonly Expression[] = []
+
+  constructor(kind: Scope['kind'], file: string, name: string, at: number, parent?: Scope) {
+    this.kind = kind
+    this.file = file
+    this.name = name
+    this.parent = parent
+    this.key = `${file}:${at}`
+  }
+
+  bind(name: string, value: Expression, at: number): void {
+    const earlier = this.bindings.get(name)
+    if (earlier === undefined) this.bindings.set(name, [{ name, value, at }])
+    else earlier.push({ name, value, at })
+  }
+}
+
+export interface Module {
+  readonly top: Scope
+  readonly scopes: readonly Scope[]
+  /** The source of each string that may hold Jinja, without docstrings. */
+  readonly templates: readonly { readonly text: string; readonly at: number }[]
+}
+
+export const UNKNOWN: Expression = { is: 'unknown' }
+
+export function moduleOf(file: string, text: string, root: Syntax): Module {
+  const reader = new ScopeReader(text)
+  const top = new Scope('module', file, '', -1)
+  reader.read(root, top)
+  return { top, scopes: [top, ...reader.scopes], templates: reader.templates }
+}
+
+class ScopeReader {
+  readonly scopes: Scope[] = []
+  readonly templates: { text: string; at: number }[] = []
+  readonly #text: string
+
+  constructor(text: string) {
+    this.#text = text
+  }
+
+  /** `into` is the name that takes the value. */
+  read(node: Syntax | undefined, scope: Scope, into?: string): Expression {
+    if (node === undefined) return UNKNOWN
+    const { children, start: at } = node
+    switch (node.type) {
+      case 'identifier':
+        return { is: 'name', name: this.#source(node), at }
+      case 'string':
+        return this.#string(node, scope)
+      case 'attribute':
+        return { is: 'attribute', of: this.read(children[0], scope), name: this.#source(children[1]) }
+      case 'call':
+        return this.#call(node, scope, into)
+      case 'subscript': {
+        const item = this.#item(node, scope, into)
+        scope.steps.push(item)
+        return item
+      }
+      case 'dictionary': {
+        const pairs = children.map((child) => this.#pair(child, scope))
+        scope.dicts.push(pairs)
+        return { is: 'dict', pairs }
+      }
+      case 'binary_operator':
+      case 'concatenated_string':
+        return { is: 'joined', parts: this.#all(node, scope) }
+      case 'list':
+      case 'tuple':
+      case 'set':
+      case 'expression_list':
+        return { is: 'list', parts: this.#all(node, scope) }
+      case 'boolean_operator':
+        return { is: 'either', parts: this.#all(node, scope) }
+      case 'conditional_expression':
+        return { is: 'either', parts: this.#all(node, scope).toSpliced(1, 1) }
+      case 'parenthesized_expression':
+      case 'await':
+      case 'decorator':
+        return this.read(children[0], scope, into)
+      case 'assignment':
+      case 'named_expression': {
+        const name = /\w+$/.exec(this.#source(children[0]))?.[0]
+        const value = this.read(part(node, 'right') ?? part(node, 'value'), scope, name)
+        this.#assign(children[0], value, scope, node.end)
+        return value
+      }
+      case 'lambda':
+      case 'function_definition':
+      case 'class_definition':
+        return this.#define(node, scope, [])
+      default:
+        this.#statement(node, scope)
+        return UNKNOWN
+    }
+  }
+
+  #statement(node: Syntax, scope: Scope): void {
+    const { children, start: at } = node
+    const [first, second] = children
+    switch (node.type) {
+      case 'expression_statement':
+        if (first?.type !== 'string') this.#all(node, scope)
+        return
+      case 'decorated_definition': {
+        const decorators = children.slice(0, -1).map((child) => this.read(child, scope))
+        this.#define(children.at(-1) ?? node, scope, decorators)
+        return
+      }
+      case 'import_statement':
+      case 'import_from_statement':
+        return this.#import(node, scope)
+      case 'return_statement':
+        scope.returns.push({ name: 'return', value: this.read(first, scope), at })
+        return
+      case 'augmented_assignment':
+        return this.#assign(first, { is: 'joined', parts: this.#all(node, scope) }, scope, node.end)
+      case 'as_pattern':
+        return this.#assign(second?.children[0], this.read(first, scope), scope, node.end)
+      case 'for_statement':
+      case 'for_in_clause':
+        this.#assign(first, { is: 'element', of: this.read(second, scope) }, scope, second?.end ?? at)
+        for (const child of children.slice(2)) this.read(child, scope)
+        return
+      case 'if_statement': {
+        const isSkipped = /^\(?(?:__name__\s*==\s*.__main__.|(?:\w+\.)?TYPE_CHECKING)\)?$/.test(this.#source(first))
+        for (const child of children)
+          this.read(child, isSkipped && child === second ? this.#open('main', '', at, scope) : scope)
+        return
+      }
+      default:
+        this.#all(node, scope)
+    }
+  }
+
+  #all(node: Syntax | undefined, scope: Scope): Expression[] {
+    return node?.children.map((child) => this.read(child, scope)) ?? []
+  }
+
+  #source(node: Syntax | undefined): string {
+    return node === undefined ? '' : this.#text.slice(node.start, node.end)
+  }
+
+  #open(kind: Scope['kind'], name: string, at: number, parent: Scope): Scope {
+    const scope = new Scope(kind, parent.file, name, at, parent)
+    this.scopes.push(scope)
+    return scope
+  }
+
+  #string(node: Syntax, scope: Scope): Expression {
+    const source = this.#source(node)
+    if (source.includes('{')) this.templates.push({ text: source, at: node.start })
+    if (node.children.length === 0) {
+      const [opening = '', quotes = ''] = /^\w*("""|'''|.)/.exec(source) ?? []
+      return { is: 'text', text: source.slice(opening.length, -quotes.length), at: node.start + opening.length }
+    }
+    const piece = (child: Syntax): Expression =>
+      child.type === 'interpolation' ? this.read(child.children[0], scope) : { is: 'text', text: this.#source(child) }
+    return { is: 'joined', parts: node.children.slice(1, -1).map(piece) }
+  }
+
+  #item({ children, start: at }: Syntax, scope: Scope, into?: string): Item {
+    return { is: 'item', of: this.read(children[0], scope), key: this.read(children[1], scope), at, into }
+  }
+
+  #pair({ type, children: [first, second], start: at }: Syntax, scope: Scope): Pair {
+    const key = this.read(first, scope)
+    if (type === 'dictionary_splat') return { name: '**', value: key, at }
+    const name = type === 'keyword_argument' ? this.#source(first) : key.is === 'text' ? key.text : ''
+    return { name, value: this.read(second, scope, name), at }
+  }
+
+  #call({ children: [callee, list], start: at }: Syntax, scope: Scope, into: string | undefined): Call {
+    const of = this.read(callee, scope)
+    const values: Expression[] = []
+    const pairs: Pair[] = []
+    for (const child of list?.type === 'argument_list' ? list.children : [list]) {
+      if (child?.type === 'keyword_argument' || child?.type === 'dictionary_splat') pairs.push(this.#pair(child, scope))
+      else values.push(this.read(child, scope))
+    }
+    const call: Call = { is: 'call', of, values, pairs, at, into }
+    scope.steps.push(call)
+    return call
+  }
+
+  #assign(target: Syntax | undefined, value: Expression, scope: Scope, at: number): void {
+    if (target === undefined) return
+    const { type, children } = target
+    if (type === 'identifier') scope.bind(this.#source(target), value, at)
+    else if (type === 'subscript') scope.steps.push({ ...this.#item(target, scope), assigned: value })
+    else if (type !== 'attribute') {
+      for (const [index, child] of children.entries())
+        this.#assign(child, (value.is === 'list' && value.parts[index]) || UNKNOWN, scope, at)
+    } else if (this.#source(children[0]) === 'self' && scope.parent?.kind === 'class') {
+      // The value is to be read in the method, so the class only points there.
+      const name = `self.${this.#source(children[1])}`
+      scope.bind(name, value, at)
+      scope.parent.bind(name, { is: 'definition', scope }, at)
+    }
+  }
+
+  #define(node: Syntax, around: Scope, decorators: readonly Expression[]): Expression {
+    const name = this.#source(part(node, 'name'))
+    const scope = this.#open(node.type === 'class_definition' ? 'class' : 'function', name, node.start, around)
+    scope.decorators = decorators
+    scope.bases = this.#all(part(node, 'superclasses'), around)
+    for (const one of part(node, 'parameters')?.children ?? []) {
+      const word = /\w+/.exec(this.#source(one))?.[0] ?? ''
+      if (around.kind === 'class' && (word === 'self' || word === 'cls')) {
+        scope.bind(word, { is: 'instance', scope: around }, node.start)
+      } else if (word !== '') {
+        scope.parameters.push({ name: word, value: this.read(part(one, 'value'), around, word), at: one.start })
+        scope.bind(word, { is: 'parameter', name: word }, node.start)
+      }
+    }
+    const value = this.read(part(node, 'body'), scope)
+    const definition: Expression = { is: 'definition', scope }
+    if (node.type === 'lambda') scope.returns.push({ name: 'return', value, at: node.start })
+    else around.bind(name, definition, node.end)
+    return definition
+  }
+
+  #import(node: Syntax, scope: Scope): void {
+    const from = part(node, 'module_name')
+    for (const child of node.children) {
+      if (child === from) continue
+      const name = this.#source(part(child, 'name') ?? child)
+      const alias = this.#source(part(child, 'alias'))
+      const imported = from === undefined ? { module: name } : { module: this.#source(from), name }
+      scope.imports.push(imported)
+      const [head = ''] = name.split('.')
+      if (from === undefined && alias === '') scope.bind(head, { is: 'import', module: head }, node.end)
+      else scope.bind(alias || name, { is: 'import', ...imported }, node.end)
+    }
+  }
+}

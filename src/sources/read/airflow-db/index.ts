@@ -1,0 +1,6 @@
+/**
+ * `plenum import airflow-db`: Airflow's database as a source. `src/airflow/db` reads the rows; this folder decrypts
+ * them and turns them into connections and variables.
+ */
+export { readAirflowDatabase } from './read-database.ts'
+export { createRowReader, type RowReader, type RowReading, rowPlace } from './row-reader.ts'

@@ -1,0 +1,37 @@
+/** Reads all connections and variables of Airflow's database, in the order of their rows. */
+import type { AirflowDatabase } from '../../../airflow/db/index.ts'
+import type { Finding, FoundEntry, Reading } from '../found.ts'
+import type { RowReader } from './row-reader.ts'
+
+/** Rows that cannot be read are findings. @throws {ImportError} when the database cannot be read at all. */
+export async function readAirflowDatabase(
+  database: AirflowDatabase,
+  rows: RowReader,
+  signal?: AbortSignal,
+): Promise<Reading> {
+  const { facts, airflow } = await database.describe()
+  const found: FoundEntry[] = []
+  const findings: Finding[] = []
+  let blanked = 0
+  await database.readRows((page) => {
+    for (const row of page) {
+      const reading = rows.read(row)
+      if (reading.kind === 'found') found.push(reading.found)
+      else if (reading.kind === 'finding') findings.push(reading.finding)
+      else blanked += 1
+    }
+  }, signal)
+  return {
+    source: 'airflow-db',
+    label: database.target.label,
+    facts: [...facts, rows.fact, ...blankedFact(blanked)],
+    versions: [{ of: 'airflow', versions: airflow.lines, where: 'the database' }],
+    found,
+    findings,
+  }
+}
+
+function blankedFact(blanked: number): string[] {
+  if (blanked === 0) return []
+  return [`${blanked === 1 ? '1 row was' : `${blanked} rows were`} moved to Vault before`]
+}

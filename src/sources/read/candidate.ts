@@ -1,0 +1,292 @@
+/**
+ * Judges one found object by itself: where it would go in Vault, or why it is left out. `select.ts` then compares the
+ * objects that remain with each other.
+ *
+ * Invariant: an object that is refused here also gives a finding, so that nobody overlooks it.
+ */
+import { checkConnectionId, checkVariableKey, type IdFinding, type JsonObject } from '../../airflow/index.ts'
+import { isProjectName } from '../../hub/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import type { Assigner, Assignment } from './assign.ts'
+import { isUntouchedDefault } from './default-connections.ts'
+import type { Finding, FoundEntry, Note } from './found.ts'
+import { notAValue, notAValueFinding, standInOf } from './not-a-value.ts'
+import { isExact, matches, splitPattern } from './patterns.ts'
+import {
+  type Because,
+  ENV_SECRET,
+  type EntryKind,
+  type LeftOut,
+  type NameClass,
+  type SelectOptions,
+} from './selection.ts'
+import type { Speller, Spelling } from './spelling.ts'
+
+/** The entry in Vault that a found object becomes, or of which it becomes a field. */
+export interface Target {
+  readonly id: string
+  readonly project: string
+  readonly because: Because
+  readonly reason: string
+  /** Notes that say why its id is spelled like this. */
+  readonly notes: readonly Note[]
+}
+
+export interface Candidate {
+  readonly kind: EntryKind
+  /**
+   * Where it goes. There are several targets where the id is needed in several spellings: each gets an entry with the
+   * same value.
+   */
+  readonly targets: readonly [Target, ...Target[]]
+  /** The field's name, where an environment variable becomes one field of the entry. */
+  readonly field: string | undefined
+  /** The data of the entry; for a field, `{"value": "<text>"}`. */
+  readonly data: Sensitive<JsonObject>
+  readonly found: FoundEntry
+}
+
+type RefusalCode = 'import-id' | 'import-project-name' | 'import-too-large'
+
+interface Refusal {
+  readonly kind: 'left-out'
+  readonly leftOut: LeftOut
+  readonly findings: readonly Finding[]
+}
+
+export type Judgement =
+  | { readonly kind: 'candidate'; readonly candidate: Candidate; readonly findings: readonly Finding[] }
+  | Refusal
+
+/** The largest entry, in bytes. Vault's limit is 1 MiB, which includes what Vault adds itself. */
+export const MAX_BYTES = 1_000_000
+
+export type NameClassifier = (
+  name: string,
+  value: Sensitive<string>,
+) => { readonly kind: NameClass; readonly because: string }
+
+export interface JudgeOptions extends SelectOptions {
+  readonly assign: Assigner
+  readonly classify: NameClassifier
+  readonly spell: Speller
+}
+
+export function judge(found: FoundEntry, options: JudgeOptions): Judgement {
+  const spellings = spellingsOf(found, options)
+  if (!isAsked([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
+    return leave(found, 'not-asked', 'was not asked for', undefined)
+  // Before the class, because a reference such as `op://…` looks like configuration.
+  const standIn = found.kind === 'name' && options.names === 'none' ? undefined : standInOf(found)
+  if (standIn !== undefined) {
+    const { text, hint } = notAValue(standIn)
+    const findings = [notAValueFinding(standIn, found.environmentName ?? found.id, found.origin.where)]
+    return { ...leave(found, 'refused', text, hint), findings }
+  }
+  const early = found.kind === 'name' ? judgeClass(found, options) : undefined
+  if (early !== undefined) return early
+  const placed = place(found, spellings, options)
+  if (placed.kind === 'left-out') return placed
+  const { candidate } = placed
+  const declared = candidate.targets.flatMap(({ id }) => options.declared.get(`${candidate.kind}:${id}`) ?? [])
+  if (declared.some(({ external }) => !external)) {
+    return leave(
+      found,
+      'declared',
+      'plenum.yaml says where its value comes from',
+      'declare it as external to import it',
+    )
+  }
+  const isWanted = declared.length > 0 || options.withDefaults || isNamed(found, options.only)
+  if (!isWanted && isUntouchedDefault(found)) {
+    return leave(
+      found,
+      'default',
+      "one of Airflow's own default connections, never edited",
+      '--with-defaults imports it',
+    )
+  }
+  if (byteLength(found.data) > MAX_BYTES) return tooLarge(found)
+  return placed
+}
+
+/** Whether the user asked for this object. `names`: every name by which `--only` and `--except` may mean it. */
+export function isAsked(
+  names: readonly string[],
+  kind: FoundEntry['kind'],
+  { only, except }: Pick<SelectOptions, 'only' | 'except'>,
+): boolean {
+  const isMeant = (pattern: string): boolean => names.some((name) => matches(pattern, name, kind))
+  return (only.length === 0 || only.some(isMeant)) && !except.some(isMeant)
+}
+
+type Spellings = ReturnType<Speller>
+
+function spellingsOf(found: FoundEntry, { names, spell }: JudgeOptions): Spellings {
+  if (found.kind === 'connection' || found.kind === 'variable') return spell(found, found.kind)
+  return found.kind === 'name' && names === 'variables' ? spell(found, 'variable') : [{ id: found.id }]
+}
+
+export function byteLength(data: Sensitive<JsonObject>): number {
+  return Buffer.byteLength(JSON.stringify(data.reveal()))
+}
+
+export function tooLarge(found: FoundEntry): Refusal {
+  const text = `is larger than ${MAX_BYTES.toLocaleString('en-US')} bytes, which is more than an entry in Vault may have`
+  return refuse(found, 'import-too-large', text, 'keep it in a file or an object store, and the path to it here')
+}
+
+/** Whether `only` has exactly this id, and not just a pattern for it. */
+function isNamed({ id, kind }: FoundEntry, only: readonly string[]): boolean {
+  return only.some((pattern) => isExact(pattern) && splitPattern(pattern).text === id && matches(pattern, id, kind))
+}
+
+function judgeClass(found: FoundEntry, { names, classes, classify }: JudgeOptions): Judgement | undefined {
+  const { kind, because } = classify(
+    found.id,
+    found.data.map(({ value }) => (typeof value === 'string' ? value : '')),
+  )
+  const text = `${CLASS_WORDS[kind]} (${because})`
+  if (names === 'none') return leave(found, 'name-class', text, '--names secrets or --names variables imports it')
+  return classes.includes(kind) ? undefined : leave(found, 'name-class', text, `--class ${kind} imports it`)
+}
+
+const CLASS_WORDS = {
+  secret: 'looks like a secret',
+  configuration: 'looks like configuration',
+  unknown: 'may be a secret or not',
+} as const
+
+function place(found: FoundEntry, spellings: Spellings, options: JudgeOptions): Judgement {
+  switch (found.kind) {
+    case 'connection':
+      return checked(found, checkConnectionId(spellings[0].id), entryOf(found, found.kind, spellings, options))
+    case 'variable':
+      return checked(found, checkVariableKey(spellings[0].id), entryOf(found, found.kind, spellings, options))
+    case 'secret':
+      return placeSecret(found, options)
+    case 'name':
+      return placeName(found, spellings, options)
+  }
+}
+
+/** `<project>/<name>`: the source names the project, unless a rule of the call or the map says otherwise. */
+function placeSecret(found: FoundEntry, { assign }: JudgeOptions): Judgement {
+  const slash = found.id.indexOf('/')
+  const own = slash === -1 ? undefined : found.id.slice(0, slash)
+  const name = found.id.slice(slash + 1)
+  const assigned = assign(found.id, 'secret')
+  const isRuled = assigned.because === 'rule' || assigned.because === 'map'
+  const home =
+    own === undefined || isRuled
+      ? homeOf(assigned)
+      : ({ project: own, because: 'source', reason: 'the source names it' } as const)
+  if (!isProjectName(home.project)) {
+    const text = `${JSON.stringify(home.project)} cannot be the name of a project`
+    return refuse(
+      found,
+      'import-project-name',
+      text,
+      `--project 'secret:${found.id}=PROJECT' assigns it to another one`,
+    )
+  }
+  const id = `${home.project}/${name}`
+  const targets = [{ ...home, id, notes: [] }] as const
+  return checked(found, secretFinding(name), { kind: 'secret', targets, field: undefined, data: found.data, found })
+}
+
+function placeName(found: FoundEntry, spellings: Spellings, options: JudgeOptions): Judgement {
+  if (options.names === 'variables')
+    return checked(found, checkVariableKey(spellings[0].id), entryOf(found, 'variable', spellings, options))
+  const home = homeOf(options.assign(found.id, 'name'))
+  const targets = [{ ...home, id: `${home.project}/${ENV_SECRET}`, notes: [] }] as const
+  const field = { kind: 'secret', targets, field: found.id, data: found.data, found } as const
+  return { kind: 'candidate', candidate: field, findings: [] }
+}
+
+function entryOf(
+  found: FoundEntry,
+  kind: 'connection' | 'variable',
+  [first, ...others]: Spellings,
+  { assign, declared }: JudgeOptions,
+): Candidate {
+  const name = found.environmentName ?? found.id
+  const targetOf = ({ id, because }: Spelling): Target => {
+    const known = declared.get(`${kind}:${id}`)
+    const [asked, alias] = found.kind === 'name' ? [found.id, id] : [id, found.id]
+    // The name of an environment variable has the id in capitals, and so may a rule.
+    const aliases = found.environmentName === undefined ? [alias] : [alias, id.toUpperCase()]
+    const home =
+      known === undefined
+        ? homeOf(assign(asked, found.kind, ...aliases))
+        : ({ project: known.project, because: 'declared', reason: 'declared in plenum.yaml' } as const)
+    const text = `${name} is imported as ${id === name ? 'it is written' : id}: ${because}`
+    return { ...home, id, notes: because === undefined ? [] : [{ kind: 'normalised', text }] }
+  }
+  return { kind, targets: [targetOf(first), ...others.map(targetOf)], field: undefined, data: found.data, found }
+}
+
+type Home = Pick<Target, 'project' | 'because' | 'reason'>
+
+function homeOf(assignment: Assignment): Home {
+  const { project, because } = assignment
+  return { project, because, reason: reasonOf(assignment) }
+}
+
+function reasonOf(assignment: Assignment): string {
+  switch (assignment.because) {
+    case 'rule':
+      return `rule ${assignment.pattern}`
+    case 'map':
+      return `map file: ${assignment.pattern}`
+    case 'name':
+      return 'named in it'
+    case 'dags':
+      return `only DAGs in ${assignment.folder} mention it`
+    case 'holding':
+      return assignment.candidates.length === 0
+        ? 'nothing says where it belongs'
+        : `names ${assignment.candidates.join(' and ')}`
+  }
+}
+
+/** An id that plenum.yaml cannot hold, because JavaScript gives this key of an object a special meaning. */
+const PROTO = '__proto__'
+
+function secretFinding(name: string): IdFinding | undefined {
+  if (/^[A-Za-z0-9_.-]{1,200}$/.test(name) && !/^\.{1,2}$/.test(name)) return undefined
+  const text = 'the name of a secret has 1 to 200 letters, digits, "_", "." and "-", and is not . or ..'
+  return { severity: 'error', text, hint: 'rename it in the source, or leave it out with --except' }
+}
+
+function checked(found: FoundEntry, finding: IdFinding | undefined, candidate: Candidate): Judgement {
+  if (candidate.targets[0].id.split('/').includes(PROTO))
+    return refuse(found, 'import-id', `${PROTO} cannot be an id`, 'rename it in the source')
+  if (finding?.severity === 'error') return refuse(found, 'import-id', finding.text, finding.hint)
+  const findings = finding === undefined ? [] : [findingOf(found, 'warning', 'import-id', finding.text, finding.hint)]
+  return { kind: 'candidate', candidate, findings }
+}
+
+function refuse(found: FoundEntry, code: RefusalCode, text: string, hint: string): Refusal {
+  const findings = [findingOf(found, 'error', code, text, hint)]
+  return { ...leave(found, 'refused', text, hint), findings }
+}
+
+function leave(
+  { kind, id, origin }: FoundEntry,
+  reason: LeftOut['reason'],
+  text: string,
+  hint: string | undefined,
+): Refusal {
+  return { kind: 'left-out', leftOut: { kind, id, where: origin.where, reason, text, hint }, findings: [] }
+}
+
+function findingOf(
+  { id, origin }: FoundEntry,
+  severity: Finding['severity'],
+  code: RefusalCode,
+  text: string,
+  hint: string,
+): Finding {
+  return { severity, code, where: origin.where, id, text, hint }
+}

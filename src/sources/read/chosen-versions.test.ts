@@ -1,0 +1,56 @@
+import { describe, expect, it } from 'vitest'
+import { chooseVersions } from './chosen-versions.ts'
+import type { DetectedVersion } from './found.ts'
+
+const airflow = (where: string, ...versions: string[]): DetectedVersion => ({ of: 'airflow', versions, where })
+const provider = (where: string, ...versions: string[]): DetectedVersion => ({ of: 'provider', versions, where })
+
+function chosen(
+  said: readonly DetectedVersion[],
+  given: { readonly airflow?: string; readonly provider?: string } = {},
+) {
+  const { doubts, ...versions } = chooseVersions(said, { airflow: given.airflow, provider: given.provider })
+  return [versions.airflow, versions.provider, ...doubts.map(({ text }) => text)]
+}
+
+describe('the versions of a new plenum.yaml', () => {
+  it.each([
+    ['a line that reads secrets alike', [airflow('c.yml:3', '2.9.3')], ['2.9', '3.7']],
+    ['a release that does not', [airflow('c.yml:3', '3.3.0')], ['3.3.0', '4.7.1']],
+    ['the provider that this release has, not its line', [airflow('c.yml:3', '2.9.1')], ['2.9', '3.6']],
+    ['the provider that is pinned', [airflow('c.yml:3', '2.9.3'), provider('r.txt:1', '4.0.0')], ['2.9', '4.0']],
+    ['what fits both', [airflow('the database', '2.10', '2.11'), airflow('c.yml:3', '2.10.5')], ['2.10', '4.0']],
+    ['two releases that read alike', [airflow('a', '2.9.3'), airflow('b', '2.9.2')], ['2.9', '3.7']],
+  ])('are %s', (_, said, expected) => {
+    expect(chosen(said)).toEqual(expected)
+  })
+
+  it('are a guess, with a warning, where no source names them', () => {
+    expect(chosen([])).toEqual([
+      '3.3',
+      '4.8',
+      'no source shows the version of Airflow; the new plenum.yaml guesses 3.3',
+    ])
+  })
+
+  it('come with a warning where the sources contradict each other', () => {
+    const said = [
+      airflow('c.yml:3', '2.9.3'),
+      airflow('r.txt:1', '2.10.1'),
+      provider('r.txt:2', '3.7.1'),
+      provider('k.txt:9', '4.1.0'),
+    ]
+    expect(chosen(said)).toEqual([
+      '2.9',
+      '3.7',
+      'c.yml:3 says Airflow 2.9.3, but r.txt:1 says 2.10.1; the new plenum.yaml has 2.9',
+      'r.txt:2 says provider 3.7.1, but k.txt:9 says 4.1.0; the new plenum.yaml has 3.7',
+    ])
+  })
+
+  it('are those that the user names, without a warning', () => {
+    const said = [airflow('c.yml:3', '2.9.3'), airflow('r.txt:1', '2.10.1')]
+    expect(chosen(said, { airflow: '2.11.0', provider: '4.4.1' })).toEqual(['2.11.0', '4.4.1'])
+    expect(chosen([], { airflow: '2.9.3' })).toEqual(['2.9.3', '3.7'])
+  })
+})

@@ -1,0 +1,90 @@
+/**
+ * Works out the environment of a service's container, as docker compose does when it starts one: first the env files in
+ * their order, then what the service itself sets.
+ *
+ * Invariant: each name has one setting, and that one remembers the places that it hides.
+ */
+import type { Finding } from '../found.ts'
+import { decodeText, type TextFile } from '../text-files.ts'
+import { NO_TRACE, type TraceOf } from '../variable-trace.ts'
+import { type EnvFileContent, parseEnvFile } from './env-file.ts'
+import type { Lookup } from './interpolation.ts'
+import { parseRawEnvFile } from './raw-env-file.ts'
+import { lineFinding, NOT_TEXT, QUOTE_IT, type Scope } from './scope.ts'
+import type { EnvFileUse, Service } from './service.ts'
+import { layOver, type Layer, NO_LAYER, type Setting, settingsOf, whereIs } from './setting.ts'
+
+export function containerEnvironment(service: Service, scope: Scope): readonly Setting[] {
+  const own = new Map(settingsOf(service.environment).map((setting) => [setting.name, setting]))
+  const ownValue: Lookup = (name) => {
+    const written = own.get(name)?.written
+    return written === undefined || written.kind === 'refused' ? undefined : written.value?.reveal()
+  }
+  const lookUp: Lookup = (name) => scope.lookUp(name) ?? ownValue(name)
+  const severity = isActive(service, scope) ? 'error' : 'warning'
+  const fromFiles = service.envFiles.uses.reduce((below, use) => {
+    const traceOf: TraceOf = (name) => {
+      if (scope.lookUp(name) !== undefined) return scope.traceOf(name)
+      const setting = ownValue(name) === undefined ? below.settings.get(name) : own.get(name)
+      return setting !== 'gone' && setting?.written.kind === 'text' ? (setting.written.trace ?? NO_TRACE) : NO_TRACE
+    }
+    return layOver(below, envFileLayer(use, severity, { ...scope, lookUp, traceOf }, below))
+  }, NO_LAYER)
+  // `!reset` removes what earlier compose files set, but nothing that an env file sets.
+  return settingsOf(layOver(fromFiles, { ...NO_LAYER, settings: own }))
+}
+
+/**
+ * Whether compose would start the service. The values of all services are read, but a missing env file is a fault only
+ * where compose needs it.
+ */
+function isActive({ profiles }: Service, { projectLookUp }: Scope): boolean {
+  const active = (projectLookUp('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim())
+  return profiles.length === 0 || ['*', ...profiles].some((name) => active.includes(name))
+}
+
+function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Scope, below: Layer): Layer {
+  const file = scope.files.read(use.path, use.folder)
+  if (file !== undefined) return layerOf(file, use.isRaw, scope, below)
+  if (use.isRequired) {
+    const where = whereIs(use.spot)
+    // The path is not shown, because it may hold the value of a variable.
+    const text = 'the env file named here cannot be read; what it sets is not imported'
+    const hint = 'put the file there and import again, or say required: false'
+    scope.findings.push({ severity, code: 'import-compose-file', where, id: undefined, text, hint })
+  }
+  return NO_LAYER
+}
+
+function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): Layer {
+  const { lookUp, traceOf } = scope
+  const { text, badLines } = decodeText(file)
+  const before: Lookup = (name) => {
+    const setting = below.settings.get(name)
+    return setting === undefined || setting === 'gone' || setting.written.kind !== 'text'
+      ? undefined
+      : setting.written.value.reveal()
+  }
+  const content = isRaw ? parseRawEnvFile(text, lookUp, traceOf) : parseEnvFile(text, lookUp, before, traceOf)
+  scope.findings.push(...problemsOf(file, content, badLines))
+  const settings = [...content.values]
+    .filter(([, { line, lastLine }]) => !badLines.some((bad) => bad >= line && bad <= lastLine))
+    .map(([name, { value, line, lastLine, hasUnset, trace }]): [string, Setting] => {
+      const unset = hasUnset ? QUOTE_IT : undefined
+      const written = { kind: 'text', value, used: [], unset, note: undefined, trace } as const
+      const spot = { file, line, column: 1, lastLine }
+      return [name, { name, written, spot, whereOf: scope.whereOf, hides: [] }]
+    })
+  return { ...NO_LAYER, settings: new Map(settings) }
+}
+
+function problemsOf(file: TextFile, { problems, values }: EnvFileContent, badLines: readonly number[]): Finding[] {
+  const nameAt = (line: number): string | undefined =>
+    [...values].find(([, value]) => line >= value.line && line <= value.lastLine)?.[0]
+  return [
+    ...badLines.map((line) => lineFinding('error', file, line, nameAt(line), NOT_TEXT)),
+    ...problems
+      .filter(({ line }) => !badLines.includes(line))
+      .map(({ line, name, text }) => lineFinding('error', file, line, name, text)),
+  ]
+}

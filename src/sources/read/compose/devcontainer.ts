@@ -1,0 +1,111 @@
+/**
+ * Reads the variables that a devcontainer.json sets in `containerEnv`, `remoteEnv` and `build.args`. The file is JSON
+ * with comments and trailing commas.
+ *
+ * `${localEnv:NAME}` and `${localEnv:NAME:default}` get their value from the environment of the call. Only the editor
+ * knows every other `${…}`, so a value with one is a finding.
+ */
+import type { EnvSource } from '../../../hub/index.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import type { Finding } from '../found.ts'
+import { readLocatedJson } from '../located-json.ts'
+import type { YamlItem, YamlNode } from '../located-tree.ts'
+import { decodeText, type TextFile } from '../text-files.ts'
+import { mergeTraces, type Trace } from '../variable-trace.ts'
+import { notText } from './documents.ts'
+import { withoutComments } from './json-comments.ts'
+import { type Setting, type Spot, whereIs } from './setting.ts'
+
+export interface DevcontainerSettings {
+  /** `containerEnv`, `remoteEnv`, `build.args`, with what each of them sets. */
+  readonly groups: readonly { readonly name: string; readonly settings: readonly Setting[] }[]
+  readonly findings: readonly Finding[]
+}
+
+export function devcontainerSettings(file: TextFile, env: EnvSource): DevcontainerSettings {
+  const findings: Finding[] = []
+  const { text, badLines } = decodeText(file)
+  const [bad] = badLines
+  if (bad !== undefined) return { groups: [], findings: [notText(file, bad)] }
+  const root = readLocatedJson({ shown: file.shown, text: withoutComments(text), findings })
+  const groups = [
+    { name: 'containerEnv', node: entry(root, 'containerEnv') },
+    { name: 'remoteEnv', node: entry(root, 'remoteEnv') },
+    { name: 'build.args', node: entry(entry(root, 'build'), 'args') },
+  ].map(({ name, node }) => ({ name, settings: settingsIn(node, file, env, findings) }))
+  return { groups, findings }
+}
+
+function entry(node: YamlNode | undefined, key: string): YamlNode | undefined {
+  return node?.kind === 'map' ? node.entries.get(key)?.node : undefined
+}
+
+function settingsIn(node: YamlNode | undefined, file: TextFile, env: EnvSource, findings: Finding[]): Setting[] {
+  if (node?.kind !== 'map') return []
+  return [...node.entries].flatMap(([name, item]) => settingOf(name, item, file, env, findings))
+}
+
+function settingOf(
+  name: string,
+  { node, span }: YamlItem,
+  file: TextFile,
+  env: EnvSource,
+  findings: Finding[],
+): Setting[] {
+  const spot: Spot = { file, ...span }
+  // `null` removes the variable.
+  if (node.kind === 'scalar' && node.isPlain && node.text === 'null') return []
+  const value =
+    node.kind === 'scalar' ? expanded(node.text, env) : ({ kind: 'refused', text: 'its value is no text' } as const)
+  if (value.kind === 'text') {
+    const written = {
+      kind: 'text',
+      value: sensitive(value.text),
+      used: value.used,
+      unset: undefined,
+      note: undefined,
+      trace: value.trace,
+    } as const
+    return [{ name, written, spot, whereOf: () => undefined, hides: [] }]
+  }
+  findings.push({
+    severity: 'warning',
+    code: 'import-devcontainer-variable',
+    where: whereIs(spot),
+    id: name,
+    text: `${value.text}; the value is not imported`,
+    hint: 'set the variable in the environment and import again, or put the value into Vault by hand',
+  })
+  return []
+}
+
+type Expanded =
+  | { readonly kind: 'text'; readonly text: string; readonly used: readonly string[]; readonly trace: Trace }
+  | { readonly kind: 'refused'; readonly text: string }
+
+function expanded(written: string, env: EnvSource): Expanded {
+  const used: string[] = []
+  const traces: Trace[] = []
+  let isMissing = false
+  let isForeign = false
+  const text = written.replaceAll(
+    /\$\{(?<kind>\w+)(?::(?<name>[^:}]*)(?::(?<fallback>[^}]*))?)?\}/g,
+    (whole, kind: string, name?: string, fallback?: string) => {
+      if (!/^(?:local)?env$/i.test(kind) || name === undefined) {
+        isForeign = true
+        return whole
+      }
+      const value = env.get(name)
+      if (value === undefined && fallback === undefined) isMissing = true
+      if (value !== undefined) used.push(name)
+      // An unset name that is not in capitals may be a piece of the value.
+      const isName = value !== undefined || /^[A-Z_][A-Z\d_]*$/.test(name)
+      traces.push({ fromShell: isName ? [name] : [], hasEmpty: (value ?? fallback) === '' })
+      return value ?? fallback ?? ''
+    },
+  )
+  // The text between the braces is not shown, because it may be a piece of the value.
+  if (isForeign) return { kind: 'refused', text: 'a ${…} in it is known only to the editor' }
+  if (isMissing) return { kind: 'refused', text: 'it uses a variable that the environment does not have' }
+  return { kind: 'text', text, used, trace: mergeTraces(traces) }
+}

@@ -1,0 +1,61 @@
+/**
+ * Finds the version of Airflow that a Dockerfile builds upon: in the tag of its base image, and in the packages that it
+ * pins itself or in the files that it copies. Pure, except that it reads those files.
+ *
+ * Invariant: a variable that only a build knows leaves a gap in the text, and a version with a gap does not count.
+ */
+import { imageVersion, pinnedVersions, requiredVersions } from '../detected-version.ts'
+import type { DetectedVersion } from '../found.ts'
+import { decodeText, type TextFile, type TextFiles } from '../text-files.ts'
+import { instructionsOf } from './dockerfile-lines.ts'
+import { dockerWord, dockerWords } from './dockerfile-words.ts'
+import { interpolate, type Lookup } from './interpolation.ts'
+
+export interface BuildOptions {
+  /** Absolute path of the folder from which files are copied. */
+  readonly context: string
+  /** The build's arguments. They win over defaults in the Dockerfile. */
+  readonly args: ReadonlyMap<string, string>
+  readonly files: TextFiles
+}
+
+export function dockerfileVersions(file: TextFile, { context, args, files }: BuildOptions): DetectedVersion[] {
+  const { escape, instructions } = instructionsOf(decodeText(file).text)
+  const variables = new Map<string, string>()
+  return instructions.flatMap(({ keyword, rest, line }): DetectedVersion[] => {
+    const where = `${file.shown}:${line}`
+    const words = dockerWords(rest, escape)
+    const filled = (): string[] => words.map((word) => filledIn(word, (name) => variables.get(name)))
+    switch (keyword) {
+      case 'ARG':
+      case 'ENV':
+        for (const word of words) {
+          const [name = ''] = word.split('=', 1)
+          const value = dockerWord(word.slice(name.length + 1), escape, variables)
+          const given = keyword === 'ARG' ? args.get(name) : undefined
+          if (given !== undefined) variables.set(name, given)
+          else if (word.includes('=') && value.kind === 'text') variables.set(name, value.text)
+        }
+        return []
+      case 'FROM': {
+        const version = imageVersion(filled().find((word) => !word.startsWith('--')) ?? '')
+        return version === undefined ? [] : [{ of: 'airflow', versions: [version], where }]
+      }
+      case 'RUN':
+        return pinnedVersions(filled().join(' '), where)
+      case 'COPY':
+      case 'ADD':
+        return filled()
+          .slice(0, -1)
+          .flatMap((word) => (word.endsWith('.txt') ? (files.read(word, context) ?? []) : []))
+          .flatMap(requiredVersions)
+      default:
+        return []
+    }
+  })
+}
+
+function filledIn(word: string, lookUp: Lookup): string {
+  const filled = interpolate(word, lookUp)
+  return filled.kind === 'text' ? filled.text : word
+}

@@ -1,0 +1,36 @@
+/**
+ * Parses an env file of the format `raw`: `NAME=value` to the end of the line, as `docker run --env-file` reads it.
+ * There are no quotes, no comments after a value and no interpolation. A name alone takes its value from the
+ * environment.
+ */
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { isRestOfValue, REST_OF_VALUE } from '../rest-of-value.ts'
+import { NO_TRACE, passedThrough, type TraceOf } from '../variable-trace.ts'
+import type { EnvFileContent, EnvFileProblem, EnvFileValue } from './env-file.ts'
+import type { Lookup } from './interpolation.ts'
+
+export function parseRawEnvFile(text: string, lookUp: Lookup, traceOf: TraceOf): EnvFileContent {
+  const values = new Map<string, EnvFileValue>()
+  const problems: EnvFileProblem[] = []
+  let brokenLine = -1
+  for (const [index, whole] of text.split('\n').entries()) {
+    const line = index + 1
+    const statement = whole.replace(/\r$/, '').trimStart()
+    if (statement === '' || statement.startsWith('#')) continue
+    const equals = statement.indexOf('=')
+    const name = equals === -1 ? statement : statement.slice(0, equals)
+    const value = equals === -1 ? lookUp(name) : statement.slice(equals + 1)
+    if (name === '' || /\s/.test(name)) {
+      problems.push({ line, name: undefined, text: 'this line is not NAME=value and is skipped' })
+      brokenLine = line
+    } else if (value === undefined) {
+      brokenLine = line
+    } else if (isRestOfValue(value, brokenLine === line - 1)) {
+      problems.push({ line, name: undefined, text: REST_OF_VALUE })
+    } else {
+      const trace = equals === -1 ? passedThrough(traceOf(name), value) : NO_TRACE
+      values.set(name, { value: sensitive(value), line, lastLine: line, hasUnset: false, trace })
+    }
+  }
+  return { values, problems }
+}

@@ -1,0 +1,192 @@
+/**
+ * Reads the top-level `secrets` and `configs` of a compose file. Their value is in an environment variable, in the file
+ * itself, in another file, or somewhere outside of compose.
+ *
+ * Invariant: each of them is an object or a finding, except the credentials that Plenum itself created.
+ */
+import { storedVariable } from '../../../airflow/index.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import type { Finding, FoundEntry, Note } from '../found.ts'
+import type { YamlItem, YamlMap } from '../located-tree.ts'
+import { decodeText } from '../text-files.ts'
+import { emptyVariableFinding, NO_TRACE, passedThrough, type Trace, withTrace } from '../variable-trace.ts'
+import { interpolated, type Scope, SET_IT, shapeFinding, shapeRefused } from './scope.ts'
+import { type ServiceContext, spotOf } from './read-service.ts'
+import { type Spot, whereIs, type Written } from './setting.ts'
+
+interface Field {
+  readonly written: Written
+  readonly spot: Spot
+  readonly folder: string
+}
+
+export interface Resource {
+  readonly kind: 'secret' | 'config'
+  readonly name: string
+  readonly spot: Spot
+  readonly lookUp: Scope['lookUp']
+  readonly traceOf: Scope['traceOf']
+  readonly fields: ReadonlyMap<string, Field>
+}
+
+const FIELDS = ['environment', 'content', 'file', 'external'] as const
+
+export function readResources(reader: ServiceContext, root: YamlMap): Map<string, Resource> {
+  const resources = new Map<string, Resource>()
+  for (const [key, kind] of [
+    ['secrets', 'secret'],
+    ['configs', 'config'],
+  ] as const) {
+    const item = root.entries.get(key)
+    if (item?.node.kind !== 'map') continue
+    for (const [name, one] of item.node.entries) {
+      if (one.node.kind === 'map') resources.set(`${key}.${name}`, resourceOf(reader, kind, name, one, one.node))
+    }
+  }
+  return resources
+}
+
+function resourceOf(
+  reader: ServiceContext,
+  kind: Resource['kind'],
+  name: string,
+  item: YamlItem,
+  { entries }: YamlMap,
+): Resource {
+  const fields = FIELDS.flatMap((key): [string, Field][] => {
+    const one = entries.get(key)
+    if (one === undefined) return []
+    // `external: {name: x}` is an old form of `external: true`.
+    const written: Written = one.node.kind === 'map' ? YES : fieldText(reader, one)
+    return [[key, { written, spot: spotOf(reader, one), folder: reader.scope.folder }]]
+  })
+  const { lookUp, traceOf } = reader.scope
+  return { kind, name, spot: spotOf(reader, item), lookUp, traceOf, fields: new Map(fields) }
+}
+
+function fieldText({ scope }: ServiceContext, { node }: YamlItem): Written {
+  return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('it is no text')
+}
+
+const YES: Written = { kind: 'text', value: sensitive('true'), used: [], unset: undefined, note: undefined }
+
+export function layResource(below: Resource | undefined, top: Resource): Resource {
+  return below === undefined ? top : { ...top, fields: new Map([...below.fields, ...top.fields]) }
+}
+
+export type ResourceObject =
+  | { readonly kind: 'found'; readonly found: FoundEntry }
+  | { readonly kind: 'finding'; readonly finding: Finding }
+  /** Credentials that Plenum itself left there for Airflow. They open Vault, so they cannot be kept in it. */
+  | { readonly kind: 'own' }
+
+/** The folder beside plenum.yaml that `plenum up` writes to. */
+const OWN_FOLDER = /(?:^|[\\/])\.plenum[\\/]/
+
+/** `files`: where the secret's own file is read. */
+export function resourceObject(resource: Resource, files: Scope['files']): ResourceObject {
+  const { kind, name, fields, lookUp, traceOf } = resource
+  const refused = [...fields.values()].find(({ written }) => written.kind === 'refused')
+  if (refused?.written.kind === 'refused') {
+    const { code, text, hint } = refused.written
+    return { kind: 'finding', finding: { severity: 'error', code, where: whereIs(refused.spot), id: name, text, hint } }
+  }
+  const external = textOf(resource, 'external')
+  if (external !== undefined && external !== 'false') return problem(resource, 'external')
+  const variable = textOf(resource, 'environment')
+  if (variable !== undefined) {
+    const value = lookUp(variable)
+    if (value === undefined) return problem(resource, 'unset')
+    return substituted(resource, sensitive(value), passedThrough(traceOf(variable), value))
+  }
+  const content = fields.get('content')?.written
+  if (content?.kind === 'text') {
+    const { unset: hint, value, trace = NO_TRACE } = content
+    return hint === undefined ? substituted(resource, value, trace) : problem(resource, 'unset', hint)
+  }
+  const path = textOf(resource, 'file')
+  if (path !== undefined && OWN_FOLDER.test(path)) return { kind: 'own' }
+  if (path !== undefined) return kind === 'config' ? problem(resource, 'config') : fileObject(resource, path, files)
+  const text = `the ${kind} ${name} does not say where it is`
+  return { kind: 'finding', finding: shapeFinding(resource.spot, name, text) }
+}
+
+function substituted(resource: Resource, value: Sensitive<string>, trace: Trace): ResourceObject {
+  const { kind, name, spot } = resource
+  const finding = emptyVariableFinding(name, value, trace, whereIs(spot), kind === 'secret')
+  if (finding !== undefined) return { kind: 'finding', finding }
+  return { kind: 'found', found: withTrace(object(resource, value, []).found, trace) }
+}
+
+/** A field as text. It must not be shown, as it may hold the value of a variable. */
+function textOf({ fields }: Resource, key: (typeof FIELDS)[number]): string | undefined {
+  const written = fields.get(key)?.written
+  return written?.kind === 'text' ? written.value.reveal() : undefined
+}
+
+function fileObject(resource: Resource, path: string, files: Scope['files']): ResourceObject {
+  const file = files.read(path, resource.fields.get('file')?.folder)
+  if (file === undefined) return problem(resource, 'unreadable')
+  const { text, badLines } = decodeText(file)
+  if (badLines.length > 0) return problem(resource, 'bytes')
+  const note = 'its file ends with a line end, which is a part of the secret as compose hands it on'
+  const notes: Note[] = text.endsWith('\n') ? [{ kind: 'dialect', text: note }] : []
+  return object(resource, sensitive(text), notes, file.path)
+}
+
+type ProblemKind = 'external' | 'unset' | 'config' | 'unreadable' | 'bytes'
+
+const PROBLEMS: Readonly<Record<ProblemKind, Omit<Finding, 'where' | 'id'>>> = {
+  external: {
+    severity: 'warning',
+    code: 'import-compose-external',
+    text: 'is kept outside of compose, where Plenum cannot read it',
+    hint: 'put its value into Vault by hand',
+  },
+  unset: {
+    severity: 'error',
+    code: 'import-compose-variable',
+    text: 'needs a variable that is set nowhere',
+    hint: SET_IT,
+  },
+  config: {
+    severity: 'warning',
+    code: 'import-compose-file',
+    text: 'is a file, which is not imported',
+    hint: 'if it holds a secret, put that into Vault by hand',
+  },
+  unreadable: {
+    severity: 'error',
+    code: 'import-compose-file',
+    text: 'is a file that cannot be read',
+    hint: 'put the file there, and import again',
+  },
+  bytes: {
+    severity: 'error',
+    code: 'import-not-text',
+    text: 'is a file that is not UTF-8',
+    hint: 'keep it as a file, or encode it as base64',
+  },
+}
+
+function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBLEMS[what].hint): ResourceObject {
+  const { severity, code, text } = PROBLEMS[what]
+  const said = `the ${kind} ${name} ${text}`
+  return { kind: 'finding', finding: { severity, code, where: whereIs(spot), id: name, text: said, hint } }
+}
+
+/**
+ * Makes the object. It has no place that `--finish` could edit: an entry of `secrets` is invalid without its source.
+ */
+function object(
+  { kind, name, spot }: Resource,
+  value: Sensitive<string>,
+  notes: readonly Note[],
+  file: string = spot.file.path,
+): Extract<ResourceObject, { kind: 'found' }> {
+  const origin = { source: 'compose', where: whereIs(spot), place: { kind: 'file', file } } as const
+  const data = storedVariable(value)
+  const found = { id: name, data, description: undefined, team: undefined, origin, notes }
+  // A config need not be a secret: its name and value decide that later.
+  return { kind: 'found', found: kind === 'secret' ? { kind: 'secret', ...found } : { kind: 'name', ...found } }
+}

@@ -1,0 +1,69 @@
+/**
+ * Finds credentials that are stored under several names. It compares keyed digests, so values are neither kept nor
+ * shown.
+ *
+ * What counts as a credential is decided by its place: a field or variable that is named like one (`password`), and
+ * every field of a secret. Other variables and environment variables are compared with credentials, but not with each
+ * other: `eu` in twenty of them means nothing. Short values are not compared, because they are ordinary words.
+ */
+import type { JsonObject } from '../../airflow/index.ts'
+import { isSecretName } from '../../airflow/detect/index.ts'
+import { flattenData, splitFieldPath } from '../../hub/index.ts'
+import {
+  type Fingerprint,
+  type FingerprintKey,
+  fingerprint,
+  type Json,
+  type Sensitive,
+} from '../../base/sensitive/index.ts'
+import type { FoundEntry } from './found.ts'
+import type { Duplicate } from './selection.ts'
+
+export interface Named {
+  readonly kind: FoundEntry['kind']
+  readonly id: string
+  readonly data: Sensitive<JsonObject>
+}
+
+/** Shorter values are not compared. In characters. */
+const SHORTEST = 6
+
+export function duplicatesOf(all: readonly Named[], key: FingerprintKey): readonly Duplicate[] {
+  const groups = new Map<Fingerprint, { readonly names: Set<string>; isSecret: boolean }>()
+  for (const { name, value, isSecret } of all.flatMap(partsOf)) {
+    const mark = fingerprint(value, key)
+    const group = groups.get(mark) ?? { names: new Set(), isSecret: false }
+    group.names.add(name)
+    group.isSecret ||= isSecret
+    groups.set(mark, group)
+  }
+  return [...groups.values()]
+    .filter(({ names, isSecret }) => isSecret && names.size > 1)
+    .map(({ names }) => ({ names: [...names] }))
+}
+
+interface Part {
+  readonly name: string
+  readonly value: Sensitive<Json>
+  readonly isSecret: boolean
+}
+
+function partsOf({ kind, id, data }: Named): Part[] {
+  const fields = flattenData(
+    kind === 'name' ? 'variable' : kind,
+    data.map((clear): Record<string, Json> => ({ ...clear })),
+  )
+  return [...fields].flatMap(([field, value]): Part[] => {
+    const isOne = kind === 'variable' || kind === 'name'
+    const isSecret = kind === 'secret' || isSecretName(isOne ? id : field)
+    if (!isSecret && !isOne) return []
+    const name = isOne
+      ? `${kind} ${id}`
+      : `${kind} ${id}: ${kind === 'secret' ? splitFieldPath(field).join('.') : field}`
+    return value.map(isWorthIt).reveal() ? [{ name, value, isSecret }] : []
+  })
+}
+
+function isWorthIt(value: Json): boolean {
+  return typeof value === 'string' && value.length >= SHORTEST
+}

@@ -1,0 +1,8 @@
+/** Reports a source that was saved or copied wrongly, before a parser blames its syntax. Pure. */
+import { savingFault } from '../../base/text/index.ts'
+import type { Finding } from './found.ts'
+
+export function savedWrongly(shown: string, text: string): Finding | undefined {
+  const fault = savingFault(text)
+  return fault && { severity: 'error', code: 'import-not-text', where: `${shown}:1`, id: undefined, ...fault }
+}

@@ -1,0 +1,277 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import type { FoundEntry, Reading } from '../found.ts'
+import type { TextFile } from '../text-files.ts'
+import { readEnvFiles } from './index.ts'
+
+const NO_ENV = { get: () => undefined }
+
+function file(text: string | Buffer, shown = '.env'): TextFile {
+  return { shown, path: `/hub/${shown}`, bytes: Buffer.from(text) }
+}
+
+function read(text: string | Buffer): Reading {
+  return readEnvFiles([file(text)], { env: NO_ENV })
+}
+
+function only(reading: Reading): FoundEntry {
+  expect(reading.found).toHaveLength(1)
+  return reading.found[0] as FoundEntry
+}
+
+describe('.env files', () => {
+  it('become connections, from a URI and from JSON', () => {
+    const { found } = read(
+      `AIRFLOW_CONN_MY_DB='postgresql://u:p%40w@db.example.com:5432/app?sslmode=require'\nAIRFLOW_CONN_API={"conn_type": "http", "host": "api.example.com", "extra": {"n": 1}}\n`,
+    )
+    expect(found.map(({ kind, id, data }) => [kind, id, data.reveal()])).toEqual([
+      [
+        'connection',
+        'my_db',
+        {
+          conn_type: 'postgres',
+          host: 'db.example.com',
+          login: 'u',
+          password: 'p@w',
+          schema: 'app',
+          port: 5432,
+          extra: { sslmode: 'require' },
+        },
+      ],
+      ['connection', 'api', { conn_type: 'http', host: 'api.example.com', extra: { n: 1 } }],
+    ])
+    expect(found.map(({ environmentName }) => environmentName)).toEqual(['AIRFLOW_CONN_MY_DB', 'AIRFLOW_CONN_API'])
+    expect(found[0]?.notes.map(({ text }) => text)).toEqual(['the type postgresql is read as postgres'])
+  })
+
+  it('may be JSON with a uri', () => {
+    const found = only(read('AIRFLOW_CONN_QUEUE={"uri": "redis://:q-pw@queue:6379/0", "description": "d"}\n'))
+    expect(found.data.reveal()).toEqual({
+      conn_type: 'redis',
+      description: 'd',
+      host: 'queue',
+      password: 'q-pw',
+      schema: '0',
+      port: 6379,
+    })
+    expect(found.description).toBe('d')
+  })
+
+  it('with an extra that is nested too deep give a finding, and the rest is read', () => {
+    const deep = (levels: number): string => `{"a":${'['.repeat(levels)}${']'.repeat(levels)}}`
+    const { found, findings } = read(
+      [
+        `AIRFLOW_CONN_X={"conn_type":"http","extra":${deep(10_000)}}`,
+        `AIRFLOW_CONN_Y=http://h?__extra__=${encodeURIComponent(deep(10_000))}`,
+        `AIRFLOW_CONN_Z={"conn_type":"http","extra":${deep(60)}}`,
+        `AIRFLOW_VAR_Z=${deep(10_000)}`,
+      ].join('\n'),
+    )
+    expect(found.map(({ kind, id }) => `${kind} ${id}`)).toEqual(['connection z', 'variable z'])
+    expect(findings.map(({ code, id }) => `${code} ${id}`)).toEqual([
+      'import-bad-connection x',
+      'import-bad-connection y',
+    ])
+  })
+
+  it('give a note for names that Airflow never finds', () => {
+    const found = only(read('AIRFLOW_VAR_report_day=monday\n'))
+    expect(found.id).toBe('report_day')
+    expect(found.notes.map(({ text }) => text)).toEqual([
+      'Airflow looks for AIRFLOW_VAR_REPORT_DAY and never finds AIRFLOW_VAR_report_day',
+    ])
+  })
+
+  it.each([
+    ['AIRFLOW_CONN__TRADE_DESK___DB', 'trade_desk', 'db'],
+    ['AIRFLOW_CONN__EU-1___MY_DB', 'eu-1', 'my_db'],
+    ['AIRFLOW_CONN__A_B___C___DB', 'a_b___c', 'db'],
+    ['AIRFLOW_CONN__AB___DB', undefined, '_ab___db'],
+    ['AIRFLOW_CONN_TRADE___DB', undefined, 'trade___db'],
+  ])('give the team and the id that Airflow sees in %s', (name, team, id) => {
+    const found = only(read(`${name}=http://example.com\n`))
+    expect([found.team, found.id]).toEqual([team, id])
+  })
+
+  it('become variables, also of a team', () => {
+    const { found } = read('AIRFLOW_VAR_REPORT_DAY=monday\nAIRFLOW_VAR__TRADING___LIMIT=25\n')
+    expect(found.map(({ kind, id, team }) => [kind, id, team])).toEqual([
+      ['variable', 'report_day', undefined],
+      ['variable', 'limit', 'trading'],
+    ])
+  })
+
+  it('keep other names as they are, with their lines', () => {
+    const found = only(read('# a comment\n\nEXCHANGE_KEY="two\nlines"\n'))
+    expect([found.kind, found.id, found.data.reveal()]).toEqual(['name', 'EXCHANGE_KEY', { value: 'two\nlines' }])
+    expect(found.origin).toEqual({
+      source: 'env-file',
+      where: '.env:3',
+      place: { kind: 'lines', file: '/hub/.env', line: 3, lastLine: 4, name: 'EXCHANGE_KEY' },
+    })
+  })
+
+  it('give the last of several values, with a note', () => {
+    const found = only(read('A=one\nA=two\n'))
+    expect(found.data.reveal()).toEqual({ value: 'two' })
+    expect(found.notes.map(({ text }) => text)).toEqual(['.env also sets it in line 1; the last one wins'])
+  })
+
+  it("leave Airflow's own settings out, and name those that hold a secret", () => {
+    const { found, findings, facts } = read(
+      'AIRFLOW__CORE__FERNET_KEY=abc\nAIRFLOW__CORE__LOAD_EXAMPLES=False\nAIRFLOW__DATABASE__SQL_ALCHEMY_CONN_SECRET=conn\n',
+    )
+    expect(found).toEqual([])
+    expect(facts).toEqual(['3 settings of Airflow itself, left out'])
+    expect(findings.map(({ severity, code, id }) => [severity, code, id])).toEqual([
+      ['warning', 'import-setting-secret', 'AIRFLOW__CORE__FERNET_KEY'],
+      ['warning', 'import-setting-backend', 'AIRFLOW__DATABASE__SQL_ALCHEMY_CONN_SECRET'],
+    ])
+  })
+
+  it('leave out the Fernet key under any name, but not values that only have such a name', () => {
+    const key = 'Zm9vYmFyYmF6cXV4Zm9vYmFyYmF6cXV4Zm9vYmFyYmE='
+    const { found, findings } = read(`FERNET_KEY=${key},${key}\nFERNET_NOTE=ask ops\nAIRFLOW_VAR_FERNET=${key}\n`)
+    expect(found.map(({ kind, id }) => `${kind} ${id}`)).toEqual(['name FERNET_NOTE', 'variable fernet'])
+    expect(findings.map(({ code, id }) => `${code} ${id}`)).toEqual(['import-setting-secret FERNET_KEY'])
+  })
+
+  it('may be UTF-16, and then people have to clean them up by hand', () => {
+    const { found, findings } = read(Buffer.from('\uFEFFA=1\r\nB=ü\r\n', 'utf16le'))
+    expect(found.map(({ id, data }) => [id, data.reveal()])).toEqual([
+      ['A', { value: '1' }],
+      ['B', { value: 'ü' }],
+    ])
+    expect([found[0]?.origin.where, found[0]?.origin.place.kind, findings]).toEqual(['.env:1', 'file', []])
+  })
+
+  it('are read to their end, even with broken lines', () => {
+    const bytes = Buffer.concat([
+      Buffer.from('A=1\nno assignment\nB="opened only\nC=3\nAIRFLOW_CONN_BAD=http://u:pa#ss@h/x\nD='),
+      Buffer.from([0xff, 0xfe]),
+      Buffer.from("\nE=5\nF='x' y\nG=a\0b\nlonely\n"),
+    ])
+    const { found, findings } = read(bytes)
+    expect(found.map(({ id }) => id)).toEqual(['A', 'C', 'E'])
+    expect(findings.map(({ severity, code, where, id }) => [severity, code, where, id])).toEqual([
+      ['error', 'import-bad-line', '.env:6', undefined],
+      ['error', 'import-bad-line', '.env:2', undefined],
+      ['error', 'import-bad-line', '.env:3', undefined],
+      ['error', 'import-bad-line', '.env:8', undefined],
+      ['warning', 'import-bad-line', '.env:10', undefined],
+      ['error', 'import-bad-connection', '.env:5', 'bad'],
+      ['error', 'import-bad-line', '.env:9', 'G'],
+    ])
+    expect(JSON.stringify(findings)).not.toMatch(/pa#ss|opened only|lonely/)
+  })
+
+  it('give no value that has a broken line in it', () => {
+    const bytes = Buffer.concat([Buffer.from('A="one\n'), Buffer.from([0xc3, 0x28]), Buffer.from('\nthree"\nB=2\n')])
+    const { found, findings } = read(bytes)
+    expect(found.map(({ id }) => id)).toEqual(['B'])
+    expect(findings.map(({ where, id }) => [where, id])).toEqual([
+      ['.env:2', undefined],
+      ['.env:1', 'A'],
+    ])
+  })
+
+  it('show no piece of a key that has several lines without quotes', () => {
+    const { found, findings } = read('A_KEY=-----BEGIN KEY-----\nplanted1\nplanted2==\nplanted3\nplanted4=\nB=\n')
+    expect(found.map(({ id }) => id)).toEqual(['A_KEY', 'B'])
+    expect(findings.map(({ severity, where }) => [severity, where])).toEqual([
+      ['warning', '.env:2'],
+      ['warning', '.env:4'],
+      ['error', '.env:3'],
+      ['error', '.env:5'],
+    ])
+    expect(JSON.stringify([found, findings])).not.toContain('planted')
+  })
+
+  it('give a note where a value refers to other variables', () => {
+    const env = { get: (name: string) => (name === 'HOME_HOST' ? 'h' : undefined) }
+    const { found } = readEnvFiles([file('A=${HOME_HOST}/${NOWHERE}\n')], { env })
+    const notes = found[0]?.notes.map(({ text }) => text)
+    expect(notes).toContain('it holds what the environment of this command has for HOME_HOST')
+    expect(notes).toContain(
+      'a ${…} in it is read as a variable that is set nowhere, and became nothing; in single quotes it is kept as it is written',
+    )
+    expect(JSON.stringify(found)).not.toContain('NOWHERE')
+  })
+
+  it('that are read together keep their objects apart', () => {
+    const { found, label } = readEnvFiles([file('A=1', '.env'), file('A=2', '.env.prod')], { env: NO_ENV })
+    expect(label).toBe('.env, .env.prod')
+    expect(found.map(({ origin }) => origin.where)).toEqual(['.env:1', '.env.prod:1'])
+  })
+
+  it('may have CR LF, and a fact says that a shell reads them otherwise', () => {
+    const { found, facts } = read("A='1'\r\nB=2\r\n")
+    expect(found.map(({ data }) => data.reveal()['value'])).toEqual(['1', '2'])
+    expect(facts).toEqual(['the lines of .env end in CR LF, which a shell reads as a part of each value'])
+  })
+
+  it('may hold 5 MB in one value', () => {
+    const value = 'x'.repeat(5_000_000)
+    expect(only(read(`A="${value}"`)).data.reveal()).toEqual({ value })
+    expect(only(read(`A=${value}`)).data.reveal()).toEqual({ value })
+    expect(only(read(`A='${'\\\\'.repeat(1_000_000)}'`)).data.reveal()).toEqual({ value: '\\'.repeat(1_000_000) })
+  })
+
+  it('execute nothing', () => {
+    expect(only(read('A=$(echo hi)`echo ho`\n')).data.reveal()).toEqual({ value: '$(echo hi)`echo ho`' })
+  })
+
+  it('give back what was written in quotes', () => {
+    const value = fc
+      .string({ unit: 'grapheme', maxLength: 60 })
+      .filter((text) => !text.includes('\r') && !text.includes('\0'))
+    fc.assert(
+      fc.property(value, (text) => {
+        const quoted = text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")
+        expect(only(read(`K='${quoted}'\n`)).data.reveal()).toEqual({ value: text })
+      }),
+    )
+  })
+})
+
+describe('dialects', () => {
+  const notes = (written: string): string => {
+    const [found] = read(`${written}\n`).found
+    return (found?.notes ?? []).map(({ text }) => text).join('\n')
+  }
+
+  it.each([
+    ['A=x#y', 'Node cuts the value at the #'],
+    ['A=`x`', 'Node reads backticks as quotes'],
+    ['A="${X}"', 'Node does not replace ${NAME}'],
+    [String.raw`A="a\tb"`, 'Node reads other escapes within quotes'],
+    [String.raw`A='it\'s'`, 'Node reads other escapes within quotes'],
+    ["'A B'=x", 'Node reads the quotes as a part of the name'],
+    ['A = x', 'a shell does not allow spaces'],
+    ['A= x', 'a shell does not allow spaces'],
+    ['A=two words', 'only the first word'],
+    ['A=a&b', 'a shell ends it before the first "&"'],
+    ['A=~/x', 'a shell replaces ~'],
+    ['A=a"b"', 'a shell interprets the quotes and backslashes in it'],
+    [String.raw`A="a\nb"`, 'a shell reads other escapes within quotes'],
+    ['a.b=x', 'a shell has no variable of this name'],
+    ['A="$(date)"', 'a shell would run the command'],
+    ['A=`date`', 'a shell would run the command'],
+    ['A="cost $USD"', 'Docker Compose also replaces $NAME without braces'],
+    ['A="cost $USD"', 'a shell also replaces $NAME without braces'],
+    ['A=a$$b', 'Docker Compose makes one $ of $$'],
+    [String.raw`A='a\\b'`, 'Docker Compose keeps'],
+    ['A=x\t# comment', 'Docker Compose reads another value'],
+    ['A/B=x', 'Docker Compose refuses the whole file'],
+    ["A='${X}'", 'python-dotenv also replaces ${NAME} within single quotes'],
+  ])('%s', (written, said) => {
+    expect(notes(written)).toContain(said)
+  })
+
+  it.each(["A='plain text'", 'A=plain', 'A="plain text" # c', 'A="two\nlines"', 'export A=x', 'A=', 'A=x # c'])(
+    '%j has the same value for all programs',
+    (written) => {
+      expect(notes(written)).toBe('')
+    },
+  )
+})

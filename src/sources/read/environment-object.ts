@@ -1,0 +1,144 @@
+/**
+ * Finds out what an environment variable is to Airflow: a connection (`AIRFLOW_CONN_X`), a variable (`AIRFLOW_VAR_X`),
+ * a setting of Airflow itself (`AIRFLOW__SECTION__KEY`), or a name that Airflow does not know. Used for `.env` files,
+ * compose files and chart values alike.
+ *
+ * Ids come out in lower case. Airflow puts an id into capitals to find its variable, so the variable's name does not
+ * show how the id is spelled; `spelling.ts` decides that later, from all sources. Settings are not imported. A finding
+ * names those that hold a secret in clear.
+ */
+import { type JsonObject, storedVariable } from '../../airflow/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import { fernetKeyFinding, settingFinding } from './environment-setting.ts'
+import type { Finding, FoundEntry, Note, Origin } from './found.ts'
+import { readConnectionText } from './written-connection.ts'
+
+export type EnvironmentObject =
+  | { readonly kind: 'found'; readonly found: FoundEntry }
+  | { readonly kind: 'finding'; readonly finding: Finding }
+  /** Airflow's own configuration. */
+  | { readonly kind: 'setting'; readonly finding: Finding | undefined }
+
+export function environmentObject(
+  name: string,
+  value: Sensitive<string>,
+  origin: Origin,
+  notes: readonly Note[],
+): EnvironmentObject {
+  if (value.reveal().includes('\0')) {
+    const text = 'its value holds a NUL byte, which no environment variable can carry'
+    return refused('import-bad-line', name, origin, text, 'remove the byte from the source')
+  }
+  if (/^AIRFLOW__[^_].*?__/.test(name)) return { kind: 'setting', finding: settingFinding(name, value, origin) }
+  const address = addressOf(name)
+  switch (address?.kind) {
+    case undefined:
+      return nameObject(name, value, origin, notes)
+    case 'connection':
+      return connectionObject(address, value, origin, notes)
+    case 'variable':
+      return variableObject(address, value, origin, notes)
+  }
+}
+
+function nameObject(name: string, value: Sensitive<string>, origin: Origin, notes: readonly Note[]): EnvironmentObject {
+  const finding = fernetKeyFinding(name, value, origin)
+  if (finding !== undefined) return { kind: 'setting', finding }
+  return { kind: 'found', found: { kind: 'name', id: name, ...rest(storedVariable(value), origin, notes) } }
+}
+
+interface Address {
+  readonly kind: 'connection' | 'variable'
+  readonly name: string
+  readonly id: string
+  readonly team: string | undefined
+  readonly notes: readonly Note[]
+}
+
+/**
+ * The name of a team's object is `AIRFLOW_CONN__TEAM___ID`. The team's name may hold several `_` itself. With teams
+ * Airflow finds no id that holds `___`, so the id begins after the last `___`.
+ */
+const AIRFLOW_NAME = /^AIRFLOW_(?<what>CONN|VAR)_(?:_(?<team>[A-Za-z0-9_-]{3,50})___(?=.))?(?<id>.*)$/s
+
+function addressOf(name: string): Address | undefined {
+  const groups = AIRFLOW_NAME.exec(name)?.groups
+  const written = groups?.['id']
+  if (written === undefined) return undefined
+  const kind = groups?.['what'] === 'CONN' ? 'connection' : 'variable'
+  const team = groups?.['team']?.toLowerCase()
+  const notes: Note[] = []
+  if (name !== name.toUpperCase()) {
+    const text = `Airflow looks for ${name.toUpperCase()} and never finds ${name}`
+    notes.push({ kind: 'normalised', text })
+  }
+  if (team !== undefined) {
+    notes.push({
+      kind: 'normalised',
+      text: `it is of team ${team} where Airflow runs with multi_team, and has the id ${`_${groups?.['team']}___${written}`.toLowerCase()} where not`,
+    })
+  }
+  return { kind, name, id: written.toLowerCase(), team, notes }
+}
+
+function connectionObject(
+  { name, id, team, notes: own }: Address,
+  value: Sensitive<string>,
+  origin: Origin,
+  notes: readonly Note[],
+): EnvironmentObject {
+  if (id === '') return refused('import-id', name, origin, 'there is no connection id after the prefix', NAME_IT)
+  if (value.reveal() === '') {
+    const text = 'it is empty, so Airflow finds no connection'
+    const finding = findingOf('import-bad-connection', id, origin, text, 'remove it from the source')
+    return { kind: 'finding', finding: { ...finding, severity: 'warning' } }
+  }
+  const written = readConnectionText(id, value)
+  if (written.kind === 'refused') {
+    if (written.code !== undefined) return refused(written.code, name, origin, written.text, written.hint)
+    return refused('import-bad-connection', id, origin, `${name}: ${written.text}`, written.hint)
+  }
+  const { data, description } = written
+  const all = [...own, ...notes, ...written.notes]
+  const found = {
+    kind: 'connection',
+    id,
+    ...rest(data, origin, all),
+    description,
+    team,
+    environmentName: name,
+  } as const
+  return { kind: 'found', found }
+}
+
+function variableObject(
+  { name, id, team, notes: own }: Address,
+  value: Sensitive<string>,
+  origin: Origin,
+  notes: readonly Note[],
+): EnvironmentObject {
+  if (id === '') return refused('import-id', name, origin, 'there is no variable key after the prefix', NAME_IT)
+  const data = storedVariable(value)
+  const found = {
+    kind: 'variable',
+    id,
+    ...rest(data, origin, [...own, ...notes]),
+    team,
+    environmentName: name,
+  } as const
+  return { kind: 'found', found }
+}
+
+const NAME_IT = 'put it there, or remove the line'
+
+function rest(data: Sensitive<JsonObject>, origin: Origin, notes: readonly Note[]): Omit<FoundEntry, 'kind' | 'id'> {
+  return { data, description: undefined, team: undefined, origin, notes }
+}
+
+function refused(code: Finding['code'], id: string, origin: Origin, text: string, hint: string): EnvironmentObject {
+  return { kind: 'finding', finding: findingOf(code, id, origin, text, hint) }
+}
+
+function findingOf(code: Finding['code'], id: string, { where }: Origin, text: string, hint: string): Finding {
+  return { severity: 'error', code, where, id, text, hint }
+}

@@ -1,0 +1,36 @@
+/**
+ * Finds the version of Airflow that the values name: in `airflowVersion` and the image of the official chart, and in
+ * `airflow.image` of the User-Community one.
+ */
+import { imageVersion, versionIn } from '../detected-version.ts'
+import type { DetectedVersion } from '../found.ts'
+import { isNothing, type MergedMap, placedAt, placedBelow } from './merge.ts'
+
+/** Tag and repository; the first that is set counts, as in the charts' templates. */
+const IMAGES: readonly (readonly [tags: readonly string[], repositories: readonly string[]])[] = [
+  [
+    ['images.airflow.tag', 'defaultAirflowTag'],
+    ['images.airflow.repository', 'defaultAirflowRepository'],
+  ],
+  [['image.tag'], ['image.repository']],
+]
+
+export function chartVersions(root: MergedMap): DetectedVersion[] {
+  const textAt = (path: string): { readonly text: string; readonly where: string } | undefined => {
+    const placed = placedBelow(root, path.split('.'))
+    if (placed?.node.kind !== 'scalar' || isNothing(placed.node) || placed.node.text === '') return undefined
+    return { text: placed.node.text, where: placedAt(placed) }
+  }
+  const firstOf = (paths: readonly string[]): ReturnType<typeof textAt> =>
+    paths.map(textAt).find((one) => one !== undefined)
+  const images = IMAGES.map(([tags, repositories]) => {
+    const tag = firstOf(tags)
+    const repository = firstOf(repositories)?.text ?? 'apache/airflow'
+    return { version: imageVersion(`${repository}:${tag?.text ?? ''}`), where: tag?.where }
+  })
+  const declared = textAt('airflowVersion')
+  return [...images, { version: versionIn(declared?.text ?? ''), where: declared?.where }].flatMap(
+    ({ version, where }) =>
+      version === undefined || where === undefined ? [] : [{ of: 'airflow' as const, versions: [version], where }],
+  )
+}

@@ -1,0 +1,128 @@
+/**
+ * Decides between several places of the values that set one name: the value that tasks get is imported.
+ *
+ * In a container the last setting of a name wins, in this order: secrets and config maps that are passed as a whole
+ * (`extraEnvFrom`), `env`, `secret`, `extraEnv`, the component's own `env`. Tasks run in the workers, so the `env` of
+ * any other component counts least here.
+ */
+import type { Sensitive } from '../../../base/sensitive/index.ts'
+import type { Finding, Note } from '../found.ts'
+import type { Given, GivenValues, GivenValue, Holder } from './container-variables.ts'
+import { type Placed, placedAt } from './merge.ts'
+
+export interface Decision {
+  readonly given: Given
+  readonly value: Sensitive<string>
+  readonly notes: readonly Note[]
+}
+
+export function decide({ set, held, taken }: GivenValues, findings: Finding[]): Decision[] {
+  const keys = new Map(held.map((given) => [keyOf(given.holder, given.name), given]))
+  const resolved = set.map((given) => resolve(given, keys))
+  const used = new Set(resolved.flatMap(({ from }) => (from === undefined ? [] : [from])))
+  const whole = new Set(taken.map(({ holder }) => nameOf(holder)))
+  const unused = held.filter((given) => !used.has(given) || whole.has(nameOf(given.holder)))
+  findings.push(...outside(taken, new Set(held.map(({ holder }) => nameOf(holder)))))
+  const byName = new Map<string, Given[]>()
+  for (const given of [...unused, ...resolved.map((one) => one.given)]) {
+    const same = byName.get(given.name)
+    if (same === undefined) byName.set(given.name, [given])
+    else same.push(given)
+  }
+  return [...byName.values()].flatMap((all) => winner(all, findings) ?? [])
+}
+
+/** Identifies a secret or config map. Blanks do not count, because people write `{{ .Release.Name }}` also without. */
+function nameOf({ kind, name }: Holder): string {
+  return JSON.stringify([kind, name.replaceAll(/\s+/g, '')])
+}
+
+function keyOf(holder: Holder, key: string): string {
+  return `${nameOf(holder)} ${key}`
+}
+
+interface Resolved {
+  readonly given: Given
+  /** The entry of the chart's own secrets that it refers to. */
+  readonly from?: Given | undefined
+}
+
+function resolve(given: Given, keys: ReadonlyMap<string, Given>): Resolved {
+  const { value } = given
+  const from = value.kind === 'reference' ? keys.get(keyOf(value.holder, value.key)) : undefined
+  return from === undefined ? { given } : { given: { ...given, value: from.value }, from }
+}
+
+/** Findings for secrets that are imported as a whole and are not made by these values. */
+function outside(taken: GivenValues['taken'], made: ReadonlySet<string>): Finding[] {
+  return taken
+    .filter(({ holder }) => !made.has(nameOf(holder)))
+    .map(({ holder, placed }) =>
+      referenceFinding(
+        placed,
+        undefined,
+        `every key of the Kubernetes ${holder.kind} ${JSON.stringify(holder.name)} is given to the containers; its values are not in this file`,
+      ),
+    )
+}
+
+function referenceFinding(placed: Placed, id: string | undefined, text: string): Finding {
+  return {
+    severity: 'warning',
+    code: 'import-helm-reference',
+    where: placedAt(placed),
+    id,
+    text,
+    hint: 'read it with kubectl get secret -o yaml, and enter it by hand',
+  }
+}
+
+function winner(all: readonly Given[], findings: Finding[]): Decision | undefined {
+  const given = all.toSorted((one, other) => rank(one.path) - rank(other.path)).at(-1)
+  if (given === undefined) return undefined
+  const others = all.filter((one) => one !== given)
+  const equal = others.filter((one) => isSame(one.value, given.value))
+  for (const other of others.filter((one) => !equal.includes(one))) findings.push(differs(given, other))
+  const { value } = given
+  if (value.kind === 'reference') {
+    // A setting of Airflow itself is where it should be, and needs no finding.
+    if (given.name.startsWith('AIRFLOW__')) return undefined
+    const { kind, name } = value.holder
+    const text = `its value lies in the Kubernetes ${kind} ${JSON.stringify(name)}, and not in this file`
+    findings.push(referenceFinding(given.placed, given.name, text))
+    return undefined
+  }
+  const also = equal.map(
+    ({ placed }): Note => ({ kind: 'dialect', text: `it is also at ${placedAt(placed)}, with the same value` }),
+  )
+  return { given, value: value.value, notes: [...value.notes, ...also] }
+}
+
+/** How much a place counts. The highest wins; of equal ones the last. */
+function rank(path: string): number {
+  const own = path.replace(/^airflow\./, '')
+  if (/^workers\.(?:celery\.|kubernetes\.)?env$/.test(own)) return 5
+  if (own === 'extraEnv') return 4
+  if (own === 'secret') return 3
+  if (own === 'env') return 2
+  return /^extra(?:Secrets|ConfigMaps)\./.test(own) ? 1 : 0
+}
+
+function isSame(one: GivenValue, other: GivenValue): boolean {
+  if (one.kind === 'text' && other.kind === 'text') return one.value.reveal() === other.value.reveal()
+  if (one.kind === 'reference' && other.kind === 'reference') {
+    return keyOf(one.holder, one.key) === keyOf(other.holder, other.key)
+  }
+  return false
+}
+
+function differs(given: Given, other: Given): Finding {
+  return {
+    severity: 'warning',
+    code: 'import-helm-differs',
+    where: placedAt(other.placed),
+    id: given.name,
+    text: `${other.path} has another value for it than ${given.path} at ${placedAt(given.placed)}, which tasks get and which is imported`,
+    hint: 'if both are needed, give one of them another name: Vault has one value for a name',
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Joins candidates that become one entry. An object that was found in several places with one value becomes one unit,
+ * and environment variables of one project become the fields of one secret.
+ */
+import type { JsonObject } from '../../airflow/index.ts'
+import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import type { Candidate, Target } from './candidate.ts'
+import { addressOf, type Comparable } from './collisions.ts'
+import { entryMetadata } from './entry-metadata.ts'
+import type { Note } from './found.ts'
+import type { ImportedEntry } from './selection.ts'
+
+export interface Unit extends Comparable {
+  /** An environment variable that is still to become a field of the entry. */
+  readonly field: string | undefined
+  /** The candidates that it consists of. */
+  readonly members: readonly [Candidate, ...Candidate[]]
+}
+
+export function unitOf(candidate: Candidate): Unit {
+  const { kind, targets, field, data, found } = candidate
+  return { kind, id: targets[0].id, field, data, origins: [found.origin], members: [candidate] }
+}
+
+/** The ids of the entries that the unit becomes: one id, or several spellings of one. */
+export function idsOf({ members }: Unit): readonly string[] {
+  return [...new Set(members.flatMap(({ targets }) => targets.map(({ id }) => id)))]
+}
+
+/** The name of a unit. Units with the same name must have the same value. */
+export function nameOf(unit: Unit): string {
+  return unit.field === undefined ? addressOf(unit) : `${addressOf(unit)} ${unit.field}`
+}
+
+/** Joins several units that have the same name and the same value. */
+export function joined(first: Unit, rest: readonly Unit[]): Unit {
+  if (rest.length === 0) return first
+  const [member, ...members] = first.members
+  return {
+    ...first,
+    origins: [first, ...rest].flatMap(({ origins }) => origins),
+    members: [member, ...members, ...rest.flatMap((unit) => unit.members)],
+  }
+}
+
+/** Joins all units that are fields of one secret. */
+export function gathered(units: readonly Unit[]): Unit[] {
+  const whole: Unit[] = []
+  const secrets = new Map<string, { readonly first: Unit; readonly rest: Unit[] }>()
+  for (const unit of units) {
+    const secret = secrets.get(unit.id)
+    if (unit.field === undefined) whole.push(unit)
+    else if (secret === undefined) secrets.set(unit.id, { first: unit, rest: [] })
+    else secret.rest.push(unit)
+  }
+  const made = [...secrets.values()].map(({ first, rest }): Unit => {
+    return { ...joined(first, rest), field: undefined, data: fieldsOf([first, ...rest]) }
+  })
+  return [...whole, ...made]
+}
+
+function fieldsOf(units: readonly Unit[]): Sensitive<JsonObject> {
+  const fields = units.map(({ field = '', data }): [string, Json] => [field, data.reveal()['value'] ?? ''])
+  return sensitive(Object.fromEntries(fields))
+}
+
+export function placesOf(units: readonly Unit[]): string[] {
+  return [...new Set(units.flatMap(({ origins }) => origins.map(({ where }) => where)))]
+}
+
+/** The entries of a unit: one for each spelling of its id, with the places that need this spelling. */
+export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
+  const parts = new Map<string, [Part, ...Part[]]>()
+  for (const member of members) {
+    for (const target of member.targets) {
+      const group = parts.get(target.id)
+      if (group === undefined) parts.set(target.id, [{ member, target }])
+      else group.push({ member, target })
+    }
+  }
+  return [...parts].map(([id, group]) => {
+    const [{ target }] = group
+    const { project, because, reason } = target
+    const all = group.map(({ member }) => member.found)
+    const { metadata, notes } = entryMetadata(all)
+    const said = [...group.flatMap((part) => [...part.target.notes, ...notesOf(part.member)]), ...notes]
+    const unique = new Map(said.map((note) => [`${note.kind} ${note.text}`, note]))
+    const origins = all.map(({ origin }) => origin)
+    return { kind, id, project, because, reason, data, metadata, origins, notes: [...unique.values()] }
+  })
+}
+
+interface Part {
+  readonly member: Candidate
+  readonly target: Target
+}
+
+function notesOf({ field, found }: Candidate): readonly Note[] {
+  if (field === undefined) return found.notes
+  return found.notes.map(({ kind, text }) => ({ kind, text: `${field}: ${text}` }))
+}

@@ -1,0 +1,29 @@
+/** Files in the form in which importers get them. Importers never read the disk themselves: their callers do. */
+import { isUtf16 } from '../../base/text/index.ts'
+import type { ValueLocation } from './found.ts'
+
+export { type DecodedText, decodeText } from '../../base/text/index.ts'
+
+export interface TextFile {
+  /** As the caller named it: `.env`, `../hub/docker-compose.yml`. */
+  readonly shown: string
+  /** Absolute. */
+  readonly path: string
+  readonly bytes: Buffer
+}
+
+export interface TextFiles {
+  /** `from`: the folder that a relative path begins at. Undefined when it cannot be read. */
+  read(path: string, from?: string): TextFile | undefined
+}
+
+/**
+ * The place of lines that set a name. `--finish` can edit them, but not in a UTF-16 file, because edits work on the
+ * bytes of UTF-8: people remove those by hand.
+ */
+export function placeOfLines(
+  file: TextFile,
+  lines: Omit<Extract<ValueLocation, { kind: 'lines' }>, 'kind' | 'file'>,
+): ValueLocation {
+  return isUtf16(file) ? { kind: 'file', file: file.path } : { kind: 'lines', file: file.path, ...lines }
+}

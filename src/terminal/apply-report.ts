@@ -1,0 +1,52 @@
+/** Asks for approval of a plan and reports its result, for every command that applies one. */
+import type { ApplyResult } from '../core/apply/result.ts'
+import { CommandError } from '../base/findings/failure.ts'
+import type { OpenHub } from '../core/runtime/open-hub.ts'
+import { type Applied, isApplied, leavesAlone } from '../core/reconcile/plan-and-apply.ts'
+import type { Endpoint } from '../core/runtime/endpoint.ts'
+import { type Plan, planDocument } from '../core/plan/index.ts'
+import { applySummary, notDoneLines } from './apply-output.ts'
+import { confirmed } from './question.ts'
+import type { Screen } from './screen.ts'
+
+/** Returns the exit status. */
+export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
+  if (applied !== undefined) return finish(plan, applied, screen)
+  screen.say('nothing was changed')
+  screen.document({ plan: planDocument(plan), applied: null })
+  return 1
+}
+
+/** Asks the person at the terminal. @throws {CommandError} if there is nobody to ask and `--yes` was not given. */
+export async function mayApply(
+  { environment }: Pick<OpenHub, 'environment'>,
+  { address }: Pick<Endpoint, 'address'>,
+  plan: Plan,
+  yes: boolean,
+  screen: Screen,
+): Promise<boolean> {
+  if (yes) return true
+  const { length } = plan.changes
+  const what = `${length} ${length === 1 ? 'change' : 'changes'} to environment ${environment} at ${address}`
+  if (!screen.interactive) {
+    throw new CommandError('apply-unconfirmed', `${what} need a yes, and there is nobody to ask`, {
+      hint: 'add --yes',
+      status: 2,
+    })
+  }
+  return confirmed(`Make ${what}?`)
+}
+
+function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
+  const { done, notDone, left } = applied
+  for (const line of notDoneLines(notDone, screen.newsPaint)) screen.insist(line)
+  if (plan.changes.length > 0) screen.say(applySummary(applied))
+  if (left > 0) screen.insist(`interrupted: ${done.length} applied, ${left} left; run it again`)
+  screen.document({ plan: planDocument(plan), applied: applied })
+  if (leavesAlone(plan))
+    screen.fail(
+      'what drifted, is blocked or missing was left alone',
+      'the plan shows which is which; --overwrite overwrites what drifted',
+    )
+  return isApplied({ plan, applied }) ? 0 : 1
+}

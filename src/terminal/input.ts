@@ -1,0 +1,61 @@
+/** Gets values from the person: by a question, from standard input, or through an editor. No secret is an argument. */
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { addAbortSignal } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { describeNoText, readFileValue } from '../hub/index.ts'
+import { badValue } from '../core/entries/change-fields.ts'
+import { CommandError } from '../base/findings/failure.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { readBytes } from '../base/text/index.ts'
+import { askSecret, askText } from './question.ts'
+
+/** An empty value is refused, because it mostly comes from a command before the pipe that failed. @throws {CommandError} */
+export async function enterValue(question: string, isSecret: boolean, signal: AbortSignal): Promise<Sensitive<string>> {
+  const value = process.stdin.isTTY ? await ask(question, isSecret) : await readInput(signal)
+  if (value.reveal() !== '') return value
+  throw badValue(
+    `nothing was entered as ${question}`,
+    'type it, or give it on standard input; `set` removes a field with --unset',
+  )
+}
+
+/** `-` is standard input. @throws {CommandError} */
+export async function readValueFile(path: string, signal: AbortSignal): Promise<Sensitive<string>> {
+  return path === '-' ? readInput(signal) : decoded(readBytes(path), path)
+}
+
+/** The file lies in a folder that only this user can enter, and only while the editor runs. @throws {CommandError} */
+export function editText(text: Sensitive<string>): Sensitive<string> {
+  const editor = [process.env['VISUAL'], process.env['EDITOR']].find((one) => one !== undefined && one !== '') ?? 'vi'
+  const folder = mkdtempSync(join(tmpdir(), 'plenum-edit-'))
+  try {
+    const file = join(folder, 'entry.jsonc')
+    writeFileSync(file, text.reveal(), { mode: 0o600 })
+    // The variable may have options, as in `code --wait`. The editor draws on stderr, because stdout is for data.
+    const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { stdio: [0, 2, 2] })
+    if (status === 0) return decoded(readFileSync(file), 'the edited text')
+    throw new CommandError('entry-editor', `the editor ${editor} failed, so nothing was saved`, {
+      hint: 'VISUAL or EDITOR names the editor',
+    })
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+async function ask(question: string, isSecret: boolean): Promise<Sensitive<string>> {
+  return isSecret ? askSecret(question) : sensitive(await askText(question))
+}
+
+async function readInput(signal: AbortSignal): Promise<Sensitive<string>> {
+  const bytes = await buffer(addAbortSignal(signal, process.stdin)).finally(() => signal.throwIfAborted())
+  return decoded(bytes, 'standard input')
+}
+
+function decoded(bytes: Buffer, name: string): Sensitive<string> {
+  const reading = readFileValue(bytes, {})
+  if (reading.kind === 'value') return reading.value
+  throw badValue(describeNoText(reading, name), 'give it as UTF-8, and bytes as base64')
+}

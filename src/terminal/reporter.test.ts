@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest'
+import type { ServerEvent } from '../server/index.ts'
+import { createReporter } from './reporter.ts'
+
+function plant() {
+  const told: string[] = []
+  const clock = { now: 0 }
+  const note = (message: string) => void told.push(message)
+  const tell = createReporter({ fail: note, warn: note, annotate: () => undefined, quiet: true }, () => clock.now)
+  return { told, clock, server: (event: ServerEvent) => tell({ kind: 'server', event }) }
+}
+
+const full = Object.assign(new Error('no space left'), { code: 'ENOSPC' })
+
+it('reports errors of the server in this process', () => {
+  const { told, server } = plant()
+  server({ kind: 'unsealed' })
+  server({ kind: 'internal-error', error: full, requestId: 'r' })
+  server({ kind: 'audit-failed', path: 'file/', error: full })
+  server({ kind: 'audit-notice', severity: 'warn', text: 'little room' })
+  server({ kind: 'audit-notice', severity: 'info', text: 'room again' })
+  expect(told).toEqual([
+    'internal error: no space left',
+    'the audit device file/ cannot write entries; requests that no other device records are refused: no space left',
+    'little room',
+  ])
+})
+
+it('reports the same text at most once a minute', () => {
+  const { told, clock, server } = plant()
+  for (clock.now = 0; clock.now <= 120_000; clock.now += 1000) {
+    server({ kind: 'audit-failed', path: 'file/', error: full })
+  }
+  expect(told).toHaveLength(3)
+})

@@ -1,0 +1,54 @@
+/**
+ * Shows the events of an operation on the command line: warnings with their hints, a progress bar for long work, and
+ * errors of the embedded server in this process. Every request may fail for the same reason, such as a full disk, so
+ * the same text is shown at most once a minute.
+ */
+import type { FilePlace } from '../base/findings/index.ts'
+import type { OperationEvent } from '../core/runtime/observer.ts'
+import { type Progress, startProgress } from './progress.ts'
+import { logEventOf, onceAMinute } from './server-events.ts'
+
+/** The part of the screen that shows warnings and errors. */
+export interface Messages {
+  readonly quiet: boolean
+  /** Prints a warning to stderr; nothing with `-q`. `code` is the one in docs/errors.md, if there is one. */
+  warn(text: string, hint?: string, code?: string): void
+  /** Prints an error to stderr, also with `-q`. */
+  fail(message: string, hint?: string, code?: string): void
+  /** In a GitHub workflow, also shows the message at its place in the changed file under review. */
+  annotate(severity: 'error' | 'warning', code: string, text: string, at: FilePlace | undefined): void
+}
+
+export function createReporter(screen: Messages, now: () => number = Date.now): (event: OperationEvent) => void {
+  const bars = new Map<string, Progress>()
+  const isNew = onceAMinute(now)
+  return (event) => {
+    switch (event.kind) {
+      case 'warning':
+        screen.warn(event.text, event.hint, event.code)
+        screen.annotate('warning', event.code ?? '', event.text, event.at)
+        return
+      case 'progress': {
+        const bar = bars.get(event.step) ?? startProgress({ label: event.step, quiet: screen.quiet })
+        bars.set(event.step, bar)
+        bar.update(event.done, event.total)
+        return
+      }
+      case 'step-ended':
+        bars.get(event.step)?.end()
+        bars.delete(event.step)
+        return
+      case 'server': {
+        const news = logEventOf(event.event)
+        if (!isNew(news)) return
+        if (news.level === 'error') screen.fail(news.text)
+        if (news.level === 'warn') screen.warn(news.text)
+        return
+      }
+      // The command that runs the operation shows these in its own words.
+      case 'planned':
+      case 'applied':
+      case 'declared':
+    }
+  }
+}

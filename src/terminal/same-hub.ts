@@ -1,0 +1,21 @@
+/**
+ * Adds `-e` and `--hub` to the commands that messages name, such as `plenum apply`, if the user has chosen another hub
+ * or environment. Without them, whoever copies such a command would change the wrong Vault. Pure.
+ */
+import { shellQuote } from '../airflow/index.ts'
+import type { HubOptions } from '../core/runtime/open-hub.ts'
+
+const CALL =
+  /`(plenum (?:up|down|list|show|why|set|add|edit|history|restore|remove|rename|rotate|plan|apply|verify|sync|ui|people|revoke|access|ci|cluster|backup|uses|credentials|monitor|import|adopt|agent|exec|env|airflow config)\b[^`]*)`/g
+
+export function callsOfHub({ hub, environment }: Pick<HubOptions, 'hub' | 'environment'>): (text: string) => string {
+  const ofEnvironment = environment === 'dev' ? '' : ` -e ${shellQuote(environment)}`
+  const ofHub = hub === undefined ? '' : ` --hub ${shellQuote(hub)}`
+  if (ofEnvironment + ofHub === '') return (text) => text
+  return (text) =>
+    text.replaceAll(CALL, (whole: string, call: string) => {
+      if (call.includes('--help')) return whole
+      // A command that names an environment already keeps it.
+      return `\`${call}${call.includes(' -e ') ? '' : ofEnvironment}${ofHub}\``
+    })
+}

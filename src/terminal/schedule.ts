@@ -1,0 +1,63 @@
+/** `--schedule`: in place of running, a command writes a timer that repeats its command line. */
+import { Option } from 'commander'
+import { type Period, PERIODS, type Scheduler, SCHEDULERS } from '../core/schedule/periods.ts'
+import type { GlobalOptions } from './globals.ts'
+import type { Screen } from './screen.ts'
+
+export interface ScheduleOptions extends GlobalOptions {
+  readonly schedule?: Scheduler
+  readonly every: Period
+  readonly image?: string
+}
+
+export interface ScheduledJob {
+  /** Part of the timer's name, such as `backup`. */
+  readonly name: string
+  readonly summary: string
+  /** Flags that a run without a person needs, such as `--yes`. */
+  readonly flags?: readonly string[]
+}
+
+export function scheduleOptions(usual: Period = 'day'): Option[] {
+  return [
+    new Option('--schedule <by>', 'do nothing now; write a timer that runs this command').choices(SCHEDULERS),
+    new Option('--every <period>', 'how often the timer runs').choices(Object.keys(PERIODS)).default(usual),
+    new Option('--image <image>', 'for a CronJob: an image that has plenum'),
+  ]
+}
+
+const OWN_OPTION = /^--(?:schedule|every|image)$/
+
+function withoutSchedule(args: readonly string[]): string[] {
+  return args.filter((word, at) => !OWN_OPTION.test(word.split('=')[0] ?? '') && !OWN_OPTION.test(args[at - 1] ?? ''))
+}
+
+/** Returns the exit status. Its modules load here, because `--help` loads this file. */
+export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions, screen: Screen): Promise<number> {
+  const { shellQuote } = await import('../airflow/index.ts')
+  const { openHub, shown } = await import('../core/runtime/open-hub.ts')
+  const { scheduleJob } = await import('../core/schedule/write.ts')
+  const { variablesFile } = await import('../core/schedule/timer.ts')
+  const { schedule = 'systemd', every, image } = options
+  const given = withoutSchedule(process.argv.slice(2))
+  const args = [...given, ...(job.flags ?? []).filter((flag) => !given.includes(flag))]
+  const program = process.argv.slice(0, 2)
+  const written = scheduleJob(openHub(options, screen, 'unchecked'), schedule, { ...job, every, image, program, args })
+  const { name } = written
+  const files = written.files.map((file) => shellQuote(shown(file))).join(' ')
+  const install = {
+    systemd: `sudo install -m 644 ${files} /etc/systemd/system/ && sudo systemctl enable --now ${name}.timer`,
+    cron: `sudo install -m 644 ${files} /etc/cron.d/`,
+    kubernetes: `kubectl apply -f ${files}`,
+  }[schedule]
+  for (const file of written.kept) screen.say(`the file had another text, which is now in ${shown(file)}`)
+  screen.say(
+    schedule === 'kubernetes'
+      ? `the job takes the hub's folder from the claim plenum-hub, and variables from the Secret ${name}`
+      : `the timer takes secret variables, if it needs any, from ${variablesFile(name)}`,
+  )
+  screen.say(`it runs every ${every} once it is installed:`)
+  screen.print(install)
+  screen.document({ ...written, every, install })
+  return 0
+}

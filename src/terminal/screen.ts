@@ -1,0 +1,123 @@
+/**
+ * Prints everything that the command line shows, and decides where it goes and how it looks.
+ *
+ * Rules: only data goes to stdout, everything else to stderr. With `--json` stdout has exactly one document, also if
+ * the command fails. There is no colour in a pipe, with NO_COLOR or with `--no-color`. Messages start in lower case and
+ * have no full stop, and every refusal has a hint. The code comes after the message, because people read the message
+ * first and only look the code up. No secret value passes through here: callers hold `Sensitive`, which prints as a
+ * mask.
+ */
+import colors from 'picocolors'
+import type { Paint } from '../core/plan/index.ts'
+import { githubAnnotation } from '../base/findings/index.ts'
+import type { Failure } from '../base/findings/failure.ts'
+import type { Observer } from '../core/runtime/observer.ts'
+import { askSecret } from './question.ts'
+import { createReporter, type Messages } from './reporter.ts'
+
+export interface ScreenOptions {
+  readonly json: boolean
+  readonly quiet: boolean
+  /** False with `--no-color`. */
+  readonly color: boolean
+  /** As in `Screen`. Default: commands in texts are not changed. */
+  readonly calls?: (text: string) => string
+}
+
+/** The output of one command. Operations report to it, and ask the person at the terminal through it. */
+export interface Screen extends Observer, Messages {
+  readonly json: boolean
+  /** Colours of stdout. */
+  readonly paint: Paint
+  /** Colours of stderr: for `say`. */
+  readonly newsPaint: Paint
+  /**
+   * Adds the options for the chosen hub and environment to commands that a text names (`same-hub.ts`). All methods but
+   * `print` do so themselves.
+   */
+  calls(text: string): string
+  /** Prints data to stdout, unchanged. Prints nothing with `--json`: use `document` for that. */
+  print(text: string): void
+  /** Prints the one JSON document of `--json`. */
+  document(value: unknown): void
+  /** Prints a message to stderr; nothing with `-q`. */
+  say(text: string): void
+  /** Prints a finding to stderr, also with `-q`, and without a prefix. */
+  insist(text: string): void
+  /** Prints every problem to stderr. With `--json` also prints the document, unless the command has printed one. */
+  failure(failure: Failure): void
+  /** Whether there is a person at the terminal who can be asked. */
+  readonly interactive: boolean
+}
+
+/** Further lines are indented by this, to align with the text after `plenum: `. */
+const INDENT = ' '.repeat('plenum: '.length)
+
+export function createScreen({ json, quiet, color, calls = (text) => text }: ScreenOptions): Screen {
+  const wanted = color && colors.isColorSupported
+  const out = paintFor(wanted && process.stdout.isTTY)
+  const err = paintFor(wanted && process.stderr.isTTY)
+  const toStderr = (text: string) => process.stderr.write(`${calls(text)}\n`)
+  const tell = (text: string, hint: string | undefined, code: string | undefined) => {
+    toStderr(code === undefined ? text : `${text}  ${err.dim(`[${code}]`)}`)
+    if (hint !== undefined) for (const line of hint.split('\n')) toStderr(`${INDENT}${line}`)
+  }
+  const withCalls = (key: string, value: unknown) =>
+    key === 'hint' && typeof value === 'string' ? calls(value) : value
+  let documented = false
+  const interactive = process.stdin.isTTY && process.stderr.isTTY && !json
+  let tellEvent: Observer['tell'] | undefined
+  const screen: Screen = {
+    json,
+    quiet,
+    paint: out,
+    newsPaint: err,
+    calls,
+    print(text) {
+      if (!json) process.stdout.write(`${text}\n`)
+    },
+    document(value) {
+      if (!json || documented) return
+      documented = true
+      process.stdout.write(`${JSON.stringify(value, withCalls, 2)}\n`)
+    },
+    say(text) {
+      if (!quiet) toStderr(text)
+    },
+    insist(text) {
+      toStderr(text)
+    },
+    warn(text, hint, code) {
+      if (!quiet) tell(`${err.warn('warning:')} ${text}`, hint, code)
+    },
+    fail(message, hint, code) {
+      tell(`${err.bad('plenum:')} ${message}`, hint, code)
+    },
+    annotate(severity, code, text, at) {
+      if (at === undefined || process.env['GITHUB_ACTIONS'] !== 'true') return
+      process.stderr.write(`${githubAnnotation({ severity, code, at, text })}\n`)
+    },
+    failure({ problems }) {
+      for (const { code, message, hint, at } of problems) {
+        screen.fail(message, hint, code)
+        screen.annotate('error', code, message, at)
+      }
+      screen.document({ errors: problems.map(({ code, message, hint }) => ({ code, message, hint })) })
+    },
+    interactive,
+    tell(event) {
+      tellEvent ??= createReporter(screen)
+      tellEvent(event)
+    },
+    person: interactive ? { askSecret } : undefined,
+  }
+  return screen
+}
+
+/** For text that goes nowhere near a terminal, and for tests. */
+export const PLAIN: Paint = paintFor(false)
+
+function paintFor(on: boolean): Paint {
+  const { green, red, yellow, dim, bold } = colors.createColors(on)
+  return { good: green, bad: red, warn: yellow, dim, bold }
+}

@@ -1,0 +1,54 @@
+/**
+ * Sets up a hub and secrets in a test server, with the roles that may read them, and verifies the hub. This file is
+ * only loaded when a test gives a hub or secrets: other test servers start faster without the code that reads
+ * plenum.yaml.
+ */
+import { accessOf } from '../hub/index.ts'
+import { enableSecretsEngine, type VaultClient } from '../vault/index.ts'
+import { type VerifyReport, verifyHub } from '../core/verify/index.ts'
+import { emptyHub, type HubSource, type HubValues, readHub, resolveHub } from './hub-source.ts'
+import { Roles, type RolesOptions } from './roles.ts'
+import { seedsOf, type TestSecrets } from './secrets.ts'
+import { allowConfigs, seedServer } from './seed.ts'
+
+export interface EquipOptions extends HubValues {
+  readonly hub?: HubSource | undefined
+  readonly secrets?: TestSecrets | undefined
+  /** A mount to create in addition to the hub's own. */
+  readonly mount?: string | null | undefined
+}
+
+export interface Equipment {
+  rolesAt(place: Pick<RolesOptions, 'open' | 'address' | 'now'>): Roles
+  verify(roles: Roles): Promise<VerifyReport>
+}
+
+/** Sets up the hub and the secrets. `local` is a client with the root token. */
+export async function setUpServer(local: VaultClient, options: EquipOptions): Promise<Equipment> {
+  const { secrets = {}, mount, missing = 'placeholder' } = options
+  const hub = options.hub === undefined ? emptyHub(mount ?? 'secret') : readHub(options.hub)
+  const access = accessOf(hub)
+  const seeds = seedsOf(secrets, hub)
+  await seedServer(local, { hub, access, resolved: resolveHub(hub, options), secrets: seeds, missing })
+  if (typeof mount === 'string' && mount !== hub.vault.mount)
+    await enableSecretsEngine(local, mount, { type: 'kv', options: { version: '2' } })
+  const hasConfigs = Object.keys(secrets.configs ?? {}).length > 0
+  if (hasConfigs) await allowConfigs(local, hub, access)
+  return {
+    rolesAt: (place) => new Roles({ ...place, hub, access, local, hasConfigs }),
+    async verify(roles) {
+      const clients = await Promise.all(roles.all.map(async ({ name }) => [name, await roles.clientFor(name)] as const))
+      const byRole = new Map(clients)
+      return verifyHub({
+        hub,
+        access,
+        concurrency: 32,
+        clientFor(role) {
+          const client = byRole.get(role.name)
+          if (client === undefined) throw new Error(`no client for ${role.name}`)
+          return client
+        },
+      })
+    },
+  }
+}

@@ -1,0 +1,206 @@
+/**
+ * Error messages say what to do. These tests do it to the letter, as somebody would who copies the command, and expect
+ * that all is well afterwards. Each test brings about one problem, takes the commands out of the message and runs them.
+ */
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { sensitive, staticToken, VaultClient } from '../../src/vault/index.ts'
+import { newPlace, type Place, plenum, UP, work } from '../support/hub-place.helper.ts'
+import { launchServer, stopServers } from '../support/plenum-server.helper.ts'
+
+let address: string
+let root: VaultClient
+beforeAll(async () => {
+  const flags = ['--dev', '--dev-root-token-id=root', '--dev-listen-address=127.0.0.1:0']
+  ;({ address } = await launchServer(flags, { folder: work, until: /^Root Token: .*$/m }))
+  root = new VaultClient({ address, tokens: staticToken(sensitive('root')) })
+})
+afterAll(async () => {
+  await root.close()
+  await stopServers()
+  rmSync(work, { recursive: true, force: true })
+})
+
+let hubs = 0
+/** A hub whose environment `staging` is on the server above, with a mount of its own there. */
+function newHub(variables: string): Place & { readonly name: string } {
+  const place = newPlace()
+  hubs += 1
+  const name = `hints-${hubs}`
+  write(place, name, variables)
+  return { ...place, name }
+}
+
+/** Writes plenum.yaml. Each hub has a mount of its own on the server that they share. */
+function write(place: Place, name: string, variables: string): void {
+  writeFileSync(
+    join(place.hub, 'plenum.yaml'),
+    `version: 1
+hub: ${name}
+airflow: { version: "3.3", provider: "4.8" }
+vault: { mount: ${name} }
+environments:
+  dev: { vault: embedded }
+  staging: { vault: { address: "${address}" } }
+projects:
+  trading:
+    variables:
+      ${variables}
+`,
+  )
+}
+
+const TOKEN = { env: { VAULT_TOKEN: 'root' } }
+
+/** The commands of `plenum` that a text names. */
+function commandsIn(text: string): string[][] {
+  return [...text.matchAll(/`plenum ([^`]+)`/g)].map(([, call = '']) => call.split(' '))
+}
+
+/** Runs the commands one after another. `--yes` and a free port are added, which a person would answer and choose. */
+async function follow(place: Place, commands: readonly (readonly string[])[], how = {}): Promise<void> {
+  expect(commands).not.toEqual([])
+  for (const [command = '', ...rest] of commands) {
+    const more = { up: ['--port', '0', '--detach', '--yes'], apply: ['--yes'], import: ['--yes'] }[command] ?? []
+    const { status, stderr } = await plenum(place, [command, ...rest, ...more], how)
+    expect(status, `plenum ${command} ${rest.join(' ')}\n${stderr}`).toBe(0)
+  }
+}
+
+async function withEmbedded(place: Place, work: () => Promise<void>): Promise<void> {
+  const { status, stderr } = await plenum(place, ['up', '--port', '0', '--detach'])
+  expect(status === 0 || /external|asked for/.test(stderr), stderr).toBe(true)
+  try {
+    await work()
+  } finally {
+    await plenum(place, ['down', '-q'])
+  }
+}
+
+describe('an external entry that Vault lacks', () => {
+  const declared = 'team_key: { external: true }\n      team_day: monday'
+
+  it('no message says that apply writes it', async () => {
+    const place = newHub(declared)
+    await withEmbedded(place, async () => {
+      for (const command of ['plan', 'verify', 'up']) {
+        const { stdout, stderr } = await plenum(place, [command])
+        expect(stdout + stderr).toContain('plenum.yaml has no value for it')
+        expect(stdout + stderr).not.toMatch(/`plenum apply/)
+      }
+    })
+  })
+
+  it('comes from the Vault that has it, from its source, or is declared otherwise', async () => {
+    const place = newHub(declared)
+    const theirs = `${place.name}-theirs`
+    await root.request('POST', `sys/mounts/${theirs}`, { body: { type: 'kv', options: { version: '2' } } })
+    await root.request('POST', `${theirs}/data/airflow/variables/team_key`, { body: { data: { value: 'of-theirs' } } })
+    await withEmbedded(place, async () => {
+      const { stdout } = await plenum(place, ['verify'])
+      const [fromVault = [], fromFile = []] = commandsIn(stdout)
+      writeFileSync(join(place.hub, 'token'), 'root', { mode: 0o600 })
+      writeFileSync(join(place.hub, 'team.env'), 'AIRFLOW_VAR_TEAM_KEY=mine\n')
+      const given: Readonly<Record<string, string>> = { URL: address, FILE: 'token' }
+      await follow(place, [[...fromVault.map((word) => given[word] ?? word), '--mount', theirs]])
+      expect((await plenum(place, ['verify'])).status).toBe(0)
+      await follow(place, [fromFile.map((word) => (word === 'FILE' ? 'team.env' : word))])
+      expect((await plenum(place, ['verify'])).status).toBe(0)
+    })
+    rmSync(place.run, { recursive: true })
+    write(place, place.name, 'team_key: { env: TEAM_KEY }')
+    const own = { env: { TEAM_KEY: 'mine' } }
+    expect(await plenum(place, [...UP, '--detach'], own)).toMatchObject({ status: 0, stderr: '' })
+    expect((await plenum(place, ['down', '-q'])).status).toBe(0)
+  })
+})
+
+describe('in another environment than dev', () => {
+  const staging = ['verify', '-e', 'staging']
+
+  async function broken(breakIt: (name: string) => Promise<unknown>): Promise<[Place, string]> {
+    const place = newHub('team_day: monday')
+    expect(await plenum(place, ['up', '-e', 'staging', '--yes', '-q'], TOKEN)).toMatchObject({ status: 0, stderr: '' })
+    await breakIt(place.name)
+    const { status, stdout } = await plenum(place, staging, TOKEN)
+    expect(status).toBe(1)
+    return [place, stdout]
+  }
+
+  it.each<[string, (name: string) => Promise<unknown>]>([
+    ['a deleted variable', (name) => root.request('DELETE', `${name}/data/airflow/variables/team_day`)],
+    [
+      'a variable in a form that Airflow does not know',
+      (name) => root.request('POST', `${name}/data/airflow/variables/team_day`, { body: { data: { val: 'monday' } } }),
+    ],
+    ['a deleted role', (name) => root.request('DELETE', `auth/approle/role/plenum-${name}-airflow`)],
+  ])('%s is repaired by the command that the message names', async (_, breakIt) => {
+    const [place, said] = await broken(breakIt)
+    await follow(place, commandsIn(said), TOKEN)
+    expect((await plenum(place, staging, TOKEN)).status).toBe(0)
+  })
+
+  it.each<[string, (name: string) => Promise<unknown>]>([
+    [
+      'a policy that somebody replaced',
+      (name) => root.request('POST', `sys/policies/acl/plenum-${name}-airflow`, { body: { policy: '# theirs' } }),
+    ],
+    [
+      'a role that lost its policy',
+      (name) =>
+        root.request('POST', `auth/approle/role/plenum-${name}-airflow`, { body: { token_policies: 'default' } }),
+    ],
+  ])('%s is repaired with --overwrite, as the message says', async (_, breakIt) => {
+    const [place, said] = await broken(breakIt)
+    expect(said).toContain('with --overwrite')
+    const [apply = []] = commandsIn(said)
+    await follow(place, [[...apply, '--overwrite']], TOKEN)
+    expect((await plenum(place, staging, TOKEN)).status).toBe(0)
+  })
+
+  it('the advice also works from another folder, and with --json', async () => {
+    const place = newHub('team_day: monday')
+    const elsewhere = { ...place, hub: work }
+    const args = ['verify', '--hub', place.hub, '-e', 'staging', '--json']
+    const { stdout } = await plenum(elsewhere, args, TOKEN)
+    const { errors } = JSON.parse(stdout) as { readonly errors: readonly { readonly hint: string }[] }
+    await follow(elsewhere, commandsIn(errors[0]?.hint ?? ''), TOKEN)
+    expect((await plenum(elsewhere, args, TOKEN)).status).toBe(0)
+  })
+})
+
+describe('on the embedded server', () => {
+  it('VAULT_ADDR that leads elsewhere is what to unset', async () => {
+    const place = newHub('team_day: monday')
+    await withEmbedded(place, async () => {
+      const elsewhere = { env: { VAULT_ADDR: address, VAULT_TOKEN: 'root' } }
+      const { stdout } = await plenum(place, ['verify'], elsewhere)
+      expect(stdout).toMatch(/cannot log in.*\n +.*not good: VAULT_ADDR leads to another Vault.*: unset it/)
+      expect((await plenum(place, ['verify'])).status).toBe(0)
+    })
+  })
+
+  it('lost credentials of the operator are issued by a new start', async () => {
+    const place = newHub('team_day: monday')
+    await withEmbedded(place, async () => {
+      rmSync(join(place.home, 'config/plenum/credentials'), { recursive: true })
+      const { stderr } = await plenum(place, ['plan'])
+      await follow(place, commandsIn(stderr))
+      expect((await plenum(place, ['plan'])).status).toBe(0)
+    })
+  })
+
+  it('what the operator may not read yet, it may after a new start', async () => {
+    const place = newHub('team_day: monday')
+    await withEmbedded(place, async () => {
+      write(place, place.name, 'team_day: { vault: { path: elsewhere/day, field: name } }')
+      const { stderr } = await plenum(place, ['plan'])
+      expect(stderr).toContain('[vault-denied]')
+      const [down = [], up = []] = commandsIn(stderr)
+      await follow(place, [down])
+      await plenum(place, [...up, '--port', '0', '--detach'])
+      expect((await plenum(place, ['plan'])).stdout).toContain('Vault has no such field')
+    })
+  })
+})

@@ -1,0 +1,45 @@
+/** A message about a file that is missing or empty must name that file, and the setting that led to it. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { newPlace, type Place, plenum, work } from '../support/hub-place.helper.ts'
+
+afterAll(() => rmSync(work, { recursive: true, force: true }))
+
+function hubWith(vault: string): Place {
+  const place = newPlace()
+  const text = `version: 1
+hub: named
+airflow: { version: "3.3", provider: "4.8" }
+environments:
+  dev: { vault: ${vault} }
+projects:
+  p:
+    variables: { a: b }
+`
+  writeFileSync(join(place.hub, 'plenum.yaml'), text)
+  return place
+}
+
+it('a missing ca_cert is blamed on plenum.yaml, not on a variable that nobody has set', async () => {
+  const place = hubWith('{ address: "https://127.0.0.1:9", ca_cert: none.pem }')
+  const { stderr } = await plenum(place, ['plan'], { env: { VAULT_TOKEN: 'unused' } })
+  expect(stderr).toMatch(/environments\.dev\.vault\.ca_cert: .*none\.pem cannot be read/)
+  expect(stderr).not.toContain('VAULT_CACERT')
+})
+
+it('an empty folder of authorities is blamed on VAULT_CAPATH', async () => {
+  const place = hubWith('{ address: "https://127.0.0.1:9" }')
+  const folder = join(place.hub, 'authorities')
+  mkdirSync(folder)
+  const { stderr } = await plenum(place, ['plan'], { env: { VAULT_TOKEN: 'unused', VAULT_CAPATH: folder } })
+  expect(stderr).toMatch(/VAULT_CAPATH.*authorities holds no files/)
+})
+
+it('an empty project map gives a warning', async () => {
+  const place = hubWith('embedded')
+  writeFileSync(join(place.hub, 'more.env'), 'AIRFLOW_VAR_C=d\n')
+  writeFileSync(join(place.hub, 'map.yaml'), '')
+  const { stderr } = await plenum(place, ['import', 'env-file', 'more.env', '--project-map', 'map.yaml', '--dry-run'])
+  expect(stderr).toContain('map.yaml has no rules')
+})

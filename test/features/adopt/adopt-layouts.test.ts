@@ -1,0 +1,401 @@
+/** `plenum adopt` on the layouts that projects have: Astro, monorepos, several compose files, clones. */
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdtempSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { parse } from 'yaml'
+import { adopt } from '../../../src/features/adopt/adopt.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { silent } from '../../../src/core/runtime/observer.ts'
+import { openHub } from '../../../src/core/runtime/open-hub.ts'
+import { bringUpHere } from '../../../src/features/lifecycle/up.ts'
+import {
+  commit,
+  composeWith,
+  dagWith,
+  EMPTY_KEY,
+  filesOf,
+  idsOf,
+  IMAGE,
+  plenumIn,
+  project,
+  SMALL,
+  whileUp,
+  work,
+  YES,
+} from '../../support/adopt.helper.ts'
+import { ASTRO, HUB } from './projects.helper.ts'
+import { postgresTables } from '../../support/airflow-edits.helper.ts'
+import { startPostgres } from '../../support/postgres.helper.ts'
+
+const QUICK = { ...YES, skip: ['proof'] } as const
+const DRY = { ...YES, dryRun: true }
+const yamlOf = (folder: string, path: string) => parse(filesOf(folder)[path] ?? '', { merge: true })
+const pathsOf = ({ files }: { files: readonly { path: string }[] }) => files.map(({ path }) => path)
+
+it.each([
+  ['astrocrpublic.azurecr.io/runtime:3.1-5', ['scheduler', 'dag-processor', 'api-server', 'triggerer']],
+  ['quay.io/astronomer/astro-runtime:12.2.0', ['scheduler', 'webserver', 'triggerer']],
+])('wires an Astro project on %s, and undoes that', async (image, services) => {
+  const files = { ...ASTRO, Dockerfile: `FROM ${image}\n` }
+  const folder = project(files)
+  const done = await adopt(folder, YES)
+  expect([done.adopted, idsOf(done).toSorted()]).toEqual([true, ['connection:harbour', 'variable:TIDE_KEY']])
+  const after = filesOf(folder)
+  expect(Object.keys(yamlOf(folder, 'docker-compose.override.yml').services)).toEqual(services)
+  expect(Object.values(after).join()).not.toContain('kanary')
+  expect(yamlOf(folder, 'airflow_settings.yaml').airflow).toMatchObject({ connections: [], pools: [{ pool_slot: 2 }] })
+  expect([after['.dockerignore'], after['requirements.txt']]).toEqual([
+    '.plenum\n',
+    expect.stringContaining('hashicorp'),
+  ])
+  expect((await adopt(folder, YES)).status).toBe('unchanged')
+  await undoAdoption(folder, YES)
+  expect(filesOf(folder)).toEqual(files)
+})
+
+it('adopts a hub with a dev server that is built, and lists what the repository lacks', () => {
+  const folder = project(HUB)
+  const { status, text } = plenumIn(folder, 'adopt', '--yes')
+  expect([status, text.split('\n').length < 70], text).toEqual([0, true])
+  const ending = text.slice(text.indexOf('\nAdopted.\n'))
+  expect(ending).toMatch(/Dockerfile does not exist[^]*env_file \.\.\/elsewhere\/\.env does not exist/)
+  expect(ending).toContain('plenum add connection project_trading_broker --project trading -e compose')
+  expect(ending).toContain('plenum add connection market_analysis_feed --project market_analysis -e compose')
+  expect(ending).toContain('plenum add variable exchange_key')
+  expect(ending).toMatch(/docker compose up -d --build\n$/)
+  expect(Object.keys(yamlOf(folder, 'plenum.yaml').projects).toSorted()).toEqual([
+    'analytics',
+    'market_analysis',
+    'shared',
+    'trading',
+  ])
+  const { services } = yamlOf(folder, 'docker-compose.yml')
+  const wired = Object.keys(services).filter((name) => JSON.stringify(services[name]).includes('/run/plenum'))
+  expect([services.vault, wired]).toEqual([undefined, ['airflow-webserver', 'airflow-scheduler', 'airflow-init']])
+  expect(whileUp(folder, 'add connection x --type http --host x --project trading --dry-run')).toContain(
+    'add -e compose',
+  )
+})
+
+it.each([
+  ['one team', { 'dags/sql/q.py': '', 'dags/pit.py': dagWith('Variable.get("gate_token")') }, undefined],
+  [
+    'a folder for each team',
+    { 'dags/mine/a.py': dagWith('Variable.get("gate_token")'), 'dags/quay/b.py': dagWith('1') },
+    'mine',
+  ],
+])('names the project of a repository with %s', async (_, code, name) => {
+  const folder = project({ '.env': 'AIRFLOW_VAR_GATE_TOKEN=kanary\n', 'compose.yaml': SMALL['compose.yaml'], ...code })
+  await adopt(folder, QUICK)
+  const { hub, projects } = yamlOf(folder, 'plenum.yaml')
+  expect(projects).toEqual({ [name ?? hub]: { variables: { gate_token: { external: true } } } })
+})
+
+it('takes a folder whose name has -project in it', async () => {
+  const files = Object.fromEntries(Object.entries(SMALL).map(([path, text]) => [`my-airflow-project/${path}`, text]))
+  const folder = join(project(files), 'my-airflow-project')
+  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+})
+
+const IN_DOCKER = {
+  'docker/.env': SMALL['.env'],
+  'docker/compose.yaml': `${SMALL['compose.yaml']}    volumes: [../dags:/opt/airflow/dags]\n`,
+  'dags/pit.py': SMALL['dags/pit.py'],
+  'shop/compose.yaml': 'services:\n  shop: { image: "shop:1" }\n',
+}
+
+it('finds the Airflow of a monorepo from its root, and sends a user in the subfolder there', async () => {
+  const folder = project(IN_DOCKER)
+  commit(folder)
+  const inside = plenumIn(join(folder, 'docker'), 'adopt', '--yes')
+  expect([inside.status, inside.text]).toEqual([
+    1,
+    expect.stringMatching(/Not adopted:\n {2}1\. .*\n +plenum adopt \.\. --file compose\.yaml\n$/),
+  ])
+  expect(filesOf(folder)).toEqual(IN_DOCKER)
+  const done = await adopt(folder, QUICK)
+  expect([done.adopted, done.next]).toEqual([true, ['cd docker', 'plenum up --detach', 'docker compose up -d --build']])
+  expect(filesOf(folder)['docker/.env']).not.toContain('kanary')
+  expect(filesOf(folder)['docker/compose.yaml']).toContain('"../.plenum/credentials/dev/airflow/container"')
+  expect((await adopt(join(folder, 'docker'), QUICK)).status).toBe('unchanged')
+  await undoAdoption(join(folder, 'docker'), YES)
+  expect(filesOf(folder)).toEqual(IN_DOCKER)
+})
+
+it('asks which of two Airflows is meant, and takes a compose file of any name', async () => {
+  const folder = project({ 'a/compose.yaml': SMALL['compose.yaml'], 'b/compose.yaml': SMALL['compose.yaml'] })
+  expect(plenumIn(folder, 'adopt', '--yes')).toEqual({
+    status: 1,
+    text: expect.stringMatching(/plenum adopt a\n +plenum adopt b\n$/),
+  })
+  const named = project({ '.env': SMALL['.env'], 'stack.yml': SMALL['compose.yaml'] })
+  expect((await adopt(named, QUICK)).next.at(-1)).toBe('docker compose -f stack.yml up -d --build')
+  expect(filesOf(named)['.env']).not.toContain('kanary-1')
+})
+
+it('wires services that come from an override, or extend another one', async () => {
+  const folder = project({
+    ...SMALL,
+    'compose.yaml': `${SMALL['compose.yaml']}  worker:\n    extends: scheduler\n`,
+    'compose.override.yaml': `services:\n  triggerer:\n    ${IMAGE}\n    env_file: .env\n`,
+  })
+  const done = await adopt(folder, QUICK)
+  expect([done.adopted, done.compared.services]).toEqual([true, ['scheduler', 'worker', 'triggerer']])
+})
+
+it('wires the override where its tag drops the lines of the base file, and refuses !reset', async () => {
+  const override = (line: string) => ({ ...SMALL, 'compose.override.yaml': `services:\n  scheduler:\n    ${line}\n` })
+  const folder = project(override('volumes: !override\n      - ./dags:/opt/airflow/dags'))
+  await adopt(folder, QUICK)
+  expect(filesOf(folder)['compose.override.yaml']).toContain('target: "/run/plenum"')
+  expect((await adopt(project(override('extra_hosts: !reset []')), DRY)).left[0]?.text).toContain('!reset')
+})
+
+it('gives no credentials to a program that only shares settings, or to tests that switch the backend off', async () => {
+  const folder = project({
+    'exporter/Dockerfile': 'FROM python:3.12\n',
+    'compose.yaml': `x-common: &common
+  ${IMAGE}
+  environment: &env
+    AIRFLOW__CORE__EXECUTOR: LocalExecutor
+  volumes: [./dags:/opt/airflow/dags]
+services:
+  scheduler:\n    <<: *common
+  worker:\n    ${IMAGE}\n    environment: *env
+  exporter:\n    build: exporter\n    environment: *env
+  tests:\n    <<: *common\n    entrypoint: pytest\n    environment:\n      <<: *env\n      AIRFLOW__SECRETS__BACKEND: ""
+`,
+  })
+  const { exporter, tests } = yamlOf(folder, 'compose.yaml').services
+  expect((await adopt(folder, QUICK)).compared.services).toEqual(['scheduler', 'worker'])
+  expect(yamlOf(folder, 'compose.yaml').services).toEqual({
+    scheduler: expect.anything(),
+    worker: expect.anything(),
+    exporter,
+    tests,
+  })
+})
+
+it("keeps a dev server that another service's code uses, and does not wire over a backend that a script exports", async () => {
+  const server = '  vault: { image: "hashicorp/vault:1.15" }\n'
+  const folder = project({
+    ...SMALL,
+    'compose.yaml': SMALL['compose.yaml'] + server,
+    'app/main.py': 'connect("http://vault:8200")\n',
+  })
+  await adopt(folder, QUICK)
+  expect(filesOf(folder)['compose.yaml']).toContain(server)
+  const compose = `${SMALL['compose.yaml']}    entrypoint: /start.sh\n`
+  const exported = project({
+    ...SMALL,
+    'compose.yaml': compose,
+    'start.sh': 'export AIRFLOW__SECRETS__BACKEND=own.Backend\n',
+  })
+  expect((await adopt(exported, DRY)).left[0]?.text).toContain('start.sh sets a secrets backend')
+})
+
+it('takes a compose file that another one includes for a part of that one', async () => {
+  const folder = project({
+    'infra/compose.yaml': 'include: [airflow/compose.yaml]\n',
+    'infra/airflow/compose.yaml': SMALL['compose.yaml'],
+    'infra/airflow/.env': SMALL['.env'],
+  })
+  expect(await adopt(folder, QUICK)).toMatchObject({ adopted: true, next: expect.arrayContaining(['cd infra']) })
+  const after = filesOf(folder)
+  expect([after['infra/airflow/.env']?.includes('kanary-1'), after['infra/compose.yaml']]).toEqual([
+    false,
+    'include: [airflow/compose.yaml]\n',
+  ])
+  expect(after['infra/airflow/compose.yaml']).toContain('"../../.plenum/credentials/dev/airflow/container"')
+  expect((await adopt(folder, QUICK)).status).toBe('unchanged')
+})
+
+it('puts no key into a .env that another service gets', async () => {
+  const other = '  postgres: { image: "postgres:16", env_file: .env }\n'
+  const folder = project({ '.env': 'TZ=UTC\n', 'compose.yaml': EMPTY_KEY + other })
+  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect(filesOf(folder)['.env']).toBe('TZ=UTC\n')
+})
+
+it("keeps Astro's override away from a compose file beside it", async () => {
+  const files = { ...ASTRO, 'docker-compose.yml': 'services:\n  warehouse: { image: "postgres:16" }\n' }
+  const folder = project(files)
+  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect(filesOf(folder)['.env']).toContain('COMPOSE_FILE=docker-compose.yml\n')
+  expect((await adopt(folder, QUICK)).status).toBe('unchanged')
+  const shared = project({
+    ...files,
+    'docker-compose.override.yml': 'services:\n  warehouse: { ports: ["5432:5432"] }\n',
+  })
+  expect((await adopt(shared, DRY)).left[0]?.text).toContain('Rename docker-compose.yml')
+})
+
+const built =
+  'services:\n  scheduler:\n    build: { context: ., args: { TAG: slim-3.3.2 } }\n    command: airflow scheduler\n'
+it.each([
+  [
+    'requirements that it installs',
+    {
+      Dockerfile: 'FROM python:3.12\nRUN pip install apache-airflow==3.3.2 -r deps/requirements.txt\n',
+      'deps/requirements.txt': '',
+    },
+    ['deps/requirements.txt'],
+  ],
+  [
+    'requirements for tests beside them',
+    {
+      Dockerfile:
+        'FROM apache/airflow:slim-3.3.2\nCOPY requirements-dev.txt requirements.txt ./\nRUN pip install -r requirements.txt\n',
+      'requirements-dev.txt': '',
+      'requirements.txt': '',
+    },
+    ['requirements.txt'],
+  ],
+  [
+    'requirements that it only copies',
+    { Dockerfile: 'FROM apache/airflow:slim-3.3.2\nCOPY requirements.txt .\n', 'requirements.txt': '' },
+    ['Dockerfile'],
+  ],
+  ['a build argument', { Dockerfile: 'ARG TAG=3.3.2\nFROM apache/airflow:${TAG}\n' }, ['Dockerfile']],
+  ['a slim image', { Dockerfile: 'FROM apache/airflow:slim-3.3.2\n' }, ['Dockerfile']],
+  ["Airflow's own image", { Dockerfile: 'FROM apache/airflow:3.3.2\n' }, []],
+])('gets the provider into a build with %s', async (_, files, edited) => {
+  const paths = pathsOf(await adopt(project({ ...files, 'compose.yaml': built }), DRY))
+  expect(paths).toEqual(['.dockerignore', ...edited, 'compose.yaml', 'plenum.yaml'].toSorted())
+})
+
+it('does not wire an image that may lack the provider, until the user names its version', async () => {
+  const compose = composeWith('AIRFLOW__CORE__EXECUTOR: LocalExecutor').replace(IMAGE, 'image: shop/etl:7')
+  const folder = project({ ...SMALL, 'compose.yaml': compose })
+  const refused = await adopt(folder, QUICK)
+  expect([pathsOf(refused), refused.left[0]?.commands.at(-1)]).toEqual([
+    ['plenum.yaml'],
+    'plenum adopt --allow-dirty --skip proof --provider VERSION',
+  ])
+  expect((await adopt(folder, { ...QUICK, provider: '4.5.0' })).adopted).toBe(true)
+  expect(yamlOf(folder, 'plenum.yaml').airflow.provider).toBe('4.5.0')
+  expect(await adopt(folder, QUICK)).toMatchObject({ adopted: true, status: 'unchanged' })
+})
+
+it('keeps .plenum out of a build that it cannot wire, also where the Dockerfile has an ignore file of its own', async () => {
+  const files = {
+    'dags/pit.py': dagWith('1'),
+    Dockerfile: 'FROM apache/airflow:3.3.2\n',
+    'Dockerfile.dockerignore': '',
+  }
+  const done = await adopt(project(files), DRY)
+  expect([done.adopted, pathsOf(done)]).toEqual([false, ['.dockerignore', 'Dockerfile.dockerignore', 'plenum.yaml']])
+})
+
+it("lets a container's user read the credentials, and no other user of the machine", async () => {
+  const folder = project(SMALL)
+  await adopt(folder, QUICK)
+  const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
+  onTestFinished(() => started.close())
+  const own = join(folder, '.plenum/credentials/dev/airflow')
+  const modes = [own, `${own}/container`, `${own}/container/backend_kwargs.json`].map(
+    (path) => statSync(path).mode & 0o777,
+  )
+  expect([modes, readdirSync(`${own}/container`)]).toEqual([
+    [0o700, 0o755, 0o644],
+    ['backend_kwargs.json', 'ca.pem'],
+  ])
+  expect(Object.values(filesOf(folder)).join()).not.toContain(folder)
+})
+
+it('replaces the mounts of an earlier adoption, which depend on the machine', async () => {
+  const path = '${PLENUM_PROJECT_FOLDER:?}/.plenum/credentials/dev/airflow'
+  const folder = project({
+    '.env': 'PLENUM_PROJECT_FOLDER=/somewhere\nAIRFLOW_UID=1000\n',
+    'plenum.yaml': `version: 1\nhub: old\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: embedded, listen: "172.17.0.1:8200" }\nprojects:\n  unassigned: {}\n`,
+    'compose.yaml': `${composeWith('AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend')}\
+      AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: "cat '${path}/container_kwargs.json'"
+    user: "\${AIRFLOW_UID:?}:0"
+    volumes:
+      - { type: bind, source: ./.plenum/credentials/dev/airflow, target: "${path}" }
+`,
+  })
+  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect(Object.values(filesOf(folder)).join()).not.toMatch(/PLENUM_PROJECT_FOLDER|:\?/)
+  expect(yamlOf(folder, 'compose.yaml').services.scheduler.volumes).toMatchObject([{ target: '/run/plenum' }])
+})
+
+it.each([
+  ['with the history', [], []],
+  [
+    'without the history',
+    ['--depth=1'],
+    ['plenum add connection tide', 'plenum add variable pit_token', 'plenum add variable zone'],
+  ],
+])("sets up a colleague's clone %s, and changes no tracked file", async (_, how, commands) => {
+  const key = 'hF0Hb1mZ8Tq5JtS2cVYw1rX9uKkQ3nLzPpEoGd7AaBc='
+  const env = (who: string) => `AIRFLOW_VAR_GATE_TOKEN=${who}-1\nPIT_TOKEN=${who}-2\nTIDE_PASSWORD=${who}-3\n`
+  const folder = project({
+    ...SMALL,
+    '.gitignore': '.env\n',
+    '.env': env('first'),
+    'compose.yaml': composeWith(
+      `AIRFLOW_CONN_TIDE: ftp://me:\${TIDE_PASSWORD}@tides\n      AIRFLOW_VAR_ZONE: eu\n      AIRFLOW__CORE__FERNET_KEY: ${key}`,
+    ),
+  })
+  commit(folder)
+  await adopt(folder, QUICK)
+  commit(folder)
+  const clone = mkdtempSync(join(work, 'clone-'))
+  execFileSync('git', ['clone', '-q', ...how, `file://${folder}`, clone])
+  writeFileSync(join(clone, '.env'), env('second'))
+  const done = await adopt(clone, YES)
+  expect([pathsOf(done), done.left.flatMap((one) => one.commands).toSorted()]).toEqual([['.env'], commands])
+  expect(filesOf(clone)['.env']).toMatch(commands.length === 0 ? key : /FERNET_KEY=\S{44}/)
+  if (commands.length > 0) {
+    execFileSync('git', ['fetch', '-q', '--unshallow'], { cwd: clone })
+    expect((await adopt(clone, YES)).adopted).toBe(true)
+  }
+  expect(filesOf(clone)['.env']).not.toContain('second')
+  const fields = [
+    'gate_token --reveal value',
+    'pit_token --reveal value',
+    'tide --reveal password',
+    'zone --reveal value',
+  ]
+  const shown = whileUp(clone, ...fields.map((one) => `show ${one}`))
+  expect(shown).toMatch(/^second-1\s*second-2\s*second-3\s*eu\s*$/)
+})
+
+it("reads the connections of Airflow's UI at the database's published port, after a yes", async () => {
+  const server = await startPostgres()
+  onTestFinished(() => server.stop())
+  const tables = await postgresTables(server, work)
+  await tables.setConnection('harbour', 'kanary')
+  const url = tables.options[1]?.replace(`${server.host}:${server.port}`, 'postgres')
+  const folder = project({
+    '.env': `AIRFLOW__CORE__FERNET_KEY=${tables.keys}\n`,
+    'compose.yaml': `${composeWith(`AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: ${url}`)}  postgres:\n    image: postgres:16\n    ports: ["${server.port}:5432"]\n`,
+    'dags/pit.py': dagWith('BaseHook.get_connection("harbour")'),
+  })
+  const dry = await adopt(folder, DRY)
+  expect(dry.left).toMatchObject([{ kind: 'database', text: expect.stringContaining(`127.0.0.1:${server.port}`) }])
+  expect(dry.left[0]?.commands[0]).toMatch(/^docker compose exec -T scheduler sh -c '.*airflow connections export /)
+  expect(JSON.stringify(dry)).not.toMatch(new RegExp(`nowhere|${server.password}`))
+  expect(idsOf(await adopt(folder, { ...QUICK, mayConnect: async () => false }))).toEqual([])
+  const done = await adopt(folder, QUICK)
+  expect([done.adopted, idsOf(done)]).toEqual([true, ['connection:harbour']])
+  expect(whileUp(folder, 'show harbour --reveal password')).toContain('kanary')
+})
+
+it('ends with a numbered list and status 1 where it cannot wire, and with status 3 in a dry run', () => {
+  const folder = project({ '.env': SMALL['.env'], 'dags/pit.py': SMALL['dags/pit.py'] })
+  expect([plenumIn(folder, 'adopt', '--dry-run').status, existsSync(join(folder, '.plenum'))]).toEqual([3, false])
+  const { status, text } = plenumIn(folder, 'adopt', '--yes')
+  expect([status, text]).toEqual([
+    1,
+    expect.stringMatching(/\nNot adopted:\n {2}1\. Airflow does not read Vault yet.*\n.*airflow config\n.*--wired\n$/),
+  ])
+  expect(text).not.toMatch(/Adopted\.|no result changes|verified/)
+  const skipped = plenumIn(folder, 'adopt', '--yes', '--skip', 'wiring')
+  expect(skipped).toEqual({
+    status: 0,
+    text: expect.stringContaining('Skipped: wiring. Airflow does not read Vault yet.'),
+  })
+})

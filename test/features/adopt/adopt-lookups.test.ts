@@ -1,0 +1,252 @@
+/** `plenum adopt` and `import --finish` change no result of a lookup, in any of Airflow's services. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { adopt } from '../../../src/features/adopt/adopt.ts'
+import { fixFindings } from '../../../src/features/adopt/fix.ts'
+import {
+  composeWith,
+  dagWith,
+  DIRTY,
+  filesOf,
+  idsOf,
+  IMAGE,
+  plenumIn,
+  project,
+  SMALL,
+  whileUp,
+  YES,
+} from '../../support/adopt.helper.ts'
+
+const QUICK = { ...YES, skip: ['proof'] } as const
+const DRY = { ...YES, dryRun: true }
+const BASE = { '.env': 'AIRFLOW_VAR_TIDE_KEY=kanary\n', 'compose.yaml': SMALL['compose.yaml'] }
+const READS = { 'dags/pit.py': dagWith('Variable.get("tide_key")') }
+
+it.each([
+  ['code outside of ./dags', { 'pipeline/dags/pit.py': dagWith('Variable.get("TIDE_KEY")') }, ['TIDE_KEY']],
+  ['a template', { 'include/q.sql': "select '{{ var.value.Tide_Key }}'" }, ['Tide_Key']],
+  ['an id with a computed part', { 'dags/pit.py': dagWith('Variable.get(f"{os.getcwd()}_KEY")') }, ['TIDE_KEY']],
+  ['a computed id', { 'dags/pit.py': dagWith('Variable.get(os.getcwd())') }, ['TIDE_KEY', 'tide_key']],
+  [
+    'one spelled and one lowered id',
+    { 'dags/pit.py': dagWith('Variable.get("TIDE_KEY"), Variable.get(os.getcwd().lower())') },
+    ['TIDE_KEY', 'tide_key'],
+  ],
+])('spells the id as %s asks for it', async (_, code, ids) => {
+  const done = await adopt(project({ ...BASE, ...code }), DRY)
+  expect(idsOf(done).toSorted()).toEqual(ids.map((id) => `variable:${id}`))
+  expect(done.files.find(({ path }) => path === '.env')?.diff).toContain('is in Vault')
+})
+
+it('spells a connection as a setting of Airflow names it', async () => {
+  const env = 'AIRFLOW_CONN_LOG_STORE=aws://key:kanary@\nAIRFLOW__LOGGING__REMOTE_LOG_CONN_ID=Log_Store\n'
+  expect(idsOf(await adopt(project({ ...BASE, '.env': env }), DRY))).toEqual(['connection:Log_Store'])
+})
+
+it.each(['${TIDE_KEY:-}', '${AIRFLOW_VAR_TIDE_KEY}', '${TIDE_KEY:-fallback}'])(
+  'keeps the line with %s, which the shell may fill',
+  async (value) => {
+    const line = `AIRFLOW_VAR_TIDE_KEY: ${value}`
+    const top = dagWith('print(KEY)', 'KEY = Variable.get("tide_key")\nassert KEY is not None')
+    const folder = project({ '.env': '', 'compose.yaml': composeWith(line), 'dags/pit.py': top })
+    const done = await adopt(folder, QUICK)
+    expect([idsOf(done), done.adopted]).toEqual([[], true])
+    expect(JSON.stringify(done.notes)).toContain('tide_key')
+    expect(filesOf(folder)['compose.yaml']).toContain(line)
+  },
+)
+
+it('imports what the shell has now', async () => {
+  vi.stubEnv('TIDE_KEY', 'kanary')
+  onTestFinished(() => void vi.stubEnv('TIDE_KEY', undefined))
+  const files = { '.env': '', 'compose.yaml': composeWith('AIRFLOW_VAR_TIDE_KEY: ${TIDE_KEY:-}'), ...READS }
+  expect(idsOf(await adopt(project(files), DRY))).toEqual(['variable:tide_key'])
+})
+
+it.each([
+  ['Variable.get("tide_key")', 'unchanged'],
+  ['Variable.get("tide_key", "none")', 'done'],
+])('lets doctor --fix unset an empty variable only if %s survives that', async (read, status) => {
+  const compose = composeWith('AIRFLOW_VAR_TIDE_KEY: ${AIRFLOW_VAR_TIDE_KEY}')
+  const folder = project({ '.env': '', 'compose.yaml': compose, 'dags/pit.py': dagWith(read) })
+  expect((await fixFindings(folder, DIRTY)).status).toBe(status)
+})
+
+const worker = (environment: string): string => `  worker:\n    ${IMAGE}\n    environment: { ${environment} }\n`
+
+it.each([
+  ['another value', 'AIRFLOW_VAR_TIDE_KEY: other', 'would get another value'],
+  ['none', 'TZ: UTC', 'worker does not get the variable tide_key today'],
+])('leaves a value where a worker has %s, until the user accepts that', async (_, environment, why) => {
+  const folder = project({ ...BASE, ...READS, 'compose.yaml': BASE['compose.yaml'] + worker(environment) })
+  const done = await adopt(folder, QUICK)
+  expect(done).toMatchObject({ adopted: false, left: [{ kind: 'value', text: expect.stringContaining(why) }] })
+  expect([idsOf(done), filesOf(folder)['.env']]).toEqual([[], BASE['.env']])
+  expect(done.left[0]?.commands).toEqual(['plenum adopt --allow-dirty --skip proof --except tide_key'])
+  expect((await adopt(folder, { ...QUICK, except: ['tide_key'] })).adopted).toBe(true)
+})
+
+it('imports nothing from an env file that Airflow does not get', async () => {
+  const files = { '.env': BASE['.env'], 'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n` }
+  const done = await adopt(project({ ...files, 'dags/pit.py': dagWith('Variable.get("tide_key", "x")') }), DRY)
+  expect([idsOf(done), done.adopted]).toEqual([[], true])
+  expect(done.notes.map(({ text }) => text).join()).toContain('no Airflow service gets it')
+})
+
+it('imports the value that Airflow uses, where two sources differ', async () => {
+  const folder = project({ ...BASE, ...READS, '.env.local': 'AIRFLOW_VAR_TIDE_KEY=other\n' })
+  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect(whileUp(folder, 'show tide_key --reveal value')).toContain('kanary')
+})
+
+it('does not let a stale .env replace what Airflow reads from Vault', async () => {
+  const folder = project({ ...BASE, ...READS })
+  await adopt(folder, QUICK)
+  writeFileSync(join(folder, '.env'), 'AIRFLOW_VAR_TIDE_KEY=stale\n')
+  const again = await adopt(folder, QUICK)
+  expect([again.status, again.notes.map(({ text }) => text).join()]).toEqual([
+    'unchanged',
+    expect.stringContaining('Airflow gets another value from Vault'),
+  ])
+})
+
+it.each([
+  'vault kv put secret/variables/tide_key value=kanary',
+  'curl -d @tide.json $VAULT_ADDR/v1/secret/data/variables/tide_key',
+])('does not connect Airflow while `%s` fills the dev server that it reads', async (script) => {
+  const kwargs = '{"url": "http://vault:8200", "token": "root", "mount_point": "secret"}'
+  const files = {
+    ...READS,
+    'compose.yaml': `services:
+  vault: { image: "hashicorp/vault:1.15" }
+  scheduler:
+    ${IMAGE}
+    environment:
+      AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend
+      AIRFLOW__SECRETS__BACKEND_KWARGS: '${kwargs}'
+`,
+    'seed.sh': script,
+  }
+  const { files: edits, left } = await adopt(project(files), DRY)
+  expect(edits.map(({ path }) => path)).toEqual(['plenum.yaml'])
+  expect(left[0]).toMatchObject({ kind: 'wiring', text: expect.stringContaining('would no longer find it') })
+  expect(left[0]?.commands[0]).toMatch(/^plenum import vault .* --mount secret .* --variables-path variables$/)
+})
+
+it('leaves a variable in the database if the code writes it', async () => {
+  const code = dagWith('Variable.set("cursor", Variable.get("cursor") + Variable.get("zone"))')
+  const files = { ...BASE, '.env': '', 'dags/pit.py': code, 'variables.json': '{"cursor": "1", "zone": "eu"}' }
+  const done = await adopt(project(files), { ...DRY, skip: ['database'] })
+  expect(idsOf(done)).toEqual(['variable:zone'])
+  expect(done.notes.map(({ text }) => text).join()).toContain('dags/pit.py writes it to the database')
+})
+
+it('takes an old export for the database only if the user says so', async () => {
+  const folder = project({ ...BASE, '.env': '', ...READS, 'variables.json': '{"tide_key": "placeholder"}' })
+  const done = await adopt(folder, DRY)
+  expect([idsOf(done), done.left.map(({ kind }) => kind)]).toEqual([[], ['database']])
+  await adopt(folder, QUICK)
+  writeFileSync(join(folder, '.plenum/connections-export.json'), '{}')
+  writeFileSync(join(folder, '.plenum/variables-export.json'), '{"tide_key": "kanary"}')
+  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect(whileUp(folder, 'show tide_key --reveal value')).toContain('kanary')
+  expect(readFileSync(join(folder, '.plenum/variables-export.json'), 'utf8')).toBe('{}\n')
+})
+
+it('stores no ciphertext, and does not call the project adopted', async () => {
+  const env = 'AIRFLOW_VAR_TIDE_KEY=ENC[AES256_GCM,data:a2FuYXJ5,iv:aXY=,tag:dGFn,type:str]\n'
+  const done = await adopt(project({ ...BASE, ...READS, '.env': env }), DRY)
+  expect([idsOf(done), done.left]).toEqual([[], [expect.objectContaining({ text: expect.stringContaining('sops') })]])
+})
+
+it('takes no comment, test or other deployment for a reader, and warns of tests that mock a variable', async () => {
+  const mention = 'AIRFLOW_VAR_GATE_TOKEN PIT_TOKEN "PIT_TOKEN" $PIT_TOKEN ${AIRFLOW_VAR_GATE_TOKEN}'
+  const folder = project({
+    ...SMALL,
+    'compose.yaml': `# ${mention}\n${SMALL['compose.yaml']}`,
+    'dags/notes.py': `"""${mention}."""\n# ${mention}\n`,
+    'tests/test_pit.py': 'def test(monkeypatch):\n    monkeypatch.setenv("AIRFLOW_VAR_GATE_TOKEN", "PIT_TOKEN")\n',
+    'deploy/pod.yaml': 'apiVersion: v1\nenv: [{ name: AIRFLOW_VAR_GATE_TOKEN }, { name: PIT_TOKEN }]\n',
+    'compose.prod.yaml': composeWith('AIRFLOW_VAR_GATE_TOKEN: ${AIRFLOW_VAR_GATE_TOKEN}'),
+  })
+  const { notes } = await adopt(folder, QUICK)
+  expect(filesOf(folder)['.env']).not.toContain('kanary')
+  expect(notes).toContainEqual({
+    kind: 'tests',
+    text: expect.stringMatching(/tests\/test_pit\.py.*Vault's real values/),
+    commands: ['AIRFLOW__SECRETS__BACKEND= pytest'],
+  })
+  expect(notes.at(-1)?.text).toContain('compose.prod.yaml, deploy/pod.yaml')
+})
+
+it.each([
+  ['nothing else reads it', {}, false],
+  ['a script reads it', { 'dags/load.sh': 'curl -u "me:$TIDE_PASSWORD" # the tides\n' }, true],
+])('removes the part of a connection from .env too if %s', async (_, more, stays) => {
+  const compose = composeWith('AIRFLOW_CONN_TIDE: ftp://me:${TIDE_PASSWORD}@tides')
+  const folder = project({ '.env': 'TIDE_PASSWORD=kanary\n', 'compose.yaml': compose, ...more })
+  await adopt(folder, QUICK)
+  expect(filesOf(folder)['.env']?.includes('kanary')).toBe(stays)
+  expect(filesOf(folder)['compose.yaml']).toContain('AIRFLOW_CONN_TIDE is in Vault')
+})
+
+it.each([
+  ['a computed name', 'dags/pit.py', dagWith('os.environ[f"AIRFLOW_VAR_{os.getcwd()}"]')],
+  ['a prefix', 'dags/pit.py', dagWith('[name for name in os.environ if name.startswith("AIRFLOW_VAR_")]')],
+  ['a script with test in its name', 'scripts/test_connection.sh', 'curl "$AIRFLOW_VAR_TIDE_KEY"\n'],
+  ['a script in a folder named charts', 'scripts/charts/render.sh', 'curl "$AIRFLOW_VAR_TIDE_KEY"\n'],
+  ['a template', 'dbt/profiles.yml.template', 'password: $AIRFLOW_VAR_TIDE_KEY\n'],
+])('keeps a variable in the environment for %s', async (_, path, text) => {
+  const folder = project({ ...BASE, [path]: text })
+  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect(filesOf(folder)['.env']).toBe(BASE['.env'])
+})
+
+it('imports no value that a script replaces when the service starts', async () => {
+  const files = { ...BASE, ...READS, 'start.sh': 'export AIRFLOW_VAR_TIDE_KEY=$(cat /run/secrets/tide)\n' }
+  expect(idsOf(await adopt(project(files), DRY))).toEqual([])
+})
+
+it('takes a service with an unknown command for one that runs DAGs', async () => {
+  const compose = `${BASE['compose.yaml']}  gpu:\n    ${IMAGE}\n    command: /start.sh\n`
+  const { left } = await adopt(project({ ...BASE, ...READS, 'compose.yaml': compose }), DRY)
+  expect(left[0]?.text).toContain('gpu does not get the variable tide_key today')
+})
+
+it('repeats the choices of a run in the commands that it prints', async () => {
+  const compose = BASE['compose.yaml'] + worker('TZ: UTC')
+  const env = 'AIRFLOW_VAR_A=1\nAIRFLOW_VAR_B=2\nAIRFLOW_VAR_C=<path:secret/data/c#c>\n'
+  const { left } = await adopt(project({ '.env': env, 'compose.yaml': compose }), {
+    ...DRY,
+    skip: ['database'],
+    except: ['a'],
+  })
+  expect(left.flatMap(({ commands }) => commands)).toEqual([
+    'plenum adopt --allow-dirty --skip database --except a --except b --except c',
+  ])
+})
+
+const IMPORT = ['import', 'folder', '.', '--port', '0', '--yes']
+const BACKEND = 'AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend'
+
+it('import --finish keeps the copy that a service without the backend reads', () => {
+  const unwired = `  worker:\n    ${IMAGE}\n    env_file: .env\n`
+  const folder = project({ ...BASE, ...READS, 'compose.yaml': composeWith(BACKEND) + unwired })
+  expect(plenumIn(folder, ...IMPORT).status).toBe(0)
+  expect(plenumIn(folder, ...IMPORT, '--finish').text).toContain(
+    'worker gets the variable tide_key from the environment',
+  )
+  expect(filesOf(folder)['.env']).toBe(BASE['.env'])
+  writeFileSync(join(folder, 'compose.yaml'), composeWith(BACKEND))
+  expect(plenumIn(folder, ...IMPORT, '--finish').status).toBe(0)
+  expect(filesOf(folder)['.env']).not.toContain('kanary')
+})
+
+it('import --finish keeps a variable that mounted code may ask for in a spelling that Vault lacks', () => {
+  const compose = `${composeWith(BACKEND)}    volumes: [./pipeline:/opt/airflow/dags]\n`
+  const folder = project({ ...BASE, 'compose.yaml': compose, 'pipeline/pit.py': dagWith('Variable.get(f"{a}_KEY")') })
+  expect(plenumIn(folder, ...IMPORT).status).toBe(0)
+  expect(plenumIn(folder, ...IMPORT, '--finish').text).toContain('TIDE_KEY from the environment today')
+  expect(readFileSync(join(folder, '.env'), 'utf8')).toBe(BASE['.env'])
+})

@@ -1,0 +1,314 @@
+/** `plenum adopt` on the example, and on small projects of other shapes. */
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { parse } from 'yaml'
+import { adopt } from '../../../src/features/adopt/adopt.ts'
+import { fixFindings } from '../../../src/features/adopt/fix.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { describeFailure } from '../../../src/base/findings/failure.ts'
+import { startTestServer } from '../../../src/testing/index.ts'
+import {
+  commit,
+  composeWith,
+  DIRTY,
+  EMPTY_KEY,
+  filesOf,
+  IMAGE,
+  project,
+  SMALL,
+  work,
+  YES,
+} from '../../support/adopt.helper.ts'
+
+it('adopts the example without showing a value, changes nothing the second time, and undoes all', async () => {
+  const folder = project()
+  const before = filesOf(folder)
+  expect((await adopt(folder, { ...YES, approve: async () => false })).status).toBe('declined')
+  expect([filesOf(folder), readdirSync(folder).includes('.plenum')]).toEqual([before, false])
+
+  const done = await adopt(folder, YES)
+  expect(JSON.stringify(done)).not.toMatch(/-example-|dev-only-token|hF0Hb1mZ|correct horse/)
+  expect(done.proof?.isVerified).toBe(true)
+  expect(done.proof?.findings.map(({ id }) => id)).toEqual(['ledger_schedule', 'ledger_currency'])
+  const after = filesOf(folder)
+  expect(
+    Object.values(after)
+      .join()
+      .match(/\w+-example-|dev-only-token/g),
+  ).toEqual(['exk-example-', 'gws-example-'])
+  expect(after['dags/trading/binance_hook.py']).toContain("get_connection('binance')")
+  expect(readdirSync(folder, { recursive: true }).join()).not.toContain('seal.key')
+
+  expect((await adopt(folder, YES)).status).toBe('unchanged')
+  appendFileSync(join(folder, 'dags/trading/statement.py'), '# later\n')
+  expect((await undoAdoption(folder, YES)).left).toEqual([])
+  expect(filesOf(folder)).toEqual({
+    ...before,
+    'dags/trading/statement.py': `${before['dags/trading/statement.py']}# later\n`,
+  })
+}, 120_000)
+
+it('keeps marks and line ends, and changes no file when one is edited during the question', async () => {
+  const files = Object.fromEntries(
+    Object.entries({ ...SMALL, 'variables.json': '{"row": "kanary"}\n' }).map(([path, text]) => [
+      path,
+      `\uFEFF${text.replaceAll('\n', '\r\n')}`,
+    ]),
+  )
+  const folder = project(files)
+  expect(JSON.stringify(await adopt(folder, YES))).not.toContain('kanary')
+  const after = filesOf(folder)
+  for (const path of Object.keys(files)) expect(after[path]).toMatch(/^\uFEFF(?:.*\r\n)+$/)
+  expect(after['.env']).not.toContain('kanary')
+  expect(after['compose.yaml']).toMatch(/\/run\/plenum[^]*host-gateway/)
+  await undoAdoption(folder, YES)
+  expect(filesOf(folder)).toEqual(files)
+
+  writeFileSync(join(folder, '.env'), 'PIT_TOKEN=kanary-5\n')
+  const edit = async (): Promise<boolean> => {
+    appendFileSync(join(folder, '.env'), 'TZ=UTC\n')
+    return true
+  }
+  await expect(adopt(folder, { ...YES, overwrite: true, approve: edit })).rejects.toMatchObject({
+    code: 'finish-file-changed',
+  })
+  expect(filesOf(folder)).toEqual({ ...files, '.env': 'PIT_TOKEN=kanary-5\nTZ=UTC\n' })
+})
+
+it.each([
+  ['another store', '    environment: [AIRFLOW__SECRETS__BACKEND=own.Backend]\n'],
+  ['shares an anchor', '    volumes: &all [./data:/data]\n  web:\n    image: nginx:1\n    volumes: *all\n'],
+  ["Vault's keys would be stored in it", `    volumes: ["${work}:/host"]\n`],
+])('leaves settings, values and code where it says "%s"', async (why, lines) => {
+  const folder = project({ ...SMALL, 'compose.yaml': SMALL['compose.yaml'] + lines })
+  const { files, remarks } = await adopt(folder, { ...YES, dryRun: true })
+  expect(remarks.map(({ text }) => text).join()).toContain(why)
+  expect(files.map(({ path }) => path)).toEqual(['plenum.yaml'])
+})
+
+it.each([
+  ['secrets', ['compose.yaml', 'plenum.yaml']],
+  ['wiring', ['plenum.yaml']],
+  ['code', ['.env', 'compose.yaml', 'plenum.yaml']],
+] as const)('leaves the value that code reads without the step %s', async (step, changed) => {
+  const folder = project(SMALL)
+  const { files, proof } = await adopt(folder, { ...YES, skip: [step] })
+  expect([files.map(({ path }) => path), proof?.isVerified]).toEqual([changed, true])
+  expect(filesOf(folder)['.env']).toContain('PIT_TOKEN=kanary-2')
+})
+
+it('edits lists and braces, and keeps a dev server that another service uses', async () => {
+  const folder = project({
+    'compose.yaml': `services:
+  vault: { image: "hashicorp/vault:1.15" }
+  shop: { image: "shop:1", depends_on: [vault] }
+  web: { ${IMAGE}, environment: { PIN: kanary }, networks: [back] }
+  scheduler:
+    ${IMAGE}
+    depends_on:
+    - vault
+    environment:
+    - 'AIRFLOW__SECRETS__BACKEND_KWARGS={"url": "http://vault:8200", "token": "kanary"}'
+    - TZ=UTC # stays
+`,
+  })
+  expect(JSON.stringify(await adopt(folder, YES))).not.toContain('kanary')
+  const text = filesOf(folder)['compose.yaml'] ?? ''
+  expect(text).toContain('environment:\n    - TZ=UTC # stays\n')
+  expect(parse(text)).toMatchObject({
+    services: {
+      vault: {},
+      scheduler: { depends_on: ['openbao'] },
+      web: { environment: { PIN: 'kanary' }, depends_on: { openbao: {} } },
+      openbao: { networks: ['back', 'default'] },
+    },
+  })
+})
+
+it('wires the airflow.cfg of an Airflow that has no database yet', async () => {
+  const folder = project({ '.env': SMALL['.env'], 'airflow.cfg': '[secrets]\n# which\nbackend =\nbackend_kwargs =\n' })
+  expect(await adopt(folder, YES)).toMatchObject({ adopted: true, findings: [] })
+  expect(filesOf(folder)['airflow.cfg']).toMatch(
+    /^\[secrets\]\nbackend_kwargs_cmd = cat \S+\n# which\nbackend = \S+VaultBackend\n$/,
+  )
+})
+
+it('edits the code of a repository that has DAGs alone, for the Airflow that its files show', async () => {
+  const code = 'from airflow import DAG\nfrom airflow.decorators import task\nfrom airflow.models import Variable\n'
+  const folder = project({
+    'dags/a.py': `${code}URL = Variable.get("url")\n@task\ndef tell():\n    post(URL)\n`,
+    'images/worker/Dockerfile': 'FROM apache/airflow:2.8.4\n',
+  })
+  const before = filesOf(folder)
+  const { left } = await adopt(folder, YES)
+  const after = filesOf(folder)
+  expect(after['dags/a.py']).toContain('def tell():\n    URL = Variable.get("url")\n')
+  expect(parse(after['plenum.yaml'] ?? '')).toMatchObject({ airflow: { version: '2.8' } })
+  expect(left[0]?.text).toContain('Airflow does not read Vault yet')
+  expect((await adopt(folder, YES)).status).toBe('unchanged')
+  await undoAdoption(folder, YES)
+  expect(filesOf(folder)).toEqual(before)
+  await expect(adopt(project({ 'notes.txt': '' }), YES)).rejects.toMatchObject({ code: 'doctor-no-airflow' })
+})
+
+it("wires a chart to one's own Vault, but not while that has another value", async () => {
+  const server = await startTestServer()
+  onTestFinished(() => server.close())
+  vi.stubEnv('VAULT_TOKEN', server.rootToken.reveal())
+  onTestFinished(() => void vi.stubEnv('VAULT_TOKEN', undefined))
+  await fetch(`${server.address}/v1/secret/data/airflow/variables/pit_token`, {
+    method: 'POST',
+    headers: { 'x-vault-token': server.rootToken.reveal() },
+    body: '{"data": {"value": "another"}}',
+  })
+  const files = {
+    '.env': SMALL['.env'],
+    'dags/pit.py': SMALL['dags/pit.py'],
+    'values.yaml': 'executor: CeleryExecutor\n',
+    'plenum.yaml': `version: 1\nhub: own\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\nprojects: { pit: {} }\n`,
+  }
+  const extra = 'extraEnv: |\n  - { name: AIRFLOW__SECRETS__BACKEND, value: own.Backend }\n'
+  const other = project({ ...files, 'values.yaml': files['values.yaml'] + extra })
+  expect((await adopt(other, { ...YES, dryRun: true })).files).toMatchObject([{ path: 'plenum.yaml' }])
+
+  const folder = project(files)
+  await expect(adopt(folder, YES)).rejects.toMatchObject({ code: 'adopt-not-in-vault' })
+  expect(filesOf(folder)).toEqual(files)
+  expect(await adopt(folder, { ...YES, overwrite: true })).toMatchObject({ adopted: false, left: [{ kind: 'wiring' }] })
+  expect(filesOf(folder)['values.yaml']).toMatch(/config:\n {2}secrets:\n {4}backend: .*\nsecret: .*plenum-airflow/)
+  expect((await adopt(folder, YES)).status).toBe('unchanged')
+})
+
+it('refuses a wrong address, changes that are not committed, and a Vault that only VAULT_ADDR names', async () => {
+  const folder = project(SMALL)
+  await expect(adopt(folder, { ...YES, listen: 'no address' })).rejects.toThrow('listen')
+  commit(folder)
+  appendFileSync(join(folder, 'dags/pit.py'), '\n')
+  expect(await adopt(folder, YES).catch(describeFailure)).toMatchObject({
+    problems: [{ code: 'adopt-tree-dirty', hint: expect.stringContaining('--allow-dirty') }],
+  })
+  const server = await startTestServer()
+  onTestFinished(() => server.close())
+  vi.stubEnv('VAULT_ADDR', server.address)
+  onTestFinished(() => void vi.stubEnv('VAULT_ADDR', undefined))
+  await expect(adopt(folder, { ...YES, allowDirty: true })).rejects.toThrow('VAULT_ADDR is set')
+})
+
+it('shows no number, key of a dict or string inside an f-string', async () => {
+  const code = SMALL['dags/pit.py'].replace('"kanary-3"', '90417, 0x90417, 1.90417, {"kanary": f"{sign("kanary")}"}')
+  const { files } = await adopt(project({ ...SMALL, 'dags/pit.py': code }), { ...YES, dryRun: true })
+  expect(files.find(({ path }) => path === 'dags/pit.py')?.diff).toContain(
+    '["PIT_TOKEN"], …, …, …, {"…": f"{sign("…")}"})  # …',
+  )
+  expect(JSON.stringify(files)).not.toMatch(/kanary|90417/)
+})
+
+it('edits a file with two names once, and keeps the Fernet key that it made when it is undone', async () => {
+  const folder = project({ '.env.dev': SMALL['.env'], 'compose.yaml': EMPTY_KEY, 'dags/pit.py': SMALL['dags/pit.py'] })
+  symlinkSync('.env.dev', join(folder, '.env'))
+  const before = filesOf(folder)
+  const done = await adopt(folder, { ...YES, skip: ['proof'] })
+  const key = /FERNET_KEY=(.*)/.exec(filesOf(folder)['.env.dev'] ?? '')?.[1]
+  expect(JSON.stringify(done)).not.toContain(key)
+  expect(filesOf(folder)['.env']).not.toContain('kanary')
+  await undoAdoption(folder, YES)
+  expect(filesOf(folder)).toEqual(before)
+  const kept = join(
+    folder,
+    '.plenum',
+    readdirSync(join(folder, '.plenum')).find((one) => one.startsWith('fernet')) ?? '',
+  )
+  expect([readFileSync(kept, 'utf8'), statSync(kept).mode & 0o777]).toEqual([`${key}\n`, 0o600])
+})
+
+it.each(['linked', 'mounted'])('leaves the values where code is %s from outside', async (how) => {
+  const outside = join(project({ 'plugins/a.py': 'import os\nos.environ["PIT_TOKEN"]\n' }), 'plugins')
+  const folder = project(SMALL)
+  if (how === 'linked') symlinkSync(outside, join(folder, 'plugins'))
+  else appendFileSync(join(folder, 'compose.yaml'), `    volumes: ["${outside}:/opt/airflow/plugins"]\n`)
+  await adopt(folder, { ...YES, skip: ['proof'] })
+  expect(filesOf(folder)['.env']).toContain(SMALL['.env'])
+})
+
+it.each(['there', 'missing'])('neither follows nor replaces a link to a file outside that is %s', async (name) => {
+  const [folder, outside] = [project({ 'compose.yaml': EMPTY_KEY }), project({ there: 'TZ=UTC\n' })]
+  symlinkSync(join(outside, name), join(folder, '.env'))
+  expect((await fixFindings(folder, DIRTY)).status).toBe('unchanged')
+  expect((await adopt(folder, YES)).left[0]).toMatchObject({ kind: 'wiring', text: expect.stringContaining('.env') })
+  expect([readlinkSync(join(folder, '.env')), filesOf(outside)]).toEqual([join(outside, name), { there: 'TZ=UTC\n' }])
+})
+
+it('says that it takes an airflow.cfg for old, and wires it when the version is given', async () => {
+  const files = { 'airflow.cfg': '[core]\nkilled_task_cleanup_time = 60\n', 'dags/a.py': '' }
+  const { left } = await adopt(project(files), { ...YES, skip: ['proof'] })
+  expect(left).toMatchObject([{ kind: 'wiring', text: expect.stringContaining('looks older than 2.7') }])
+  expect((await adopt(project(files), { ...YES, skip: ['proof'], airflowVersion: '2.6.3' })).adopted).toBe(true)
+})
+
+it('takes --wired only once there is a hub, and leaves the settings then', async () => {
+  const folder = project(SMALL)
+  await expect(adopt(folder, { ...YES, wired: true })).rejects.toMatchObject({ code: 'call-wrong' })
+  await adopt(folder, { ...YES, skip: ['wiring', 'proof'] })
+  const { files, proof } = await adopt(folder, { ...YES, wired: true })
+  expect([files.map(({ path }) => path), proof?.isVerified]).toEqual([['.env', 'dags/pit.py', 'plenum.yaml'], true])
+  expect(filesOf(folder)['.env']).not.toContain('kanary')
+})
+
+it('leaves the reads, values and dev servers that comments accept, and moves the rest', async () => {
+  const accept = (code: string): string => `# plenum: ignore ${code} -- meant\n`
+  const kept = {
+    '.env': 'PIT_TOKEN=kanary-2\nSEA_USER=me\nSEA_PASSWORD=kanary-3\nAIRFLOW_VAR_ZONE=eu\n',
+    'compose.yaml': `AIRFLOW_CONN_TIDE: ftp://u:kanary@h ${accept('connection-password-in-repository')}`,
+    'dags/pit.py': `    post(os.environ["PIT_TOKEN"], os.environ["AIRFLOW_VAR_ZONE"], FTPHook("Tide"))  ${accept('secret-read-from-environment')}\
+    post(os.environ["SEA_USER"])  ${accept('connection-kept-as-loose-values')}\
+    post(os.environ["SEA_PASSWORD"])\n`,
+  }
+  const server = `  vault: { image: "hashicorp/vault:1.15" } ${accept('vault-dev-server')}`
+  const folder = project({
+    '.env': `${kept['.env']}ORE_TOKEN=kanary-4\n`,
+    'compose.yaml': composeWith(kept['compose.yaml']) + server,
+    'dags/pit.py': SMALL['dags/pit.py'].replace('PIT', 'ORE') + kept['dags/pit.py'],
+  })
+  await adopt(folder, { ...YES, vault: 'embedded', skip: ['proof'] })
+  const after = filesOf(folder)
+  for (const [path, text] of Object.entries(kept)) expect(after[path]).toContain(text)
+  expect(after['compose.yaml']).toContain(server)
+  expect(after['.env']).not.toContain('kanary-4')
+})
+
+it('runs nothing of the project without a yes', async () => {
+  const script = '#!/bin/sh\ntouch "${0%/*}/ran"\n'
+  const folder = project({ ...SMALL, 'bin/python': script, 'bin/airflow': '' })
+  const [program, ran] = [join(folder, 'bin/python'), join(folder, 'bin/ran')]
+  chmodSync(program, 0o700)
+  writeFileSync(join(folder, 'airflow.cfg'), `[core]\nfernet_key_cmd = ${program} kanary\n`)
+  symlinkSync('python', join(folder, 'bin/post-index-change'))
+  commit(folder)
+  appendFileSync(join(folder, '.git/config'), `[core]\nfsmonitor = ${program}\nhooksPath = bin\n`)
+  utimesSync(program, 1, 1)
+  vi.stubEnv('VIRTUAL_ENV', folder)
+  onTestFinished(() => void vi.stubEnv('VIRTUAL_ENV', undefined))
+
+  const dry = JSON.stringify(await adopt(folder, { ...YES, dryRun: true }))
+  expect(dry).toMatch(/will load the DAGs.*fernet_key_cmd was not run/)
+  expect(dry).not.toContain('kanary')
+  const mayRun = vi.fn<typeof YES.mayRun>(async () => false)
+  await adopt(folder, { ...YES, mayRun, skip: ['proof'] })
+  expect(mayRun).toHaveBeenCalledOnce()
+  expect((await adopt(folder, { ...YES, mayRun })).status).toBe('unchanged')
+  expect(existsSync(ran)).toBe(false)
+  await adopt(folder, { ...YES, skip: ['proof'] })
+  expect(existsSync(ran)).toBe(true)
+})

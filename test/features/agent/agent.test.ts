@@ -1,0 +1,201 @@
+/** `plenum agent` as a process that has only a credential folder. Runs against the embedded server or any Vault or OpenBao. */
+import { once } from 'node:events'
+import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { type IncomingMessage, request, type RequestOptions } from 'node:http'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { beforeAll, expect, it, type TestContext, vi } from 'vitest'
+import { parse, stringify } from 'yaml'
+import { configureAirflow, liftRevocation, revoke, silent } from '../../../src/index.ts'
+import { generateSecretId } from '../../../src/vault/index.ts'
+import { startChild } from '../../airflow/child.helper.ts'
+import { freePort } from '../../ports.helper.ts'
+import { startBetween } from '../../support/between.helper.ts'
+import { agreeing } from '../../support/people.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const MAIN = join(import.meta.dirname, '../../../dist/cli/main.js')
+const CANARY = 'planted-agent-canary'
+const ROLE = 'team-trading'
+const KEY = 'variables/trading/key'
+const BROKER = 'connections/trading/broker'
+const SYMBOLS = 'variables/trading/symbols'
+
+const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000, interval: 100 })
+
+/** The tests mostly wait for the agent's timers. So each has a hub and a worker of its own, and they run at once. */
+async function newWorker({ onTestFinished }: TestContext) {
+  const hub = new TeamsHub().declare()
+  const port = await freePort()
+  const declared = parse(readFileSync(join(hub.folder, 'plenum.yaml'), 'utf8'))
+  declared.environments.dev.agent = { refresh: '1s', ports: { [ROLE]: port } }
+  writeFileSync(join(hub.folder, 'plenum.yaml'), stringify(declared))
+  await hub.up()
+  await hub.write(KEY, { value: CANARY })
+  const link = { isAway: false, seen: [] as string[] }
+  const between = await startBetween(hub.target.address, ({ url }) => {
+    if (link.isAway) throw new Error('the connection breaks')
+    link.seen.push(url)
+  })
+  const worker = join(hub.folder, 'worker')
+  cpSync(hub.file(ROLE, ''), worker, { recursive: true })
+  const file = join(worker, 'agent.json')
+  writeFileSync(file, readFileSync(file, 'utf8').replace(hub.target.address, between.address))
+  onTestFinished(() => between.close())
+
+  const stores = () => readdirSync(worker).filter((name) => name.endsWith('.store'))
+  const logins = () => link.seen.filter((url) => url.endsWith('/login')).length
+
+  async function start({ args = [] as string[], home = 'home', shell = '' } = {}) {
+    const command = [process.execPath, MAIN, 'agent', '--credentials', worker, ...args]
+    const env = { HOME: join(hub.folder, home), VAULT_ADDR: `http://127.0.0.1:${port}` }
+    const child = startChild('sh', ['-c', `${shell} exec "$@"`, 'sh', ...command], { cwd: '/', env })
+    onTestFinished(async () => {
+      await child.stop()
+      expect(child.said()).not.toContain(CANARY)
+    })
+    const says = (part: string | RegExp) => soon(() => expect(child.said()).toMatch(part))
+    await says(/serves plenum-|cannot listen/)
+    const kill = async () => {
+      child.process.kill('SIGKILL')
+      await once(child.process, 'close')
+    }
+    return { ...child, says, kill }
+  }
+
+  /** `path` lies below `airflow/` unless it begins with a slash. */
+  async function ask(path: string, options: RequestOptions = {}) {
+    const whole = path.startsWith('/') ? path : `/v1/${hub.name}/data/airflow/${path}`
+    const sent = request({
+      host: '127.0.0.1',
+      port,
+      path: whole,
+      agent: false,
+      headers: { 'x-vault-token': 'any' },
+      ...options,
+    })
+    const [response] = (await once(sent.end(), 'response')) as [IncomingMessage]
+    return { status: response.statusCode, age: response.headers.age, text: await text(response) }
+  }
+
+  const statuses = (...paths: string[]) => Promise.all(paths.map(async (path) => (await ask(path)).status))
+  return { hub, worker, port, link, stores, logins, start, ask, statuses }
+}
+
+// The first hub enables AppRole for all.
+beforeAll(async () => void (await new TeamsHub().declare().apply()))
+
+it.concurrent('refuses in an outage what was taken away before it, although no client asked, and also after a kill', async (context) => {
+  const { hub, worker, link, stores, start, ask, statuses } = await newWorker(context)
+  const agent = await start()
+  expect(await statuses(KEY, BROKER, SYMBOLS)).toEqual([200, 200, 200])
+  await revoke(hub.open(), 'connection:broker', agreeing())
+  await hub.target.request('DELETE', `${hub.name}/data/airflow/${SYMBOLS}`)
+  link.seen = []
+  await soon(() => expect(link.seen.filter((url) => url.endsWith(KEY)).length).toBeGreaterThan(2))
+  link.isAway = true
+  await agent.says('Vault is away')
+  const all = [KEY, BROKER, SYMBOLS, `${KEY}?version=1`, 'variables/trading/other']
+  expect(await statuses(...all)).toEqual([200, 403, 404, 503, 503])
+  await agent.kill()
+
+  const again = await start()
+  expect(await statuses(...all)).toEqual([200, 403, 404, 503, 503])
+  const old = await ask(KEY)
+  expect(JSON.parse(old.text)).toMatchObject({
+    data: { data: { value: CANARY } },
+    warnings: [expect.stringContaining(`${old.age} s old`)],
+  })
+  await again.says(`${KEY} as it was`)
+  expect(await again.stop()).toBe(0)
+  expect(readFileSync(join(worker, String(stores()[0])), 'latin1')).not.toMatch(/planted|trading/)
+
+  await (await start({ home: 'elsewhere' })).says('another machine')
+  expect(await statuses(KEY)).toEqual([503])
+})
+
+it.concurrent('follows a renewed secret-id, drops everything of a revoked role, and comes back without a lockout', async (context) => {
+  const { hub, worker, link, logins, start, ask, statuses } = await newWorker(context)
+  const agent = await start()
+  const renewed = await generateSecretId(hub.target.client, 'approle', `plenum-${hub.name}-${ROLE}`, {})
+  writeFileSync(join(worker, 'secret_id'), renewed.secretId.reveal())
+  expect([await statuses(KEY), logins()]).toEqual([[200], 2])
+  await revoke(hub.open(), 'trading', agreeing())
+  expect(await statuses(BROKER)).toEqual([403])
+  // The agent may have logged in between the deny and the end of its secret-id. Another id makes it try at once.
+  appendFileSync(join(worker, 'secret_id'), '0')
+  await ask(SYMBOLS)
+  await agent.says('dropped all')
+  expect(JSON.parse((await ask('/v1/sys/health')).text).agent).toMatchObject({ vault: 'shut-out', kept: 0 })
+  await agent.kill()
+  link.isAway = true
+  const again = await start()
+  expect(await statuses(KEY)).toEqual([503])
+  link.seen = []
+  link.isAway = false
+  await again.says('dropped all')
+  await new Promise((resolve) => setTimeout(resolve, 3000))
+  expect([await statuses(KEY), logins()]).toEqual([[403], 1])
+
+  await liftRevocation(hub.open(), 'trading', { ...agreeing(), atOnce: true })
+  await hub.up()
+  for (const name of ['role_id', 'secret_id']) cpSync(hub.file(ROLE, name), join(worker, name))
+  await soon(async () => expect(await statuses(KEY)).toEqual([200]))
+})
+
+it.concurrent('passes on reads alone, answers no browser, and does not start twice', async (context) => {
+  const { hub, port, link, start, ask } = await newWorker(context)
+  await (await start()).says('every user')
+  await (await start()).says('runs already')
+  link.seen = []
+  const withHeader = (name: string, value: string) => ({
+    headers: { 'x-vault-token': hub.target.token, [name]: value },
+  })
+  for (const [status, path, options] of [
+    [405, KEY, { method: 'DELETE' }],
+    [405, '/v1/auth/token/renew-self', { method: 'POST' }],
+    [403, '/v1/sys/mounts', {}],
+    [400, '%2e%2e/..%2f../auth/token/lookup-self', {}],
+    [400, '%zz', {}],
+    [400, `${KEY}?list=true`, {}],
+    [412, KEY, { headers: {} }],
+    [403, KEY, withHeader('host', `localhost.example.com:${port}`)],
+    [403, KEY, withHeader('origin', 'null')],
+    [403, KEY, withHeader('sec-fetch-site', 'cross-site')],
+    [403, KEY, withHeader('x-vault-namespace', 'other')],
+    [400, KEY, withHeader('x-vault-wrap-ttl', '1m')],
+    [200, '/v1/auth/token/lookup-self', {}],
+  ] as const)
+    expect((await ask(path, options)).status, path).toBe(status)
+  expect(link.seen).toEqual([])
+  expect((await ask('variables/analytics/day', withHeader('accept', '*/*'))).status).toBe(403)
+
+  for (const format of ['env', 'compose', 'pod'] as const) {
+    const config = await configureAirflow(hub.open(), { format, project: 'trading', observer: silent })
+    expect(config.text).toContain(`127.0.0.1:${port}`)
+    expect(config.text).not.toMatch(/credentials\/|volumes:/)
+  }
+})
+
+it.concurrent('takes over the socket of a killed agent, and leaves no outdated store on a full disk', async (context) => {
+  const { hub, link, stores, start, ask } = await newWorker(context)
+  mkdirSync(join(hub.folder, 'run'))
+  const socketPath = join(hub.folder, 'run/v')
+  const args = ['--socket', socketPath]
+  const first = await start({ args })
+  expect(statSync(socketPath).mode & 0o777).toBe(0o600)
+  await (await start({ args })).says('runs already')
+  expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
+  await soon(() => expect(stores()).toHaveLength(1))
+  await first.kill()
+
+  const full = await start({ args: [...args, '--socket-mode', '660'], shell: 'ulimit -f 0;' })
+  await full.says('serves from memory')
+  expect([statSync(socketPath).mode & 0o777, stores()]).toEqual([0o660, []])
+  await ask(KEY, { socketPath })
+  link.isAway = true
+  await full.says('Vault is away')
+  expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
+})

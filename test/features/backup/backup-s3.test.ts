@@ -1,0 +1,77 @@
+/** A bucket as the place of backups: against rclone's S3 server, which checks signatures, and against made-up answers. */
+import { spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { expect, it, onTestFinished } from 'vitest'
+import { s3Place } from '../../../src/features/backup/model/index.ts'
+import { makeServerFolder, startServer } from '../../support/database-process.helper.ts'
+
+const KEYS = { AWS_ACCESS_KEY_ID: 'backups', AWS_SECRET_ACCESS_KEY: 'planted/s3+key' }
+
+function bucket(port: number, env: NodeJS.ProcessEnv = KEYS, address = 's3://safe/hub/env=prod/') {
+  return s3Place(address, { endpoint: `http://127.0.0.1:${port}`, env, signal: new AbortController().signal })
+}
+
+it('writes, lists, reads and removes with signatures that a real server takes', async ({ skip }) => {
+  skip(
+    !String(spawnSync('rclone', ['serve', 's3', '--help']).stdout).includes('--auth-key'),
+    'needs an rclone with `serve s3` on PATH',
+  )
+  const folder = makeServerFolder('s3', {})
+  folder.folder('safe')
+  const { port, stop } = await startServer(folder, {
+    command: 'rclone',
+    args: (free) => [
+      'serve',
+      's3',
+      folder.path,
+      `--addr=127.0.0.1:${free}`,
+      `--auth-key=${Object.values(KEYS).join()}`,
+    ],
+    signal: 'KILL',
+    probe: async (free) => void (await fetch(`http://127.0.0.1:${free}`)),
+  })
+  onTestFinished(stop)
+  const file = folder.write('key', `${KEYS.AWS_SECRET_ACCESS_KEY}\r\n`)
+  const place = bucket(port, { AWS_ACCESS_KEY_ID: 'backups', AWS_SECRET_ACCESS_KEY_FILE: file })
+  const bytes = randomBytes(5000)
+  expect(await place.list('a-')).toEqual([])
+  for (const name of ['a-1', 'a-2', 'b-1']) await place.write(name, bytes)
+  await place.remove('a-1')
+  expect(await place.list('a-')).toEqual(['a-2'])
+  expect([await place.read('a-1'), await place.read('a-2')]).toEqual([undefined, bytes])
+  await expect(bucket(port, { ...KEYS, AWS_SECRET_ACCESS_KEY: 'other' }).list('')).rejects.toThrow(
+    'SignatureDoesNotMatch',
+  )
+  await expect(bucket(port, KEYS, 's3://absent').list('')).rejects.toThrow('NoSuchBucket')
+})
+
+it('asks again after a 503, reads every page, follows no redirect, and repeats no text of a refusal', async () => {
+  const more = '<IsTruncated>true</IsTruncated><NextContinuationToken>a+b=</NextContinuationToken>'
+  const answers: [number, string][] = [
+    [503, ''],
+    [200, `<ListBucketResult><Key>one</Key>${more}`],
+    [200, '<ListBucketResult><Key>two</Key>'],
+    [307, ''],
+    [400, '<Code>InvalidToken</Code><Token-0>planted</Token-0>'],
+    [200, '<html>'],
+  ]
+  const asked: string[] = []
+  const server = createServer(({ url = '' }, response) => {
+    const [status, text] = answers[asked.push(url) - 1] ?? [500]
+    response.writeHead(status, { location: '/elsewhere', connection: 'close' }).end(text)
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const place = bucket(port, KEYS, 's3://safe')
+  expect(await place.list('')).toEqual(['one', 'two'])
+  expect(asked[2]).toContain('continuation-token=a%2Bb%3D')
+  await expect(place.read('one')).rejects.toThrow(': 307')
+  await expect(place.read('one')).rejects.toThrow(/safe: 400 InvalidToken$/)
+  await expect(place.list('')).rejects.toThrow('does not answer as S3 does')
+  expect(() => bucket(port, {})).toThrow('S3 needs AWS_ACCESS_KEY_ID')
+  expect(() => bucket(port, KEYS, 's3://safe/../other')).toThrow('a bucket is written')
+})

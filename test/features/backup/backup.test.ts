@@ -1,0 +1,164 @@
+/** Backups of the embedded server, and all that is the same for a cluster: retention, bad files, the comparison, one entry. */
+import { existsSync, readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, expect, it, vi } from 'vitest'
+import { compareMounts, readBackupState } from '../../../src/features/backup/model/index.ts'
+import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
+import { lookInto } from '../../../src/core/runtime/embedded.ts'
+import { listBackups, planHub, proveBackup, restoreBackup, silent, takeBackup } from '../../../src/features/index.ts'
+import { withVault } from '../../../src/core/runtime/with-vault.ts'
+import { sensitive } from '../../../src/base/sensitive/index.ts'
+import { deleteSecretVersion, removeSecret, type VaultClient, writeSecret } from '../../../src/vault/index.ts'
+import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../../support/backup.helper.ts'
+import { goodPlace, keyFile, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
+
+const DAY = 86_400_000
+const entry = 'project_trading_report'
+
+useGoodPlace()
+afterEach(() => vi.useRealTimers())
+
+async function laptop() {
+  const place = goodPlace()
+  const backups = await backupsOf(place)
+  const hub = backups.open()
+  const inVault = <T>(work: (client: VaultClient) => Promise<T>) =>
+    withVault({ hub, observer: silent, work: (_, client) => work(client) })
+  await inVault((client) => writeValues(client, REPORT, 1, 4))
+  return { ...backups, place, hub, inVault }
+}
+
+it('brings back one entry of a week ago with its history, and changes nothing else', async () => {
+  const { hub, how, inVault } = await laptop()
+  await inVault((client) => deleteSecretVersion(client, 'secret', REPORT, 2))
+  await takeBackup(hub, how)
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 8 * DAY, shouldAdvanceTime: true })
+  await inVault((client) => writeValues(client, REPORT, 5, 14))
+  await takeBackup(hub, how)
+  const all = await inVault((client) => allBut(client, ''))
+  const others = await inVault((client) => allBut(client, REPORT))
+  const asked = { ...how, entry, at: Date.now() - 7 * DAY }
+  await restoreBackup(hub, { ...asked, approve: async () => false })
+  expect(await inVault((client) => allBut(client, ''))).toEqual(all)
+  expect((await restoreBackup(hub, asked)).notes[0]).toContain('version 2 is deleted')
+  expect((await restoreBackup(hub, asked)).outcome).toBe('unchanged')
+  expect(await inVault((client) => valuesOf(client, REPORT))).toEqual([5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 1, 3, 4])
+  expect(await inVault((client) => allBut(client, REPORT))).toEqual(others)
+  await expect(restoreBackup(hub, { ...asked, entry: 'absent' })).rejects.toMatchObject({ code: 'backup-lacks-entry' })
+})
+
+it('brings back a removed entry with its marks, and loses a race with another writer', async () => {
+  const { hub, how, inVault } = await laptop()
+  await takeBackup(hub, how)
+  await inVault((client) => removeSecret(client, 'secret', 'airflow/variables/project_trading_key'))
+  await restoreBackup(hub, { ...how, entry: 'project_trading_key' })
+  expect(await inVault(() => planHub(hub, { observer: silent, signal: how.signal }))).toMatchObject({
+    changes: [],
+    drifted: [],
+  })
+  await inVault((client) => writeValues(client, REPORT, 5, 5))
+  const approve = () => inVault((client) => writeValues(client, REPORT, 6, 6)).then(() => true)
+  await expect(restoreBackup(hub, { ...how, entry, approve })).rejects.toMatchObject({ code: 'entry-race' })
+})
+
+it('removes the oldest, but not the proven one, one of another store, or what it cannot read', async () => {
+  const { hub, how, warnings } = await laptop()
+  const take = async () => (await takeBackup(hub, { ...how, keep: 1 })).backup
+  const proven = await take()
+  const [foreign, newer] = ['demo-dev-20200101T000000.000Z', 'demo-dev-20200102T000000.000Z']
+  writeFileSync(
+    join(how.place, `${foreign}.json`),
+    JSON.stringify({ ...proven, name: foreign, takenAt: 1, origin: 'other' }),
+  )
+  writeFileSync(join(how.place, `${newer}.json`), JSON.stringify({ ...proven, name: newer, version: 2 }))
+  await take()
+  const last = await take()
+  expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([last.name, proven.name, foreign])
+  expect(readdirSync(how.place)).toHaveLength(6)
+  expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-format' }))
+  await expect(takeBackup(hub, { ...how, keep: 1, prove: true, seal: 'absent' })).rejects.toThrow('no key file')
+  expect(readdirSync(how.place)).toHaveLength(8)
+})
+
+it('refuses a backup that is stale, of another store, for another key or cut off', async () => {
+  const { hub, how, inVault } = await laptop()
+  const { backup } = await takeBackup(hub, how)
+  const file = join(how.place, backup.name)
+  const codeWith = (change: object, options = {}) => {
+    writeFileSync(`${file}.json`, JSON.stringify({ ...backup, ...change }))
+    return proveBackup(hub, { ...how, ...options }).catch(({ code }: { code: string }) => code)
+  }
+  expect(await codeWith({ markedAt: Date.now() })).toBe('backup-differs')
+  expect((await listBackups(hub, how))[0]?.proof).toBeUndefined()
+  expect(await codeWith({ origin: 'other' })).toBe('backup-foreign')
+  expect(await codeWith({}, { identities: undefined })).toBe('identity-unusable')
+  expect(await codeWith({}, { name: `../backups/${backup.name}` })).toBe('backup-unknown')
+  truncateSync(`${file}.snap.age`, 1000)
+  expect(await codeWith({})).toBe('backup-damaged')
+  expect((await listBackups(hub, how))[0]?.proof).toBeUndefined()
+  expect((await inVault((client) => readBackupState(client, hub.hub))).failed?.code).toBe('backup-damaged')
+  await expect(takeBackup(hub, { ...how, place: `${file}.json` })).rejects.toMatchObject({ code: 'backup-place' })
+})
+
+it('tells a missing or altered version from what was written since', async () => {
+  const { hub, how } = await laptop()
+  const [left, right] = [await lookInto(hub, silent), await lookInto(hub, silent)]
+  const compare = async (restored: VaultClient, running: VaultClient) => {
+    const sides = {
+      restored,
+      running,
+      mount: 'secret',
+      before: Date.now(),
+      signal: how.signal,
+      progress: () => undefined,
+    }
+    await writeValues(running, 'new', 1, 1)
+    await deleteSecretVersion(running, 'secret', REPORT, 1)
+    expect(await compareMounts(sides)).toMatchObject({ faults: [], changedSince: 1 })
+    const request = restored.request.bind(restored)
+    vi.spyOn(restored, 'request').mockImplementation(async (...call) =>
+      JSON.parse(JSON.stringify(await request(...call)).replace(`${CANARY} 3`, 'altered')),
+    )
+    return compareMounts({ ...sides, before: Date.now() + DAY })
+  }
+  const { faults } = await left.asRoot((restored) => right.asRoot((running) => compare(restored, running)))
+  await Promise.all([left.close(), right.close()])
+  expect(faults.sort()).toEqual(['version 1 of new is missing', `version 3 of ${REPORT} has another value`])
+})
+
+it('backs up a running hub from the command line, and restores it where nothing is left', async () => {
+  const { place, hub, how, recipient, identity } = await laptop()
+  await plenum(place, [...UP, '--detach'])
+  const taken = await plenum(place, ['backup', '--to', how.place, '--recipient', recipient, '--json'])
+  const refused = await restoreBackup(hub, { ...how, replace: true }).catch(String)
+  await plenum(place, ['down'])
+  expect(refused).toContain('is running')
+  expect(JSON.parse(taken.stdout)).toMatchObject({ backup: { proof: { entries: 5, versions: 8 } } })
+  expect(taken.stdout + taken.stderr + textsIn(how.place)).not.toContain(CANARY)
+  for (const name of readdirSync(how.place)) expect(statSync(join(how.place, name)).mode & 0o77).toBe(0)
+  await expect(restoreBackup(hub, how)).rejects.toThrow('has a store already')
+  expect(existsSync((await restoreBackup(hub, { ...how, replace: true })).before ?? '')).toBe(true)
+
+  const seal = join(place.home, 'kept.json')
+  renameSync(keyFile(place), seal)
+  for (const folder of [place.run, join(place.home, 'config')]) rmSync(folder, { recursive: true })
+  await expect(restoreBackup(hub, how)).rejects.toMatchObject({ code: 'key-file-missing' })
+  const restore = ['backup', 'restore', '--from', how.place, '--identity', identity, '--seal', seal, '--yes']
+  expect(await plenum(place, restore)).toMatchObject({ status: 0 })
+  expect(await withVault({ hub, port: 0, observer: silent, work: (_, client) => valuesOf(client, REPORT) })).toEqual([
+    1, 2, 3, 4,
+  ])
+})
+
+it('reads what version 1 has stored', async () => {
+  const { hub, how, inVault } = await laptop()
+  const path = join(import.meta.dirname, '../../vectors/backup')
+  expect(await listBackups(hub, { ...how, place: path })).toMatchObject([{ server: 'plenum', proof: { entries: 3 } }])
+  const restoring = { ...hub, run: { ...hub.run, path } }
+  expect(readFirstKeys(restoring, Buffer.from('a snapshot'))?.keys.map((key) => key.reveal())).toEqual(['share'])
+  expect(() => readFirstKeys(restoring, Buffer.from('another'))).toThrow('another backup')
+  const last = { name: 'demo-dev-20260131T020000.000Z', place: 's3://safe', takenAt: 1_769_824_800_000 }
+  const state = { last, proven: { ...last, provenAt: 1_769_824_809_000 } }
+  await inVault((client) => writeSecret(client, 'secret', 'plenum/demo/backup', sensitive({ version: 1, ...state }), 0))
+  expect(await inVault((client) => readBackupState(client, hub.hub))).toEqual(state)
+})

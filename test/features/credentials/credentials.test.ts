@@ -1,0 +1,139 @@
+/** Lists, renews and retires credentials, and warns of their end. */
+import { randomBytes } from 'node:crypto'
+import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { accessOf } from '../../../src/hub/index.ts'
+import {
+  listCredentials,
+  type Observer,
+  renewCredentials,
+  retireCredentials,
+  silent,
+} from '../../../src/features/index.ts'
+import { issueDevPair } from '../../../src/base/system/issue-certificate.ts'
+import { readUses } from '../../../src/features/credentials/uses.ts'
+import { warnOfEndings } from '../../../src/core/credentials/expiry-warnings.ts'
+import { generateSecretId } from '../../../src/vault/index.ts'
+import { hubFolder } from '../../airflow/hub.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const how = { observer: silent, signal: new AbortController().signal, pids: [], approve: async () => true }
+const DAY = 86_400_000
+const onDay = (day: number): number => Date.now() + day * DAY
+const newHub = () => new TeamsHub().declare({ teams: 'together' }).up()
+const held = (hub: TeamsHub, name = 'secret_id'): string => readFileSync(hub.file('airflow', name), 'utf8')
+
+async function states(hub: TeamsHub): Promise<string[]> {
+  const { credentials } = await listCredentials(hub.open(), how)
+  return credentials
+    .flatMap(({ kind, name, state }) => (kind === 'secret-id' && name === 'airflow' ? state : []))
+    .toSorted()
+}
+
+async function warnings(work: (observer: Observer) => Promise<unknown>): Promise<string> {
+  const texts: string[] = []
+  await work({ tell: (event) => void (event.kind === 'warning' && texts.push(event.text)) })
+  return texts.join('\n')
+}
+
+function warningsOnDay(hub: TeamsHub, day: number): Promise<string> {
+  const open = hub.open()
+  return warnings((observer) => warnOfEndings(open, accessOf(open.hub), undefined, observer, onDay(day)))
+}
+
+it('renews what is due or old, and nothing else', async () => {
+  const open = (await newHub()).open()
+  const issued = async (more: object) => (await renewCredentials(open, { ...how, ...more })).issued
+  expect(await issued({ due: 100 * DAY })).toEqual([])
+  expect(await issued({ now: onDay(65) })).toEqual([])
+  expect(await issued({ now: onDay(65), due: 30 * DAY })).toEqual(['ci'])
+  expect(await issued({ roles: ['sync'], olderThan: DAY })).toEqual([])
+  expect(await issued({ roles: ['sync'], olderThan: DAY, now: onDay(2) })).toEqual(['sync'])
+  await expect(issued({ roles: ['../sync'] })).rejects.toMatchObject({ code: 'credentials-missing', status: 2 })
+})
+
+it("keeps the old one through a year of silence, ends it on a yes, and spares another machine's", async () => {
+  const hub = await newHub()
+  await generateSecretId(hub.target.client, 'approle', `plenum-${hub.name}-airflow`, {
+    metadata: { 'issued-by': 'plenum' },
+  })
+  await renewCredentials(hub.open(), { ...how, roles: ['airflow'] })
+  await renewCredentials(hub.open(), { ...how, now: onDay(365) })
+  await retireCredentials(hub.open(), ['airflow'], { ...how, approve: async () => false })
+  expect(await states(hub)).toEqual(['replaced', 'valid', 'valid'])
+  await retireCredentials(hub.open(), ['airflow'], how)
+  expect(await states(hub)).toEqual(['valid', 'valid'])
+  expect(await hub.problems()).toEqual([])
+})
+
+it('destroys nothing after a renewal that was cut short, and finishes it', async () => {
+  const hub = await newHub()
+  const [old, kwargs] = [held(hub), held(hub, 'backend_kwargs.json')]
+  await renewCredentials(hub.open(), { ...how, roles: ['airflow'] })
+  writeFileSync(hub.file('airflow', 'backend_kwargs.json'), kwargs)
+  await expect(retireCredentials(hub.open(), ['airflow'], how)).rejects.toThrow('no new secret-id')
+  await renewCredentials(hub.open(), how)
+  expect(held(hub, 'backend_kwargs.json')).toContain(held(hub))
+  writeFileSync(hub.file('airflow', 'secret_id'), old)
+  expect((await retireCredentials(hub.open(), ['airflow'], how)).outcome).toBe('unchanged')
+})
+
+it("knows uses only as far back as every node's log reaches, and not through a lost or closed file", async () => {
+  const hub = new TeamsHub().declare()
+  const write = (name: string, time: number) =>
+    writeFileSync(
+      join(hub.folder, name),
+      `${JSON.stringify({ time: new Date(time), type: 'response', request: { operation: 'read' } })}\n`,
+    )
+  const uses = () => readUses(hub.open(), { ...how, auditLog: [hub.folder] })
+  write('a-audit.log', 10)
+  write('b-audit.log', 20)
+  expect(await uses()).toMatchObject({ since: 20, isWhole: true })
+  write('b-audit.log.2', 5)
+  expect(await uses()).toMatchObject({ since: 10, isWhole: false })
+  symlinkSync('b-audit.log.1', join(hub.folder, 'b-audit.log.1'))
+  expect(await uses()).toMatchObject({ since: undefined, isWhole: false })
+})
+
+it("warns two weeks ahead, also of the pipeline's old copy and of a certificate", async () => {
+  const hub = await newHub()
+  expect(await warningsOnDay(hub, 75)).toBe('')
+  expect(await warningsOnDay(hub, 77)).toMatch(/^the secret-id of ci ends on [\d-]+$/)
+  await renewCredentials(hub.open(), { ...how, roles: ['ci'] })
+  expect(await warningsOnDay(hub, 77)).toContain('the old secret-id of ci ends')
+  const { authority } = await issueDevPair({
+    names: ['localhost'],
+    commonName: 'localhost',
+    now: Date.now(),
+    random: randomBytes,
+  })
+  writeFileSync(join(hub.folder, 'ca.pem'), authority)
+  hub.declare({ vault: { address: 'https://localhost', ca_cert: 'ca.pem' } })
+  expect(await warningsOnDay(hub, 20_000)).toContain('ca.pem ended on')
+})
+
+it('warns in plan, verify and up from a record of format 1, and a damaged one fails no plan', async () => {
+  const hub = await newHub()
+  const record = hub.file('ci', 'issued.json')
+  copyFileSync(join(import.meta.dirname, '../../older-hubs/issued-1/issued.json'), record)
+  expect(await warnings((observer) => hub.plan({ observer }))).toContain('ci ended on 2026-01-01')
+  expect(await warnings((observer) => hub.problems({ observer }))).toContain('ci ended on 2026-01-01')
+  writeFileSync(record, JSON.stringify({ format: 1, replaced: [{ accessor: 'old', expiresAt: onDay(3) }] }))
+  expect(await warnings((observer) => hub.up({ observer }))).toContain('the old secret-id of ci ends')
+  writeFileSync(record, '{')
+  expect(await warnings((observer) => hub.plan({ observer }))).toContain('issued.json is damaged')
+})
+
+it('prints and records no secret-id, and retires none without a yes', async () => {
+  const hub = await newHub()
+  const run = (call: string) =>
+    hubFolder(hub.folder).plenum(['credentials', ...call.split(' ')], { VAULT_TOKEN: hub.target.token })
+  const old = held(hub)
+  const ran = [await run('renew airflow'), await run('--json'), await run('retire airflow')]
+  expect(ran.map(({ status }) => status)).toEqual([0, 0, 2])
+  for (const canary of [old, held(hub)]) expect(JSON.stringify(ran) + held(hub, 'issued.json')).not.toContain(canary)
+  expect(await states(hub)).toEqual(['replaced', 'valid'])
+})

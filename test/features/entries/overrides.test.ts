@@ -1,0 +1,97 @@
+/** The plan and the everyday commands in a hub whose environments differ. */
+import { describe, expect, it } from 'vitest'
+import { PLAIN } from '../../../src/terminal/screen.ts'
+import { addEntry, planHub, removeEntry, renameEntry, restoreEntry, sensitive } from '../../../src/index.ts'
+import { openImportHub } from '../../../src/features/import/import-hub.ts'
+import type { ImportOptions } from '../../../src/features/import/options.ts'
+import { renderPlan } from '../../../src/core/plan/index.ts'
+import { HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
+
+useTwoVaults()
+
+const OVERRIDES = `
+      shop:
+        connections:
+          db: { host: prod-db, port: 6432 }
+        variables:
+          mock: null
+          pager: { vault: { path: airflow/variables/phone, field: value } }`
+const PROJECTS = `
+    env_files: [prod.env]
+env_files: [dev.env]
+projects:
+  shop:
+    connections:
+      db: { conn_type: postgres, host: dev-db, schema: shop, password: { env: DB_PASSWORD } }
+    variables: { mock: fake, phone: nine }`
+
+describe.each([
+  ['plenum.yaml', OVERRIDES],
+  ['prod.yaml', ' prod.yaml'],
+])('overrides in %s', (file, written) => {
+  const made = () =>
+    new TwoVaults(`\n    overrides:${written}${PROJECTS}`)
+      .put('prod.yaml', `${OVERRIDES}\n`)
+      .put('dev.env', 'DB_PASSWORD=d\n')
+      .put('prod.env', 'DB_PASSWORD=p\n')
+  const applied = async () => (await made().apply('dev')).apply('prod')
+
+  it('are named in the plan', async () => {
+    const text = async (environment: 'dev' | 'prod') =>
+      renderPlan(await planHub(made().open(environment), HOW), { paint: PLAIN, all: true, now: 0 })
+    expect(await text('prod')).toMatch(
+      new RegExp(
+        String.raw`from plenum.yaml:\d+:7: conn_type, password \(\$DB_PASSWORD\), schema\n +from the overrides of prod, ${file}:\d+:11: host, port`,
+      ),
+    )
+    expect(await text('dev')).not.toContain('from ')
+  })
+
+  it('take the changes of the fields that they decide', async () => {
+    const hub = await applied()
+    expect((await hub.set('prod', 'db', 'host', 'other')).notes).toEqual([])
+    expect((await hub.set('prod', 'db', 'password', 'new')).notes).toEqual([])
+    expect((await hub.set('dev', 'db', 'host', 'local')).notes).toEqual([])
+    await hub.set('prod', 'db', 'host', null)
+    await hub.set('prod', 'db', 'port', null)
+    expect(hub.text(file)).toContain('db: { host: null }')
+    await hub.set('prod', 'db', 'host', 'back')
+    expect([await hub.pending('dev'), await hub.pending('prod')]).toEqual([[], []])
+    expect((await hub.set('prod', 'db', 'schema', 'both')).notes).toEqual([expect.stringContaining('apply -e dev')])
+  })
+
+  it('go and come back with their entry', async () => {
+    const hub = await applied()
+    const before = [hub.text(), hub.text(file)]
+    for (const [environment, id] of [
+      ['dev', 'db'],
+      ['prod', 'pager'],
+      ['dev', 'mock'],
+    ] as const) {
+      await removeEntry(hub.open(environment), id, HOW)
+      expect(hub.text(file)).not.toContain(`${id}:`)
+      await restoreEntry(hub.open(environment), id, 1, HOW)
+      expect([hub.text(), hub.text(file)]).toEqual(before)
+    }
+    await expect(removeEntry(hub.open('dev'), 'phone', HOW)).rejects.toMatchObject({ code: 'entry-in-use' })
+  })
+
+  it('follow a new name', async () => {
+    const hub = await applied()
+    for (const environment of ['dev', 'prod'] as const)
+      for (const id of ['db', 'phone']) await renameEntry(hub.open(environment), id, `${id}2`, HOW)
+    await renameEntry(hub.open('prod'), 'pager', 'pager2', HOW)
+    expect([await hub.pending('dev'), await hub.pending('prod')]).toEqual([[], []])
+  })
+
+  it('keep add and import from declaring over them', async () => {
+    const hub = await applied()
+    const mock = { kind: 'variable', id: 'mock', project: 'shop' } as const
+    await expect(addEntry(hub.open('prod'), { ...mock, value: sensitive('x') }, HOW)).rejects.toThrow(
+      'leave variable mock out',
+    )
+    const importing = openImportHub({ hub: hub.folder, environment: 'prod' } as ImportOptions, HOW.observer, [])
+    expect(() => importing.declaring([mock])).toThrow('leave variable mock out')
+    expect(importing.declaring([{ ...mock, id: 'pager' }]).changed).toEqual([])
+  })
+})

@@ -1,0 +1,85 @@
+/**
+ * TLS connections to a database server, as the URL of the database asks for them. The server's certificate is for
+ * `localhost`, and no public authority signed it.
+ */
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import {
+  EXPECTED,
+  folder,
+  ordinaryRows,
+  type Place,
+  plain,
+  read,
+  removePlaces,
+  serverPlace,
+} from '../../support/airflow-places.helper.ts'
+import { createTables } from '../../support/airflow-tables.helper.ts'
+import { certify } from '../../support/certificate.helper.ts'
+import { startMariadb } from '../../support/mariadb.helper.ts'
+import { type RunningDatabase, startPostgres } from '../../support/postgres.helper.ts'
+
+const ca = join(folder, 'server.pem')
+const servers: RunningDatabase[] = []
+const urls: { postgres?: string; mysql?: string } = {}
+
+beforeAll(async () => {
+  const { certificate, key } = certify(folder, 'server', { altNames: 'DNS:localhost' })
+  const tls = { cert: certificate.toString(), key: key.toString() }
+  const [postgres, mariadb] = await Promise.all([startPostgres({ tls }), startMariadb({ tls })])
+  urls.postgres = await fill(serverPlace('postgres', postgres))
+  servers.push(postgres)
+  if (mariadb === undefined) return
+  urls.mysql = await fill(serverPlace('mysql', mariadb))
+  servers.push(mariadb)
+})
+
+afterAll(async () => {
+  await Promise.all(servers.map((server) => server.stop()))
+  removePlaces()
+})
+
+function fill(at: Place): Promise<string> {
+  return at.make(createTables(at.engine, '3.3') + ordinaryRows(at.engine))
+}
+
+type Engine = 'postgres' | 'mysql'
+const query: Readonly<Record<Engine, Readonly<Record<'require' | 'ca' | 'full' | 'fullNoCa', string>>>> = {
+  postgres: {
+    require: '?sslmode=require',
+    ca: `?sslmode=verify-ca&sslrootcert=${ca}`,
+    full: `?sslmode=verify-full&sslrootcert=${ca}`,
+    fullNoCa: '?sslmode=verify-full',
+  },
+  mysql: {
+    require: '?ssl_mode=REQUIRED',
+    ca: `?ssl_ca=${ca}`,
+    full: `?ssl_mode=VERIFY_IDENTITY&ssl_ca=${ca}`,
+    fullNoCa: '?ssl_mode=VERIFY_IDENTITY',
+  },
+}
+
+describe.each<Engine>(['postgres', 'mysql'])('%s', (engine) => {
+  it.for([
+    ['nothing', 'address', ''],
+    ['encryption', 'address', query[engine].require],
+    ['a known authority', 'address', query[engine].ca],
+    ['a known authority and the right name', 'name', query[engine].full],
+  ])('reads when the URL asks for %s and names the server by its %s', async ([, by, asked], { skip }) => {
+    const url = urls[engine]
+    if (url === undefined) return skip('no MariaDB on this machine')
+    const reading = await read((by === 'name' ? url.replace('127.0.0.1', 'localhost') : url) + asked)
+    expect(plain(reading)).toEqual(EXPECTED)
+  })
+
+  it.for([
+    ['the name is another', 'address', query[engine].full],
+    ['the authority is not known', 'name', query[engine].fullNoCa],
+    ['there is no such CA file', 'name', query[engine].full.replace('server.pem', 'none.pem')],
+  ])('does not log in when %s (the URL names the server by its %s)', async ([, by, asked], { skip }) => {
+    const url = urls[engine]
+    if (url === undefined) return skip('no MariaDB on this machine')
+    const reading = read((by === 'name' ? url.replace('127.0.0.1', 'localhost') : url) + asked)
+    await expect(reading).rejects.toMatchObject({ name: 'AirflowDatabaseError', code: 'import-database-tls' })
+  })
+})

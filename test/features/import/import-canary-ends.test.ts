@@ -1,0 +1,131 @@
+/**
+ * Invariant 1 of ARCHITECTURE.md where `plenum import` does not end as it should: no secret value may leak when a Vault
+ * repeats what it was sent, when a signal comes, or when an error is not caught.
+ */
+import { type ChildProcess } from 'node:child_process'
+import { describe, expect, it, vi } from 'vitest'
+import { freePort } from '../../ports.helper.ts'
+import { plain } from '../../support/before-plenum-canaries.helper.ts'
+import {
+  type Answer,
+  echo,
+  errorsOf,
+  expectDone,
+  leaks,
+  inVault,
+  isObjectWritten,
+  type Meddle,
+  newVault,
+  noteProcess,
+  plantedHub,
+  plenum,
+  search,
+  startFront,
+  usePlantedPlace,
+} from '../../support/planted-place.helper.ts'
+
+usePlantedPlace()
+// A test runs up to ten commands, and the machine may be busy.
+vi.setConfig({ testTimeout: 240_000 })
+
+const CLOSED_PORT = await freePort()
+/** Otherwise each write that is sent to the closed port waits for an election. */
+const NO_RETRIES = { VAULT_MAX_RETRIES: '0' }
+
+/** Answers of a false Vault. They repeat what it was sent, or have a form that no Vault's answer has. */
+const ECHOES: Readonly<Record<string, Answer>> = {
+  'in a refusal': (body) => errorsOf(400, body),
+  'behind a long text': (body) => errorsOf(500, `${'.'.repeat(900)}${body}`),
+  'escaped twice, with the token': (body, token) => errorsOf(403, `${token} ${JSON.stringify(JSON.stringify(body))}`),
+  'as the place to go to': (body) => ({
+    status: 307,
+    text: '',
+    location: `https://127.0.0.1:${CLOSED_PORT}/?${encodeURIComponent(body)}`,
+  }),
+  'as a text': (body) => ({ status: 200, text: `<html>${body}` }),
+  'as data of another shape': (body) => ({ status: 200, text: JSON.stringify({ data: [body, { version: body }] }) }),
+}
+
+describe.concurrent('a server that is no real Vault', () => {
+  it.concurrent.for(Object.entries(ECHOES))('repeats what it was sent %s', async ([how, answer]) => {
+    const hub = plantedHub(`echo-${Object.keys(ECHOES).indexOf(how)}`)
+    const vault = await newVault()
+    const address = await startFront(vault, echo(answer, isObjectWritten))
+    const words = ['import', 'airflow-db', '--airflow-home', 'airflow', '--yes', '--debug', '--name', 'echoed']
+    const ran = await plenum({ hub, env: { ...inVault(vault, address), ...NO_RETRIES } }, ...words)
+    expectDone(ran, [1])
+    expect(ran.errors).toMatch(/^x connection +db_clear /m)
+    const all = await startFront(
+      vault,
+      echo(answer, () => true),
+    )
+    expectDone(await plenum({ hub, env: { ...inVault(vault, all), ...NO_RETRIES } }, ...words, '--json'), [1])
+  })
+
+  it.concurrent('answers reads with values in places where none belong', async () => {
+    const hub = plantedHub('reads')
+    const vault = await newVault()
+    const words = ['import', 'env-file', '.env', '--debug', '--name', 'reads']
+    expectDone(await plenum({ hub, env: inVault(vault) }, ...words, '--yes'), [0])
+    const isRead: Meddle = ({ method, url = '' }) => method === 'GET' && url.startsWith('/v1/secret/data/')
+    for (const text of [
+      JSON.stringify({
+        data: { data: { value: [plain('ReadList')], [plain('ReadKey')]: 1 }, metadata: { version: 1 } },
+      }),
+      JSON.stringify({ data: { data: plain('ReadText'), metadata: plain('ReadMetadata') } }),
+      `{"data": {"data": {"value": "${plain('ReadCut')}`,
+    ]) {
+      const address = await startFront(
+        vault,
+        echo(() => ({ status: 200, text }), isRead),
+      )
+      expectDone(await plenum({ hub, env: inVault(vault, address) }, ...words, '--check'), [1])
+    }
+    // The record of a clean-up contains the text of the files.
+    const isKept: Meddle = ({ method, url = '' }) => method === 'POST' && /\/plenum\/[^/]+\/undo\//.test(url)
+    const refusing = await startFront(
+      vault,
+      echo((body) => errorsOf(500, body), isKept),
+    )
+    const ran = await plenum({ hub, env: inVault(vault, refusing) }, ...words, '--finish', '--yes')
+    expectDone(ran, [1])
+    expect(ran.errors).not.toContain('cleaned up')
+  })
+})
+
+describe.concurrent('an import that is interrupted', () => {
+  it.concurrent.for(['SIGKILL', 'SIGINT'] as const)('by %s after a write can be run again', async (signal) => {
+    const hub = plantedHub(`ended-${signal}`)
+    const vault = await newVault()
+    const words = ['import', 'airflow-db', '--airflow-home', 'airflow', '--yes', '--debug', '--name', 'ended']
+    let child: ChildProcess | undefined
+    let writes = 0
+    const address = await startFront(vault, (request) => {
+      writes += isObjectWritten(request) ? 1 : 0
+      if (child === undefined || writes < 2) return false
+      if (!child.killed) {
+        noteProcess(child)
+        child.kill(signal)
+      }
+      // Other requests of the command are under way.
+      return signal === 'SIGKILL'
+    })
+    const started = (one: ChildProcess): void => void (child = one)
+    const ran = await plenum({ hub, env: inVault(vault, address), started }, ...words)
+    expect([ran.signal, ran.status]).toEqual(signal === 'SIGKILL' ? ['SIGKILL', null] : [null, 1])
+    expectDone(await plenum({ hub, env: inVault(vault) }, ...words), [0])
+  })
+
+  it.concurrent.for(['uncaught', 'rejected', 'disk'])('by an error: %s', async (how) => {
+    const hub = plantedHub(`broken-off-${how}`)
+    const env = { ...inVault(await newVault()), PLENUM_PROBE_BREAK: how }
+    const ran = await plenum({ hub, env }, 'import', 'env-file', '.env', '--yes', '--debug', '--name', `off_${how}`)
+    expect([0, null]).not.toContain(ran.status)
+    expect(ran.errors).toContain('forced on the way')
+    expect(search('output', ran.errors + ran.out)).toEqual([])
+  })
+})
+
+it('S35: holds no planted value: what was said, written, removed and handed on', () => {
+  expect(leaks()).toEqual([])
+})

@@ -1,0 +1,129 @@
+/**
+ * `plenum import vault` must bring every field as the source has it, also numbers that JavaScript would write in
+ * another way. Python distinguishes `1.0` from `1`, and an id of twenty digits is another id when it is rounded.
+ */
+import { spawn } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { type JsonObject, parseJson, stringifyJson } from '../../../src/base/json/index.ts'
+import { enableSecretsEngine } from '../../../src/vault/index.ts'
+import { openTarget, type Target } from '../../support/target.helper.ts'
+
+const main = join(import.meta.dirname, '../../../dist/cli/main.js')
+const work = mkdtempSync(join(tmpdir(), 'plenum-numbers-'))
+const tokenFile = join(work, 'token')
+let target: Target
+
+beforeAll(async () => {
+  target = await openTarget()
+  writeFileSync(tokenFile, target.token, { mode: 0o600 })
+})
+afterAll(async () => {
+  await target.close()
+  rmSync(work, { recursive: true, force: true })
+})
+
+const NUMBERS =
+  '{"whole":1.0,"id":12345678901234567890,"large":-9007199254740993,"exponent":1E3,"small":1.50e-7,"deep":[{"zero":0.0}],"plain":3}'
+const CONNECTION = 'airflow/connections/shop'
+const VARIABLE = 'airflow/variables/limits'
+const SECRET = 'projects/trading/exchange'
+
+describe.each([1, 2] as const)('from KV version %i', (version) => {
+  /** Imports one object. Returns what the source answers, what the import printed, and what has arrived. */
+  async function moved(path: string, data: string): Promise<Moved> {
+    const name = `${path.split('/').at(-1)}-${version}`
+    const [source, mount] = [target.unique(`from-${name}`), target.unique(`to-${name}`)]
+    await enableSecretsEngine(target.client, source, { type: 'kv', options: { version: String(version) } })
+    const [place, body] = version === 1 ? [path, data] : [`data/${path}`, `{"data":${data}}`]
+    const { status, text } = await target.request('POST', `${source}/${place}`, { body })
+    expect(status, text).toBeLessThan(300)
+    const hub = makeHub(mount)
+    const ran = await importVault(hub, ['--mount', source, '--kv-version', String(version)])
+    return { ran, before: await dataOf(`${source}/${place}`), after: await dataOf(`${mount}/data/${path}`) }
+  }
+
+  it('the numbers of an extra arrive as the source has them', async () => {
+    const { ran, before, after } = await moved(CONNECTION, `{"conn_type":"http","port":443,"extra":${NUMBERS}}`)
+    expect(ran.output).toContain('1 of 1 object arrives')
+    expect(ran.status, ran.output).toBe(0)
+    // Version 2 of OpenBao rounds numbers itself: then the rounded ones must arrive.
+    const isRounded = version === 2 && !target.embedded
+    expect(stringifyJson(before['extra'] ?? null).includes('12345678901234567890')).toBe(!isRounded)
+    const extra = after['extra'] ?? null
+    expect(typeof extra === 'string' ? parseJson(extra) : extra).toEqual(before['extra'])
+    expect({ ...after, extra }).toEqual({ conn_type: 'http', port: 443, extra })
+  })
+
+  it('a text that holds numbers stays as it is', async () => {
+    const { ran, after } = await moved(VARIABLE, `{"value":${JSON.stringify(NUMBERS)}}`)
+    expect(ran.status, ran.output).toBe(0)
+    expect(after).toEqual({ value: NUMBERS })
+  })
+
+  it('a secret is the same, or the proof says what the target could not keep', async () => {
+    const { ran, before, after } = await moved(SECRET, NUMBERS)
+    if (target.embedded || version === 2) {
+      expect(ran.status, ran.output).toBe(0)
+      expect(after).toEqual(before)
+    } else {
+      expect(ran.status).toBe(1)
+      expect(ran.output).toMatch(/secret +trading\/exchange +differs from the source: id, large/)
+    }
+  })
+})
+
+interface Ran {
+  readonly status: number | null
+  readonly output: string
+}
+
+interface Moved {
+  readonly ran: Ran
+  readonly before: JsonObject
+  readonly after: JsonObject
+}
+
+function makeHub(mount: string): string {
+  const hub = join(work, mount)
+  mkdirSync(hub)
+  writeFileSync(
+    join(hub, 'plenum.yaml'),
+    `version: 1\nhub: ${mount}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${mount} }\nenvironments:\n  dev: { vault: { address: "${target.address}" } }\nprojects:\n  trading: {}\n`,
+  )
+  return hub
+}
+
+async function dataOf(path: string): Promise<JsonObject> {
+  const { text } = await target.request('GET', path)
+  const { data } = parseJson(text) as { readonly data: JsonObject }
+  return 'metadata' in data ? (data['data'] as JsonObject) : data
+}
+
+function importVault(hub: string, options: readonly string[]): Promise<Ran> {
+  const source = ['--from-address', target.address, '--from-token-file', tokenFile]
+  const child = spawn(
+    process.execPath,
+    [main, 'import', 'vault', ...source, ...options, '--project', 'trading', '--yes', '--hub', hub],
+    {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: {
+        PATH: process.env['PATH'],
+        HOME: work,
+        XDG_CONFIG_HOME: join(work, 'config'),
+        VAULT_TOKEN: target.token,
+      },
+    },
+  )
+  let output = ''
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk: Buffer) => {
+      output += chunk.toString()
+    })
+  return new Promise((resolve, reject) => {
+    child.once('error', reject)
+    child.once('close', (status) => resolve({ status, output }))
+  })
+}

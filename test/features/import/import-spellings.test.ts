@@ -1,0 +1,100 @@
+/**
+ * Names of environment variables are in capitals, ids in Airflow need not be. `plenum import` must spell ids as the
+ * DAGs beside the source ask for them, find the same ones when it is run again, and lose none by the clean-up.
+ */
+import { spawnSync } from 'node:child_process'
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+
+const main = join(import.meta.dirname, '../../../dist/cli/main.js')
+const TEXT = 'AIRFLOW_VAR_TIDE_TABLE=north\nAIRFLOW_CONN_PILOT_DB=postgres://pilot:secret@db.example.com/pilots\n'
+
+let work = ''
+beforeEach(() => {
+  work = mkdtempSync(join(tmpdir(), 'plenum-spellings-'))
+  mkdirSync(join(work, 'home'))
+  put('.env', TEXT)
+})
+afterEach(() => rmSync(work, { recursive: true, force: true }))
+
+function put(name: string, text: string): void {
+  mkdirSync(join(work, name, '..'), { recursive: true })
+  writeFileSync(join(work, name), text)
+}
+
+interface Document {
+  readonly entries: readonly { readonly id: string; readonly notes: readonly { readonly text: string }[] }[]
+  readonly outcome: { readonly application: { readonly done: readonly unknown[] }; readonly proof: readonly unknown[] }
+}
+
+/** Runs an import with `--json`. Fails unless the command ends with 0. */
+function imported(...args: readonly string[]): Document {
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [main, 'import', ...args, '--port', '0', '--yes', '--json'],
+    { cwd: work, env: { PATH: process.env['PATH'] ?? '', HOME: join(work, 'home') }, encoding: 'utf8' },
+  )
+  expect(status, stderr).toBe(0)
+  return JSON.parse(stdout) as Document
+}
+
+const ids = ({ entries }: Document): string[] => entries.map(({ id }) => id)
+
+it.each([
+  ['beside the source', 'dags'],
+  ['in the Airflow home', 'home/airflow/dags'],
+])('finds the DAGs %s, and brings each spelling that they use', (_, folder) => {
+  put(`${folder}/a.py`, 'Variable.get("TIDE_TABLE")')
+  put(`${folder}/b.sql`, "select '{{ var.value.tide_table }}'")
+  const first = imported('env-file', '.env')
+  expect(ids(first)).toEqual(['pilot_db', 'TIDE_TABLE', 'tide_table'])
+  expect(first.outcome.proof).toHaveLength(3)
+  expect(first.entries.map(({ notes }) => notes[0]?.text)).toEqual([
+    'AIRFLOW_CONN_PILOT_DB is imported as pilot_db: no source shows its upper and lower case; --spelling upper imports it as PILOT_DB',
+    `AIRFLOW_VAR_TIDE_TABLE is imported as TIDE_TABLE: ${folder}/a.py spells it so`,
+    `AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: ${folder}/b.sql spells it so`,
+  ])
+  const declared = readFileSync(join(work, 'plenum.yaml'), 'utf8')
+  const again = imported('env-file', '.env', '--spelling', 'upper')
+  expect(ids(again)).toEqual(ids(first))
+  expect(again.outcome.application.done).toEqual([])
+  expect(readFileSync(join(work, 'plenum.yaml'), 'utf8')).toBe(declared)
+  imported('env-file', '.env', '--finish', 'remove')
+  expect(readFileSync(join(work, '.env'), 'utf8')).toBe('')
+})
+
+it('follows --spelling where no DAG shows the case', () => {
+  expect(ids(imported('folder', '.', '--spelling', 'upper'))).toEqual(['PILOT_DB', 'TIDE_TABLE'])
+})
+
+it('adds what DAGs need to a hub that has the id in lower case already', () => {
+  expect(ids(imported('env-file', '.env'))).toEqual(['pilot_db', 'tide_table'])
+  put('code/harbour/a.py', 'Variable.get("TIDE_TABLE")')
+  expect(ids(imported('env-file', '.env', '--dags', 'code'))).toEqual(['pilot_db', 'tide_table', 'TIDE_TABLE'])
+  expect(readFileSync(join(work, 'plenum.yaml'), 'utf8')).toMatch(/ {2}harbour:\n {4}variables:\n {6}TIDE_TABLE:/)
+})
+
+/** Root can read every folder, so that root runs the command as this user. */
+const UNPRIVILEGED = 65_534
+
+it('goes on without DAGs that nobody named and that it may not read', () => {
+  put('dags/a.py', 'Variable.get("TIDE_TABLE")')
+  chmodSync(join(work, 'dags'), 0)
+  const isRoot = process.getuid?.() === 0
+  if (isRoot) chownSync(work, UNPRIVILEGED, UNPRIVILEGED)
+  const run = (...args: readonly string[]): ReturnType<typeof spawnSync> =>
+    spawnSync(process.execPath, [main, 'import', 'env-file', '.env', '--port', '0', '--dry-run', ...args], {
+      cwd: work,
+      env: { PATH: process.env['PATH'] ?? '', HOME: work },
+      encoding: 'utf8',
+      ...(isRoot ? { uid: UNPRIVILEGED, gid: UNPRIVILEGED } : {}),
+    })
+  const found = run()
+  expect(found.stderr).toMatch(/^warning: dags cannot be read: EACCES.*; what its DAGs ask for is not known$/m)
+  expect(found.status).toBe(0)
+  const named = run('--dags', 'dags')
+  expect(named.stderr).toMatch(/^plenum: dags cannot be read: EACCES/m)
+  expect(named.status).toBe(1)
+})

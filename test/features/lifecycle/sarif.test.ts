@@ -1,0 +1,78 @@
+/** Tests the logs that `plenum plan --sarif` and `plenum verify --sarif` write. */
+import { spawnSync } from 'node:child_process'
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, it, onTestFinished } from 'vitest'
+import { explain } from '../../../src/base/findings/index.ts'
+import { main, newPlace, plenum, UP, work } from '../../support/hub-place.helper.ts'
+
+afterAll(() => rmSync(work, { recursive: true, force: true }))
+
+const HEAD = `version: 1
+hub: demo
+airflow: { version: "3.3", provider: "4.8" }
+environments: { dev: { vault: embedded } }
+projects:
+  trading:
+    variables:
+`
+
+/** Plans a hub with this one variable, or a folder without a hub. */
+function plan(variable: string | undefined): { status: number | null; stderr: string; log: unknown } {
+  const cwd = mkdtempSync(join(work, 'repository-'))
+  mkdirSync(join(cwd, 'my hub'))
+  if (variable !== undefined) writeFileSync(join(cwd, 'my hub/plenum.yaml'), `${HEAD}      ${variable}\n`)
+  const { status, stderr } = spawnSync(process.execPath, [main, 'plan', '-q', '--hub', 'my hub', '--sarif', 'log'], {
+    cwd,
+    env: { HOME: cwd },
+    encoding: 'utf8',
+  })
+  const file = join(cwd, 'log')
+  return { status, stderr, log: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined }
+}
+
+it('has an error with its place, hint and rule, and the command fails as it does without the option', () => {
+  const { status, stderr, log } = plan('project_trading_key: { env: TRADING_KEY }')
+  expect(status).toBe(1)
+  expect(stderr).toContain('[hub-unresolved]')
+  const rule = { id: 'hub-unresolved', help: { text: explain('hub-unresolved')?.mend } }
+  const place = { artifactLocation: { uri: 'my%20hub/plenum.yaml' }, region: { startLine: 8, startColumn: 28 } }
+  const result = { ruleId: rule.id, level: 'error', locations: [{ physicalLocation: place }] }
+  expect(log).toMatchObject({ version: '2.1.0', runs: [{ tool: { driver: { rules: [rule] } }, results: [result] }] })
+  expect(JSON.stringify(log)).toContain('set TRADING_KEY')
+})
+
+it('has warnings, also with -q', () => {
+  expect(plan(`project_trading_desk: "\${DESK}"`).log).toMatchObject({ runs: [{ results: [{ level: 'warning' }] }] })
+})
+
+it('reports a secret in clear text without its value', () => {
+  const { log } = plan('project_trading_password: planted-Zq81xTw4')
+  expect(log).toMatchObject({ runs: [{ results: [{ level: 'error' }] }] })
+  expect(JSON.stringify(log)).not.toContain('planted')
+})
+
+it('is not written without a hub, or without an answer of Vault', () => {
+  expect(plan('project_trading_symbols: AAPL')).toMatchObject({ status: 1, log: undefined })
+  expect(plan(undefined)).toMatchObject({ status: 1, log: undefined })
+})
+
+it('is empty for a healthy hub, and has what plan and verify find at its declaration', async () => {
+  const place = newPlace()
+  await plenum(place, [...UP, '--detach'])
+  onTestFinished(async () => void (await plenum(place, ['down'])))
+  const check = async (command: string) => {
+    const { stderr } = await plenum(place, [command, '--sarif', 'log'], { env: { GITHUB_ACTIONS: 'true' } })
+    return { stderr, results: JSON.parse(readFileSync(join(place.hub, 'log'), 'utf8')).runs[0].results }
+  }
+  expect(await check('plan')).toEqual({ stderr: '', results: [] })
+  appendFileSync(join(place.hub, 'plenum.yaml'), '      absent: { external: true }\n')
+  for (const [command, ruleId] of [
+    ['plan', 'plan-missing'],
+    ['verify', 'verify-lookup'],
+  ] as const) {
+    const { stderr, results } = await check(command)
+    expect(results).toMatchObject([{ ruleId, locations: [{ physicalLocation: { region: { startLine: 12 } } }] }])
+    expect(stderr).toContain(`line=12,col=7,title=plenum ${ruleId}::variable absent`)
+  }
+})

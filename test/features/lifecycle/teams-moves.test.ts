@@ -1,0 +1,186 @@
+/** Hubs, teams and objects move without losing a value. Runs against the embedded server or any Vault or OpenBao. */
+import { readFileSync } from 'node:fs'
+import { afterAll, describe, expect, it, vi } from 'vitest'
+import { VaultClient } from '../../../src/vault/index.ts'
+import { endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
+import { SyncHub } from '../../support/sync-place.helper.ts'
+import { field } from '../../support/target.helper.ts'
+import { PROJECTS, TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+afterAll(endWriters)
+const start = (teams: string, projects = PROJECTS) => new TeamsHub().declare({ teams, projects }).up()
+const INTERRUPTS = { code: 'teams-interruption' }
+
+describe('a hub', () => {
+  it('moves over and back with its generated values, references, external entries and history', async () => {
+    const hub = await start('together')
+    await hub.write('variables/outside', { value: 'theirs' })
+    const more =
+      'symbols: MSFT\n    outside: { external: true }\n    key: { vault: { path: airflow/connections/broker, field: password } }'
+    await hub.edit('symbols: AAPL', more).up()
+    const broker = await hub.read('connections/broker')
+    const operator = await hub.target.request('POST', 'auth/token/create', {
+      body: { policies: [`plenum-${hub.name}-operator`] },
+    })
+    const step = (teams: string) =>
+      hub.withToken(String(field(operator, 'auth', 'client_token')), () => hub.declare({ teams }).up())
+    await step('moving')
+    expect(await hub.read('connections/broker', 'airflow')).toEqual(broker)
+    await step('apart')
+    expect(await hub.read('connections/trading/broker')).toEqual(broker)
+    expect(await hub.read('variables/trading/symbols?version=1')).toEqual({ value: 'AAPL' })
+    expect(await hub.read('connections/broker')).toBe(404)
+    expect((await hub.target.request('GET', `auth/approle/role/plenum-${hub.name}-airflow`)).status).toBe(404)
+    await step('moving')
+    await step('together')
+    expect(await hub.read('connections/broker', 'airflow')).toEqual(broker)
+    expect(await hub.read('variables/outside')).toEqual({ value: 'theirs' })
+    expect(await hub.read('variables/symbols?version=3')).toEqual({ value: 'AAPL' })
+    for (const path of ['trading/broker', 'shared/logs', 'analytics/prices'])
+      expect(await hub.read(`connections/${path}`)).toBe(404)
+    expect((await hub.plan()).unmanaged).toEqual([])
+  })
+
+  it.each([
+    ['together', '', 'apart', 'trading/'],
+    ['apart', 'trading/', 'together', ''],
+  ])('leaves %s in one step only when told to', async (from, old, teams, now) => {
+    const hub = await start(from)
+    const broker = (await hub.read(`connections/${old}broker`)) as object
+    hub.declare({ teams }).edit('host: broker', 'host: other')
+    await expect(hub.apply()).rejects.toMatchObject(INTERRUPTS)
+    await expect(hub.apply({ project: 'trading' })).rejects.toMatchObject({ code: 'teams-whole-hub-first' })
+    await hub.up({ atOnce: true })
+    expect(await hub.read(`connections/${now}broker`)).toEqual({ ...broker, host: 'other' })
+  })
+
+  it('keeps the old paths and role when the new roles cannot be made', async () => {
+    const hub = await start('together')
+    await hub.withToken(await hub.tokenOf('ci'), () => hub.declare({ teams: 'apart' }).apply({ atOnce: true }))
+    expect(await hub.read('variables/symbols', 'airflow')).toEqual({ value: 'AAPL' })
+    await hub.up({ atOnce: true })
+  })
+
+  it('finishes a move that was cut off at any of its writes', async () => {
+    const projects =
+      'trading: { connections: { logs: { conn_type: http, host: a, password: { generate: {} }, shared: true } } }'
+    const { request } = VaultClient.prototype
+    let cuts = 0
+    for (let isCut = true; isCut; cuts += 1) {
+      const hub = await start('together', projects)
+      await hub.edit('host: a', 'host: b').apply()
+      const logs = await hub.read('connections/logs')
+      let left = cuts
+      const cutting = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (
+        this: VaultClient,
+        ...call
+      ) {
+        if (call[0] === 'POST' && call[1].includes('/airflow/')) left -= 1
+        return left < 0 ? Promise.reject(new Error('cut off')) : request.apply(this, call)
+      })
+      await hub.declare({ teams: 'apart' }).apply({ atOnce: true })
+      cutting.mockRestore()
+      isCut = left < 0
+      await hub.up()
+      expect(await hub.read('connections/shared/logs', 'airflow-shared')).toEqual(logs)
+      expect(await hub.read('connections/trading/logs?version=1')).toMatchObject({ host: 'a' })
+    }
+    expect(cuts).toBeGreaterThan(8)
+  })
+
+  it('names what belongs to no project, and does not move over what somebody has changed', async () => {
+    const hub = await start('together')
+    await hub.write('variables/stray', { value: 'x' })
+    const { plan } = await hub.declare({ teams: 'moving' }).apply()
+    expect(plan.blocked).toMatchObject([{ address: 'variable:stray' }])
+    await hub.write('variables/trading/symbols', { value: 'by hand' })
+    await hub.declare({ teams: 'apart' }).apply()
+    expect(await hub.read('variables/trading/symbols')).toEqual({ value: 'by hand' })
+    expect(await hub.read('variables/symbols', 'airflow')).toEqual({ value: 'AAPL' })
+  })
+
+  it('has copies in each folder for an old provider, and warns before they go', async () => {
+    const hub = await new TeamsHub().declare({ airflow: { version: '2.11', provider: '4.7.1' } }).up()
+    const asked = () =>
+      JSON.parse(readFileSync(hub.file('team-analytics', 'backend_kwargs.json'), 'utf8')).variables_path
+    expect(asked()).toBe('airflow/variables/analytics')
+    expect(await hub.read('variables/analytics/region')).toEqual({ value: 'north' })
+    await expect(hub.declare({ airflow: { version: '2.11', provider: '4.8' } }).apply()).rejects.toMatchObject(
+      INTERRUPTS,
+    )
+    await hub.up({ atOnce: true })
+    expect(asked()).toEqual(['airflow/variables/analytics', 'airflow/variables/shared'])
+  })
+})
+
+describe('a team', () => {
+  it('keeps its roles, credentials and history under a new name', async () => {
+    const hub = await start('apart')
+    const credentials = () =>
+      ['team', 'project', 'ci'].map((kind) => readFileSync(hub.file(`${kind}-trading`, 'secret_id'), 'utf8'))
+    const before = credentials()
+    await expect(hub.edit('trading:', 'desk:').apply()).rejects.toMatchObject({
+      hint: expect.stringContaining('vault_name: trading'),
+    })
+    const { changes } = await hub.edit('desk:', 'desk:\n  vault_name: trading').plan()
+    expect(new Set(changes.filter(({ kind }) => kind !== 'policy').map(({ action }) => action))).toEqual(
+      new Set(['mark']),
+    )
+    await hub.up()
+    expect(credentials()).toEqual(before)
+  })
+
+  it('is removed only when what it shares has a new owner', async () => {
+    const hub = await start('apart')
+    const logs = await hub.read('connections/trading/logs')
+    hub.edit(/trading:[^]*\nanalytics:/, 'analytics:')
+    await expect(hub.apply()).rejects.toThrow('logs, prices, region')
+    hub.edit('connections:', 'connections:\n    logs: { external: true, shared: true }\n    prices: { external: true }')
+    await hub.edit('day:', 'region:').up()
+    expect(await hub.read('connections/analytics/logs')).toEqual(logs)
+    expect(await hub.read('connections/trading/broker')).toBe(404)
+  })
+})
+
+it('sync follows its rows into the folders of teams, with their copies', async () => {
+  const { target, folder } = new TeamsHub()
+  const airflow = await sqliteTables(folder)
+  const hub = new SyncHub({ target })
+  const read = async (path: string) => {
+    const answer = await target.request('GET', `${hub.mount}/data/airflow/variables/${path}`)
+    return answer.status === 200 ? field(answer, 'data', 'data', 'value') : answer.status
+  }
+  const save = async (value: string, keys = ['trading_limit', 'region']) => {
+    for (const key of keys) await airflow.setVariable(key, value)
+    const ran = await hub.once(airflow)
+    expect(ran.status, ran.out + ran.errors).toBe(0)
+    return ran
+  }
+  try {
+    await hub.apply()
+    await save('first')
+    for (const teams of ['moving', 'apart', 'moving', 'apart']) {
+      hub.declare(`  trading: { variables: { region: { external: true, shared: true } } }\nteams: ${teams}\n`)
+      await hub.apply()
+      await save(teams)
+      expect([await read('trading/trading_limit'), await read('shared/region')]).toEqual([teams, teams])
+      expect(await read('region')).toBe(teams === 'moving' ? teams : 404)
+    }
+    const { lines } = await save('new', ['trading_new', 'stray', 'shared/planted'])
+    expect([await read('trading/trading_new'), await read('stray'), await read('shared/planted')]).toEqual([
+      'new',
+      'new',
+      404,
+    ])
+    expect(lines.flatMap(({ finding }) => (finding?.code === 'sync-no-team' ? finding.id : []))).toEqual([
+      'stray',
+      'shared/planted',
+    ])
+    await airflow.deleteVariable('region')
+    await save('', [])
+    expect(await read('shared/region')).toBe(404)
+  } finally {
+    hub.remove()
+  }
+})

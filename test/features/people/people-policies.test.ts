@@ -1,0 +1,135 @@
+/** The catalog and the policies for people that an apply leaves. Runs against the embedded server or any Vault or OpenBao. */
+import { expect, it } from 'vitest'
+import { isApplied, type OperationEvent } from '../../../src/index.ts'
+import { deletePolicy, readPolicy, writePolicy } from '../../../src/vault/index.ts'
+import { field } from '../../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+async function tokenWith({ target, name }: TeamsHub, policy: string): Promise<string> {
+  const made = await target.request('POST', 'auth/token/create', { body: { policies: [`plenum-${name}-${policy}`] } })
+  return String(field(made, 'auth', 'client_token'))
+}
+
+const catalog = ({ target, name }: TeamsHub, path: string) =>
+  target.request('GET', `${name}/data/plenum/${name}/catalog/${path}`)
+
+it.each(['together', 'apart'])('gives each right what it says and no more, with teams %s', async (teams) => {
+  const hub = await new TeamsHub().declare({ teams }).up()
+  const may = async (policy: string, team: string, id: string) => {
+    const token = await tokenWith(hub, policy)
+    const entry = `airflow/connections/${teams === 'apart' ? `${team}/` : ''}${id}`
+    const requests = {
+      projects: [`metadata/plenum/${hub.name}/catalog?list=true`],
+      catalog: [`data/plenum/${hub.name}/catalog/${team}`],
+      fields: [`subkeys/${entry}`],
+      versions: [`metadata/${entry}`],
+      write: [`data/${entry}`, { data: { password: 'new' } }],
+      mark: [`metadata/${entry}`, { custom_metadata: { note: 'x' } }],
+      read: [`data/${entry}`],
+      forget: [`metadata/${entry}`, { max_versions: 5 }],
+    } as const
+    const allowed = []
+    for (const [what, [path, body]] of Object.entries(requests)) {
+      const headers = { 'Content-Type': 'application/merge-patch+json' }
+      const { status } = await hub.target.request(body === undefined ? 'GET' : 'PATCH', `${hub.name}/${path}`, {
+        token,
+        body,
+        headers,
+      })
+      if (status < 300) allowed.push(what)
+    }
+    return allowed.join(' ')
+  }
+  const review = 'projects catalog fields versions'
+  for (const [right, allowed] of Object.entries({
+    review,
+    replace: `${review} write mark`,
+    edit: `${review} write mark read`,
+  })) {
+    expect(await may(right, 'analytics', 'warehouse')).toBe(allowed)
+    expect(await may(`${right}-trading`, 'trading', 'broker')).toBe(allowed)
+    expect(await may(`${right}-trading`, 'analytics', 'warehouse')).toBe('projects')
+  }
+  expect(await may('operator', 'trading', 'broker')).toBe(`${review} write mark read forget`)
+})
+
+it('gives no project the new ids that another one could mean, and nothing to one that is removed', async () => {
+  const projects = 'desk: { variables: { a: x } }\ndesk-eu: { variables: { b: x } }'
+  const hub = await new TeamsHub().declare({ teams: 'together', projects }).up()
+  const create = async (policy: string) => {
+    const how = { token: await tokenWith(hub, policy), body: { data: { value: 'x' } } }
+    return (await hub.target.request('POST', `${hub.name}/data/airflow/variables/project_desk_eu_new`, how)).status
+  }
+  expect([await create('edit-desk'), await create('edit-desk-eu')]).toEqual([403, 200])
+  await hub.edit(/\n.*/, '').up()
+  expect([await create('edit-desk-eu'), (await catalog(hub, 'desk-eu')).status]).toEqual([403, 404])
+})
+
+it('writes a catalog in parts, without a secret, and only when it has changed', async () => {
+  const long = 'long text '.repeat(12_000)
+  const hub = await new TeamsHub().edit('symbols: AAPL', `one: ${long}\n    two: ${long}`).up()
+  await hub.apply()
+  const answers = [await catalog(hub, 'trading'), await catalog(hub, 'trading/2')]
+  expect(answers.map((one) => field(one, 'data', 'metadata', 'version'))).toEqual([1, 1])
+  const entries = answers.flatMap((one) => JSON.parse(String(field(one, 'data', 'data', 'json'))).entries)
+  expect(entries).toHaveLength(7)
+  expect(entries[0]).toMatchObject({ id: 'broker', fields: { password: { kind: 'generate' } } })
+  const { password } = (await hub.read('connections/trading/broker')) as { password: string }
+  expect(JSON.stringify(entries)).not.toContain(password)
+})
+
+it('lets the CI of an older hub apply as before, and leaves the rest to the operator', async () => {
+  const hub = await new TeamsHub().declare({ teams: 'together' }).up()
+  const { client } = hub.target
+  for (const [role, firstNew] of [
+    ['ci', '# catalogs'],
+    ['operator', '# names of fields'],
+  ] as const) {
+    const name = `plenum-${hub.name}-${role}`
+    await writePolicy(client, name, (await readPolicy(client, name))?.split(firstNew)[0] ?? '')
+  }
+  await deletePolicy(client, `plenum-${hub.name}-review`)
+  const applyAs = async (role: string) => {
+    const codes: unknown[] = []
+    const observer = { tell: (event: OperationEvent) => void (event.kind === 'warning' && codes.push(event.code)) }
+    expect(isApplied(await hub.withToken(await tokenWith(hub, role), () => hub.apply({ observer })))).toBe(true)
+    return codes
+  }
+  hub.edit('AAPL', 'MSFT')
+  expect(await applyAs('ci')).toEqual(['apply-left-to-operator', 'apply-left-to-operator'])
+  expect(await hub.read('variables/symbols')).toEqual({ value: 'MSFT' })
+  expect(await applyAs('operator')).toEqual([])
+  hub.edit('symbols: MSFT', 'fresh: x')
+  expect(await applyAs('ci')).toEqual([])
+  expect(await readPolicy(client, `plenum-${hub.name}-edit-trading`)).toContain('variables/fresh')
+})
+
+it('records who wrote each version', async ({ skip }) => {
+  const hub = new TeamsHub()
+  const { target, name } = hub
+  skip(!target.embedded, 'OpenBao does not record who wrote a version')
+  await hub.declare().apply()
+  const made = await target.request('POST', 'auth/token/create', { body: { display_name: 'reporting' } })
+  const token = String(field(made, 'auth', 'client_token'))
+  const path = 'airflow/variables/trading/symbols'
+  await target.request('POST', `${name}/data/${path}`, { token, body: { data: { value: 'x' } } })
+  await target.request('POST', `${name}/delete/${path}`, { body: { versions: [2] } })
+  const root = field(await target.request('GET', 'auth/token/lookup-self'), 'data', 'display_name')
+  expect(field(await target.request('GET', `${name}/metadata/${path}`), 'data')).toMatchObject({
+    last_updated_by: { actor: root },
+    versions: {
+      1: { created_by: { actor: root, operation: 'create' } },
+      2: { created_by: { actor: 'token-reporting', operation: 'update' } },
+    },
+  })
+})
+
+it('writes the policies of one project alone when only that is applied', async () => {
+  const hub = await new TeamsHub().declare({ teams: 'together' }).up()
+  await hub.edit('symbols:', 'fresh_one:').edit('day:', 'fresh_two:').apply({ project: 'trading' })
+  const policy = (team: string) => readPolicy(hub.target.client, `plenum-${hub.name}-edit-${team}`)
+  expect(await policy('trading')).toContain('variables/fresh_one')
+  expect(await policy('analytics')).toContain('variables/day')
+})

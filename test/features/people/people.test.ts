@@ -1,0 +1,184 @@
+/** People with a password, given access with the operator's own policy. Runs against the embedded server or any Vault or OpenBao. */
+import { inspect } from 'node:util'
+import { beforeAll, expect, it, vi } from 'vitest'
+import {
+  changePerson,
+  listPeople,
+  type PersonChange,
+  type PersonChanged,
+  type PersonOptions,
+} from '../../../src/index.ts'
+import { deletePolicy, readAuthMounts, readPolicy, writePolicy } from '../../../src/vault/index.ts'
+import { agreeing, readable, tokenOf, unwrap } from '../../support/people.helper.ts'
+import { field } from '../../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const PASSWORD = 'chosen by the person'
+const EDIT = { kind: 'add', right: 'edit', projects: ['trading'] } as const
+let hub: TeamsHub
+let own: string
+let operator: string
+
+beforeAll(async () => {
+  hub = await new TeamsHub().declare().up()
+  own = `plenum-${hub.name}`
+  operator = await tokenOf(hub, `${own}-operator`)
+})
+
+const change = (name: string, what: PersonChange, how: Partial<PersonOptions> = {}, token = operator) =>
+  hub.withToken(token, () => changePerson(hub.open(), name, what, { ...agreeing(), ...how }))
+
+async function listed(name: string) {
+  const { holders } = await hub.withToken(operator, () => listPeople(hub.open(), agreeing()))
+  return holders.find((one) => one.name === name)
+}
+
+/** Gives `refused` in place of a token. */
+async function signIn(name: string, password: unknown = PASSWORD): Promise<string> {
+  const answer = await hub.target.request('POST', `auth/${own}/login/${name}`, { token: '', body: { password } })
+  return answer.status === 200 ? String(field(answer, 'auth', 'client_token')) : 'refused'
+}
+
+const writeUser = async (path: string, body: object, token = hub.target.token) =>
+  (await hub.target.request('POST', `auth/${own}/users/${path}`, { token, body })).status
+
+/** Does what the page does with a link, and returns the token. */
+async function welcome({ link }: PersonChanged): Promise<string> {
+  const { username, password } = field(await unwrap(hub, link?.url), 'data') as { username: string; password: string }
+  const token = await signIn(username, password)
+  expect(await writeUser(`${username}/password`, { password: PASSWORD }, token)).toBe(204)
+  return token
+}
+
+it('changes nothing without a yes', async () => {
+  const before = await readAuthMounts(hub.target.client)
+  expect(await change('nobody', EDIT, { approve: async () => false })).toMatchObject({
+    outcome: 'declined',
+    link: undefined,
+  })
+  expect(await readAuthMounts(hub.target.client)).toEqual(before)
+  expect([await listed('nobody'), await readPolicy(hub.target.client, `${own}-person-nobody`)]).toEqual([
+    undefined,
+    undefined,
+  ])
+})
+
+it('gives one project, with a link that works once, and leaves nothing for a plan', async () => {
+  const added = await change('Analyst', EDIT, { url: 'https://plenum.example.com/ui/', validMs: 7_200_000 })
+  expect(added.link?.url.reveal()).toMatch(/^https:\/\/plenum\.example\.com\/ui\/dev\/welcome#wrap=.{20}/)
+  expect(((added.link?.expiresAt ?? 0) - Date.now()) / 3_600_000).toBeCloseTo(2, 1)
+  expect(inspect(added, { depth: null })).not.toContain('#wrap')
+  const token = await welcome(added)
+  expect((await unwrap(hub, added.link?.url)).status).toBe(400)
+  expect(await change('analyst', EDIT)).toMatchObject({ outcome: 'unchanged', link: undefined })
+  expect(await readable(hub, token)).toEqual(['trading'])
+  expect((await hub.plan()).changes).toEqual([])
+})
+
+it('lets a person set the own password and nothing else', async () => {
+  await change('colleague', EDIT)
+  const token = await welcome(await change('curious', EDIT))
+  const more = { token_policies: [`${own}-edit`] }
+  expect([
+    await writeUser('colleague/password', { password: 'x' }, token),
+    await writeUser('curious/password', { password: 'x', username: 'colleague' }, token),
+    await writeUser('curious/policies', more, token),
+    await writeUser('curious', more, token),
+  ]).toEqual([403, 403, 403, 403])
+})
+
+it("adds and changes rights at once, and keeps the password and other people's policies", async () => {
+  const token = await welcome(await change('mover', EDIT))
+  await writeUser('mover/policies', { token_policies: [`${own}-edit-trading`, `${own}-edit-gone`, 'company'] })
+  await change('mover', { ...EDIT, projects: ['analytics'] })
+  await change('mover', { ...EDIT, right: 'replace' })
+  expect([await readable(hub, token), await readable(hub, await signIn('mover'))]).toEqual([[], ['analytics']])
+  await change('mover', { kind: 'change', right: 'review', projects: 'all' })
+  expect(await listed('mover')).toMatchObject({
+    grants: [{ right: 'review', project: undefined }],
+    otherPolicies: ['company'],
+  })
+})
+
+it('ends the password, the sessions and the earlier link with a new link', async () => {
+  const token = await welcome(await change('forgetful', EDIT))
+  const earlier = await change('forgetful', { kind: 'link' })
+  const later = await change('forgetful', { kind: 'link' })
+  const first = field(await unwrap(hub, earlier.link?.url), 'data', 'password')
+  expect([await readable(hub, token), await signIn('forgetful'), await signIn('forgetful', first)]).toEqual([
+    [],
+    'refused',
+    'refused',
+  ])
+  expect(await readable(hub, await welcome(later))).toEqual(['trading'])
+})
+
+it("ends the sessions of who is removed, however they spelt their name, and nobody else's", async () => {
+  const tokens = [
+    await welcome(await change('temp', EDIT)),
+    await signIn('TeMp'),
+    await welcome(await change('temp2', EDIT)),
+  ]
+  const reads = () => Promise.all(tokens.map(async (token) => (await readable(hub, token)).length))
+  expect(await reads()).toEqual([1, 1, 1])
+  expect((await change('temp', { kind: 'remove' })).sessions).toBe('ended')
+  expect(await reads()).toEqual([0, 0, 1])
+  expect([await signIn('temp'), await readPolicy(hub.target.client, `${own}-person-temp`)]).toEqual([
+    'refused',
+    undefined,
+  ])
+  await expect(change('temp', { kind: 'remove' })).rejects.toMatchObject({ code: 'people-unknown' })
+})
+
+it('says so when the token may not end sessions', async () => {
+  await change('leaver', EDIT)
+  const { client } = hub.target
+  await writePolicy(
+    client,
+    `less-${own}`,
+    (await readPolicy(client, `${own}-operator`))?.replaceAll('sys/leases', 'none') ?? '',
+  )
+  const warnings: unknown[] = []
+  const { sessions } = await change('leaver', { kind: 'remove' }, agreeing(warnings), await tokenOf(hub, `less-${own}`))
+  expect([sessions, warnings, await listed('leaver')]).toEqual(['left', ['people-sessions-left'], undefined])
+})
+
+it('does not bring back a person who was removed while the question was open', async () => {
+  await change('raced', EDIT)
+  const approve = async () => (await change('raced', { kind: 'remove' })).outcome === 'changed'
+  await expect(change('raced', { kind: 'link' }, { approve })).rejects.toMatchObject({
+    code: 'people-changed-meanwhile',
+  })
+  expect(await listed('raced')).toBeUndefined()
+})
+
+it("refuses wrong calls, and policies that are missing or somebody else's, before it asks", async () => {
+  const { client } = hub.target
+  await deletePolicy(client, `${own}-review-analytics`)
+  for (const name of ['replace-analytics', 'person-taken'])
+    await writePolicy(client, `${own}-${name}`, 'path "x" { capabilities = ["read"] }')
+  const approve = vi.fn()
+  for (const [code, name, what, url] of [
+    ['people-policy-missing', 'new', { ...EDIT, right: 'review', projects: ['analytics'] }],
+    ['people-name-taken', 'new', { ...EDIT, right: 'replace', projects: ['analytics'] }],
+    ['people-name-taken', 'taken', EDIT],
+    ['project-unknown', 'new', { ...EDIT, projects: ['trade'] }],
+    ['people-unknown', 'new', { kind: 'link' }],
+    ['people-unknown', 'new', { ...EDIT, kind: 'change' }],
+    ['call-wrong', 'new', { ...EDIT, projects: [] }],
+    ['call-wrong', 'a/*', EDIT],
+    ['ui-needs-tls', 'new', EDIT, 'http://plenum.example.com'],
+  ] as const)
+    await expect(change(name, what, { approve, url })).rejects.toMatchObject({ code })
+  expect(approve).not.toHaveBeenCalled()
+})
+
+it('warns when the policy of a project cannot name all its entries', async () => {
+  const large = await new TeamsHub().declare({ teams: 'together', projects: 'trading: { variables: { a: x } }' }).up()
+  large.edit('a: x', Array.from({ length: 501 }, (_, index) => `v${index}: x`).join(', '))
+  const warnings: unknown[] = []
+  await changePerson(large.open(), 'analyst', EDIT, agreeing(warnings))
+  expect(warnings).toEqual(['people-project-too-large'])
+})

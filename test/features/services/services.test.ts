@@ -1,0 +1,274 @@
+/** `plenum exec`, `plenum env` and `openSecrets` on the example hub, and everything that docs/services.md shows. */
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
+import { join, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
+import { silent } from '../../../src/core/runtime/observer.ts'
+import { openHub } from '../../../src/core/runtime/open-hub.ts'
+import { findService } from '../../../src/features/services/find-service.ts'
+import { writeServiceFiles } from '../../../src/core/credentials/service-file.ts'
+import { startTestServer } from '../../../src/testing/index.ts'
+import { openSecrets } from '../../../src/vault/index.ts'
+import { readServiceFile } from '../../../src/vault/service-folder.ts'
+import { expectRefusal, main, newPlace, plenum, work } from '../../support/hub-place.helper.ts'
+import { field, openTarget, type Target } from '../../support/target.helper.ts'
+
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
+const CANARY = 'planted-trading-key'
+const EXEC = ['exec', '--project', 'trading']
+const root = resolve(import.meta.dirname, '../../..')
+const place = newPlace()
+const hubFile = join(place.hub, 'plenum.yaml')
+const credentials = join(place.run, 'credentials/dev/project-trading')
+const env = { PATH: `${work}:${process.env['PATH']}`, HOME: place.home }
+const run = promisify(execFile)
+const until = (check: () => void) => vi.waitFor(check, 30_000)
+let target: Target
+
+const store = (path: string, data: object) => target.request('POST', `secret/data/projects/${path}`, { body: { data } })
+const blocks = (language: string) =>
+  [...readFileSync(join(root, 'docs/services.md'), 'utf8').matchAll(/```(\w+)\n([^`]+)```/g)]
+    .flatMap(([, name, code]) => (name === language ? [code] : []))
+    .join('')
+
+function start(args: readonly string[], script: string) {
+  const child = spawn(
+    process.execPath,
+    [
+      main,
+      'exec',
+      '--credentials',
+      credentials,
+      ...args,
+      '--',
+      'sh',
+      '-c',
+      `${script}; while sleep 0.1 && kill -0 $PPID; do :; done`,
+    ],
+    { cwd: work, env },
+  )
+  const said = { out: '', errors: '' }
+  child.stdout.on('data', (chunk) => (said.out += chunk))
+  child.stderr.on('data', (chunk) => (said.errors += chunk))
+  onTestFinished(() => void child.kill('SIGKILL'))
+  return { child, said, end: once(child, 'close') }
+}
+
+beforeAll(async () => {
+  target = await openTarget()
+  writeFileSync(join(place.hub, '.env'), 'MINE=kept\n')
+  for (const name of ['plenum.yaml', '.env.example', 'services'])
+    cpSync(join(root, 'examples/hub', name), join(place.hub, name), { recursive: true })
+  writeFileSync(
+    hubFile,
+    readFileSync(hubFile, 'utf8').replace(
+      'vault: embedded',
+      `vault: { address: "${target.address}", auth: { token: { env: ADMIN } } }`,
+    ),
+  )
+  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`, { mode: 0o700 })
+  const up = await plenum(place, ['up', '--yes'], { env: { ADMIN: target.token, EXCHANGE_KEY: CANARY } })
+  expect(up.status, up.stderr).toBe(0)
+})
+afterAll(async () => {
+  await target.close()
+  rmSync(work, { recursive: true })
+})
+
+it("runs the example's service, with no value in any output, argument or file", async () => {
+  const script = 'node services/sign-order.mjs; cat /proc/$$/cmdline /proc/$PPID/cmdline /proc/$PPID/environ; exit 42'
+  const { status, stdout, stderr } = await plenum(place, [...EXEC, '--debug', '--', 'sh', '-c', script], {
+    env: { TMPDIR: work },
+  })
+  expect([status, stdout]).toEqual([42, expect.stringMatching(/^BUY 10 AAPL signed \w{64}/)])
+  const files = readdirSync(work, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
+  expect(
+    stdout + stderr + files.map((one) => readFileSync(join(one.parentPath, one.name), 'utf8')).join(),
+  ).not.toContain(CANARY)
+})
+
+it("neither uses nor passes on an operator's login", async () => {
+  const operator = {
+    env: {
+      VAULT_TOKEN: target.token,
+      BAO_TOKEN: target.token,
+      ADMIN: target.token,
+      VAULT_ADDR: `${target.address}/other`,
+    },
+  }
+  const { stdout } = await plenum(place, [...EXEC, '--', 'env'], operator)
+  expect(stdout).toContain(`EXCHANGE_KEY=${CANARY}\n`)
+  expect(stdout).not.toMatch(/_TOKEN=|ADMIN=/)
+  const other = join(work, 'other')
+  cpSync(join(place.run, 'credentials/dev/project-analytics'), other, { recursive: true })
+  cpSync(join(root, 'test/older-hubs/service-folder'), other, { recursive: true })
+  await expect(
+    openSecrets({ credentials: other, env: { ...operator.env, VAULT_ADDR: target.address } }),
+  ).rejects.toMatchObject({ code: 'vault-denied' })
+  writeFileSync(join(other, 'service.json'), '{"format":2}')
+  expect(() => readServiceFile(other)).toThrow('does not know')
+})
+
+it('runs the commands and the JavaScript of the page', async () => {
+  const { stdout, stderr } = await run('sh', ['-ec', `${blocks('sh')}node services/sign-order.mjs`], {
+    cwd: place.hub,
+    env,
+  })
+  expect(stdout.match(/signed/g)).toHaveLength(4)
+  expect(stdout + stderr).not.toContain(CANARY)
+  expect(statSync(join(place.run, 'trading.env')).mode & 0o777).toBe(0o600)
+  const ran = await run(process.execPath, ['--input-type=module', '-e', `${blocks('js')}console.log(key)`], {
+    cwd: root,
+    env: { PLENUM_CREDENTIALS: credentials },
+  })
+  expect(ran).toEqual({ stdout: `${CANARY}\n`, stderr: '' })
+})
+
+it('runs the Python of the page', async (context) => {
+  const python = join(root, '.cache/airflow-3.3/bin/python')
+  if (!existsSync(python)) {
+    process.stderr.write('skip  the Python of docs/services.md: needs hvac in .cache/airflow-3.3\n')
+    context.skip()
+  }
+  const ran = await run(python, ['-c', `${blocks('python')}print(exchange["key"])`], {
+    env: { PLENUM_CREDENTIALS: credentials, VAULT_ADDR: target.address },
+  })
+  expect(ran.stdout).toBe(`${CANARY}\n`)
+})
+
+it.each([
+  [[...EXEC, '--', 'no-such-program', '--version'], /no program "no-such-program"/, 127],
+  [[...EXEC, '--', './plenum.yaml'], /EACCES/, 126],
+  [[...EXEC, 'echo', '-q'], /after --/, 2],
+  [[...EXEC, '--secret', 'exchange', '--secret', 'none', '--', 'env'], /none is absent/, 1],
+  [['exec', '--', 'env'], /--project: trading, analytics/, 2],
+  [['env', '--project', 'trading', '--format', 'compose', '--out', '.env'], /did not write it/, 1],
+])('refuses %j', async (args, message, status) => {
+  expect.hasAssertions()
+  expectRefusal(await plenum(place, args), { message, status })
+})
+
+it('starts nothing when Vault is gone', async () => {
+  expect.hasAssertions()
+  const gone = await startTestServer()
+  await gone.close()
+  expectRefusal(
+    await plenum(place, ['exec', '--credentials', credentials, '--', 'env'], {
+      env: { VAULT_ADDR: gone.address, VAULT_MAX_RETRIES: '0' },
+    }),
+    { message: /vault-unreachable/ },
+  )
+})
+
+it('follows plenum.yaml, and gives bytes back as bytes', async () => {
+  appendFileSync(hubFile, '      krb: { keytab: { file: ./keytab, encoding: base64 } }\n')
+  await store('market-analysis/krb', { keytab: '/wAB' })
+  const { stdout } = await plenum(place, [
+    'exec',
+    '--project',
+    'market-analysis',
+    '--',
+    'sh',
+    '-c',
+    'od -An -tx1 $KRB_KEYTAB_FILE',
+  ])
+  expect(stdout).toMatch(/ff +00 +01/)
+})
+
+it('passes signals on, ends by the same one, and removes the files', async () => {
+  const { child, said, end } = start(['--file', 'EXCHANGE_KEY'], 'trap "echo reload" USR1; echo $EXCHANGE_KEY_FILE')
+  await until(() => expect(said.out).toContain('\n'))
+  const file = said.out.trim()
+  expect(readFileSync(file, 'utf8')).toBe(CANARY)
+  child.kill('SIGUSR1')
+  await until(() => expect(said.out).toContain('reload'))
+  child.kill('SIGTERM')
+  expect([await end, existsSync(file), said.errors]).toEqual([[null, 'SIGTERM'], false, ''])
+})
+
+it('restarts even a program that ignores TERM, but not for values that it cannot get', async () => {
+  await store('trading/node', { id: 'one' })
+  const { child, said, end } = start(
+    ['--secret', 'node', '--interval', '100ms', '--kill-after', '100ms'],
+    'trap "" TERM; trap "exit 7" INT; echo $NODE_ID',
+  )
+  await until(() => expect(said.out).toBe('one\n'))
+  await store('trading/node', { id: 'two', options: CANARY })
+  await until(() => expect(said.errors).toContain('NODE_OPTIONS'))
+  await store('trading/node', { id: 3 })
+  await until(() => expect(said.out).toBe('one\n3\n'))
+  child.kill('SIGINT')
+  expect(await end).toEqual([7, null])
+  expect(said.errors).not.toContain(CANARY)
+})
+
+it('tells of a change again until the service has taken it', async () => {
+  await store('trading/pool', { id: 'one' })
+  const onChange = vi.fn().mockRejectedValueOnce(new Error('the disk is full'))
+  const secrets = await openSecrets({
+    credentials,
+    env: {},
+    secrets: ['pool'],
+    refreshMs: 20,
+    onChange,
+    onError: vi.fn(),
+  })
+  onTestFinished(() => secrets.close())
+  await store('trading/pool', { id: 'two' })
+  await until(() => expect(onChange.mock.calls).toEqual([[['pool']], [['pool']]]))
+})
+
+it('parses plenum.yaml only after an edit, also after one that was made while `up` ran', async () => {
+  const choice = { hub: newPlace().hub, environment: 'dev' }
+  const file = join(choice.hub, 'plenum.yaml')
+  const write = (text: string, time: number) => {
+    writeFileSync(file, text)
+    utimesSync(file, time, time)
+  }
+  const text = `version: 1\nhub: one\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${target.address}" } }\nprojects:\n  app: {}\n`
+  write(text, 1)
+  const hub = openHub(choice, silent, 'unchecked')
+  writeServiceFiles(hub, await endpointOf(hub))
+  write('[', 1)
+  expect((await findService(choice, silent)).credentials).toMatch(/project-app$/)
+
+  writeFileSync(file, `${text}  second: {}\n`)
+  writeServiceFiles(hub, await endpointOf(hub))
+  await expect(findService(choice, silent)).rejects.toThrow('not named')
+  utimesSync(file, 2, 2)
+  await findService({ ...choice, project: 'app' }, silent)
+  await expect(findService(choice, silent)).rejects.toThrow('not named')
+})
+
+it('keeps the values while it is locked out, and goes on with a new secret-id', async () => {
+  const [onChange, onError] = [vi.fn(), vi.fn()]
+  const role = 'auth/approle/role/plenum-example-hub-project-trading'
+  await target.request('POST', role, { body: { token_ttl: 2 } })
+  const secrets = await openSecrets({ credentials, env: {}, refreshMs: 200, onChange, onError })
+  onTestFinished(() => secrets.close())
+  rmSync(join(credentials, 'secret_id'))
+  await until(() => expect(onError).toHaveBeenCalled())
+  await store('trading/exchange', { key: 'new' })
+  expect(secrets.get('exchange', 'key')).toBe(CANARY)
+  expect(JSON.stringify(secrets.fields())).not.toContain(CANARY)
+  writeFileSync(
+    join(credentials, 'secret_id'),
+    String(field(await target.request('POST', `${role}/secret-id`), 'data', 'secret_id')),
+  )
+  await until(() => expect(onChange.mock.calls).toEqual([[['exchange']]]))
+  expect(secrets.get('exchange', 'key')).toBe('new')
+  expect(() => secrets.get('exchange', 'passphrase')).toThrow('no secret exchange with a field passphrase')
+})

@@ -1,0 +1,79 @@
+/** What DAG code needs, beside a hub and its Vault. */
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+import { beforeAll, expect, it } from 'vitest'
+import { listUses, type UsesOptions, type UsesReport } from '../../../src/index.ts'
+import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
+import { useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const PROJECTS = `trading:
+  connections:
+    db: { conn_type: postgres, password: { env: DB } }
+    old: { conn_type: postgres, password: { env: DB } }
+  variables: { limit_eu: "1" }`
+const DAG = `with DAG("orders"):
+    PostgresHook("db"), PostgresHook("DB"), S3Hook()
+    Variable.get("later"), Variable.get("Zone"), Variable.get("spare", "${CANARY}"), Variable.get(f"limit_{region}")
+    os.environ["FEED_TOKEN"], os.environ["HOME"]
+    Variable.set("made", 1), Variable.update("mark", 1), Variable.delete("stale")`
+let hub: EntriesHub
+
+beforeAll(async () => {
+  hub = new EntriesHub()
+    .put('.env', `DB=${CANARY}-9Zq\nAIRFLOW_VAR_ZONE=eu\n`)
+    .put('orders.py', DAG)
+    .declare({ teams: 'together', projects: PROJECTS })
+  await hub.apply()
+  hub.edit('limit_eu', 'later: "2", limit_eu')
+})
+
+const uses = (options: Partial<UsesOptions> = {}) =>
+  hub.run((_, how) => listUses({ hub: hub.folder, environment: 'dev', ...how, ...options }))
+const states = ({ entries }: UsesReport) => Object.fromEntries(entries.map(({ id, state }) => [id, state]))
+
+it('says what is missing and what is unused', async () => {
+  expect(states(await uses())).toEqual({
+    db: 'ok',
+    DB: 'missing',
+    old: 'unused',
+    aws_default: 'optional',
+    later: 'missing',
+    Zone: 'ok',
+    spare: 'optional',
+    'limit_*': 'dynamic',
+    limit_eu: 'dynamic',
+    made: 'ok',
+    mark: 'missing',
+    stale: 'optional',
+    FEED_TOKEN: 'unknown',
+  })
+})
+
+it('believes the declaration when Vault is not asked', async () => {
+  expect(states(await uses({ offline: true, id: 'later' }))).toEqual({ later: 'ok' })
+})
+
+it('compares values only when told to, and shows none', async () => {
+  expect((await uses()).duplicates).toBeNull()
+  expect((await uses({ duplicates: true, id: 'db' })).duplicates).toEqual([
+    ['connection db: password', 'connection old: password'],
+  ])
+})
+
+it('shows the places that may build an id, and refuses an unknown one', async () => {
+  expect((await uses({ id: 'limit_eu' })).entries[0]?.uses).toMatchObject([
+    { file: 'orders.py', line: 3, dags: ['orders'] },
+  ])
+  await expect(uses({ id: 'variable:db' })).rejects.toMatchObject({ code: 'entry-unknown' })
+})
+
+it('reads a project that is large enough for two threads, and exits with 1 for what is missing', () => {
+  const large = new EntriesHub().put('.env', '').declare({ teams: 'together', projects: PROJECTS })
+  large.put('common.py', 'def read(key):\n    return Variable.get(key)')
+  for (let n = 0; n < 600; n += 1) large.put(`d${n}.py`, `from common import read\nDAG("d${n}", schedule=read("cron"))`)
+  const command = [join(import.meta.dirname, '../../../dist/cli/main.js'), 'uses', 'cron', '--offline']
+  const { status, stdout } = spawnSync(process.execPath, command, { cwd: large.folder, encoding: 'utf8' })
+  expect([status, stdout.match(/\.py:2:/g)?.length]).toEqual([1, 600])
+})

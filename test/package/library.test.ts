@@ -1,0 +1,152 @@
+/** Plenum's operations as a program calls them: without a terminal or arguments, and with nothing printed. */
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import {
+  applyHub,
+  bringDown,
+  bringUpHere,
+  bringUpThere,
+  cleanUpSource,
+  configureAirflow,
+  followDatabase,
+  forgetCleanUp,
+  importSource,
+  isVerified,
+  listCleanUps,
+  type OperationEvent,
+  openHub,
+  placeToBringUp,
+  planHub,
+  syncOnce,
+  undeleteSynced,
+  undoCleanUp,
+  verifyOpenHub,
+} from '../../src/index.ts'
+import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { removePlaces, variable, wasmPlace } from '../support/airflow-places.helper.ts'
+import { createTables, insert } from '../support/airflow-tables.helper.ts'
+
+const root = join(import.meta.dirname, '../..')
+const work = mkdtempSync(join(tmpdir(), 'plenum-library-'))
+const folder = join(work, 'hub')
+const options = { hub: folder, environment: 'dev' }
+const signal = AbortSignal.timeout(110_000)
+let server: TestServer
+
+beforeAll(async () => {
+  server = await startTestServer({ mount: null })
+  mkdirSync(folder)
+  writeFileSync(
+    join(folder, 'plenum.yaml'),
+    `version: 1\nhub: lib\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\n  local: { vault: embedded }\nprojects: { trading: { variables: { symbols: AAPL } } }\n`,
+  )
+  vi.stubEnv('VAULT_TOKEN', server.rootToken.reveal())
+  vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config'))
+})
+afterAll(async () => {
+  vi.unstubAllEnvs()
+  await server.close()
+  removePlaces()
+  rmSync(work, { recursive: true, force: true })
+})
+
+it('each operation reports, asks and returns without a terminal', async () => {
+  const written = [vi.spyOn(process.stdout, 'write'), vi.spyOn(process.stderr, 'write')]
+  const events: OperationEvent[] = []
+  const observer = { tell: (event: OperationEvent) => void events.push(event) }
+  const yes = async (): Promise<boolean> => true
+  const no = async (): Promise<boolean> => false
+  const hub = openHub(options, observer)
+
+  const plan = await planHub(hub, { observer, signal })
+  expect(plan.changes.map(({ address }) => address)).toContain('variable:symbols')
+  expect((await applyHub(hub, { approve: no, observer, signal })).applied).toBeUndefined()
+  const place = await placeToBringUp(hub, { observer })
+  if (place.kind !== 'there') throw new Error('the Vault of this hub runs already')
+  const report = await bringUpThere(hub, place.endpoint, { approve: yes, observer, signal })
+  expect(report?.apply.done).toHaveLength(plan.changes.length)
+  expect((await applyHub(hub, { approve: no, observer, signal })).applied?.done).toEqual([])
+  expect(isVerified(await verifyOpenHub(hub, { observer, signal }))).toBe(true)
+
+  const started = await bringUpHere(openHub({ ...options, environment: 'local' }, observer), 0, { observer, signal })
+  await started.close()
+  expect(started.report.verify.ok).toBe(true)
+
+  expect(await bringDown({ ...options, environment: 'local' })).toBeUndefined()
+  expect((await configureAirflow(hub, { format: 'cfg', observer })).text).toContain('[secrets]')
+
+  const env = join(folder, '.env')
+  writeFileSync(env, 'AIRFLOW_VAR_DESK=planted-desk\n')
+  const source = { source: 'env-file', paths: [env], observer, signal } as const
+  const checked = await importSource({ ...source, options: { ...options, check: true }, approve: yes })
+  expect(checked.outcome?.proof).toMatchObject([{ outcome: { kind: 'missing' } }])
+  const { outcome } = await importSource({ ...source, options, approve: yes })
+  expect(outcome?.proof.map(({ id, outcome: one }) => [id, one.kind])).toEqual([['desk', 'equal']])
+  await cleanUpSource({ ...source, options: { ...options, finish: 'remove' }, tell: () => undefined, approve: yes })
+  expect(readFileSync(env, 'utf8')).not.toContain('planted-desk')
+  const whole = openHub(options, observer, 'unchecked')
+  expect(await listCleanUps(whole, { observer, signal })).toHaveLength(1)
+  const defaults = { holding: 'unassigned', names: 'secrets', spelling: 'lower' } as const
+  await undoCleanUp(whole, { ...source, options: { ...options, ...defaults }, approve: yes })
+  expect(readFileSync(env, 'utf8')).toBe('AIRFLOW_VAR_DESK=planted-desk\n')
+  await cleanUpSource({ ...source, options: { ...options, finish: 'remove' }, tell: () => undefined, approve: yes })
+  const [record] = await listCleanUps(whole, { observer, signal })
+  if (record?.kind !== 'record') throw new Error('the clean-up left no record')
+  expect(await forgetCleanUp(whole, record.index.id, { isDryRun: false, approve: yes, observer, signal })).toBe(true)
+  expect(await listCleanUps(whole, { observer, signal })).toEqual([])
+
+  const rows = [variable(1, { key: 'rate', val: 'planted-rate' })]
+  const dsn = await wasmPlace.make(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
+  const syncing = { ...options, dsn, holding: 'unassigned', onConflict: 'report' } as const
+  const pass = await syncOnce(whole, {
+    options: syncing,
+    onOutcome: () => undefined,
+    onEvent: () => undefined,
+    observer,
+    signal,
+  })
+  expect(pass.outcomes.map(([address]) => address)).toContain('variable:rate')
+  const deleted = { pass: 'last', isDryRun: true, approve: no, observer, signal }
+  expect(await undeleteSynced(whole, deleted)).toEqual({ passes: [], chosen: [], isDone: false })
+
+  const firstPass = new AbortController()
+  const onEnd = vi.fn(async () => undefined)
+  await followDatabase(whole, {
+    options: syncing,
+    intervalMs: 1000,
+    onStart: async () => onEnd,
+    onOutcome: () => undefined,
+    onEvent({ kind }) {
+      if (kind === 'pass') firstPass.abort()
+    },
+    observer,
+    signal: firstPass.signal,
+  })
+  expect(onEnd).toHaveBeenCalledOnce()
+
+  expect(written.flatMap((one) => one.mock.calls)).toEqual([])
+  expect(new Set(events.map(({ kind }) => kind))).toContain('planned')
+  expect(JSON.stringify(events)).not.toContain('planted-')
+  for (const one of written) one.mockRestore()
+})
+
+it('examples/library runs as it is, also a second time', () => {
+  const place = join(work, 'example')
+  mkdirSync(join(place, 'my-hub'), { recursive: true })
+  mkdirSync(join(place, 'node_modules'))
+  symlinkSync(root, join(place, 'node_modules/plenum'))
+  cpSync(join(root, 'examples/library/import_env.mjs'), join(place, 'import_env.mjs'))
+  writeFileSync(join(place, 'my-hub/.env'), 'AIRFLOW_CONN_LAKE=postgres://reader:planted@db.example.com/lake\n')
+  for (const _ of ['first', 'again']) {
+    const ran = spawnSync(process.execPath, ['import_env.mjs', 'my-hub', 'my-hub/.env'], {
+      cwd: place,
+      env: { PATH: process.env['PATH'], HOME: join(place, 'home') },
+      encoding: 'utf8',
+    })
+    expect([ran.status, ran.stderr.includes('planted')], ran.stderr).toEqual([0, false])
+    expect(ran.stdout).toContain('1 of 1 are in Vault')
+  }
+})

@@ -1,0 +1,104 @@
+/** Projects for `plenum adopt` in a temporary folder, which also has the user's configuration folder. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, vi } from 'vitest'
+import { silent } from '../../src/core/runtime/observer.ts'
+import type { Adoption, AdoptOptions } from '../../src/features/adopt/adopt.ts'
+
+export const work: string = mkdtempSync(join(tmpdir(), 'plenum-adopt-'))
+afterAll(() => rmSync(work, { recursive: true, force: true }))
+vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config'))
+for (const name of ['VAULT_ADDR', 'VAULT_TOKEN', 'VIRTUAL_ENV']) vi.stubEnv(name, undefined)
+
+export const YES: AdoptOptions = {
+  environment: 'dev',
+  observer: silent,
+  signal: new AbortController().signal,
+  show: () => undefined,
+  mayRun: async () => true,
+  approve: async () => true,
+}
+
+/** Without `files`, a copy of examples/before-plenum. */
+export function project(files?: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(work, 'project-'))
+  if (files === undefined)
+    cpSync(join(import.meta.dirname, '../../examples/before-plenum'), folder, { recursive: true })
+  for (const [path, text] of Object.entries(files ?? {})) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), text)
+  }
+  return folder
+}
+
+export function filesOf(folder: string): Record<string, string> {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+    (path) => !/^\.(?:plenum|git)\//.test(path) && statSync(join(folder, path)).isFile(),
+  )
+  return Object.fromEntries(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]))
+}
+
+export function commit(cwd: string): void {
+  const who = ['-c', 'user.name=test', '-c', 'user.email=test@example.com']
+  for (const words of ['init -q', 'add .', 'commit -qm first'])
+    execFileSync('git', [...who, ...words.split(' ')], { cwd })
+}
+
+export const IMAGE = 'image: apache/airflow:3.3.2'
+
+export const SMALL: Record<'.env' | 'compose.yaml' | 'dags/pit.py', string> = {
+  '.env': 'AIRFLOW_VAR_GATE_TOKEN=kanary-1\nPIT_TOKEN=kanary-2\n',
+  'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n    env_file: .env\n`,
+  'dags/pit.py':
+    'import os\nfrom airflow.decorators import task\n\n@task\ndef dig():\n    post(os.environ["PIT_TOKEN"], "kanary-3")  # kanary-4\n',
+}
+
+export const DIRTY: AdoptOptions = { ...YES, allowDirty: true }
+
+export const composeWith = (line: string): string => `${SMALL['compose.yaml']}    environment:\n      ${line}\n`
+
+export const EMPTY_KEY: string = composeWith("AIRFLOW__CORE__FERNET_KEY: ''")
+
+/** A DAG file with one task, whose body is `lines`. `top` runs while the file loads. */
+export function dagWith(lines: string, top = '', name = 'pit'): string {
+  return `import os
+from airflow.decorators import dag, task
+from airflow.hooks.base import BaseHook
+from airflow.models import Variable
+${top}
+@dag(schedule=None)
+def ${name}():
+    @task
+    def dig():
+        ${lines.replaceAll('\n', '\n        ')}
+
+    dig()
+
+${name}()
+`
+}
+
+/** The ids that an adoption has written to Vault, or would write. */
+export function idsOf({ vault }: Pick<Adoption, 'vault'>): string[] {
+  return vault.filter((address) => /^(?:connection|variable):/.test(address))
+}
+
+/** Runs the built command with a scrubbed environment. `text` has both outputs. */
+export function plenumIn(cwd: string, ...args: string[]): { status: number | null; text: string } {
+  const main = join(import.meta.dirname, '../../dist/cli/main.js')
+  const env = { PATH: process.env['PATH'], HOME: work }
+  const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], { cwd, env, encoding: 'utf8' })
+  return { status, text: stdout + stderr }
+}
+
+/** The output of each command, while the project's embedded server runs. */
+export function whileUp(folder: string, ...commands: string[]): string {
+  plenumIn(folder, 'up', '--detach', '--port', '0')
+  try {
+    return commands.map((line) => plenumIn(folder, ...line.split(' ')).text).join('')
+  } finally {
+    plenumIn(folder, 'down')
+  }
+}

@@ -1,0 +1,71 @@
+/** A hub with a key and a folder for its backups, for operations that run in the test's process. */
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { vi } from 'vitest'
+import {
+  type BackupOptions,
+  type OpenHub,
+  openHub,
+  type OperationEvent,
+  type RestoreBackupOptions,
+  silent,
+} from '../../src/features/index.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
+import { listAllSecrets, readSecret, readSecretVersions, type VaultClient, writeSecret } from '../../src/vault/index.ts'
+import type { Place } from './hub-place.helper.ts'
+
+export const CANARY = 'planted-in-a-backup'
+export const REPORT = 'airflow/variables/project_trading_report'
+
+export interface Backups {
+  readonly how: BackupOptions & RestoreBackupOptions
+  readonly identity: string
+  readonly recipient: string
+  readonly warnings: OperationEvent[]
+  readonly open: (environment?: string) => OpenHub
+}
+
+export async function backupsOf({ hub, home }: Place): Promise<Backups> {
+  vi.stubEnv('HOME', home)
+    .stubEnv('XDG_CONFIG_HOME', join(home, 'config'))
+    .stubEnv('VAULT_ADDR', undefined)
+    .stubEnv('VAULT_TOKEN', undefined)
+  const [identity, key] = [join(home, 'backup.key'), await generateIdentity()]
+  writeFileSync(identity, key)
+  const recipient = await identityToRecipient(key)
+  const warnings: OperationEvent[] = []
+  const how: Backups['how'] = {
+    place: join(home, 'backups'),
+    recipient: [recipient],
+    identities: { files: [identity] },
+    observer: { tell: (event) => void (event.kind === 'warning' && warnings.push(event)) },
+    signal: new AbortController().signal,
+    approve: async () => true,
+  }
+  return { how, identity, recipient, warnings, open: (environment = 'dev') => openHub({ hub, environment }, silent) }
+}
+
+/** Writes the values with these numbers, as the versions with these numbers. */
+export async function writeValues(client: VaultClient, path: string, from: number, to: number): Promise<void> {
+  for (let at = from; at <= to; at += 1)
+    await writeSecret(client, 'secret', path, sensitive({ value: `${CANARY} ${at}` }), at - 1)
+}
+
+/** The numbers of the values that the entry has, the oldest first. 0 stands for a deleted version. */
+export async function valuesOf(client: VaultClient, path: string): Promise<number[]> {
+  const { versions = [] } = (await readSecretVersions(client, 'secret', path)) ?? {}
+  const read = await Promise.all(versions.map(({ version }) => readSecret(client, 'secret', path, { version })))
+  return read.map((one) => (one.kind === 'found' ? Number(/\d+/.exec(JSON.stringify(one.data.reveal()))) : 0))
+}
+
+/** The versions, times and marks of every entry but one. */
+export async function allBut(client: VaultClient, left: string): Promise<unknown[]> {
+  const paths = (await listAllSecrets(client, 'secret', '', { concurrency: 4 })).filter((path) => path !== left)
+  return Promise.all(paths.map(async (path) => [path, await readSecretVersions(client, 'secret', path)]))
+}
+
+export function textsIn(folder: string): string {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name))
+  return paths.map((path) => (statSync(path).isFile() ? readFileSync(path, 'latin1') : '')).join()
+}

@@ -1,0 +1,278 @@
+/** Look up: what Airflow says, the reason, the mend, and then each step. Only its button reads a value, and none is shown. */
+import { useState } from 'preact/hooks'
+import { fieldMeant } from '../../src/airflow/field-synonyms.ts'
+import { nearIds } from '../../src/airflow/near-ids.ts'
+import type { ObjectKind } from '../../src/hub/layout.ts'
+import { addressOf, entryAddress, go, here, parameter } from '../address.ts'
+import { isDecided } from '../model/entry.ts'
+import { isConnectionField } from '../model/form.ts'
+import { envNameOf } from '../model/texts.ts'
+import { Button, Choice, Form, Search, Select } from '../parts/controls.tsx'
+import { useAction, useLoad, useTitle, useWindowEvent } from '../parts/hooks.ts'
+import { Command, Pending, Trouble } from '../parts/notices.tsx'
+import { Review } from '../parts/review.tsx'
+import { readCatalogs, type Seen } from '../vault/catalogs.ts'
+import { readValues } from '../vault/kv.ts'
+import { type Lookup, lookUp, type LookupStep } from '../vault/lookup.ts'
+import { isRefusal } from '../vault/request.ts'
+import { ENVIRONMENTS } from '../vault/site.ts'
+import { patching, takingBack, type Write } from '../vault/writes.ts'
+import { applyCommand } from '../words.ts'
+
+interface Asked {
+  readonly env: string
+  readonly kind: ObjectKind
+  readonly id: string
+}
+
+const OWNER = 'its own project'
+
+function addressFor({ env, kind, id }: Asked, project = parameter('project')): string {
+  return addressOf(`${env}/look-up/${kind}/${id.trim()}`, { project })
+}
+
+export function LookupPage(asked: Asked) {
+  useTitle('Look up')
+  const [typed, setTyped] = useState<Partial<Asked & { project: string }>>({})
+  useWindowEvent('popstate', () => setTyped({}))
+  const form = { ...asked, project: parameter('project'), ...typed }
+  const [pressed, setPressed] = useState({ at: '', times: 0 })
+  const { value: catalogs } = useLoad(() => readCatalogs(asked.env), [asked.env])
+  const submit = () => {
+    go(addressFor(form, form.project))
+    setPressed({ at: here(), times: pressed.times + 1 })
+  }
+  return (
+    <>
+      <h1 class="unseen">Look up</h1>
+      <Form look={asked.id === '' ? 'tools first' : 'tools'} onSubmit={submit}>
+        <Choice<ObjectKind>
+          label="Kind"
+          value={form.kind}
+          options={[
+            ['connection', 'Connection'],
+            ['variable', 'Variable'],
+          ]}
+          onChange={(kind) => setTyped({ ...typed, kind })}
+        />
+        <Search
+          label={form.kind === 'connection' ? 'conn_id' : 'Key'}
+          value={form.id}
+          onChange={(id) => setTyped({ ...typed, id })}
+        />
+        <Select
+          label="Environment"
+          value={form.env}
+          options={ENVIRONMENTS}
+          onChange={(env) => setTyped({ ...typed, env })}
+        />
+        {catalogs?.[0].teams === 'apart' && (
+          <>
+            <span class="quiet">as a task of</span>
+            <Select
+              label="Project"
+              value={form.project || OWNER}
+              options={[OWNER, ...catalogs.map(({ project }) => project)]}
+              onChange={(one) => setTyped({ ...typed, project: one === OWNER ? '' : one })}
+            />
+          </>
+        )}
+        <Button>Look up</Button>
+      </Form>
+      {asked.id === '' ? (
+        <div class="empty">
+          <h2>Why does a DAG not get its {form.kind}?</h2>
+          <p>
+            Type the id as the DAG has it. You see each step that Airflow takes, where it fails, and how to mend that.
+          </p>
+        </div>
+      ) : (
+        <Answer key={`${pressed.times} ${here()}`} {...asked} mayRead={pressed.at === here()} />
+      )}
+    </>
+  )
+}
+
+function Answer(asked: Asked & { mayRead: boolean }) {
+  const { kind, id } = asked
+  const loaded = useLoad(() => lookUp({ ...asked, project: parameter('project') }))
+  const [write, setWrite] = useState<Write>()
+  const { run, error } = useAction()
+  const found = loaded.value
+  if (found === undefined || loaded.error !== undefined) {
+    return (
+      <>
+        <Pending of={loaded} />
+        {isRefusal(loaded.error, 'away') && (
+          <p>
+            If Vault fails for Airflow too, Airflow goes on to its environment and its database, and may find an old
+            value there.
+          </p>
+        )}
+      </>
+    )
+  }
+  const { outcome, seen, isExact, asker } = found
+  const isWell = outcome.is === 'found' && outcome.loss === undefined
+  const isLost = !isWell && outcome.is !== 'unseen'
+  const message =
+    kind === 'connection'
+      ? `The conn_id \`${id}\` isn't defined`
+      : asker.airflow.version.startsWith('2')
+        ? `Variable ${id} does not exist`
+        : `VARIABLE_NOT_FOUND: ${id}`
+  const { reason, mend } = explain(asked, found, (make) => run(async () => setWrite(await make())))
+  const later = {
+    state: 'unknown',
+    text: isWell ? 'Airflow does not get this far.' : 'Airflow looks there too. The page cannot see it.',
+  } as const
+  const steps: LookupStep[] = [
+    ...found.steps,
+    { title: 'Environment variable', request: envNameOf(asked), ...later },
+    { title: 'Airflow’s database', request: `table ${kind}`, ...later },
+  ]
+  return (
+    <>
+      <div class="verdict" role="status">
+        <p class="quiet">
+          {isLost
+            ? 'Airflow says'
+            : isExact
+              ? 'Checked with Airflow’s own requests'
+              : 'Checked without reading a value'}
+        </p>
+        <h2>
+          {isLost ? (
+            <code>{message}</code>
+          ) : (
+            <>
+              {isWell ? 'Airflow gets' : 'The page cannot see'} <code>{id}</code>
+            </>
+          )}
+        </h2>
+        <p>{reason}</p>
+      </div>
+      <div class="tools">
+        {mend}
+        {seen && (
+          <a class="button" href={entryAddress(seen.env, seen.entry)}>
+            {seen.history || isDecided(seen.entry) ? 'Open the entry' : `Add this ${kind}`}
+          </a>
+        )}
+      </div>
+      <Trouble error={error} owner={seen?.entry.catalog?.owner} />
+      <ol class="steps">
+        {steps.map(({ title, state, request, text }) => (
+          <li key={request}>
+            <i class={state} role="img" aria-label={state} />
+            <b>{title}</b>
+            <div>
+              <code>{request}</code>
+              <p class={state === 'failed' && !isWell ? 'bad' : 'quiet'}>{text}</p>
+            </div>
+          </li>
+        ))}
+      </ol>
+      {write && (
+        <Review
+          writes={[write]}
+          onClose={() => {
+            setWrite(undefined)
+            loaded.reload()
+          }}
+        />
+      )}
+    </>
+  )
+}
+
+const DIFFERS = { case: 'in upper and lower case', dash: 'in - and _', letters: 'in a letter or two' }
+
+function explain(
+  asked: Asked,
+  { outcome, seen, asker, others }: Lookup,
+  prepare: (make: () => Write | Promise<Write>) => void,
+) {
+  const apply = <Command text={applyCommand(asked.env)} />
+  if (outcome.is === 'locked-out')
+    return {
+      reason: 'Vault refuses a login with Airflow’s role from here.',
+      mend: <Command text={`plenum verify -e ${asked.env}`} />,
+    }
+  if (outcome.is === 'forbidden')
+    return { reason: 'The policy of Airflow’s role does not allow this path.', mend: apply }
+  if (outcome.is === 'found') {
+    if (outcome.loss === undefined)
+      return { reason: `It reads version ${outcome.version} from the Vault of ${asked.env}.` }
+    const reason = `It is in Vault, but ${outcome.loss}.`
+    if (seen && isDecided(seen.entry))
+      return { reason, mend: <Command text={`${applyCommand(asked.env)} --overwrite`} /> }
+    const names = seen && misnamed(seen)
+    return {
+      reason,
+      mend: names && (
+        <Button look="main" onClick={() => prepare(() => renaming(seen, ...names))}>
+          Rename {names[0]} to {names[1]}
+        </Button>
+      ),
+    }
+  }
+  if (seen?.history?.state === 'deleted') {
+    return {
+      reason: `Somebody deleted version ${seen.history.number}.`,
+      mend: (
+        <Button look="main" onClick={() => prepare(() => takingBack(seen))}>
+          Take the deletion back
+        </Button>
+      ),
+    }
+  }
+  if (seen?.history?.state === 'there') {
+    const { catalog, declared } = seen.entry
+    if (declared?.sharedWith === 'all' || declared?.sharedWith?.includes(asker.project))
+      return { reason: `It is shared with ${asker.project}, but the page found no copy for that team.`, mend: apply }
+    return {
+      reason: `It belongs to ${catalog?.project}, which does not share it with ${asker.project}. Its declaration needs:`,
+      mend: <Command text={`share_with: [${asker.project}]`} />,
+    }
+  }
+  if (seen?.entry.declared)
+    return {
+      reason: `It is declared, but the Vault of ${asked.env} does not have it.`,
+      mend: isDecided(seen.entry) && apply,
+    }
+  const reason =
+    outcome.is === 'unseen'
+      ? 'It is in no project that is open to you. Another project may have it.'
+      : 'Vault has nothing under this id.'
+  const [near] = nearIds(asked.id, others)
+  if (near === undefined) return { reason }
+  return {
+    reason: `${reason} ${near.id} differs only ${DIFFERS[near.differs]}.`,
+    mend: (
+      <a class="button main" href={addressFor({ ...asked, id: near.id })}>
+        Look up {near.id}
+      </a>
+    ),
+  }
+}
+
+function misnamed({ entry, names }: Seen): [from: string, to: string] | undefined {
+  for (const name of names.filter((one) => !/[.\\]/.test(one))) {
+    const meant =
+      entry.kind === 'variable' ? names.length === 1 && 'value' : !isConnectionField(name) && fieldMeant(name)
+    if (meant && !names.some((one) => one.split('.')[0] === meant)) return [name, meant]
+  }
+  return undefined
+}
+
+async function renaming(seen: Seen, from: string, to: string): Promise<Write> {
+  const data = await readValues(seen.env, seen.entry.path, seen.history?.number)
+  return patching(
+    seen,
+    new Map([
+      [from, null],
+      [to, data[from] ?? null],
+    ]),
+  )
+}

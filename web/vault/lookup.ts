@@ -1,0 +1,190 @@
+/**
+ * Airflow's look-up, step by step. Who may make a secret_id of Airflow's role makes Airflow's very requests. For
+ * everybody else, the role's policy and the names of the fields are judged.
+ */
+import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
+import type { JsonObject } from '../../src/airflow/connection.ts'
+import { takesPathLists } from '../../src/airflow/versions.ts'
+import { AUTH_MOUNT, ROLES } from '../../src/hub/access-policies.ts'
+import type { Catalog } from '../../src/hub/catalog-format.ts'
+import { objectFolder, type ObjectKind, SHARED } from '../../src/hub/layout.ts'
+import { BORROWED_FOR } from '../../src/hub/team-ci-policy.ts'
+import { type Entry, entryIn, findDeclared, folderOf } from '../model/entry.ts'
+import { lossByNames, lossOf } from '../model/fields.ts'
+import { PREFIX, readPolicy } from './access.ts'
+import { locate, readCatalogs, type Seen } from './catalogs.ts'
+import { kv, readHistory, readNames } from './kv.ts'
+import { expecting, isRefusal, send } from './request.ts'
+import { ask, list, ownRights } from './session.ts'
+import { tokenOf } from './sign-in.ts'
+
+export interface LookupStep {
+  readonly title: string
+  readonly state: 'passed' | 'failed' | 'unknown'
+  readonly request: string
+  readonly text: string
+}
+
+/** `unseen`: the person may not look where Airflow does. */
+type Outcome =
+  | { readonly is: 'absent' | 'forbidden' | 'unseen' | 'locked-out' }
+  | { readonly is: 'found'; readonly version: number; readonly loss: string | undefined }
+
+export interface Lookup {
+  readonly outcome: Outcome
+  readonly steps: readonly LookupStep[]
+  /** Whether these were Airflow's own requests. */
+  readonly isExact: boolean
+  /** The project whose task asks. */
+  readonly asker: Catalog
+  /** The entry of this id in any project, if the person may see it. */
+  readonly seen: Seen | undefined
+  /** The ids that could have been meant. */
+  readonly others: readonly string[]
+}
+
+interface Question {
+  readonly env: string
+  readonly kind: ObjectKind
+  readonly id: string
+  readonly project: string
+  /** False when the page was only opened, which must not read a value. */
+  readonly mayRead: boolean
+}
+
+const TEXTS = {
+  absent: 'Vault answers 404.',
+  forbidden: 'Vault answers 403, and Airflow asks no further folder.',
+  unseen: 'You may not look at this path.',
+  'locked-out': 'Vault refuses the login.',
+}
+
+export async function lookUp({ env, kind, id, project, mayRead }: Question): Promise<Lookup> {
+  const catalogs = await readCatalogs(env)
+  const find = (within?: string) => locate(env, kind, id, within).catch(expecting('denied', 'refused'))
+  const own = project ? await find(project) : undefined
+  const seen = own?.history ? own : await find()
+  const asker =
+    catalogs.find((one) => one.project === project) ??
+    (seen?.entry ?? findDeclared(catalogs, kind, id))?.catalog ??
+    catalogs[0]
+  const isApart = asker.teams === 'apart'
+  const role = PREFIX + (isApart ? `team-${asker.vaultName}` : 'airflow')
+  const folders = [
+    folderOf(asker, kind),
+    ...(isApart && takesPathLists(asker.airflow.provider) ? [objectFolder(asker.vault, kind, SHARED)] : []),
+  ]
+
+  const token = mayRead ? await signInAs(env, role) : undefined
+  const isExact = token !== undefined
+  const first = { title: 'Sign in as Airflow', request: role }
+  if (token === null)
+    return {
+      outcome: { is: 'locked-out' },
+      steps: [{ ...first, state: 'failed', text: TEXTS['locked-out'] }],
+      isExact,
+      asker,
+      seen,
+      others: [],
+    }
+  const policy = isExact ? undefined : await readPolicy(env, role)
+  const acl = typeof policy === 'object' ? aclOf([policy]) : undefined
+  const why = mayRead ? 'You cannot sign in with this role.' : 'The page tries that when you press “Look up”.'
+  const steps: LookupStep[] = [
+    isExact
+      ? {
+          ...first,
+          state: 'passed',
+          text: 'The page used a secret_id for one use. It cannot check the one that Airflow has.',
+        }
+      : {
+          ...first,
+          state: 'unknown',
+          text: `${why} Its policy ${acl ? 'was judged instead' : 'could not be checked either'}.`,
+        },
+  ]
+  let outcome: Outcome = { is: 'absent' }
+  for (const folder of folders) {
+    const entry = { ...entryIn(asker, kind, id), path: `${folder}/${id}` }
+    const path = kv('data', entry.path)
+    if (acl && grantedBy(acl, 'read', path).length === 0) outcome = { is: 'forbidden' }
+    else outcome = await (isExact ? askAsAirflow(env, entry, token) : askForNames(env, entry))
+    steps.push({
+      title: 'Ask Vault',
+      state: outcome.is === 'found' ? 'passed' : outcome.is === 'unseen' ? 'unknown' : 'failed',
+      request: `GET ${path}`,
+      text: outcome.is === 'found' ? `Vault has version ${outcome.version}.` : TEXTS[outcome.is],
+    })
+    if (outcome.is !== 'absent') break
+  }
+  if (outcome.is === 'found') {
+    const sound = isExact
+      ? 'Its fields and values are sound.'
+      : 'The names of its fields are sound. Their values were not checked.'
+    const { loss } = outcome
+    steps.push({
+      title: `Make a ${kind} of it`,
+      state: loss ? 'failed' : 'passed',
+      request: `provider ${asker.airflow.provider}`,
+      text: loss ? `That fails, because ${loss}.` : sound,
+    })
+    return { outcome, steps, isExact, asker, seen, others: [] }
+  }
+  const listed = await Promise.all(
+    folders.map((folder) => list(env, kv('metadata', folder)).catch(expecting('denied'))),
+  )
+  const declared = catalogs.flatMap(({ entries }) => entries.flatMap((one) => (one.kind === kind ? one.id : [])))
+  return {
+    outcome,
+    steps,
+    isExact,
+    asker,
+    seen,
+    others: [...declared, ...listed.flatMap((names = []) => names.filter((name) => !name.endsWith('/')))],
+  }
+}
+
+/** Returns undefined if the person may not, or the role is no AppRole, and null if Vault refuses the login. */
+async function signInAs(env: string, role: string): Promise<string | null | undefined> {
+  const path = `${ROLES}/${role}/secret-id`
+  if (!(await ownRights(env, [path]))('update', path)) return undefined
+  const named = await ask<{ role_id: string }>(env, 'GET', `${ROLES}/${role}/role-id`).catch(
+    expecting('absent', 'denied'),
+  )
+  const made =
+    named &&
+    (await ask<{ secret_id: string }>(env, 'POST', path, { body: { ttl: BORROWED_FOR, num_uses: 1 } }).catch(
+      expecting('denied'),
+    ))
+  if (!named || !made) return undefined
+  const answer = await send(env, 'POST', `auth/${AUTH_MOUNT}/login`, {
+    body: { role_id: named.role_id, secret_id: made.secret_id },
+  }).catch(expecting('denied', 'refused'))
+  return answer ? tokenOf(answer) : null
+}
+
+async function askAsAirflow(env: string, entry: Entry, token: string): Promise<Outcome> {
+  try {
+    const { data } = await send<{ data: JsonObject; metadata: { version: number } }>(
+      env,
+      'GET',
+      kv('data', entry.path),
+      { token },
+    )
+    return { is: 'found', version: data.metadata.version, loss: lossOf(entry, data.data) }
+  } catch (error) {
+    expecting('absent', 'denied')(error)
+    return { is: isRefusal(error, 'absent') ? 'absent' : 'forbidden' }
+  }
+}
+
+async function askForNames(env: string, entry: Entry): Promise<Outcome> {
+  try {
+    const history = await readHistory(env, entry.path)
+    if (history?.state !== 'there') return { is: 'absent' }
+    return { is: 'found', version: history.number, loss: lossByNames(entry, await readNames(env, entry.path, history)) }
+  } catch (error) {
+    expecting('denied')(error)
+    return { is: 'unseen' }
+  }
+}
