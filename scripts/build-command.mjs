@@ -20,7 +20,7 @@ const ownPlaces = {
 }
 
 await build({
-  input: join(folder, 'main.js'),
+  input: [join(folder, 'main.js'), join(folder, 'run.js')],
   platform: 'node',
   external: (name) => !name.startsWith('.') && !isAbsolute(name),
   plugins: [ownPlaces],

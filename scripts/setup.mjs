@@ -97,7 +97,9 @@ export function build() {
   // loads modules.
   const fresh = join(cache, 'dist')
   rmSync(fresh, { recursive: true, force: true })
-  run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', 'tsconfig.build.json', '--outDir', fresh])
+  // Checking types is a stage of `npm test`, and would take most of the build's time.
+  const tsc = join(root, 'node_modules/typescript/bin/tsc')
+  run(process.execPath, [tsc, '-p', 'tsconfig.build.json', '--noCheck', '--outDir', fresh])
   run(process.execPath, [join(root, 'scripts/build-web.mjs'), join(fresh, 'web')])
   run(process.execPath, [join(root, 'scripts/build-command.mjs'), fresh])
   // The grammar's package has native code and an install script, so users only get these two files of it.

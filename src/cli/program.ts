@@ -135,7 +135,7 @@ async function runReported(
 }
 
 function globalOptions(): Option[] {
-  const options: Record<keyof GlobalOptions, Option> = {
+  const options: Record<Exclude<keyof GlobalOptions, 'processEnv'>, Option> = {
     hub: new Option('--hub <dir>', 'folder of plenum.yaml (default: the nearest one upwards)'),
     environment: new Option('-e, --environment <name>', 'environment of plenum.yaml').default('dev'),
     json: new Option('--json', 'one JSON document on stdout, nothing else there'),

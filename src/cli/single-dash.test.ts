@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { withDoubleDashes } from './single-dash.ts'
 
-const read = (...words: string[]): string[] => withDoubleDashes(['node', 'plenum', ...words], new Set(['dev'])).slice(2)
+const read = (...words: string[]): string[] => withDoubleDashes(words, new Set(['dev']))
 
 it.each([
   [

@@ -11,9 +11,9 @@ const FALSE: ReadonlySet<string> = new Set(['0', 'f', 'F', 'FALSE', 'false', 'Fa
 
 /** `switches` has the names of the long options that take no value, without dashes. */
 export function withDoubleDashes(argv: readonly string[], switches: ReadonlySet<string>): string[] {
-  const [node = '', file = '', command, ...words] = argv
+  const [command, ...words] = argv
   if (command !== 'server') return [...argv]
-  return [node, file, command, ...words.flatMap((word) => doubleDashed(word, switches))]
+  return [command, ...words.flatMap((word) => doubleDashed(word, switches))]
 }
 
 function doubleDashed(word: string, switches: ReadonlySet<string>): string[] {

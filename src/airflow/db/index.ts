@@ -1,6 +1,6 @@
 /**
  * Reads and changes Airflow's own database: finds it, looks at its tables, and gives their rows as they are stored,
- * encrypted ones too. PostgreSQL, MySQL and SQLite behave alike. `importers/airflow-db` decrypts the rows and
+ * encrypted ones too. PostgreSQL, MySQL and SQLite behave alike. `sources/read/airflow-db` decrypts the rows and
  * interprets them.
  *
  * Invariant: a database that is opened for reading is not changed. Each change names the row as it was read, and is

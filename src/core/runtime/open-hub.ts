@@ -31,6 +31,8 @@ export interface HubOptions {
   /** The folder of plenum.yaml, or the file. Default: the nearest one upwards. */
   readonly hub?: string | undefined
   readonly environment: string
+  /** The environment variables that the operation reads. Default: those of this process. */
+  readonly processEnv?: NodeJS.ProcessEnv | undefined
 }
 
 /** A hub with the environment that the command asked for, and the folders that go with it. */

@@ -1,7 +1,7 @@
 /**
  * Finds the secrets of a hub where they are today (Airflow's database, its exports, `.env` and compose files, another
  * Vault, ...) and turns them into entries for Vault. Each source has a reader, and all readers return one form
- * (`found.ts`). Nothing in this folder writes: `operations/importing` puts the entries into Vault.
+ * (`found.ts`). Nothing in this folder writes: `features/import` puts the entries into Vault.
  *
  *   read...         one source -> everything that it holds
  *   selectObjects   what all sources hold -> the entries to import, and what is left out and why

@@ -1,0 +1,42 @@
+/** Parses a command line, runs one command, and turns every failure into messages and an exit status. */
+import { type Command, CommanderError } from 'commander'
+import { describeFailure } from '../base/findings/failure.ts'
+import { buildProgram, refuseStrayFlags } from './program.ts'
+import { createScreen } from '../terminal/screen.ts'
+import { withDoubleDashes } from './single-dash.ts'
+
+/** `argv` is what follows `plenum` on the command line. Returns the exit status. */
+export async function run(argv: readonly string[]): Promise<number> {
+  try {
+    let status = 0
+    const program = await buildProgram((result) => {
+      status = result
+    })
+    if (argv.length === 0) {
+      program.outputHelp({ error: true })
+      return 2
+    }
+    const words = withDoubleDashes(withDeepHelp(argv), switchesOf(program, 'server'))
+    refuseStrayFlags(program, words)
+    await program.parseAsync(words, { from: 'user' })
+    return status
+  } catch (error) {
+    // Commander has shown help or the version: either it was asked to, or a subcommand was missing.
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
+    const failure = describeFailure(error)
+    createScreen({ json: argv.includes('--json'), quiet: false, color: !argv.includes('--no-color') }).failure(failure)
+    return failure.status
+  }
+}
+
+/** Turns `help airflow config` into `airflow config --help`, because commander's own `help` only knows one level. */
+function withDeepHelp(argv: readonly string[]): string[] {
+  const [first, ...words] = argv
+  return first === 'help' && words.length > 1 ? [...words, '--help'] : [...argv]
+}
+
+/** The long options of a command that take no value. */
+function switchesOf(program: Command, name: string): ReadonlySet<string> {
+  const options = program.commands.find((command) => command.name() === name)?.options ?? []
+  return new Set(options.filter(({ required, optional }) => !required && !optional).map((option) => option.name()))
+}
