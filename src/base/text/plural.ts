@@ -1,5 +1,6 @@
 /** Counts with their nouns, for messages. */
 
-export function counted(count: number, one: string, many: string = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`
+/** `plural(3, 'row')` is "3 rows", and `plural(1, 'entry', 'entries')` is "1 entry". */
+export function plural(count: number, noun: string, pluralNoun: string = `${noun}s`): string {
+  return `${count} ${count === 1 ? noun : pluralNoun}`
 }

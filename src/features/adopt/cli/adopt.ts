@@ -6,7 +6,7 @@ import type { Observer } from '../../../core/runtime/observer.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { ask, showProposal } from './prompts.ts'
 import { showSummary, showVerdict } from './output.ts'
-import { counted } from '../../../base/text/plural.ts'
+import { plural } from '../../../base/text/plural.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
@@ -69,7 +69,7 @@ function results({ status, files, compared: { lookups, services }, proof }: Adop
     status === 'done'
       ? files.length === 0
         ? 'Changed Vault, and no file.'
-        : `Changed ${counted(files.length, 'file', 'files')}; \`plenum adopt --undo\` puts them back.`
+        : `Changed ${plural(files.length, 'file', 'files')}; \`plenum adopt --undo\` puts them back.`
       : status === 'planned'
         ? 'Nothing was changed.'
         : 'Nothing to change.',
@@ -77,7 +77,7 @@ function results({ status, files, compared: { lookups, services }, proof }: Adop
   if (services.length > 0 && lookups > 0)
     lines.push(
       visible(
-        `Compared ${counted(lookups, 'lookup', 'lookups')} before and after, for ${someOf(services)}: no result changes.`,
+        `Compared ${plural(lookups, 'lookup', 'lookups')} before and after, for ${someOf(services)}: no result changes.`,
       ),
     )
   if (proof === undefined) return lines
@@ -85,7 +85,7 @@ function results({ status, files, compared: { lookups, services }, proof }: Adop
   lines.push(
     dags === undefined
       ? 'The DAGs were not loaded; --airflow PYTHON loads them before and after.'
-      : `Airflow loads ${counted(dags.loaded, 'DAG', 'DAGs')}.`,
+      : `Airflow loads ${plural(dags.loaded, 'DAG', 'DAGs')}.`,
   )
   if (findings.some(({ severity }) => severity !== 'note')) lines.push('`plenum doctor` has further findings.')
   return lines

@@ -2,7 +2,7 @@
 import { someOf, type Step } from '../model/step.ts'
 import type { Adoption, Proposal } from '../adopt.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { counted } from '../../../base/text/plural.ts'
+import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 /** How many files, remarks, or commands of one step are shown without `--all`. */
@@ -20,7 +20,7 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
     const ids = vault.flatMap((address) => (address.startsWith(`${kind}:`) ? address.slice(kind.length + 1) : []))
     return ids.length === 0
       ? []
-      : `  + ${counted(ids.length, kind, `${kind}s`)}: ${someOf(ids)}${kind === 'secret' ? COPIES : ''}`
+      : `  + ${plural(ids.length, kind, `${kind}s`)}: ${someOf(ids)}${kind === 'secret' ? COPIES : ''}`
   })
   if (vault.some((address) => /^(?:role|policy):/.test(address))) lines.push('  + roles and policies')
   if (lines.length > 0) screen.print(visibleLines(['Vault:', ...lines]))
@@ -45,7 +45,7 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
   for (const line of capped(said, false, 8)) screen.say(visible(`! ${line}`))
   const details = new Set(remarks.flatMap(({ where, isDetail }) => (isDetail === true ? where : []))).size
   if (details > 0)
-    screen.say(`! Left as is: ${counted(details, 'setting or read', 'settings and reads')} (--dry-run says why)`)
+    screen.say(`! Left as is: ${plural(details, 'setting or read', 'settings and reads')} (--dry-run says why)`)
 }
 
 export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): void {

@@ -3,7 +3,7 @@ import { type DoctorFinding, groupFindings, type Level, LEVELS } from '../model/
 import { explain } from '../../../base/findings/index.ts'
 import type { Examination } from '../examine.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { counted } from '../../../base/text/plural.ts'
+import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 const MAX_LINES = 8
@@ -42,7 +42,7 @@ export function reportText(
       ),
     ].join('\n   ')
   })
-  const counts = LEVELS.map((level) => counted(grouped.filter(({ severity }) => severity === level).length, level))
+  const counts = LEVELS.map((level) => plural(grouped.filter(({ severity }) => severity === level).length, level))
   const sum = [
     findings.length === 0 ? paint.good('Nothing to report') : counts.join(', '),
     ...(listed.length < findings.length ? ['--all lists each place and the notes'] : []),

@@ -6,7 +6,7 @@ import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { comparisonText, promotionText } from './output.ts'
-import { counted } from '../../../base/text/plural.ts'
+import { plural } from '../../../base/text/plural.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { confirmed } from '../../../terminal/question.ts'
@@ -51,7 +51,7 @@ export async function promoteCommand(
 }
 
 function report({ plan, status, verified, failed, left }: Promotion, screen: Screen): number {
-  const entries = (count: number): string => counted(count, 'entry', 'entries')
+  const entries = (count: number): string => plural(count, 'entry', 'entries')
   if (status === 'declined') {
     screen.say('nothing was changed')
     return 1

@@ -5,7 +5,7 @@ import type { PromotionPlan } from '../promote.ts'
 import { changeRow, type Paint, renderRows, type Row } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../terminal/table.ts'
-import { counted } from '../../../base/text/plural.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['tone'], counted: string])[] = [
   ['update', '~', 'warn', 'to change'],
@@ -40,7 +40,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }
   const parts = [
-    versions.length === 0 ? `as ${to} declares it` : counted(versions.length, 'version'),
+    versions.length === 0 ? `as ${to} declares it` : plural(versions.length, 'version'),
     fields.length > 0 && `changes ${fields.join(', ')}`,
     versions.length > 0 && own.length > 0 && `${own.join(', ')} as ${to} declares`,
     gone.length > 0 && `without ${gone.length === 1 ? 'version' : 'versions'} ${gone.join(', ')}, deleted in ${from}`,
@@ -63,7 +63,7 @@ export function comparisonText(
     differing.join(', '),
   ])
   const missing = entries.filter(({ cells }) => cells.includes('missing')).length
-  const summary = `${counted(entries.length, 'entry', 'entries')}: ${entries.length - unequal.length} equal, ${unequal.length - missing} different, ${missing} missing somewhere; ${counted(sharedSecrets.length, 'secret')} shared`
+  const summary = `${plural(entries.length, 'entry', 'entries')}: ${entries.length - unequal.length} equal, ${unequal.length - missing} different, ${missing} missing somewhere; ${plural(sharedSecrets.length, 'secret')} shared`
   const blocks = [
     rows.length === 0
       ? []
