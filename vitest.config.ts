@@ -88,7 +88,7 @@ const config: ViteUserConfig = defineConfig({
         test: {
           name: 'integration',
           ...PATIENT,
-          include: ['test/{cli,features,package,server}/**/*.test.ts'],
+          include: ['test/{cli,core,features,package,server}/**/*.test.ts'],
           pool: 'forks',
           maxWorkers: AT_ONCE,
           testTimeout: 120_000,
@@ -101,6 +101,7 @@ const config: ViteUserConfig = defineConfig({
           ...PATIENT,
           include: [
             'test/openbao/**/*.test.ts',
+            'test/core/{store,history}.test.ts',
             'test/airflow/added.test.ts',
             'test/airflow/credentials.test.ts',
             'test/airflow/team-tasks.test.ts',
