@@ -15,16 +15,15 @@
  * `…` stands for any text within a line, a line of `…` alone for any number of lines. What is not written down may not be
  * printed: without a `|` line stdout must be empty, without a `2|` line stderr. A server that is left running is stopped.
  */
-import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
 
 const folder = join(import.meta.dirname, 'transcripts')
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-scripts-'))
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
@@ -99,16 +98,10 @@ function pattern(lines: readonly string[]): RegExp {
 const config = (place: string): string => join(place, '.home/config')
 
 function plenum(place: string, args: readonly string[], env: Readonly<Record<string, string>> = {}, input = '') {
-  return spawnSync(process.execPath, [main, ...args], {
+  return runPlenum(args, {
     cwd: place,
     input,
-    env: {
-      PATH: process.env['PATH'] ?? '',
-      HOME: join(place, '.home'),
-      XDG_CONFIG_HOME: config(place),
-      ...env,
-    },
-    encoding: 'utf8',
+    env: { HOME: join(place, '.home'), XDG_CONFIG_HOME: config(place), ...env },
   })
 }
 
@@ -141,7 +134,7 @@ async function play(command: Command, name: string, place: string): Promise<void
   for (const one of command.puts) await put(place, one)
   const [program = '', ...args] = command.text.match(/"[^"]*"|\S+/g)?.map((word) => word.replace(/^"|"$/g, '')) ?? []
   if (program !== 'plenum') throw new Error(`line ${command.line}: only plenum can be called`)
-  const { status, stdout, stderr } = plenum(place, args, command.env, command.input)
+  const { status, stdout, stderr } = await plenum(place, args, command.env, command.input)
   const where = `${name}:${command.line}: ${command.text}`
   expect(stdout, `stdout of ${where}\n${stderr}`).toMatch(pattern(command.out))
   expect(stderr, `stderr of ${where}`).toMatch(pattern(command.errors))
@@ -164,7 +157,7 @@ describe('transcripts', () => {
         expect(commands.length).toBeGreaterThan(0)
         for (const command of commands) await play(command, name, place)
       } finally {
-        if (existsSync(join(place, '.plenum/server.json'))) plenum(place, ['down'])
+        if (existsSync(join(place, '.plenum/server.json'))) await plenum(place, ['down'])
       }
     },
     120_000,

@@ -1,0 +1,162 @@
+/**
+ * Runs the built command `plenum`. `runPlenum` uses a process that has run commands before, which costs a fraction of a
+ * new one. `startPlenum` starts a new one, for tests of the process itself: signals, terminals, users, limits, leaks.
+ */
+import { type ChildProcess, fork, spawn, type StdioOptions } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { closeSync, fstatSync, ftruncateSync, openSync, readSync, unlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+
+export const PLENUM_MAIN: string = join(import.meta.dirname, '../../dist/cli/main.js')
+
+export interface Ran {
+  /** `null` after a signal. */
+  readonly status: number | null
+  readonly stdout: string
+  readonly stderr: string
+}
+
+export interface RunOptions {
+  readonly cwd?: string | undefined
+  /** The whole environment. Only PATH is inherited, unless it is given here. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined
+  /** Standard input. Default: empty. */
+  readonly input?: string | Uint8Array | undefined
+}
+
+export interface StartOptions extends RunOptions {
+  /** A program and its arguments that start Node, such as `setpriv`. */
+  readonly through?: readonly string[] | undefined
+  /** Options of Node itself. */
+  readonly node?: readonly string[] | undefined
+  /** Default: pipes, of which the input is closed after `input`. */
+  readonly stdio?: StdioOptions | undefined
+}
+
+export interface Started {
+  readonly child: ChildProcess
+  /** Standard output so far. */
+  stdout(): string
+  /** Standard error so far. */
+  stderr(): string
+  readonly ended: Promise<Ran>
+}
+
+function environmentOf(env: RunOptions['env']): Record<string, string> {
+  const all = Object.entries({ PATH: process.env['PATH'], ...env })
+  return Object.fromEntries(all.filter((entry): entry is [string, string] => entry[1] !== undefined))
+}
+
+/** Starts `plenum` as a process of its own. */
+export function startPlenum(args: readonly string[], options: StartOptions = {}): Started {
+  const { cwd, env, input, through = [], node = [], stdio } = options
+  const [program = '', ...words] = [...through, process.execPath, ...node, PLENUM_MAIN, ...args]
+  const child = spawn(program, words, {
+    cwd,
+    env: environmentOf(env),
+    stdio: stdio ?? [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
+  })
+  const printed = { stdout: '', stderr: '' }
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => (printed.stdout += text))
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => (printed.stderr += text))
+  const ended = new Promise<Ran>((resolve, reject) => {
+    child.on('error', reject)
+    child.on('close', (status) => resolve({ status, ...printed }))
+    // A command may end without reading its input.
+    child.stdin?.on('error', (error: NodeJS.ErrnoException) => error.code === 'EPIPE' || reject(error))
+  })
+  if (input !== undefined) child.stdin?.end(input)
+  return { child, stdout: () => printed.stdout, stderr: () => printed.stderr, ended }
+}
+
+/** A process that waits for commands, and the files that are its standard output and error. */
+interface Warm {
+  readonly child: ChildProcess
+  readonly stdout: number
+  readonly stderr: number
+}
+
+/** They serve all test files of this process, and end when it ends. */
+const idle: Warm[] = []
+
+/** Variables that Node or OpenSSL read only when a process starts. */
+const READ_AT_START = /^(?:NODE_|UV_|SSL_|OPENSSL_|LD_)/
+
+/**
+ * Runs a command to its end. Output of the programs that it starts is included, but they do not get `input`.
+ * @throws Error when the command returns and leaves something open that would keep its process from ending
+ */
+export async function runPlenum(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
+  const env = environmentOf(options.env)
+  if (Object.keys(env).some((name) => READ_AT_START.test(name))) return startPlenum(args, options).ended
+  const warm = idle.pop() ?? startWarm()
+  const { child } = warm
+  try {
+    const late = drain(warm.stdout) + drain(warm.stderr)
+    if (late !== '') throw new Error(`an earlier command wrote after its end: ${late}`)
+    const status = await ask(child, { args, cwd: options.cwd ?? process.cwd(), env, input: options.input ?? '' })
+    const ran = { status, stdout: drain(warm.stdout), stderr: drain(warm.stderr) }
+    if (child.connected) idle.push(warm)
+    else discard(warm)
+    return ran
+  } catch (error) {
+    discard(warm)
+    throw error
+  }
+}
+
+function startWarm(): Warm {
+  const [stdout, stderr] = [namelessFile(), namelessFile()]
+  const child = fork(join(import.meta.dirname, 'warm-plenum.mjs'), [PLENUM_MAIN], {
+    env: {},
+    execArgv: [],
+    serialization: 'advanced',
+    stdio: ['ignore', stdout, stderr, 'ipc'],
+  })
+  child.unref()
+  return { child, stdout, stderr }
+}
+
+function discard({ child, stdout, stderr }: Warm): void {
+  child.kill('SIGKILL')
+  for (const file of [stdout, stderr]) closeSync(file)
+}
+
+type Answer = { readonly status: number } | { readonly open: readonly string[] }
+
+/** Returns the command's exit status, or that of the process if the command crashed it or called `process.exit`. */
+async function ask(child: ChildProcess, command: RunOptions & { args: readonly string[] }): Promise<number | null> {
+  child.ref()
+  child.channel?.ref()
+  try {
+    return await new Promise((resolve, reject) => {
+      child.on('error', reject)
+      child.on('close', resolve)
+      child.on('message', (answer: Answer) => {
+        if ('status' in answer) resolve(answer.status)
+        else reject(new Error(`plenum ${command.args[0]} returned and left open: ${answer.open.join(', ')}`))
+      })
+      child.send(command)
+    })
+  } finally {
+    for (const event of ['error', 'close', 'message']) child.removeAllListeners(event)
+    child.unref()
+    child.channel?.unref()
+  }
+}
+
+/** Unlike a pipe, a file holds everything that was written by the time the answer arrives. */
+function namelessFile(): number {
+  const path = join(tmpdir(), `plenum-output-${randomUUID()}`)
+  const file = openSync(path, 'ax+', 0o600)
+  unlinkSync(path)
+  return file
+}
+
+function drain(file: number): string {
+  const bytes = Buffer.alloc(fstatSync(file).size)
+  readSync(file, bytes, 0, bytes.length, 0)
+  ftruncateSync(file)
+  return bytes.toString()
+}
