@@ -66,7 +66,7 @@ export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
       : [
           `Airflow reads at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each of its machines`,
         ]
-  const lost = lostOptionWarnings(Object.keys(process.env), hub.hub.airflow.options)
+  const lost = lostOptionWarnings(Object.keys(hub.env.all()), hub.hub.airflow.options)
   return { settings, warnings: [...warnings, ...reach, ...lost] }
 }
 

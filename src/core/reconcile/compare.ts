@@ -7,8 +7,8 @@ import { type HubAccess, hubOfProject, type ResolvedEntry } from '../../hub/inde
 import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers, withOrigins } from '../plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import { type OpenHub, openHub } from '../runtime/open-hub.ts'
-import { beginStep, type Observer, silent } from '../runtime/observer.ts'
+import { type OpenHub, reopenHub } from '../runtime/open-hub.ts'
+import { beginStep, type Observer } from '../runtime/observer.ts'
 import { withoutOperatorsPart } from './publish.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
@@ -38,13 +38,13 @@ export async function compareWithVault(hub: OpenHub, options: ComparisonOptions)
 
 /** Deletes nothing because the files of other teams were left out. */
 async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
-  const { onlyFor, file } = hub.hub
+  const { onlyFor } = hub.hub
   if (onlyFor !== undefined && onlyFor !== options.project)
     throw new RangeError(`this hub was opened for project ${onlyFor} alone, and a plan would delete what others have`)
   const plan = await compare(hub, options)
   if (onlyFor === undefined || plan.changes.every(({ action }) => action !== 'delete')) return plan
   // Only the files of other teams say whether one has taken the entry over, or copies a value from it.
-  return compare(openHub({ hub: file, environment: hub.environment }, silent, { project: onlyFor }), options)
+  return compare(reopenHub(hub, { project: onlyFor }), options)
 }
 
 async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {

@@ -11,9 +11,9 @@
  * Somebody who has only `.plenum` cannot decrypt the store in it. Somebody who has only this folder has keys, but no
  * store.
  */
-import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import { type CredentialFiles, credentialFiles } from './credential-files.ts'
+import { homeOf } from './process-env.ts'
 
 export interface ConfigFolder {
   readonly path: string
@@ -22,12 +22,12 @@ export interface ConfigFolder {
 }
 
 export interface ConfigFolderOptions {
-  readonly env?: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
   readonly home?: string
 }
 
 /** A relative XDG_CONFIG_HOME is ignored, as the XDG specification requires. */
-export function configFolder({ env = process.env, home = homedir() }: ConfigFolderOptions = {}): ConfigFolder {
+export function configFolder({ env, home = homeOf(env) }: ConfigFolderOptions): ConfigFolder {
   const base = env['XDG_CONFIG_HOME']
   const path = join(base !== undefined && isAbsolute(base) ? base : join(home, '.config'), 'plenum')
   return {

@@ -60,7 +60,7 @@ export async function startEmbedded(
   const troubles = watchServerErrors(observer)
   const containers = listen === undefined ? undefined : await listenForContainers(listen)
   const server = await startServer({
-    ...(await settingsOf(run, troubles)),
+    ...(await settingsOf(hub, run, troubles)),
     storage: { kind: 'lmdb', folder: run.vault },
     port,
     listeners: containers === undefined ? [] : [containers.listener],
@@ -163,7 +163,7 @@ async function openInMemory(hub: OpenHub, { content, audit, observer, port }: In
   const useKey = <T>(storeId: string, use: (key: Buffer) => Promise<T>): Promise<T> =>
     ownKey === undefined ? withKey(hub, storeId, use) : use(ownKey)
   const server = await startServer({
-    ...(await settingsOf(audit, troubles)),
+    ...(await settingsOf(hub, audit, troubles)),
     storage: { kind: 'memory', content },
     port,
     async beforeListen(core) {
@@ -186,10 +186,11 @@ async function openInMemory(hub: OpenHub, { content, audit, observer, port }: In
 }
 
 async function settingsOf(
+  { env }: OpenHub,
   { home }: RunFolder,
   { report }: ServerErrors,
 ): Promise<Pick<ServerOptions, 'auditFolders' | 'userLockout' | 'report' | 'version'>> {
-  return { auditFolders: [home], userLockout: userLockoutOf(process.env), report, version: await readVersion() }
+  return { auditFolders: [home], userLockout: userLockoutOf(env.all()), report, version: await readVersion() }
 }
 
 interface RootOptions {

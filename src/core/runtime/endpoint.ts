@@ -9,7 +9,6 @@
  * the operator's credentials are not used, and a token has to be given.
  */
 import { existsSync } from 'node:fs'
-import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Pace } from '../../base/concurrency/index.ts'
 import {
@@ -44,6 +43,7 @@ import { tokensOf } from './role-login.ts'
 import { findRunning } from './running.ts'
 import { readSession } from './saved-session.ts'
 import type { RunningServer } from './server-file.ts'
+import { homeOf } from './process-env.ts'
 
 /** How to reach a Vault, without a token. */
 export interface Endpoint {
@@ -70,7 +70,7 @@ export interface Endpoint {
 export const DEFAULT_ADDRESS = 'http://127.0.0.1:8200'
 
 /** @throws {CommandError} when the environment is embedded and its server does not run. */
-export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = process.env): Promise<Endpoint> {
+export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.all()): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
   const { target } = hub
   checkAddress(vault)
@@ -145,11 +145,7 @@ export function addressesOf(given: string | undefined, declared: RemoteTarget | 
  * certificates.
  * @throws {CommandError} if the address is no http or https URL
  */
-export async function endpointAt(
-  address: string,
-  source: string,
-  env: NodeJS.ProcessEnv = process.env,
-): Promise<Endpoint> {
+export async function endpointAt(address: string, source: string, env: NodeJS.ProcessEnv): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
   if (!/^https?:\/\/./.test(address)) throw noAddress(source)
   const { namespace, caCertFile } = vault
@@ -182,7 +178,7 @@ export function embeddedEndpoint(
 }
 
 /** The operator's client. Connects to nothing yet. @throws {CommandError} if there is no token. */
-export function openOperator(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = process.env): VaultClient {
+export function openOperator(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): VaultClient {
   return openClient(endpoint, operatorTokens(hub, endpoint, env))
 }
 
@@ -191,10 +187,10 @@ export function openClient(endpoint: Endpoint, tokens: TokenProvider): VaultClie
 }
 
 /** The token in VAULT_TOKEN, else the one that `vault login` saved. @throws {CommandError} if there is neither. */
-export function ambientTokens(env: NodeJS.ProcessEnv = process.env, where = ''): TokenProvider {
+export function ambientTokens(env: NodeJS.ProcessEnv, where = ''): TokenProvider {
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return staticToken(token)
-  const file = join(homedir(), '.vault-token')
+  const file = join(homeOf(env), '.vault-token')
   if (existsSync(file)) return fileToken(file)
   throw new CommandError('token-missing', `no token${where}`, {
     hint: 'set VAULT_TOKEN, log in with `vault login` or `plenum cluster login`, or declare `auth` for the environment in plenum.yaml',
@@ -202,7 +198,11 @@ export function ambientTokens(env: NodeJS.ProcessEnv = process.env, where = ''):
 }
 
 /** The operator's token, from the first place that has one. @throws {CommandError} if there is none. */
-export function operatorTokens(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = process.env): TokenProvider {
+export function operatorTokens(
+  hub: OpenHub,
+  endpoint: Endpoint,
+  env: NodeJS.ProcessEnv = hub.env.all(),
+): TokenProvider {
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return staticToken(token)
   if (endpoint.storeId !== undefined) return embeddedTokens(hub, endpoint.storeId)
@@ -225,7 +225,7 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
 function declaredTokens(hub: OpenHub, auth: VaultAuth): TokenProvider {
   switch (auth.kind) {
     case 'ambient':
-      return ambientTokens({}, ` for environment ${hub.environment}`)
+      return ambientTokens({ HOME: hub.env.get('HOME') }, ` for environment ${hub.environment}`)
     case 'token':
       return staticToken(credential(hub, 'token', auth.token))
     case 'approle':

@@ -6,7 +6,6 @@ import { existsSync, statSync } from 'node:fs'
 import { relative } from 'node:path'
 import {
   type Declaration,
-  type EnvSource,
   type Hub,
   type HubFiles,
   type HubMessage,
@@ -22,17 +21,16 @@ import { CommandError, type Problem, ProblemsError, systemHint } from '../../bas
 import { findHub, type FoundHub } from './find-hub.ts'
 import { type RunFolder, runFolder, runPath } from './run-folder.ts'
 import { findStores, type Stores } from './stores.ts'
-import type { Observer } from './observer.ts'
+import { type Observer, silent } from './observer.ts'
+import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from './process-env.ts'
 
 export * from './find-hub.ts'
 
 /** Which hub, and which of its environments. */
-export interface HubOptions {
+export interface HubOptions extends ProcessEnvOptions {
   /** The folder of plenum.yaml, or the file. Default: the nearest one upwards. */
   readonly hub?: string | undefined
   readonly environment: string
-  /** The environment variables that the operation reads. Default: those of this process. */
-  readonly processEnv?: NodeJS.ProcessEnv | undefined
 }
 
 /** A hub with the environment that the command asked for, and the folders that go with it. */
@@ -40,18 +38,15 @@ export interface OpenHub {
   readonly hub: Hub
   readonly environment: string
   readonly target: VaultTarget
-  readonly env: EnvSource
+  /** The environment variables that the hub was opened with. Every operation on it reads these. */
+  readonly env: ProcessEnvSource
   readonly files: HubFiles
   readonly run: RunFolder
   readonly stores: Stores
   readonly config: ConfigFolder
 }
 
-/**
- * What `hub/` may read: environment variables and files. A file that does not exist or cannot be read gives
- * `undefined`.
- */
-const PROCESS_ENV: EnvSource = { get: (name) => process.env[name] }
+/** The files that `hub/` may read. A file that does not exist or cannot be read gives `undefined`. */
 const DISK: HubFiles = {
   read: readFile,
   isFolder: (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true,
@@ -67,6 +62,11 @@ export function openHub(options: HubOptions, observer: Observer, references: Ref
   return openHubText(found, readHubFile(found.file), options, observer, references)
 }
 
+/** Reads the hub's files again, for the same environment and with the same variables. @throws {ProblemsError} */
+export function reopenHub({ hub, environment, env }: OpenHub, references: ReferenceCheck): OpenHub {
+  return openHub({ hub: hub.file, environment, processEnv: env.all() }, silent, references)
+}
+
 /** The references that a plan of this project needs, or of the whole hub when there is none. */
 export function referencesOf(project: string | undefined): ReferenceCheck {
   return project === undefined ? 'required' : { project, alone: true }
@@ -76,13 +76,14 @@ export function referencesOf(project: string | undefined): ReferenceCheck {
 export function openHubText(
   { file, folder }: FoundHub,
   text: string | Pick<Declaration, 'parsed' | 'projectTexts'>,
-  options: Pick<HubOptions, 'environment'>,
+  options: Omit<HubOptions, 'hub'>,
   observer: Observer,
   references: ReferenceCheck,
 ): OpenHub {
   const texts = typeof text === 'string' ? { text } : { text: text.parsed, projectTexts: text.projectTexts }
   const { environment } = options
-  const result = loadHub({ file, ...texts, env: PROCESS_ENV, files: DISK, references, environment })
+  const env = envSourceOf(options)
+  const result = loadHub({ file, ...texts, env, files: DISK, references, environment })
   for (const { message: text, ...problem } of result.warnings.map(problemOf))
     observer.tell({ kind: 'warning', text, ...problem })
   if (result.kind === 'errors') throw new ProblemsError(result.errors.map(problemOf))
@@ -92,7 +93,7 @@ export function openHubText(
   if (target === undefined) throw unknownEnvironment(hub, environment)
   const stores = findStores(runPath(folder), embeddedOf(hub))
   const run = runFolder(folder, environment, stores.first)
-  return { hub, environment, target, env: PROCESS_ENV, files: DISK, run, stores, config: configFolder() }
+  return { hub, environment, target, env, files: DISK, run, stores, config: configFolder({ env: env.all() }) }
 }
 
 /**
@@ -101,10 +102,11 @@ export function openHubText(
  * environment.
  * @throws {CommandError} if the hub does not have the environment
  */
-export function findRun({ hub: given, environment }: HubOptions): RunFolder {
+export function findRun(options: HubOptions): RunFolder {
+  const { hub: given, environment } = options
   const { file, folder } = findHub(given)
   const text = textWithGaps({ bytes: readFile(file) ?? Buffer.alloc(0) })
-  const result = loadHub({ file, text, env: PROCESS_ENV, files: DISK, references: 'unchecked', environment })
+  const result = loadHub({ file, text, env: envSourceOf(options), files: DISK, references: 'unchecked', environment })
   const hub = result.kind === 'errors' ? undefined : result.hub
   const { first } = findStores(runPath(folder), hub === undefined ? [] : embeddedOf(hub))
   const run = runFolder(folder, environment, first)

@@ -26,7 +26,7 @@ export interface VaultWork<T> {
    * Makes the client for a server that runs already. Default: the operator's client. May return one with fewer rights.
    */
   readonly enter?: ((endpoint: Endpoint) => VaultClient | undefined) | undefined
-  /** Has the `VAULT_*` variables that count. Default: those of the process. */
+  /** Has the `VAULT_*` variables that count. Default: the hub's. */
   readonly env?: NodeJS.ProcessEnv
   readonly work: (endpoint: Endpoint, client: VaultClient) => Promise<T>
 }
@@ -62,7 +62,7 @@ async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unk
 async function mustStart({
   hub,
   needsFirst = false,
-  env = process.env,
+  env = hub.env.all(),
 }: Omit<VaultWork<unknown>, 'work'>): Promise<boolean> {
   const { VAULT_ADDR } = env
   if (hub.target.kind !== 'embedded' || (VAULT_ADDR !== undefined && VAULT_ADDR !== '')) return false

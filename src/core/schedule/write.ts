@@ -29,7 +29,8 @@ export function scheduleJob(
   job: Omit<Timer, 'folder' | 'user' | 'env'>,
 ): WrittenSchedule {
   const name = timerName(`plenum-${job.name}-${hub.hub.name}-${hub.environment}`)
-  const env = Object.fromEntries(PLACES.flatMap((key) => (process.env[key] ? [[key, process.env[key]]] : [])))
+  const all = hub.env.all()
+  const env = Object.fromEntries(PLACES.flatMap((key) => (all[key] ? [[key, all[key]]] : [])))
   const timer = { ...job, name, env, folder: process.cwd(), user: userInfo().username }
   if (scheduler === 'kubernetes' && job.image === undefined)
     throw new CommandError('call-wrong', 'a CronJob needs --image', {

@@ -20,6 +20,7 @@ import type { HubOptions } from '../../core/runtime/open-hub.ts'
 import { runFolder } from '../../core/runtime/run-folder.ts'
 import { type AgentPlace, listen } from './listen.ts'
 import { sinceBootMs as now, StoreFile } from './store-file.ts'
+import { processEnvOf } from '../../core/runtime/process-env.ts'
 
 export interface AgentChoice extends HubOptions, AgentPlace {
   /** The name of a credential folder of the hub. Default: `airflow`. */
@@ -49,11 +50,12 @@ export async function runAgent(choice: AgentChoice, run: AgentRun): Promise<void
   if (socket === undefined && choice.socketMode !== undefined) throw wrong('a port has no file mode', 'add --socket')
   if (socket === undefined && port === undefined)
     throw wrong(`${file.role} has no port below agent.ports in plenum.yaml`, 'add it there, or use --socket or --port')
-  const upstream = await openUpstream(folder, file, process.env, now)
+  const env = processEnvOf(choice)
+  const upstream = await openUpstream(folder, file, env, now)
   const server = createServer()
   try {
     const address = await listen(server, { ...choice, port })
-    const store = new StoreFile(choice.store ?? folder, address, file, observer)
+    const store = new StoreFile(choice.store ?? folder, address, file, observer, env)
     const keeper = new Keeper({
       ...file,
       upstream,

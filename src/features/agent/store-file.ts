@@ -26,10 +26,16 @@ export class StoreFile {
   #isFailing = false
 
   /** Each address has its own store and key. Only one process can listen there, so they need no lock. */
-  constructor(folder: string, address: string, { role, addresses, namespace = '' }: AgentFile, observer: Observer) {
+  constructor(
+    folder: string,
+    address: string,
+    { role, addresses, namespace = '' }: AgentFile,
+    observer: Observer,
+    env: NodeJS.ProcessEnv,
+  ) {
     const name = createHash('sha256').update(`${role} ${address}`).digest('hex').slice(0, 16)
     this.#path = join(folder, `agent-${name}.store`)
-    this.#keyFile = join(configFolder().path, 'agent', `${name}.key`)
+    this.#keyFile = join(configFolder({ env }).path, 'agent', `${name}.key`)
     this.#bound = [textOrNone('/etc/machine-id'), role, namespace, ...addresses]
     this.#observer = observer
   }

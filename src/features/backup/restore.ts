@@ -9,7 +9,7 @@ export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions)
   if (options.entry !== undefined)
     return (await import('./restore-history.ts')).restoreHistory(hub, fetched, options.entry, options)
   if (fetched.backup.proof === undefined) warn(options.observer, `${fetched.backup.name} was never proven`)
-  if (hub.target.kind === 'embedded' && !process.env['VAULT_ADDR'])
+  if (hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR'))
     return (await import('./restore-store.ts')).restoreStore(hub, fetched, options)
   return (await import('./restore-cluster.ts')).restoreCluster(hub, fetched, options)
 }

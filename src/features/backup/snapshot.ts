@@ -40,9 +40,9 @@ export function asBackup<T>(
 }
 
 /** The role's credentials go to no Vault but the one in plenum.yaml. */
-export function roleTokens({ run, environment, target }: OpenHub, endpoint: Endpoint): TokenProvider | undefined {
+export function roleTokens({ run, environment, target, env }: OpenHub, endpoint: Endpoint): TokenProvider | undefined {
   if (target.kind !== 'remote' || !isDeclared({ target }, endpoint)) return undefined
-  if (readVaultEnvironment(process.env).token !== undefined) return undefined
+  if (readVaultEnvironment(env.all()).token !== undefined) return undefined
   const credentials = readCredentials(run.credentials(environment, TIMER.backup))
   return credentials === undefined ? undefined : tokensOf(credentials)
 }

@@ -76,7 +76,7 @@ export function isUndelivered({ declared, files }: Holding): boolean {
 
 /** The client of the role `renew`. Undefined if somebody is signed in, or this machine lacks its credentials. */
 export function openRenewer(hub: OpenHub, endpoint: Endpoint): VaultClient | undefined {
-  const token = readVaultEnvironment(process.env).token ?? readSession(hub, endpoint)
+  const token = readVaultEnvironment(hub.env.all()).token ?? readSession(hub, endpoint)
   return token === undefined ? openTimer(hub, endpoint, TIMER.renew) : undefined
 }
 

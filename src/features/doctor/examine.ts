@@ -14,8 +14,9 @@ import type { Facts } from './model/facts.ts'
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { projectFiles } from './project-files.ts'
 import { askTool, TOOL_NAMES } from './tools.ts'
+import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
-export interface ExamineOptions {
+export interface ExamineOptions extends ProcessEnvOptions {
   readonly folder: string
   readonly exclude?: readonly string[] | undefined
   /** Whether ruff, gitleaks and hadolint are called where they are installed. Default false. */
@@ -43,6 +44,7 @@ export async function examine(options: ExamineOptions): Promise<Examination> {
 /** The facts hold values, so they are kept apart from what is printed. @throws {CommandError} */
 export async function examineWithFacts(options: ExamineOptions): Promise<{ examination: Examination; facts: Facts }> {
   const { folder, exclude, tools = false, address, dsn } = options
+  const env = processEnvOf(options)
   const files = projectFiles(folder, exclude)
   let facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.unread.length + files.unread.size === 0)
@@ -58,7 +60,7 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
     }
   if (address !== undefined || dsn !== undefined) {
     const { withDatabaseFacts, withVaultFacts } = await import('./stored.ts')
-    if (address !== undefined) facts = await withVaultFacts(facts, address).catch(failed('Vault', 'error', facts))
+    if (address !== undefined) facts = await withVaultFacts(facts, address, env).catch(failed('Vault', 'error', facts))
     if (dsn !== undefined) facts = await withDatabaseFacts(facts, dsn).catch(failed('the database', 'error', facts))
   }
   const names = tools ? TOOL_NAMES : []

@@ -12,14 +12,14 @@ import { CommandError } from '../../base/findings/failure.ts'
 
 const AT_ONCE = 8
 
-export async function withVaultFacts(facts: Facts, address: string): Promise<Facts> {
+export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.ProcessEnv): Promise<Facts> {
   const named = facts.backends.length > 0 ? facts.backends.flatMap(foldersOf) : facts.hubFolders
   const folders = [...new Map(named.map((folder) => [prefixOf(folder), folder])).values()]
   if (folders.length === 0)
     throw new CommandError('doctor-not-asked', 'no file says which of its folders Airflow reads', {
       hint: 'leave --address out; `plenum verify` checks the Vault of a hub',
     })
-  const client = openClient(await endpointAt(address, '--address'), ambientTokens())
+  const client = openClient(await endpointAt(address, '--address', env), ambientTokens(env))
   try {
     const secrets = (await Promise.all(folders.map((folder) => secretsIn(client, folder)))).flat()
     return {

@@ -29,7 +29,7 @@ export async function placeToBringUp(
   { port, observer }: { readonly port?: number | undefined; readonly observer: Observer },
 ): Promise<UpPlace> {
   if (hub.target.kind === 'remote') return { kind: 'there', endpoint: await endpointOf(hub), running: undefined }
-  if (process.env['VAULT_ADDR'] !== undefined && process.env['VAULT_ADDR'] !== '')
+  if (hub.env.get('VAULT_ADDR'))
     warn(
       observer,
       'VAULT_ADDR is set: `up` starts its own server anyway, but other commands use VAULT_ADDR',

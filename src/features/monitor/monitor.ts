@@ -15,7 +15,7 @@ import { using } from '../cluster/index.ts'
 import { endpointOf, openOperator } from '../../core/runtime/endpoint.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
-import { type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { openTimer } from '../credentials/index.ts'
 import { auditCheck } from './audit.ts'
 import { checkBackup, checkCredentials, checkDrift, checkMembers, checkReview, checkRotations } from './inside.ts'
@@ -118,7 +118,7 @@ export class Monitor {
 
   async #inside(): Promise<void> {
     await this.#make('hub', () => {
-      this.#hub = openHub({ hub: this.#hub.hub.file, environment: this.#hub.environment }, silent, 'unchecked')
+      this.#hub = reopenHub(this.#hub, 'unchecked')
       return { samples: [] }
     })
     const hub = this.#hub

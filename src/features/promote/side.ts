@@ -19,7 +19,7 @@ export interface Side extends Session {
 }
 
 export interface SideOptions extends EntryOptions {
-  /** Has the `VAULT_*` variables. Default: those of the process. */
+  /** Has the `VAULT_*` variables. Default: those that the hub was opened with. */
   readonly env?: NodeJS.ProcessEnv
 }
 
@@ -31,7 +31,7 @@ export function withSide<T>(
     isLook,
     observer,
     signal,
-    env = process.env,
+    env = hub.env.all(),
   }: SideOptions & { readonly all: readonly OpenHub[]; readonly isLook: boolean },
   work: (side: Side) => Promise<T>,
 ): Promise<T> {

@@ -7,6 +7,7 @@ import type { Observer } from '../../core/runtime/observer.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
 import { runFolder } from '../../core/runtime/run-folder.ts'
 import { stampOf } from '../../core/credentials/stamp.ts'
+import { processEnvOf } from '../../core/runtime/process-env.ts'
 
 export interface ServiceChoice extends HubOptions {
   readonly project?: string | undefined
@@ -26,9 +27,9 @@ interface FoundService {
 
 export async function findService(choice: ServiceChoice, observer: Observer): Promise<FoundService> {
   const { credentials, secret: secrets } = choice
-  if (credentials) return { credentials, secrets, env: process.env }
+  if (credentials) return { credentials, secrets, env: processEnvOf(choice) }
   // An operator's shell may point at another Vault, which must not get this environment's credentials.
-  const env = { ...process.env, VAULT_ADDR: undefined, VAULT_NAMESPACE: undefined }
+  const env = { ...processEnvOf(choice), VAULT_ADDR: undefined, VAULT_NAMESPACE: undefined }
   const folder =
     currentFolder(choice) ??
     (await import('../../core/credentials/service-file.ts')).updateServiceFile(choice, choice.project, observer)

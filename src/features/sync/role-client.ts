@@ -12,7 +12,7 @@ import { openAsRole } from '../../core/reconcile/verify-roles.ts'
  * on this machine.
  */
 export function clientOfRole(hub: OpenHub, endpoint: Endpoint): VaultClient | undefined {
-  const { VAULT_TOKEN } = process.env
+  const { VAULT_TOKEN } = hub.env.all()
   if (VAULT_TOKEN !== undefined && VAULT_TOKEN !== '') return undefined
   const access = accessOf(hub.hub, hub.target)
   const role = roleOf(access, { kind: 'sync' })

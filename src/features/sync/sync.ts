@@ -14,8 +14,8 @@ import {
 } from './model/index.ts'
 import { againAfterLostAnswer, type VaultClient, VaultError } from '../../vault/index.ts'
 import { databaseOf, type DatabaseSource } from '../import/index.ts'
-import { type Observer, silent, warn } from '../../core/runtime/observer.ts'
-import { type HubOptions, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type HubOptions, type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { openOperator, endpointOf } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import type { SyncOptions } from './options.ts'
@@ -136,7 +136,7 @@ function openSession(hub: OpenHub, { options, onOutcome, observer, signal }: Syn
     ...sides,
     options,
     hub,
-    reopenHub: () => openHub(options, silent, 'unchecked'),
+    reopenHub: () => reopenHub(hub, 'unchecked'),
     onOutcome,
     onHubProblem: (error) =>
       warn(observer, `plenum.yaml cannot be used, so its last good version still applies: ${error.message}`),

@@ -19,7 +19,7 @@ export function vaultsOf(chosen: OpenHub): ReadonlyMap<string, EnvironmentVault>
   return new Map(
     [...chosen.hub.environments].map(([environment, target]) => {
       const run = runFolder(chosen.hub.folder, environment, chosen.stores.first)
-      const env = environment === chosen.environment ? { ...process.env } : {}
+      const env = environment === chosen.environment ? { ...chosen.env.all() } : {}
       return [environment, new EnvironmentVault({ ...chosen, environment, target, run }, env)]
     }),
   )

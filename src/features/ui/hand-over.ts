@@ -59,8 +59,8 @@ export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal
 }
 
 /** Whether `operatorTokens` makes a new token by AppRole. */
-function logsIn({ target }: OpenHub, { storeId }: Endpoint): boolean {
-  if (readVaultEnvironment(process.env).token !== undefined) return false
+function logsIn({ target, env }: OpenHub, { storeId }: Endpoint): boolean {
+  if (readVaultEnvironment(env.all()).token !== undefined) return false
   return storeId !== undefined || (target.kind === 'remote' && target.auth.kind === 'approle')
 }
 

@@ -98,7 +98,7 @@ async function findKey(core: Core, { shares, keyFile }: GenerateRootOptions, scr
   const asked = shares === undefined || (shares.length === 1 && shares[0] === '-')
   if (shares !== undefined && !(asked && screen.interactive))
     return { key: await keyFromFiles(shares, threshold), from: SHARES }
-  const own = configFolder().unsealKey(storeId)
+  const own = configFolder({ env: process.env }).unsealKey(storeId)
   if (shares === undefined && existsSync(own)) return fromFile(own)
   if (screen.interactive) return { key: await keyFromTerminal(threshold, screen), from: SHARES }
   throw wrongCall(

@@ -6,7 +6,7 @@
 import { noToken, sealStatus, serverStatus, type TokenProvider, VaultClient, VaultError } from '../../../vault/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
-import { nearestHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { nearestHub, openHub, type HubOptions } from '../../../core/runtime/open-hub.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type Details, statusDocument, statusText } from './status-output.ts'
 import {
@@ -17,6 +17,7 @@ import {
   endpointAt,
   endpointOf,
 } from '../../../core/runtime/endpoint.ts'
+import { processEnvOf } from '../../../core/runtime/process-env.ts'
 
 export interface ServerStatusOptions extends GlobalOptions {
   readonly address?: string
@@ -42,15 +43,16 @@ export async function serverStatusCommand(options: ServerStatusOptions, screen: 
 }
 
 /** The server in `--address` or VAULT_ADDR, else the hub's, else the default address of `plenum server`. */
-async function targetOf(options: ServerStatusOptions, screen: Screen): Promise<Target> {
+async function targetOf(options: ServerStatusOptions & HubOptions, screen: Screen): Promise<Target> {
   const { address } = options
-  const named = address ?? process.env['VAULT_ADDR'] ?? ''
+  const env = processEnvOf(options)
+  const named = address ?? env['VAULT_ADDR'] ?? ''
   if (named !== '') {
-    const endpoint = await endpointAt(named, address === undefined ? 'VAULT_ADDR' : '--address')
-    return { endpoint, tokens: () => ambientTokens() }
+    const endpoint = await endpointAt(named, address === undefined ? 'VAULT_ADDR' : '--address', env)
+    return { endpoint, tokens: () => ambientTokens(env) }
   }
   if (options.hub === undefined && nearestHub() === undefined) {
-    return { endpoint: await endpointAt(DEFAULT_ADDRESS, 'the default address'), tokens: () => ambientTokens() }
+    return { endpoint: await endpointAt(DEFAULT_ADDRESS, 'the default address', env), tokens: () => ambientTokens(env) }
   }
   const hub = openHub(options, screen, 'unchecked')
   const endpoint = await endpointOf(hub)

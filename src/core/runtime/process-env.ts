@@ -1,0 +1,29 @@
+/**
+ * The environment variables of an operation. Callers pass them in; `processEnvOf` is the only place in `core` and
+ * `features` that falls back to those of the process.
+ */
+import { homedir } from 'node:os'
+import type { EnvSource } from '../../hub/index.ts'
+
+export interface ProcessEnvOptions {
+  /** The environment variables that the operation reads and its child programs inherit. Default: those of this process. */
+  readonly processEnv?: NodeJS.ProcessEnv | undefined
+}
+
+/** Has only methods, so that printing or serialising an object that holds it shows no value. */
+export interface ProcessEnvSource extends EnvSource {
+  all(): NodeJS.ProcessEnv
+}
+
+export function processEnvOf({ processEnv }: ProcessEnvOptions): NodeJS.ProcessEnv {
+  return processEnv ?? process.env
+}
+
+export function envSourceOf(options: ProcessEnvOptions): ProcessEnvSource {
+  const env = processEnvOf(options)
+  return { get: (name) => env[name], all: () => env }
+}
+
+export function homeOf(env: NodeJS.ProcessEnv): string {
+  return env['HOME'] || homedir()
+}
