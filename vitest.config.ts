@@ -1,15 +1,28 @@
+/**
+ * The test suites; CONTRIBUTING.md says what each covers. `unit` runs alone. All others share one pool of workers, in
+ * the order of `START_ORDER`.
+ */
+import { statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
-/**
- * The suites. `unit` is pure and shares one process; `integration` starts servers and commands and gets a process
- * per file; `openbao` asks an OpenBao what `integration` asks Plenum's own server; `interop` runs clients that others wrote; `airflow` needs the Python environments that scripts/test.mjs makes.
- * `web` and `web-openbao` drive the built page in Chromium.
- *
- * The files of `integration` and `openbao` spend much of their time waiting for elections, retries and servers that start.
- * So three run at once, also on two cores, where the runner would take one.
- */
-const AT_ONCE = Math.max(3, availableParallelism() - 1)
+/** These tests often wait for elections, retries and servers that start, so more run at once than there are cores. */
+const WORKERS = availableParallelism() + 2
+
+/** Slow suites start first and quick ones last, so that no core is idle at the end. */
+const START_ORDER = ['airflow', 'openbao', 'web', 'web-openbao', 'interop', 'integration']
+const FOLDER_ORDER = ['airflow', 'openbao', 'package', 'cli', 'features', 'core', 'server']
+
+class SlowFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const project = (file: TestSpecification) => START_ORDER.indexOf(file.project.name)
+    const folder = ({ moduleId }: TestSpecification) =>
+      FOLDER_ORDER.findLastIndex((name) => moduleId.includes(`/test/${name}/`))
+    const size = ({ moduleId }: TestSpecification) => statSync(moduleId).size
+    return files.toSorted((a, b) => project(a) - project(b) || folder(a) - folder(b) || size(b) - size(a))
+  }
+}
 
 /**
  * The integration suites that ask any server. Left out: `plenum-status` and `framing-fuzz`, which ask for what Plenum's own
@@ -66,10 +79,18 @@ const ALSO_OPENBAO = [
 /** The runner gives `expect.poll` one second, which a busy machine can spend on other processes. */
 const PATIENT = { expect: { poll: { timeout: 15_000 } } } as const
 
-const IN_BROWSER = { ...PATIENT, pool: 'forks', maxWorkers: 1, testTimeout: 240_000, hookTimeout: 240_000 } as const
+const POOLED = {
+  ...PATIENT,
+  pool: 'forks',
+  maxWorkers: WORKERS,
+  sequence: { groupOrder: 1 },
+  testTimeout: 240_000,
+  hookTimeout: 240_000,
+} as const
 
 const config: ViteUserConfig = defineConfig({
   test: {
+    sequence: { sequencer: SlowFirst },
     projects: [
       {
         test: {
@@ -79,6 +100,7 @@ const config: ViteUserConfig = defineConfig({
           setupFiles: ['test/seed.helper.ts'],
           pool: 'threads',
           isolate: false,
+          maxWorkers: availableParallelism(),
           // Searches with many examples, and stores with many entries, take seconds on a busy machine.
           testTimeout: 20_000,
           hookTimeout: 60_000,
@@ -87,18 +109,14 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'integration',
-          ...PATIENT,
+          ...POOLED,
           include: ['test/{cli,core,features,package,server}/**/*.test.ts'],
-          pool: 'forks',
-          maxWorkers: AT_ONCE,
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
         },
       },
       {
         test: {
           name: 'openbao',
-          ...PATIENT,
+          ...POOLED,
           include: [
             'test/openbao/**/*.test.ts',
             'test/core/{store,history}.test.ts',
@@ -108,29 +126,22 @@ const config: ViteUserConfig = defineConfig({
             ...ALSO_OPENBAO.map((name) => `test/{features/*,server}/${name}.test.ts`),
           ],
           setupFiles: ['test/openbao/own-server.helper.ts'],
-          pool: 'forks',
-          maxWorkers: AT_ONCE,
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
         },
       },
-      { test: { name: 'web', include: ['test/web/{journeys,states}.test.ts'], ...IN_BROWSER } },
+      { test: { name: 'web', include: ['test/web/{journeys,states}.test.ts'], ...POOLED } },
       {
         test: {
           name: 'web-openbao',
           include: ['test/web/{journeys,oidc}.test.ts'],
           setupFiles: ['test/openbao/own-server.helper.ts'],
-          ...IN_BROWSER,
+          ...POOLED,
         },
       },
       {
         test: {
           name: 'interop',
-          ...PATIENT,
+          ...POOLED,
           include: ['test/interop/**/*.test.ts'],
-          pool: 'forks',
-          maxWorkers: 1,
-          testTimeout: 120_000,
           // Go compiles its own library first, once on a machine.
           hookTimeout: 400_000,
         },
@@ -138,10 +149,8 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'airflow',
-          ...PATIENT,
+          ...POOLED,
           include: ['test/airflow/**/*.test.ts'],
-          pool: 'forks',
-          maxWorkers: 2,
           testTimeout: 300_000,
           // Six Airflow databases are made and moved in one hook: three minutes, and several times that on a busy machine.
           hookTimeout: 1_800_000,

@@ -1,0 +1,41 @@
+/** A vitest reporter that writes what `stages.mjs` needs to a file: the counts, times and first failure of each test file. */
+import { writeFileSync } from 'node:fs'
+import { relative } from 'node:path'
+import { root } from './setup.mjs'
+
+export default class FileReporter {
+  #started = new Map()
+  #files = []
+
+  onTestModuleQueued(module) {
+    this.#started.set(module.id, Date.now())
+  }
+
+  onTestModuleEnd(module) {
+    const count = (state) => [...module.children.allTests(state)].length
+    const failure = firstFailure(module)
+    this.#files.push({
+      project: module.project.name,
+      file: relative(root, module.moduleId),
+      start: this.#started.get(module.id),
+      end: Date.now(),
+      passed: count('passed'),
+      // A file whose import or hook fails has no failed test, and counts as one failure.
+      failed: Math.max(count('failed'), failure === undefined ? 0 : 1),
+      skipped: count('skipped'),
+      failure,
+    })
+  }
+
+  onTestRunEnd() {
+    writeFileSync(process.env.PLENUM_TEST_REPORT, JSON.stringify(this.#files))
+  }
+}
+
+/** The later failures of a file often follow from its first. */
+function firstFailure(module) {
+  if (module.ok()) return undefined
+  const [test] = module.children.allTests('failed')
+  const [error] = test?.result().errors ?? [module, ...module.children.allSuites()].flatMap((suite) => suite.errors())
+  return [test?.fullName ?? 'the file', ...(error?.message ?? '').split('\n').slice(0, 4)].join('\n      ')
+}
