@@ -29,15 +29,15 @@ const TABLE = parseTable({
   'base/json': '',
   'base/sensitive': 'base/json node:crypto',
   'base/system':
-    'base/findings node:crypto node:fs node:fs/promises node:net node:path @peculiar/x509 reflect-metadata',
+    'base/findings node:child_process node:crypto node:fs node:fs/promises node:net node:path node:stream node:timers/promises @peculiar/x509 reflect-metadata',
   'base/text': 'node:fs',
   airflow: 'node:crypto',
-  'airflow/db': 'node:child_process node:crypto node:fs node:os node:path node:tls mysql2 node-sqlite3-wasm pg',
+  'airflow/db': 'base/system node:crypto node:fs node:os node:path node:tls mysql2 node-sqlite3-wasm pg',
   'airflow/detect': 'airflow',
   vault: 'node:events node:fs/promises node:path node:timers/promises undici',
   server: 'server/*',
   'server/audit':
-    'node:child_process node:crypto node:dgram node:fs node:fs/promises node:net node:path node:timers/promises quick-lru',
+    'base/system node:crypto node:dgram node:fs node:fs/promises node:net node:path node:timers/promises quick-lru',
   'server/auth': 'server/token node:crypto lru-cache',
   // lru-cache can limit a cache by the size of its entries. quick-lru only counts them, and is cheaper where most
   // entries are used once, such as encrypted names.
@@ -72,10 +72,10 @@ const TABLE = parseTable({
   'core/credentials':
     'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:path zod',
   'core/entries':
-    'airflow airflow/detect base/system core/apply core/reconcile core/runtime hub sources/clean-up vault node:child_process node:crypto node:fs node:path',
+    'airflow airflow/detect base/system core/apply core/reconcile core/runtime hub sources/clean-up vault node:crypto node:fs node:path',
   'core/plan': 'airflow hub',
   'core/reconcile':
-    'core/apply core/credentials core/plan core/runtime core/verify hub vault node:child_process node:crypto node:fs',
+    'base/system core/apply core/credentials core/plan core/runtime core/verify hub vault node:crypto node:fs',
   'core/runtime':
     'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads',
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
@@ -100,7 +100,7 @@ const TABLE = parseTable({
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
   'features/revoke': 'features/rotate',
-  'features/rotate/model': 'airflow/db core/audit-log node:child_process node:crypto zod',
+  'features/rotate/model': 'airflow/db base/system core/audit-log node:crypto zod',
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db hub sources/read sources/read/airflow-db vault node:crypto',
   'features/uses': 'features/doctor',
@@ -281,7 +281,23 @@ describe('the import rules', () => {
   })
 })
 
+/** The files that start processes themselves, and why `run` or `git` of base/system does not serve them. */
+const STARTS_PROCESSES = {
+  'base/system/git.ts': 'is `git`',
+  'base/system/run.ts': 'is `run`',
+  'features/cluster/local-cluster.ts': 'calls `ps` synchronously, as it reads /proc where that exists',
+  'features/cluster/node-process.ts': 'a node keeps running, and logs to a file',
+  'features/lifecycle/cli/detached.ts': 'the server outlives the command, and reports over IPC',
+  'features/services/exec.ts': 'the service gets the terminal and signals, and is restarted',
+  'features/ui/cli/browser.ts': 'the browser outlives the command',
+  'terminal/input.ts': 'the editor gets the terminal',
+}
+
 describe('the source code', () => {
+  it('starts programs through base/system, with the listed exceptions', () => {
+    expect(filesMatching(/'(?:node:)?child_process'/).sort()).toEqual(Object.keys(STARTS_PROCESSES))
+  })
+
   it('has no operation that writes to a terminal or reads arguments', () => {
     const printing = filesMatching(/\bprocess\.(?:stdout|stderr|stdin|argv|exit\b|exitCode)|\bconsole\./)
     expect(printing.filter((file) => /^(?:core|features)\//.test(file) && !file.includes('/cli/'))).toEqual([])

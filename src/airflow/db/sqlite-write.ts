@@ -5,13 +5,13 @@
  * Values go through standard input, never through arguments. The answer is one word, and the number of the change that
  * it is about.
  */
-import { spawn } from 'node:child_process'
 import { AirflowDatabaseError } from './errors.ts'
 import { rowChanged, statementFor } from './change-rows.ts'
 import type { RowChange } from './database.ts'
 import { type Attempt, failed } from './failures.ts'
 import { SQLITE, selectForUpdate } from './sql.ts'
 import type { Shape } from './tables.ts'
+import { run } from '../../base/system/run.ts'
 
 export interface SqliteWriteOptions {
   readonly path: string
@@ -68,7 +68,7 @@ export async function writeSqlite(
   shape: Shape,
   options: SqliteWriteOptions,
 ): Promise<void> {
-  const { path, attempt, timeoutMs } = options
+  const { path, attempt, timeoutMs, python = 'python3' } = options
   const job = JSON.stringify({
     path,
     timeout: timeoutMs / 1000,
@@ -79,8 +79,11 @@ export async function writeSqlite(
       ...statementFor(change, shape, SQLITE),
     })),
   })
-  const { word, index } = await runPython(job, options)
-  const changed = index === null ? undefined : changes[index]
+  const limit = timeoutMs + SLACK_MS
+  const { stdout } = await run(python, ['-I', '-c', PROGRAM], { env: process.env, input: job, timeoutMs: limit })
+  const [, word, index] = /^\{"word": "([a-z]+)", "index": (?:null|(\d+))\}$/.exec(stdout) ?? []
+  if (word === undefined) throw noPython(attempt)
+  const changed = index === undefined ? undefined : changes[Number(index)]
   if (word === 'done') return
   if (word === 'changed' && changed !== undefined) throw rowChanged(changed)
   if (word === 'busy') throw failed('busy', attempt)
@@ -96,37 +99,6 @@ export async function writeSqlite(
 
 /** Time for the start of Python and for the changes themselves. */
 const SLACK_MS = 60_000
-
-interface Answer {
-  readonly word: string
-  readonly index: number | null
-}
-
-function runPython(job: string, { attempt, timeoutMs, python = 'python3' }: SqliteWriteOptions): Promise<Answer> {
-  return new Promise((fulfil, reject) => {
-    const child = spawn(python, ['-I', '-c', PROGRAM], {
-      stdio: ['pipe', 'pipe', 'ignore'],
-      timeout: timeoutMs + SLACK_MS,
-    })
-    const chunks: Buffer[] = []
-    child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
-    // Python may end before it has read everything. Then its output, or the lack of it, says why.
-    child.stdin.on('error', () => undefined)
-    child.on('error', () => reject(noPython(attempt)))
-    child.on('close', () => {
-      const answer = readAnswer(Buffer.concat(chunks).toString('utf8'))
-      if (answer === undefined) reject(noPython(attempt))
-      else fulfil(answer)
-    })
-    child.stdin.end(job)
-  })
-}
-
-function readAnswer(text: string): Answer | undefined {
-  const parts = /^\{"word": "(?<word>[a-z]+)", "index": (?:null|(?<index>\d+))\}$/.exec(text)?.groups
-  if (parts?.['word'] === undefined) return undefined
-  return { word: parts['word'], index: parts['index'] === undefined ? null : Number(parts['index']) }
-}
 
 function noPython({ label }: Attempt): AirflowDatabaseError {
   return new AirflowDatabaseError(

@@ -4,7 +4,6 @@
  * Invariant: a sample is never written, and a file that git tracks never gets a secret. The value then goes into a file
  * that counts before it, or nowhere.
  */
-import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setVariable } from '../../sources/clean-up/index.ts'
@@ -14,6 +13,7 @@ import { encodeLike, isUtf16, textWithGaps } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
+import { git, type GitCommand } from '../../base/system/git.ts'
 
 /** Returns the file. @throws {CommandError} */
 export function assignVariable(
@@ -46,7 +46,7 @@ export function withVariable(bytes: Buffer, name: string, value: string): Buffer
 
 /** Whether the next `git add` of its folder would take the file. */
 export function isOpenToGit(path: string): boolean {
-  return askGit(path, ['check-ignore', '--quiet']) === 1
+  return askGit(path, 'check-ignore', '--quiet') === 1
 }
 
 function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean): string {
@@ -77,20 +77,16 @@ function isSample(path: string): boolean {
 }
 
 export function mayBeTracked(path: string): boolean {
-  const status = askGit(path, ['--literal-pathspecs', 'ls-files', '--error-unmatch'])
+  const status = askGit(path, 'ls-files', '--error-unmatch', ':(literal)')
   return status !== undefined && status !== 1
 }
 
 /** The exit status of git, which is null if it does not run. Undefined outside of a repository. */
-function askGit(path: string, words: readonly string[]): number | null | undefined {
+function askGit(path: string, command: GitCommand, flag: string, magic = ''): number | null | undefined {
   const real = behindLinks(path)
   for (let folder = dirname(real); !existsSync(join(folder, '.git')); folder = dirname(folder))
     if (dirname(folder) === folder) return undefined
-  // A repository's configuration may name a program as its monitor.
-  return spawnSync('git', ['-c', 'core.fsmonitor=false', ...words, '--', basename(real)], {
-    cwd: dirname(real),
-    stdio: 'ignore',
-  }).status
+  return git(command, [flag, '--', magic + basename(real)], { cwd: dirname(real), env: process.env }).status
 }
 
 function behindLinks(path: string): string {

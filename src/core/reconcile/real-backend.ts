@@ -3,7 +3,6 @@
  * environment variables of this process, like an Airflow that is started here. Its stderr is dropped, because libraries
  * may log anything there.
  */
-import { spawn } from 'node:child_process'
 import {
   parseRealAnswer,
   REAL_BACKEND_PROGRAM,
@@ -12,6 +11,7 @@ import {
   realBackendInput,
 } from '../verify/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { run } from '../../base/system/run.ts'
 
 export interface RealBackendOptions extends RealBackendOrder {
   /** Path of the interpreter. */
@@ -21,7 +21,7 @@ export interface RealBackendOptions extends RealBackendOrder {
 
 /** @throws {CommandError} if the interpreter cannot be started or its backend cannot be built. */
 export async function askRealBackend(options: RealBackendOptions): Promise<Extract<RealAnswer, { kind: 'answers' }>> {
-  const answer = parseRealAnswer(await run(options))
+  const answer = parseRealAnswer(await runBackend(options))
   if (answer.kind === 'answers') return answer
   const { reason, kwargsFrom } = answer
   const kwargs = kwargsFrom === undefined ? '' : `, with the keyword arguments of ${kwargsFrom}`
@@ -34,25 +34,13 @@ export async function askRealBackend(options: RealBackendOptions): Promise<Extra
   )
 }
 
-function run({ python, signal, ...order }: RealBackendOptions): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(python, ['-c', REAL_BACKEND_PROGRAM], { stdio: ['pipe', 'pipe', 'ignore'], signal })
-    const chunks: Buffer[] = []
-    child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
-    child.on('error', (cause) => {
-      const why = 'code' in cause && cause.code === 'ENOENT' ? 'there is no such program' : cause.message
-      reject(
-        signal.aborted
-          ? signal.reason
-          : new CommandError('python-not-started', `${python}: ${why}`, {
-              hint: 'name a Python interpreter that has Airflow',
-              cause,
-            }),
-      )
-    })
-    child.on('close', () => resolve(Buffer.concat(chunks).toString('utf8')))
-    // Writing fails if the child has ended already. Its answer, or the lack of one, says so.
-    child.stdin.on('error', () => undefined)
-    child.stdin.end(realBackendInput(order))
+async function runBackend({ python, signal, ...order }: RealBackendOptions): Promise<string> {
+  const options = { env: process.env, input: realBackendInput(order), signal }
+  const { stdout, startError: cause } = await run(python, ['-c', REAL_BACKEND_PROGRAM], options)
+  if (cause === undefined) return stdout
+  const why = cause.code === 'ENOENT' ? 'there is no such program' : cause.message
+  throw new CommandError('python-not-started', `${python}: ${why}`, {
+    hint: 'name a Python interpreter that has Airflow',
+    cause,
   })
 }

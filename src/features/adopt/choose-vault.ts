@@ -9,7 +9,6 @@ import type { Json } from '../../base/sensitive/index.ts'
 import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
 import { planComposeService, writeClusterFiles } from '../cluster/index.ts'
 import { readText } from '../../core/cluster/folder.ts'
-import { isInside } from '../doctor/index.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -17,6 +16,7 @@ import { addressAt, portFor } from '../../core/runtime/ports.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import type { Project } from './project.ts'
 import { WHEN_UNSET } from './safe-edits.ts'
+import { isInside } from '../../base/system/programs.ts'
 
 export interface WayOptions {
   /** Default: `service` where the compose file has a dev server. */

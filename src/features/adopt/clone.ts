@@ -4,13 +4,11 @@
  *
  * Invariant: only an entry that has never had a value in this Vault, and a key that `.env` lacks, gets an old value.
  */
-import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { formatOf, settingsInText } from './model/settings.ts'
 import { someOf } from './model/step.ts'
 import type { AirflowProcess } from '../../sources/clean-up/index.ts'
 import { decodeText, type ImportedEntry, type Origin, type TextFile } from '../../sources/read/index.ts'
-import { installed } from '../doctor/index.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { isInShell } from '../import/index.ts'
 import { HUB_FILE } from '../../core/runtime/open-hub.ts'
@@ -18,6 +16,7 @@ import { chooseEntries } from './entries.ts'
 import type { Project } from './project.ts'
 import { newKey, WHEN_UNSET } from './safe-edits.ts'
 import type { Survey } from './survey.ts'
+import { git, type GitCommand } from '../../base/system/git.ts'
 
 export interface Recovered {
   readonly entries: readonly ImportedEntry[]
@@ -103,29 +102,14 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
 
 /** By absolute path, the earlier form of the files that changed in the commit that added plenum.yaml. */
 function filesBeforeAdoption({ folder }: Project): Map<string, TextFile> {
-  const program = installed('git', folder)
-  const git = (...words: string[]): Buffer | undefined => {
-    if (program === undefined) return undefined
-    // The repository's own configuration may name a program to run, or a remote to fetch missing objects from.
-    const { status, stdout } = spawnSync(
-      program,
-      ['-c', 'core.fsmonitor=false', '-c', 'log.showSignature=false', ...words],
-      {
-        cwd: folder,
-        env: { ...process.env, GIT_ALLOW_PROTOCOL: '' },
-        maxBuffer: 2 ** 26,
-        timeout: 30_000,
-      },
-    )
-    return status === 0 ? stdout : undefined
-  }
-  const commit = git('log', '-1', '--diff-filter=A', '--format=%H', '--', HUB_FILE)?.toString().trim() ?? ''
+  const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: process.env }).stdout
+  const commit = read('log', '-1', '--diff-filter=A', '--format=%H', '--', HUB_FILE)?.toString().trim() ?? ''
   const changed =
-    commit && git('diff-tree', '-r', '-z', '--relative', '--name-only', '--diff-filter=M', `${commit}^`, commit)
+    commit && read('diff-tree', '-r', '-z', '--relative', '--name-only', '--diff-filter=M', `${commit}^`, commit)
   return new Map(
     (changed?.toString().split('\0') ?? []).flatMap((name) => {
       const path = `${folder}/${name}`
-      const bytes = name !== '' && existsSync(path) ? git('cat-file', 'blob', `${commit}^:./${name}`) : undefined
+      const bytes = name !== '' && existsSync(path) ? read('cat-file', 'blob', `${commit}^:./${name}`) : undefined
       return bytes === undefined ? [] : [[path, { path, shown: name, bytes }] as const]
     }),
   )

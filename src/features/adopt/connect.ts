@@ -13,7 +13,7 @@ import { type AirflowSettings, shellQuote } from '../../airflow/index.ts'
 import { environmentName } from '../../airflow/render.ts'
 import { readsKwargsCommand } from '../../airflow/settings.ts'
 import { readingCode, withoutComments } from '../../sources/clean-up/index.ts'
-import { isDevServer, isInside } from '../doctor/index.ts'
+import { isDevServer } from '../doctor/index.ts'
 import { accessOf, centralReader, type HubRole, NotEditable, roleOf, shortRoleName } from '../../hub/index.ts'
 import { COMPOSE_NAMES } from '../../sources/read/compose/chosen-files.ts'
 import { decodeText } from '../../sources/read/index.ts'
@@ -32,6 +32,7 @@ import { processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import { chooseWay, KEYS, type Way, type WayOptions } from './choose-vault.ts'
+import { isInside } from '../../base/system/programs.ts'
 
 export type ConnectOptions = WayOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion'>
 

@@ -4,9 +4,9 @@ import { dirname, join, relative, resolve } from 'node:path'
 import type { Deployment } from './model/deployment.ts'
 import type { Step } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'
-import { isInside } from '../doctor/index.ts'
 import { HUB_FILE, shown } from '../../core/runtime/open-hub.ts'
 import { Project } from './project.ts'
+import { isInside } from '../../base/system/programs.ts'
 
 export function whereToRun(
   path: string,

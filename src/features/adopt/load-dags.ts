@@ -1,5 +1,4 @@
 /** Loads a project's DAGs in a real Airflow, with the environment that its DAG processor has. */
-import { execFile } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, relative, resolve } from 'node:path'
@@ -7,6 +6,7 @@ import { BACKEND } from '../../airflow/settings.ts'
 import type { AirflowProcess } from '../../sources/clean-up/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Project } from './project.ts'
+import { run } from '../../base/system/run.ts'
 
 export interface LoadedDags {
   readonly ids: readonly string[]
@@ -66,11 +66,10 @@ export async function loadDags(project: Project, options: LoadOptions): Promise<
     PYTHONDONTWRITEBYTECODE: '1',
   }
   const program = python.includes('/') ? resolve(python) : python
-  const out = await new Promise<string>((done) => {
-    execFile(program, ['-c', LOAD_DAGS], { cwd: home, env, signal, maxBuffer: 2 ** 28 }, (_, text) => done(text))
-  }).finally(() => rmSync(home, { recursive: true, force: true }))
-  signal.throwIfAborted()
-  const answer = /^PLENUM (.*)/m.exec(out)?.[1]
+  const { stdout } = await run(program, ['-c', LOAD_DAGS], { cwd: home, env, signal }).finally(() =>
+    rmSync(home, { recursive: true, force: true }),
+  )
+  const answer = /^PLENUM (.*)/m.exec(stdout)?.[1]
   if (answer === undefined)
     throw new CommandError('python-not-started', `${python} did not load the project's DAGs`, {
       hint: 'run it again with --airflow and a Python that has Airflow and its HashiCorp provider, or with --skip proof',

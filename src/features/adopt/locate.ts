@@ -6,10 +6,11 @@ import { type Candidate, chooseDeployment, type Deployment } from './model/deplo
 import { leadsToHub } from './model/wiring.ts'
 import { withoutComments } from '../../sources/clean-up/index.ts'
 import { chosenComposeFiles, readContainers } from '../../sources/read/index.ts'
-import { type FolderFiles, isInside, projectFiles } from '../doctor/index.ts'
+import { type FolderFiles, projectFiles } from '../doctor/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { filesNamed, PROCESS_ENV } from '../import/index.ts'
 import { nearestHub } from '../../core/runtime/open-hub.ts'
+import { isInside } from '../../base/system/programs.ts'
 
 /** The best candidates. `named` are compose files that the user has chosen. @throws {CommandError} */
 export function locateAirflow(folder: string, named: readonly string[] = []): readonly [Deployment, ...Deployment[]] {

@@ -1,7 +1,6 @@
 /** A project's folder as adopt and `doctor --fix` see it: its files, a draft of their edits, and what git knows of them. */
-import { spawnSync } from 'node:child_process'
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { astroBase } from './model/astro.ts'
 import type { Deployment } from './model/deployment.ts'
 import { hunksBetween, shownDiff } from './model/diff.ts'
@@ -15,11 +14,13 @@ import { NotEditable } from '../../hub/index.ts'
 import { type Container, readContainers, type TextFile, type TextFiles } from '../../sources/read/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeText, encodeLike } from '../../base/text/index.ts'
-import { isInside, projectFiles } from '../doctor/index.ts'
+import { projectFiles } from '../doctor/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { filesNamed, filesOfFolder, PROCESS_ENV } from '../import/index.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
+import { isInside } from '../../base/system/programs.ts'
+import { git } from '../../base/system/git.ts'
 
 /** In the undo record, the name of the hunk of a file that was not there. */
 export const NEW_FILE = 'the new file'
@@ -181,11 +182,15 @@ export class Project {
 
   /** Files that git does not track do not count. With `needsGit`, a folder outside of git is refused too. */
   requireClean(needsGit: boolean): void {
-    // A refresh of the index would run a hook.
-    const words = ['--no-optional-locks', '-c', 'core.fsmonitor=false', 'status', '--porcelain', '-uno', '--', '.']
-    const { status, stdout } = spawnSync('git', words, { cwd: this.folder, encoding: 'utf8' })
-    if (status === 0 ? stdout === '' : !needsGit && !existsSync(this.at('.git'))) return
-    const why = status === 0 ? 'has changes that are not committed' : 'is in no repository that git can read'
+    const statusOf = (cwd: string) =>
+      git('status', ['--porcelain', '-uno', '--', '.'], { cwd, env: process.env }).stdout
+    const own = statusOf(this.folder)
+    // An edited file may be in a submodule, which git enters only when it runs there.
+    const edited = new Set(this.draft.changed().map((path) => dirname(this.at(path))))
+    const below = [...edited].filter((folder) => folder !== this.folder && existsSync(folder))
+    const isClean = own?.length === 0 && below.every((folder) => statusOf(folder)?.length === 0)
+    if (own === undefined ? !needsGit && !existsSync(this.at('.git')) : isClean) return
+    const why = own === undefined ? 'is in no repository that git can read' : 'has changes that are not committed'
     throw new CommandError('adopt-tree-dirty', `${this.folder} ${why}`, { status: 2 })
   }
 

@@ -17,18 +17,11 @@ import {
   type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
-import {
-  type FoundCluster,
-  lookAtNodes,
-  type NodeState,
-  openNode,
-  putIntoService,
-  using,
-  watch,
-} from '../cluster/index.ts'
+import { type FoundCluster, lookAtNodes, type NodeState, openNode, putIntoService, using } from '../cluster/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Fetched } from './find.ts'
 import { wrongShares } from './keys.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
 
 type Shares = readonly Sensitive<string>[]
 
@@ -56,7 +49,7 @@ export async function install(
       if (!(error instanceof VaultError && /could not verify hash|sealed hashes/.test(error.errors.join()))) throw error
       throw new BackupError('backup-foreign', `${backup.name} was sealed with another key than this seal has`, error)
     }
-    if (!(await watch(cluster, () => hasLetGo(cluster, client, markedAt), Boolean)))
+    if (!(await waitUntil(cluster, () => hasLetGo(cluster, client, markedAt))))
       throw new BackupError('backup-not-opened', `${client.address} took ${backup.name}, and has not restored it`)
   })
 }
@@ -78,7 +71,7 @@ async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: nu
 export async function serveInstalled(cluster: FoundCluster, backup: Backup, shares: Shares): Promise<void> {
   const hasArrived = async () =>
     (await lookAtNodes(cluster)).every(({ state, seal }) => state === 'sealed' || seal?.clusterId === backup.origin)
-  await watch(cluster, hasArrived, Boolean)
+  await waitUntil(cluster, hasArrived)
   try {
     await putIntoService(cluster, async () => shares)
   } catch (error) {
@@ -91,7 +84,7 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
 /** Where some nodes may be unknown, the leader can be one of those. An election's time has to do then. */
 async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)
-  const nodes = await watch({ ...cluster, waitMs }, () => lookAtNodes(cluster), haveOwnLeader)
+  const nodes = await waitUntil({ ...cluster, waitMs }, () => lookAtNodes(cluster), haveOwnLeader)
   if (cluster.hasAllNodes && !haveOwnLeader(nodes))
     throw new BackupError('backup-not-opened', `the nodes that took ${name} have elected no leader of their own`)
 }

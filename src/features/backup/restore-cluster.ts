@@ -17,7 +17,6 @@ import {
   putIntoService,
   refuseAny,
   using,
-  watch,
 } from '../cluster/index.ts'
 import { openOperator, operatorTokens } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -32,6 +31,7 @@ import { mark } from './record.ts'
 import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
 import { withScratch } from './scratch.ts'
 import { recipientsOf, save } from './take.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
 
 const NOTES = [
   "shares, passwords and credentials are those of the backup's time, and what was revoked since is back",
@@ -118,7 +118,7 @@ async function whoHasIt(
   }
   if (empty.length <= cluster.addresses.length / 2) return 'most'
   await putIntoService({ ...cluster, addresses: empty }, async () => keys)
-  const seen = await watch(
+  const seen = await waitUntil(
     cluster,
     () => lookAtNodes(cluster),
     (nodes) => nodes.some(({ state }) => state === 'active'),

@@ -1,18 +1,18 @@
-/** Asks git about the repository in which a hub lies. */
-import { spawnSync } from 'node:child_process'
+/** Asks git about the repository that contains a hub. */
 import { relative, resolve, sep } from 'node:path'
 import type { HubFiles } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { git, type GitCommand } from '../../base/system/git.ts'
 
-/** Undefined when git refuses. Its words are dropped, because the URL of a remote can hold a token. */
-function run(folder: string, args: readonly string[]): Buffer | undefined {
-  const { status, stdout, error } = spawnSync('git', args, { cwd: folder, maxBuffer: 2 ** 28, timeout: 60_000 })
-  if (error !== undefined) throw unusable(`git did not run: ${error.message}`, 'see whether git is installed')
-  return status === 0 ? stdout : undefined
+/** Undefined when git refuses. A pipeline trusts its own checkout, and needs its remote. */
+function run(cwd: string, command: GitCommand, args: readonly string[]): Buffer | undefined {
+  const { stdout, error } = git(command, args, { cwd, env: process.env, allowRemotes: true })
+  if (error !== undefined) throw unusable(`git did not run: ${error}`, 'see whether git is installed')
+  return stdout
 }
 
-function ask(folder: string, ...args: string[]): string | undefined {
-  return run(folder, args)?.toString().trim()
+function ask(folder: string, command: GitCommand, ...args: string[]): string | undefined {
+  return run(folder, command, args)?.toString().trim()
 }
 
 function unusable(text: string, hint: string): CommandError {
@@ -42,7 +42,7 @@ export function filesAt(folder: string, revision: string): HubFiles {
     throw unusable(`git does not know the commit ${JSON.stringify(revision)}`, 'fetch it, or correct --base')
   return {
     read: (path) =>
-      run(folder, ['cat-file', '--filters', `${commit}:./${relative(folder, path).replaceAll(sep, '/')}`]),
+      run(folder, 'cat-file', ['--filters', `${commit}:./${relative(folder, path).replaceAll(sep, '/')}`]),
   }
 }
 

@@ -13,7 +13,6 @@ export {
   problemsOfNodes,
   refuseAny,
   using,
-  watch,
 } from './keys/nodes.ts'
 export { explainWrongShares, give, putIntoService } from './keys/unseal.ts'
 export { startNode } from './node-process.ts'

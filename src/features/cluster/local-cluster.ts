@@ -5,7 +5,6 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type ClusterNode, isOnLoopback } from '../../core/cluster/description.ts'
 import { CommandError, describeFailure, ProblemsError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
@@ -23,6 +22,7 @@ import {
   sealVariables,
 } from '../../core/cluster/folder.ts'
 import { configFlag, startNode } from './node-process.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
 
 const FIRST_PORT = 8210
 const TIMEOUT_MS = 60_000
@@ -72,11 +72,10 @@ export async function stopRehearsal(options: LocalClusterOptions): Promise<Local
     choose(folder, options).map(async (node) => {
       const pid = runningPid(folder, node)
       if (pid !== undefined) process.kill(pid, 'SIGTERM')
-      for (const deadline = Date.now() + TIMEOUT_MS; runningPid(folder, node) !== undefined; await sleep(50))
-        if (Date.now() > deadline)
-          throw new CommandError('down-timeout', `${node.name} did not stop within ${TIMEOUT_MS / 1000} s`, {
-            hint: `\`kill -9 ${pid}\` loses no acknowledged write`,
-          })
+      if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => runningPid(folder, node) === undefined)))
+        throw new CommandError('down-timeout', `${node.name} did not stop within ${TIMEOUT_MS / 1000} s`, {
+          hint: `\`kill -9 ${pid}\` loses no acknowledged write`,
+        })
       rmSync(join(homeOf(folder, node), 'server.pid'), { force: true })
       return { ...node, changed: pid !== undefined }
     }),

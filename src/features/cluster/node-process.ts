@@ -3,12 +3,13 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, createReadStream, fstatSync, openSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { CommandError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
 
 const TIMEOUT_MS = 90_000
+const STARTED = 'server started!'
 
 export interface NodeStart {
   /** From `findOpenBao`. */
@@ -51,17 +52,21 @@ export async function startNode({ program, folder, detached = false, env }: Node
   }
   try {
     writePrivateFile(join(folder, 'server.pid'), `${child.pid}\n`)
-    for (const deadline = Date.now() + TIMEOUT_MS; ; await sleep(50)) {
-      const isOver = child.exitCode !== null || child.signalCode !== null || Date.now() > deadline
-      const said = (await createReadStream(logFile, { start, encoding: 'utf8' }).toArray()).join('').trim()
-      if (isOver) {
-        const lastWords = said.match(/^error.*/gim)?.join(' ') ?? said.split('\n').at(-1)
-        const why = said === '' ? 'it logged nothing, so its disk may be full' : lastWords
-        throw new CommandError('cluster-node-not-started', `${basename(folder)} did not come up: ${why}`, {
-          hint: `see ${shown(logFile)}, and run the command again`,
-        })
-      }
-      if (said.includes('server started!')) break
+    const readState = async () => ({
+      hasExited: child.exitCode !== null || child.signalCode !== null,
+      said: (await createReadStream(logFile, { start, encoding: 'utf8' }).toArray()).join('').trim(),
+    })
+    const { hasExited, said } = await waitUntil(
+      { waitMs: TIMEOUT_MS, intervalMs: 50 },
+      readState,
+      (state) => state.hasExited || state.said.includes(STARTED),
+    )
+    if (hasExited || !said.includes(STARTED)) {
+      const lastWords = said.match(/^error.*/gim)?.join(' ') ?? said.split('\n').at(-1)
+      const why = said === '' ? 'it logged nothing, so its disk may be full' : lastWords
+      throw new CommandError('cluster-node-not-started', `${basename(folder)} did not come up: ${why}`, {
+        hint: `see ${shown(logFile)}, and run the command again`,
+      })
     }
   } catch (error) {
     await kill()

@@ -2,11 +2,8 @@
  * Renews the nodes' certificates, one node at a time. What a node serves is compared with its folder, so no progress is
  * stored and a second run goes on where the first ended. A node keeps its key: one file changes, whole or not at all.
  */
-import { spawn } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
-import { once } from 'node:events'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type ClusterNode, hostOf, isOnLoopback, namesOf } from '../../core/cluster/description.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
@@ -16,6 +13,8 @@ import { readKept, requireUsable } from './key-files.ts'
 import { certificateFault, issueForNode } from './node-certificates.ts'
 import { runningPid } from './local-cluster.ts'
 import { servedCertificate } from '../../core/cluster/served-certificate.ts'
+import { run } from '../../base/system/run.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
 
 const DAY_MS = 86_400_000
 const RENEW_WITHIN_MS = 60 * DAY_MS
@@ -79,11 +78,9 @@ async function renewNode(
       problems.push({ code, message, hint: 'copy it to the node, or give --deploy a command that does' })
       return
     }
-    for (const deadline = Date.now() + wait; (await servedBy(folder, node)) !== wanted; await sleep(200)) {
-      signal?.throwIfAborted()
-      if (Date.now() > deadline)
-        throw new CommandError(code, message, { hint: 'see its log; the nodes after it were left as they are' })
-    }
+    const isServed = async () => (await servedBy(folder, node)) === wanted
+    if (!(await waitUntil({ waitMs: wait, intervalMs: 200, signal }, isServed)))
+      throw new CommandError(code, message, { hint: 'see its log; the nodes after it were left as they are' })
   }
   const ends = new Date(validTo).toISOString()
   nodes.push({ name, renewed: served !== wanted, ends })
@@ -124,10 +121,10 @@ async function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Pr
 
 async function runDeploy(command: string, { name, address }: ClusterNode, home: string): Promise<void> {
   const env = { ...process.env, PLENUM_NODE: name, PLENUM_NODE_HOST: hostOf(address), PLENUM_NODE_FOLDER: home }
-  const child = spawn(command, { shell: true, env, stdio: ['ignore', 'ignore', 'inherit'], timeout: DEPLOY_MS })
-  await once(child, 'exit')
-  if (child.exitCode === 0) return
-  const message = `the command of --deploy ended with ${child.exitCode ?? child.signalCode} for ${name}`
+  const options = { env, stdout: 'ignore', stderr: 'inherit', timeoutMs: DEPLOY_MS } as const
+  const { failure, status, signal, startError } = await run('/bin/sh', ['-c', command], options)
+  if (failure === undefined) return
+  const message = `the command of --deploy ended with ${status ?? signal ?? startError?.code} for ${name}`
   throw new CommandError('cluster-certificate-not-served', message, {
     hint: 'mend it and run this again; the nodes after it were left as they are',
   })

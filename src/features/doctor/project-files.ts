@@ -2,14 +2,14 @@
  * Lists the files of a project, and reads them on demand. Folders of dependencies and logs are not entered, and no link
  * leads to a folder or out of the project. What cannot be read is noted, and the rest goes on.
  */
-import { type SpawnSyncReturns, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, posix, resolve } from 'node:path'
 import type { ProjectFiles } from './model/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
 import { readBytes, textWithGaps } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { installed, isInside } from './programs.ts'
+import { git } from '../../base/system/git.ts'
+import { isInside } from '../../base/system/programs.ts'
 
 export interface FolderFiles extends ProjectFiles {
   /** The real path. */
@@ -98,32 +98,17 @@ export function projectFiles(given: string, exclude: readonly string[] = []): Fo
   }
 }
 
-function runGit(folder: string, words: readonly string[]): SpawnSyncReturns<string> | undefined {
-  const git = installed('git', folder)
-  if (git === undefined) return undefined
-  // The repository's own configuration may name a program as its monitor, and a remote to fetch missing objects from.
-  const env = { ...process.env, GIT_ALLOW_PROTOCOL: '' }
-  const options = { cwd: folder, env, encoding: 'utf8', maxBuffer: 2 ** 26, timeout: 30_000 } as const
-  return spawnSync(git, ['-c', 'core.fsmonitor=false', ...words], options)
-}
-
 function isIgnored(folder: string, path: string): boolean {
-  const status = runGit(folder, ['check-ignore', '--quiet', '--', path])?.status
+  const { status } = git('check-ignore', ['--quiet', '--', path], { cwd: folder, env: process.env })
   return status === 0 || (status !== 1 && /^(?!\.\.|\/)(?:.*\/)?\.env$/.test(path))
 }
 
 /** Where git does not know the folder, `.env` alone counts as private. */
 function sharedFiles(folder: string): (path: string) => boolean {
-  const answer = runGit(folder, [
-    'ls-files',
-    '-z',
-    '--others',
-    '--ignored',
-    '--exclude-standard',
-    '--directory',
-    ...SKIPPED.filter((name) => name !== 'logs').map((name) => `--exclude=${name}`),
-  ])
-  const ignored = new Set(answer?.status === 0 ? answer.stdout.split('\0') : ['./'])
+  const excluded = SKIPPED.filter((name) => name !== 'logs').map((name) => `--exclude=${name}`)
+  const args = ['-z', '--others', '--ignored', '--exclude-standard', '--directory', ...excluded]
+  const { stdout } = git('ls-files', args, { cwd: folder, env: process.env })
+  const ignored = new Set(stdout?.toString().split('\0') ?? ['./'])
   if (ignored.has('./')) return (path) => posix.basename(path) !== '.env'
   return (path) =>
     !ignored.has(path) && ![...path.matchAll(/\//g)].some(({ index }) => ignored.has(path.slice(0, index + 1)))

@@ -3,7 +3,6 @@
  * in the project makes it write a file. Only places and the words of rules are taken from the answer: the rest may quote
  * a value.
  */
-import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
@@ -12,8 +11,9 @@ import { parseJsonText } from '../../airflow/index.ts'
 import { type DoctorFinding, type Facts, findingOf, kindOfFile, noteInSample } from './model/index.ts'
 import type { FilePlace } from '../../base/findings/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { installed } from './programs.ts'
 import type { FolderFiles } from './project-files.ts'
+import { installed } from '../../base/system/programs.ts'
+import { run as runProgram } from '../../base/system/run.ts'
 
 export const TOOL_NAMES = ['ruff', 'gitleaks', 'hadolint'] as const
 
@@ -33,27 +33,20 @@ export async function askTool(
   facts: Facts,
 ): Promise<DoctorFinding[] | undefined> {
   const { folder } = files
-  const program = installed(name, folder)
+  const program = installed(name, folder, process.env)
   if (program === undefined) return undefined
   const scratch = mkdtempSync(join(tmpdir(), 'plenum-doctor-'))
   try {
     return await { ruff, gitleaks, hadolint }[name]({
       files,
       facts,
-      run: (words, item) =>
-        new Promise((done, fail) => {
-          execFile(program, words, { cwd: folder, maxBuffer: 2 ** 27, timeout: 120_000 }, (error, stdout) => {
-            const report = z.array(item).safeParse(parseJsonText(stdout)?.value).data
-            if (error === null && report !== undefined) done(report)
-            else
-              fail(
-                new CommandError(
-                  'doctor-not-asked',
-                  `it ended with ${error?.code ?? error?.signal ?? 0} and gave no report`,
-                ),
-              )
-          })
-        }),
+      async run(words, item) {
+        const result = await runProgram(program, words, { cwd: folder, env: process.env, timeoutMs: 120_000 })
+        const report = z.array(item).safeParse(parseJsonText(result.stdout)?.value).data
+        if (result.failure === undefined && report !== undefined) return report
+        const ending = result.startError?.code ?? result.signal ?? result.status
+        throw new CommandError('doctor-not-asked', `it ended with ${ending} and gave no report`)
+      },
       settings(file, text) {
         writeFileSync(join(scratch, file), text)
         return join(scratch, file)

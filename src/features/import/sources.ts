@@ -2,7 +2,6 @@
  * Opens the files and databases that an import is about, and reads them. Only another Vault is read elsewhere, in
  * `selection.ts`, because that needs a client.
  */
-import { spawn } from 'node:child_process'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { type EnvSource, parseDotenv } from '../../hub/index.ts'
@@ -37,6 +36,7 @@ import type { ImportOptions, ImportSource } from './options.ts'
 import { Missing } from './missing.ts'
 import { reading } from './reading.ts'
 import { shellWords } from './shell-words.ts'
+import { run } from '../../base/system/run.ts'
 
 /** Airflow's database, with the keys that decrypt its rows. */
 export interface DatabaseSource {
@@ -251,19 +251,12 @@ export async function openForWriting(options: DatabaseOptions, source: DatabaseS
 const COMMAND_TIMEOUT = 30_000
 
 /** Runs the command of a `_CMD` setting as Airflow does: without a shell. What it prints is the setting's value. */
-function runCommand(command: string): Promise<Sensitive<string>> {
+async function runCommand(command: string): Promise<Sensitive<string>> {
   const [program, ...args] = shellWords(command) ?? []
-  if (program === undefined) return Promise.reject(commandFailed())
-  return new Promise((fulfil, reject) => {
-    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'ignore'], timeout: COMMAND_TIMEOUT })
-    const chunks: Buffer[] = []
-    child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
-    child.on('error', () => reject(commandFailed()))
-    child.on('close', (status) => {
-      if (status === 0) fulfil(sensitive(Buffer.concat(chunks).toString('utf8').trimEnd()))
-      else reject(commandFailed())
-    })
-  })
+  if (program === undefined) throw commandFailed()
+  const { failure, stdout } = await run(program, args, { env: process.env, timeoutMs: COMMAND_TIMEOUT })
+  if (failure !== undefined) throw commandFailed()
+  return sensitive(stdout.trimEnd())
 }
 
 /** The command's own messages are not shown, because they may hold the secret that it was to print. */

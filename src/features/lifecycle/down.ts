@@ -1,9 +1,9 @@
 /** Stops the embedded server of an environment, and waits until its process has ended. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { CommandError } from '../../base/findings/failure.ts'
 import { findRun, type HubOptions, shown } from '../../core/runtime/open-hub.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { isAlive } from '../../core/runtime/server-file.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
 
 const TIMEOUT_MS = 15_000
 
@@ -19,14 +19,9 @@ export async function bringDown(options: HubOptions): Promise<StoppedServer | un
   const running = await findRunning(folder)
   if (running === undefined) return undefined
   process.kill(running.pid, 'SIGTERM')
-  const deadline = Date.now() + TIMEOUT_MS
-  while (isAlive(running.pid)) {
-    if (Date.now() > deadline) {
-      throw new CommandError('down-timeout', `process ${running.pid} did not stop within ${TIMEOUT_MS / 1000} s`, {
-        hint: `look at ${shown(folder.serverLog)}; \`kill -9 ${running.pid}\` loses no acknowledged write`,
-      })
-    }
-    await sleep(50)
-  }
+  if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => !isAlive(running.pid))))
+    throw new CommandError('down-timeout', `process ${running.pid} did not stop within ${TIMEOUT_MS / 1000} s`, {
+      hint: `look at ${shown(folder.serverLog)}; \`kill -9 ${running.pid}\` loses no acknowledged write`,
+    })
   return { pid: running.pid, data: folder.vault }
 }

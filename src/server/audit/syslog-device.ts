@@ -7,9 +7,9 @@
  * Invariant: a delivery counts only when `logger` ended well and said nothing. It tells of a line that was too long or a
  * log that went away on its error output alone, with status 0.
  */
-import { spawn } from 'node:child_process'
 import { createBatchSink } from './batch-sink.ts'
 import type { AuditSink } from './line-sink.ts'
+import { run } from '../../base/system/run.ts'
 
 export const SYSLOG_FACILITIES = [
   'kern',
@@ -65,28 +65,18 @@ export function createSyslogDevice({ facility, tag, socket }: SyslogDeviceOption
   })
 }
 
-function runLogger(parameters: readonly string[], input: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const { PATH = '' } = process.env
-    const child = spawn('logger', parameters, {
-      env: { PATH, LC_ALL: 'C' },
-      stdio: ['pipe', 'ignore', 'pipe'],
-      timeout: TIMEOUT_MS,
-      killSignal: 'SIGKILL',
-    })
-    let said = ''
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      said += text
-    })
-    child.on('error', reject)
-    child.on('close', (status, signal) => {
-      const [reason = ''] = said.trim().split('\n')
-      if (status === 0 && reason === '') resolve()
-      else if (signal !== null) reject(new Error(`logger was ended by ${signal} after at most ${TIMEOUT_MS} ms`))
-      else reject(new Error(reason === '' ? `logger ended with status ${status}` : reason))
-    })
-    // A logger that ends early closes its input; how it ended says why.
-    child.stdin.on('error', () => undefined)
-    child.stdin.end(input)
+async function runLogger(parameters: readonly string[], input: string): Promise<void> {
+  const env = { PATH: process.env['PATH'] ?? '', LC_ALL: 'C' }
+  const result = await run('logger', parameters, {
+    env,
+    input,
+    stdout: 'ignore',
+    stderr: 'pipe',
+    timeoutMs: TIMEOUT_MS,
   })
+  if (result.startError !== undefined) throw result.startError
+  if (result.signal !== null) throw new Error(`logger was ended by ${result.signal} after at most ${TIMEOUT_MS} ms`)
+  const [reason = ''] = result.stderr.trim().split('\n')
+  if (reason !== '') throw new Error(reason)
+  if (result.failure !== undefined) throw new Error(`logger ${result.failure}`)
 }

@@ -33,10 +33,10 @@ import {
   problemsOfNodes,
   refuseAny,
   using,
-  watch,
   watchNodes,
 } from './nodes.ts'
 import { putIntoService } from './unseal.ts'
+import { waitUntil } from '../../../base/system/wait-until.ts'
 
 export interface InitOptions extends NodesOptions {
   /** One share for each: `age1…`, or a file of public keys. Every key of one file opens that share. */
@@ -152,7 +152,7 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
 export async function awaitVoters(cluster: FoundCluster, tokens: TokenProvider): Promise<void> {
   const wanted = cluster.addresses.length
   const voters = await using(openClient(cluster.endpoint, tokens), (client) =>
-    watch(
+    waitUntil(
       cluster,
       async () => (await readRaftMembers(client, cluster.signal)).filter((one) => one.isVoter && one.isHealthy).length,
       (count) => count >= wanted,

@@ -1,6 +1,5 @@
 /** Finds the nodes of an environment's cluster, and asks each of them how it is. None of this needs a token. */
 import { join } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
 import {
   noToken,
   readLeader,
@@ -20,6 +19,7 @@ import { type Endpoint, endpointOf, isDeclared } from '../../../core/runtime/end
 import { CommandError, type Problem, ProblemsError } from '../../../base/findings/failure.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
+import { waitUntil } from '../../../base/system/wait-until.ts'
 
 export interface NodesOptions {
   /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` of the hub, if it is there. */
@@ -145,27 +145,14 @@ async function lookAt(client: VaultClient, signal: AbortSignal): Promise<NodeSta
   }
 }
 
-/** Looks again until `isDone` or the time is over, and returns what it saw last. */
-export async function watch<T>(
-  { waitMs, signal }: Pick<FoundCluster, 'waitMs' | 'signal'>,
-  look: () => Promise<T>,
-  isDone: (seen: T) => boolean,
-): Promise<T> {
-  for (const end = Date.now() + waitMs; ; await wait(400)) {
-    signal.throwIfAborted()
-    const seen = await look()
-    if (isDone(seen) || Date.now() >= end) return seen
-  }
-}
-
-/** Like `watch`, and says once what it waits for when that takes long. */
+/** Like `waitUntil`, and says once what it waits for when that takes long. */
 export function watchNodes(
   cluster: FoundCluster,
   look: () => Promise<NodeState[]>,
   isDone: (seen: readonly NodeState[]) => boolean,
 ): Promise<NodeState[]> {
   let tellAt = Date.now() + LOOK_MS
-  return watch(cluster, look, (seen) => {
+  return waitUntil(cluster, look, (seen) => {
     if (isDone(seen)) return true
     const silent = seen.filter(({ state }) => state === 'unreachable').map(({ address }) => address)
     if (silent.length === 0 || Date.now() < tellAt) return false

@@ -26,9 +26,9 @@ import {
   type NodeState,
   problemsOfNodes,
   using,
-  watch,
 } from './nodes.ts'
 import { tokensAtHand } from './root-token.ts'
+import { waitUntil } from '../../../base/system/wait-until.ts'
 
 export interface ClusterStatus extends Inside, Verdict {
   readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex'>[]
@@ -46,7 +46,7 @@ const UNSEEN: Problem = {
 /** With `waitMs` it looks again until there is no error. */
 export async function clusterStatus(hub: OpenHub, options: NodesOptions): Promise<ClusterStatus> {
   const cluster = await findCluster(hub, { ...options, waitMs: options.waitMs ?? 0 })
-  return watch(
+  return waitUntil(
     cluster,
     () => look(cluster),
     ({ errors }) => errors.length === 0,
@@ -88,7 +88,7 @@ async function look(cluster: FoundCluster): Promise<ClusterStatus> {
 
 async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Promise<Problem[]> {
   if (stalledProblems(states, states).length === 0) return []
-  return watch(
+  return waitUntil(
     { ...cluster, waitMs: CATCH_UP_MS },
     async () => stalledProblems(states, await lookAtNodes(cluster)),
     (problems) => problems.length === 0,

@@ -1,4 +1,4 @@
-/** Finds installed programs. One that lies in the examined folder is a part of the project, and is never run. */
+/** Finds installed programs. One inside the examined folder is part of the project, and is never run. */
 import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
 
@@ -8,8 +8,8 @@ export function isInside(folder: string, path: string): boolean {
 }
 
 /** `project` is the real path of the folder. */
-export function installed(name: string, project: string): string | undefined {
-  return (process.env['PATH'] ?? '')
+export function installed(name: string, project: string, env: NodeJS.ProcessEnv): string | undefined {
+  return (env['PATH'] ?? '')
     .split(delimiter)
     .filter((folder) => isAbsolute(folder))
     .map((folder) => join(folder, process.platform === 'win32' ? `${name}.exe` : name))

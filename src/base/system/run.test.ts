@@ -1,0 +1,70 @@
+import { getEventListeners } from 'node:events'
+import { realpathSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { expect, it } from 'vitest'
+import { run } from './run.ts'
+
+const env = { PATH: process.env['PATH'] }
+const sh = (script, options = {}) => run('sh', ['-c', script], { env, ...options })
+
+it('passes input, folder and only the given environment, and returns the output', async () => {
+  const options = { input: 'größe\n', cwd: tmpdir(), env: { ...env, GIVEN: 'yes' } }
+  expect(await sh('cat; pwd -P; echo "$GIVEN,$HOME"', options)).toMatchObject({
+    failure: undefined,
+    status: 0,
+    stdout: `größe\n${realpathSync(tmpdir())}\nyes,\n`,
+  })
+})
+
+it('passes arguments without a shell', async () => {
+  expect((await run('printf', ['%s', '$PATH; *'], { env })).stdout).toBe('$PATH; *')
+})
+
+it('keeps error output only on request, and never quotes it in the failure', async () => {
+  const script = 'echo canary >&2; exit 3'
+  expect(await sh(script)).toMatchObject({ failure: 'ended with status 3', status: 3, stderr: '' })
+  expect(await sh(script, { stderr: 'pipe' })).toMatchObject({ failure: 'ended with status 3', stderr: 'canary\n' })
+})
+
+it('reports the signal that ended a program', async () => {
+  expect(await sh('kill -TERM $$')).toMatchObject({ failure: 'ended with SIGTERM', status: null, signal: 'SIGTERM' })
+})
+
+it.each([undefined, 'input'])('reports a missing program (input: %s)', async (input) => {
+  expect(await run('plenum-no-such-program', [], { env, input })).toMatchObject({
+    failure: 'could not be started (ENOENT)',
+    startError: { code: 'ENOENT' },
+    status: null,
+  })
+})
+
+it('lets a program exit without reading its input', async () => {
+  expect((await sh('exit 0', { input: 'x'.repeat(2 ** 22) })).failure).toBeUndefined()
+})
+
+it('kills a program at the timeout, even one that ignores SIGTERM', async () => {
+  const result = await sh('trap "" TERM; exec sleep 60', { timeoutMs: 100 })
+  expect(result).toMatchObject({ failure: 'took too long', signal: 'SIGKILL' })
+})
+
+it('returns at the timeout when a child of the program keeps the output open', async () => {
+  // The child ends with its first write after the pipe has closed.
+  const result = await sh('(while echo; do sleep 0.05; done) &', { timeoutMs: 100 })
+  expect(result.failure).toBe('took too long')
+})
+
+it('allows output up to the limit, and kills a program that prints more', async () => {
+  expect(await sh('printf 1234', { maxBytes: 4 })).toMatchObject({ failure: undefined, stdout: '1234' })
+  expect((await sh('printf 12345', { maxBytes: 4 })).failure).toBe('printed too much')
+  expect((await sh('exec yes', { maxBytes: 4 })).failure).toBe('printed too much')
+  expect((await sh('exec yes >&2', { maxBytes: 4, stderr: 'pipe' })).failure).toBe('printed too much')
+})
+
+it('kills the program on abort, and rejects with the reason', async () => {
+  const controller = new AbortController()
+  const running = sh('exec sleep 60', { signal: controller.signal })
+  controller.abort(new Error('interrupted'))
+  await expect(running).rejects.toThrow('interrupted')
+  await expect(sh('exec sleep 60', { signal: controller.signal })).rejects.toThrow('interrupted')
+  expect(getEventListeners(controller.signal, 'abort')).toEqual([])
+})
