@@ -303,6 +303,17 @@ describe('the source code', () => {
     expect(printing.filter((file) => /^(?:core|features)\//.test(file) && !file.includes('/cli/'))).toEqual([])
   })
 
+  it('takes the environment and the streams of a command from `io`, not from the process', () => {
+    const using = filesMatching(
+      /\bprocess\.(?:env|stdin|stdout|stderr|argv(?!\.slice\(0, 2\)))|\bconsole\.|'node:process'/,
+    )
+    expect(using.filter((file) => /^(?:cli|terminal|features\/[^/]+\/cli)\//.test(file)).sort()).toEqual([
+      // Redirects the `console.log` of a library to `io`.
+      'cli/completion.ts',
+      'cli/main.ts',
+    ])
+  })
+
   it('loads no hub, client or importer before a command is chosen, so that help and completion start quickly', () => {
     const loaded = new Set(['cli/main.ts'])
     for (const file of loaded)

@@ -221,7 +221,7 @@ describe('examples of plenum.yaml', () => {
 })
 
 describe('commands', async () => {
-  const program = await buildProgram(() => undefined)
+  const program = await buildProgram([], process, () => undefined)
   const spans = DOCUMENTS.flatMap(({ name, text }) => captures(text, /`([^`\n]+)`/g).map((code) => ({ name, code })))
   const lines = BLOCKS.flatMap(({ where, text }) => text.split('\n').map((code) => ({ name: where, code })))
   const calls = [...spans, ...lines]

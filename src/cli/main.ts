@@ -4,4 +4,4 @@ import { watchOutput } from '../terminal/output-failures.ts'
 import { run } from './run.ts'
 
 const output = watchOutput(process)
-output.finish(await run(process.argv.slice(2)))
+output.finish(await run(process.argv.slice(2), process))

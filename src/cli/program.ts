@@ -2,28 +2,37 @@
  * Builds the program from the command tree (`command-tree.ts`): adds the options that every command takes, help, error
  * messages and exit status.
  */
-import tab from '@bomb.sh/tab/commander'
 import { Command, type CommanderError, Option } from 'commander'
 import { COMMANDS } from './command-tree.ts'
 import type { CommandSpec, Positional } from '../terminal/command.ts'
 import { CommandError, describeFailure } from '../base/findings/failure.ts'
-import { type GlobalOptions, screenOf } from '../terminal/globals.ts'
+import type { GlobalOptions } from '../terminal/globals.ts'
+import type { Io } from '../terminal/io.ts'
+import { callsOfHub } from '../terminal/same-hub.ts'
+import { createScreen } from '../terminal/screen.ts'
+import { addCompletion } from './completion.ts'
+import { IoCommand } from './io-command.ts'
 import { grouped, OTHER_COMMANDS } from './help-groups.ts'
 import { readVersion } from '../base/system/version.ts'
 
 /** Called with the exit status of a command that ran to its end. */
 type Finish = (status: number) => void
 
+interface Invocation {
+  readonly argv: readonly string[]
+  readonly io: Io
+  readonly finish: Finish
+}
+
 /**
  * @throws {CommandError} from `parseAsync`, if the command line is wrong.
  * @throws {CommanderError} from `parseAsync`, if help or the version was shown instead of running something.
  */
-export async function buildProgram(finish: Finish): Promise<Command> {
-  const program = new Command('plenum')
+export async function buildProgram(argv: readonly string[], io: Io, finish: Finish): Promise<Command> {
+  const program = new IoCommand('plenum', io)
     .description('Secrets for Airflow hubs: declared in one file, kept in Vault, verified the way Airflow reads them.')
     .version(await readVersion(), '-V, --version')
     .showSuggestionAfterError(true)
-    .configureOutput({ outputError: () => undefined })
     .exitOverride((error) => refuse(error, '`plenum --help` lists the commands'))
     .addHelpText(
       'after',
@@ -31,13 +40,14 @@ export async function buildProgram(finish: Finish): Promise<Command> {
     )
   // The global options are added here for `plenum --hub DIR plan`, and to each command for its help and for completion.
   for (const option of globalOptions()) program.addOption(option)
-  for (const [heading, spec] of grouped(COMMANDS)) addCommand(program.commandsGroup(heading), spec, 'plenum', finish)
+  for (const [heading, spec] of grouped(COMMANDS))
+    addCommand(program.commandsGroup(heading), spec, 'plenum', { argv, io, finish })
   // With their arguments, the names would leave half a line for the summaries.
   program
     .commandsGroup(OTHER_COMMANDS)
     .helpCommand(true)
     .configureHelp({ subcommandTerm: (command) => command.name() })
-  tab(program, { completionCommandName: 'completion' })
+  addCompletion(program, io.stdout)
   return program
 }
 
@@ -69,13 +79,13 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
   })
 }
 
-function addCommand(parent: Command, spec: CommandSpec, above: string, finish: Finish): void {
+function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {
   const words = `${above} ${spec.name}`
   const command = parent.command(spec.name).summary(spec.summary).description(spec.description)
   command.exitOverride((error) => refuse(error, `\`${words} --help\` shows the options`))
   command.addHelpText('after', `\nExamples:\n${spec.examples.map((example) => `  $ ${example}`).join('\n')}`)
   for (const argument of spec.arguments ?? []) command.addArgument(argument)
-  for (const child of spec.commands ?? []) addCommand(command, child, words, finish)
+  for (const child of spec.commands ?? []) addCommand(command, child, words, invocation)
   const { run } = spec
   if (run === undefined) return
   for (const option of [...(spec.options ?? []), ...globalOptions()]) command.addOption(option)
@@ -85,7 +95,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, finish: F
   command.action(async () => {
     if (only !== undefined && command.args.length > 0) throw noneOf(only, command.args[0] ?? '', words)
     const argument: unknown = command.processedArgs.length > 1 ? command.processedArgs : command.processedArgs[0]
-    finish(await runReported(run, command.optsWithGlobals(), argument as Positional))
+    const options = { ...command.optsWithGlobals<GlobalOptions>(), processEnv: invocation.io.env }
+    invocation.finish(await runReported(run, options, argument as Positional, invocation))
   })
 }
 
@@ -122,14 +133,15 @@ async function runReported(
   run: NonNullable<CommandSpec['run']>,
   options: GlobalOptions,
   argument: Positional,
+  { argv, io }: Invocation,
 ): Promise<number> {
-  const screen = screenOf(options)
+  const screen = createScreen({ ...options, argv, io, calls: callsOfHub(options) })
   try {
     return await run(options as never, screen, argument)
   } catch (error) {
     const failure = describeFailure(error)
     screen.failure(failure)
-    if (options.debug === true && error instanceof Error) process.stderr.write(`${error.stack ?? ''}\n`)
+    if (options.debug === true && error instanceof Error) io.stderr.write(`${error.stack ?? ''}\n`)
     return failure.status
   }
 }

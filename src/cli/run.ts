@@ -2,14 +2,18 @@
 import { type Command, CommanderError } from 'commander'
 import { describeFailure } from '../base/findings/failure.ts'
 import { buildProgram, refuseStrayFlags } from './program.ts'
+import type { Io } from '../terminal/io.ts'
 import { createScreen } from '../terminal/screen.ts'
 import { withDoubleDashes } from './single-dash.ts'
 
-/** `argv` is what follows `plenum` on the command line. Returns the exit status. */
-export async function run(argv: readonly string[]): Promise<number> {
+/**
+ * `argv` is what follows `plenum` on the command line. Returns the exit status. Several runs can share a process: they
+ * then share its working directory, its signals, and the file descriptors that an editor or `plenum exec` inherits.
+ */
+export async function run(argv: readonly string[], io: Io): Promise<number> {
   try {
     let status = 0
-    const program = await buildProgram((result) => {
+    const program = await buildProgram(argv, io, (result) => {
       status = result
     })
     if (argv.length === 0) {
@@ -24,7 +28,8 @@ export async function run(argv: readonly string[]): Promise<number> {
     // Commander has shown help or the version: either it was asked to, or a subcommand was missing.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
     const failure = describeFailure(error)
-    createScreen({ json: argv.includes('--json'), quiet: false, color: !argv.includes('--no-color') }).failure(failure)
+    const json = argv.includes('--json')
+    createScreen({ argv, io, json, color: !argv.includes('--no-color') }).failure(failure)
     return failure.status
   }
 }

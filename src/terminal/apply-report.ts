@@ -34,7 +34,7 @@ export async function mayApply(
       status: 2,
     })
   }
-  return confirmed(`Make ${what}?`)
+  return confirmed(`Make ${what}?`, screen.io)
 }
 
 function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {

@@ -29,7 +29,7 @@ export function approving(
       return true
     }
     screen.insist(text)
-    if (screen.interactive) return confirmed('Do this?')
+    if (screen.interactive) return confirmed('Do this?', screen.io)
     throw new CommandError('apply-unconfirmed', 'this needs a yes, and there is nobody to ask', {
       hint: 'add --yes',
       status: 2,

@@ -13,7 +13,7 @@ export async function confirmOrFail(
   screen: Screen,
 ): Promise<boolean> {
   if (yes) return true
-  if (screen.interactive) return confirmed(`${what.charAt(0).toUpperCase()}${what.slice(1)}?`)
+  if (screen.interactive) return confirmed(`${what.charAt(0).toUpperCase()}${what.slice(1)}?`, screen.io)
   throw new CommandError('apply-unconfirmed', `to ${what} needs a yes, and there is nobody to ask`, {
     hint: 'add --yes',
     status: 2,

@@ -10,11 +10,17 @@ import { badValue } from '../core/entries/change-fields.ts'
 import { CommandError } from '../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readBytes } from '../base/text/index.ts'
+import type { Io } from './io.ts'
 import { askSecret, askText } from './question.ts'
 
 /** An empty value is refused, because it mostly comes from a command before the pipe that failed. @throws {CommandError} */
-export async function enterValue(question: string, isSecret: boolean, signal: AbortSignal): Promise<Sensitive<string>> {
-  const value = process.stdin.isTTY ? await ask(question, isSecret) : await readInput(signal)
+export async function enterValue(
+  question: string,
+  isSecret: boolean,
+  io: Io,
+  signal: AbortSignal,
+): Promise<Sensitive<string>> {
+  const value = io.stdin.isTTY === true ? await ask(question, isSecret, io) : await readInput(io, signal)
   if (value.reveal() !== '') return value
   throw badValue(
     `nothing was entered as ${question}`,
@@ -23,19 +29,19 @@ export async function enterValue(question: string, isSecret: boolean, signal: Ab
 }
 
 /** `-` is standard input. @throws {CommandError} */
-export async function readValueFile(path: string, signal: AbortSignal): Promise<Sensitive<string>> {
-  return path === '-' ? readInput(signal) : decoded(readBytes(path), path)
+export async function readValueFile(path: string, io: Io, signal: AbortSignal): Promise<Sensitive<string>> {
+  return path === '-' ? readInput(io, signal) : decoded(readBytes(path), path)
 }
 
 /** The file lies in a folder that only this user can enter, and only while the editor runs. @throws {CommandError} */
-export function editText(text: Sensitive<string>): Sensitive<string> {
-  const editor = [process.env['VISUAL'], process.env['EDITOR']].find((one) => one !== undefined && one !== '') ?? 'vi'
-  const folder = mkdtempSync(join(tmpdir(), 'plenum-edit-'))
+export function editText(text: Sensitive<string>, { env }: Io): Sensitive<string> {
+  const editor = [env['VISUAL'], env['EDITOR']].find((one) => one !== undefined && one !== '') ?? 'vi'
+  const folder = mkdtempSync(join(env['TMPDIR'] || tmpdir(), 'plenum-edit-'))
   try {
     const file = join(folder, 'entry.jsonc')
     writeFileSync(file, text.reveal(), { mode: 0o600 })
     // The variable may have options, as in `code --wait`. The editor draws on stderr, because stdout is for data.
-    const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { stdio: [0, 2, 2] })
+    const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { env, stdio: [0, 2, 2] })
     if (status === 0) return decoded(readFileSync(file), 'the edited text')
     throw new CommandError('entry-editor', `the editor ${editor} failed, so nothing was saved`, {
       hint: 'VISUAL or EDITOR names the editor',
@@ -45,12 +51,12 @@ export function editText(text: Sensitive<string>): Sensitive<string> {
   }
 }
 
-async function ask(question: string, isSecret: boolean): Promise<Sensitive<string>> {
-  return isSecret ? askSecret(question) : sensitive(await askText(question))
+async function ask(question: string, isSecret: boolean, io: Io): Promise<Sensitive<string>> {
+  return isSecret ? askSecret(question, io) : sensitive(await askText(question, io))
 }
 
-async function readInput(signal: AbortSignal): Promise<Sensitive<string>> {
-  const bytes = await buffer(addAbortSignal(signal, process.stdin)).finally(() => signal.throwIfAborted())
+async function readInput(io: Io, signal: AbortSignal): Promise<Sensitive<string>> {
+  const bytes = await buffer(addAbortSignal(signal, io.stdin)).finally(() => signal.throwIfAborted())
   return decoded(bytes, 'standard input')
 }
 

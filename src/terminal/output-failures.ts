@@ -13,18 +13,18 @@ export interface Output {
 
 type Streams = Pick<NodeJS.Process, 'stdout' | 'stderr' | 'exitCode'>
 
-export function watchOutput(process: Streams): Output {
+export function watchOutput(streams: Streams): Output {
   let lost = false
-  process.stdout.on('error', (error) => {
+  streams.stdout.on('error', (error) => {
     if (lost || isGone(error)) return
     lost = true
-    process.stderr.write(`plenum: the output could not be written: ${error.message}  [system]\n`)
-    if (process.exitCode === 0) process.exitCode = 1
+    streams.stderr.write(`plenum: the output could not be written: ${error.message}  [system]\n`)
+    if (streams.exitCode === 0) streams.exitCode = 1
   })
-  process.stderr.on('error', () => undefined)
+  streams.stderr.on('error', () => undefined)
   return {
     finish(status) {
-      process.exitCode = status === 0 && lost ? 1 : status
+      streams.exitCode = status === 0 && lost ? 1 : status
     },
   }
 }

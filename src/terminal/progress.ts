@@ -2,6 +2,8 @@
  * Shows the progress of long work on stderr: on a terminal a bar with rate and remaining time, elsewhere a line every
  * few seconds, and nothing at all for work that is done in half a second.
  */
+import type { OutputStream } from './io.ts'
+
 export interface Progress {
   update(done: number, total: number): void
   /** Clears the bar. */
@@ -11,8 +13,7 @@ export interface Progress {
 export interface ProgressOptions {
   readonly label: string
   readonly quiet: boolean
-  /** Defaults to stderr. */
-  readonly stream?: Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'>
+  readonly stream: Pick<OutputStream, 'write' | 'isTTY' | 'columns'>
   /** Unix milliseconds. */
   readonly now?: () => number
 }
@@ -25,7 +26,7 @@ const BAR_WIDTH = 24
 /** On a narrow terminal the bar gets shorter, but never shorter than this. */
 const NARROWEST_BAR = 4
 
-export function startProgress({ label, quiet, stream = process.stderr, now = Date.now }: ProgressOptions): Progress {
+export function startProgress({ label, quiet, stream, now = Date.now }: ProgressOptions): Progress {
   const started = now()
   let drawn = started + SILENT_MS - REDRAW_MS
   let shown = false

@@ -6,7 +6,10 @@ function plant() {
   const told: string[] = []
   const clock = { now: 0 }
   const note = (message: string) => void told.push(message)
-  const tell = createReporter({ fail: note, warn: note, annotate: () => undefined, quiet: true }, () => clock.now)
+  const tell = createReporter(
+    { fail: note, warn: note, annotate: () => undefined, quiet: true, io: process },
+    () => clock.now,
+  )
   return { told, clock, server: (event: ServerEvent) => tell({ kind: 'server', event }) }
 }
 

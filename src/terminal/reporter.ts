@@ -5,11 +5,13 @@
  */
 import type { FilePlace } from '../base/findings/index.ts'
 import type { OperationEvent } from '../core/runtime/observer.ts'
+import type { Io } from './io.ts'
 import { type Progress, startProgress } from './progress.ts'
 import { logEventOf, onceAMinute } from './server-events.ts'
 
 /** The part of the screen that shows warnings and errors. */
 export interface Messages {
+  readonly io: Io
   readonly quiet: boolean
   /** Prints a warning to stderr; nothing with `-q`. `code` is the one in docs/errors.md, if there is one. */
   warn(text: string, hint?: string, code?: string): void
@@ -29,7 +31,8 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
         screen.annotate('warning', event.code ?? '', event.text, event.at)
         return
       case 'progress': {
-        const bar = bars.get(event.step) ?? startProgress({ label: event.step, quiet: screen.quiet })
+        const bar =
+          bars.get(event.step) ?? startProgress({ label: event.step, quiet: screen.quiet, stream: screen.io.stderr })
         bars.set(event.step, bar)
         bar.update(event.done, event.total)
         return

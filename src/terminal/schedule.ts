@@ -39,7 +39,7 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   const { scheduleJob } = await import('../core/schedule/write.ts')
   const { variablesFile } = await import('../core/schedule/timer.ts')
   const { schedule = 'systemd', every, image } = options
-  const given = withoutSchedule(process.argv.slice(2))
+  const given = withoutSchedule(screen.argv)
   const args = [...given, ...(job.flags ?? []).filter((flag) => !given.includes(flag))]
   const program = process.argv.slice(0, 2)
   const written = scheduleJob(openHub(options, screen, 'unchecked'), schedule, { ...job, every, image, program, args })

@@ -12,12 +12,15 @@ import type { Paint } from '../core/plan/index.ts'
 import { githubAnnotation } from '../base/findings/index.ts'
 import type { Failure } from '../base/findings/failure.ts'
 import type { Observer } from '../core/runtime/observer.ts'
+import type { Io } from './io.ts'
 import { askSecret } from './question.ts'
 import { createReporter, type Messages } from './reporter.ts'
 
 export interface ScreenOptions {
-  readonly json: boolean
-  readonly quiet: boolean
+  readonly argv: readonly string[]
+  readonly io: Io
+  readonly json?: boolean
+  readonly quiet?: boolean
   /** False with `--no-color`. */
   readonly color: boolean
   /** As in `Screen`. Default: commands in texts are not changed. */
@@ -26,6 +29,8 @@ export interface ScreenOptions {
 
 /** The output of one command. Operations report to it, and ask the person at the terminal through it. */
 export interface Screen extends Observer, Messages {
+  /** What follows `plenum` on the command line. */
+  readonly argv: readonly string[]
   readonly json: boolean
   /** Colours of stdout. */
   readonly paint: Paint
@@ -53,33 +58,39 @@ export interface Screen extends Observer, Messages {
 /** Further lines are indented by this, to align with the text after `plenum: `. */
 const INDENT = ' '.repeat('plenum: '.length)
 
-export function createScreen({ json, quiet, color, calls = (text) => text }: ScreenOptions): Screen {
-  const wanted = color && colors.isColorSupported
-  const out = paintFor(wanted && process.stdout.isTTY)
-  const err = paintFor(wanted && process.stderr.isTTY)
-  const toStderr = (text: string) => process.stderr.write(`${calls(text)}\n`)
+export function createScreen(options: ScreenOptions): Screen {
+  const { argv, io, json = false, quiet = false, color, calls = (text) => text } = options
+  const wanted = color && supportsColor(io)
+  const out = paintFor(wanted && io.stdout.isTTY === true)
+  const err = paintFor(wanted && io.stderr.isTTY === true)
+  const toStderr = (text: string) => io.stderr.write(`${calls(text)}\n`)
   const tell = (text: string, hint: string | undefined, code: string | undefined) => {
     toStderr(code === undefined ? text : `${text}  ${err.dim(`[${code}]`)}`)
     if (hint !== undefined) for (const line of hint.split('\n')) toStderr(`${INDENT}${line}`)
   }
-  const withCalls = (key: string, value: unknown) =>
-    key === 'hint' && typeof value === 'string' ? calls(value) : value
+  const replacer = (key: string, value: unknown) => {
+    // Options carry the environment, with its secrets. A result that repeats its options must not print it.
+    if (value === io.env) return undefined
+    return key === 'hint' && typeof value === 'string' ? calls(value) : value
+  }
   let documented = false
-  const interactive = process.stdin.isTTY && process.stderr.isTTY && !json
+  const interactive = io.stdin.isTTY === true && io.stderr.isTTY === true && !json
   let tellEvent: Observer['tell'] | undefined
   const screen: Screen = {
+    argv,
+    io,
     json,
     quiet,
     paint: out,
     newsPaint: err,
     calls,
     print(text) {
-      if (!json) process.stdout.write(`${text}\n`)
+      if (!json) io.stdout.write(`${text}\n`)
     },
     document(value) {
       if (!json || documented) return
       documented = true
-      process.stdout.write(`${JSON.stringify(value, withCalls, 2)}\n`)
+      io.stdout.write(`${JSON.stringify(value, replacer, 2)}\n`)
     },
     say(text) {
       if (!quiet) toStderr(text)
@@ -94,8 +105,8 @@ export function createScreen({ json, quiet, color, calls = (text) => text }: Scr
       tell(`${err.bad('plenum:')} ${message}`, hint, code)
     },
     annotate(severity, code, text, at) {
-      if (at === undefined || process.env['GITHUB_ACTIONS'] !== 'true') return
-      process.stderr.write(`${githubAnnotation({ severity, code, at, text })}\n`)
+      if (at === undefined || io.env['GITHUB_ACTIONS'] !== 'true') return
+      io.stderr.write(`${githubAnnotation({ severity, code, at, text })}\n`)
     },
     failure({ problems }) {
       for (const { code, message, hint, at } of problems) {
@@ -109,13 +120,19 @@ export function createScreen({ json, quiet, color, calls = (text) => text }: Scr
       tellEvent ??= createReporter(screen)
       tellEvent(event)
     },
-    person: interactive ? { askSecret } : undefined,
+    person: interactive ? { askSecret: (question) => askSecret(question, io) } : undefined,
   }
   return screen
 }
 
 /** For text that goes nowhere near a terminal, and for tests. */
 export const PLAIN: Paint = paintFor(false)
+
+function supportsColor({ env, stdout }: Io): boolean {
+  const isSet = (name: string) => (env[name] ?? '') !== ''
+  if (isSet('NO_COLOR')) return false
+  return isSet('FORCE_COLOR') || isSet('CI') || (stdout.isTTY === true && env['TERM'] !== 'dumb')
+}
 
 function paintFor(on: boolean): Paint {
   const { green, red, yellow, dim, bold } = colors.createColors(on)

@@ -30,7 +30,7 @@ it.each([
   ['as the Vault command line prints them', Buffer.from(PRINTED)],
 ])('shares are read: %s', async (_, bytes) => {
   writeFileSync(file, bytes)
-  expect((await keyFromFiles([file], 2)).equals(key)).toBe(true)
+  expect((await keyFromFiles([file], 2, process)).equals(key)).toBe(true)
 })
 
 it.each([
@@ -38,5 +38,5 @@ it.each([
   ['another file', Buffer.alloc(1024 * 1024 + 1, 'a'), `${file} is larger than 1 MB: these are no unseal shares`],
 ])('a wrong share is reported by its place, not by its text: %s', async (_, bytes, message) => {
   writeFileSync(file, bytes)
-  await expect(keyFromFiles([file], 2)).rejects.toMatchObject({ code: 'unseal-shares', message })
+  await expect(keyFromFiles([file], 2, process)).rejects.toMatchObject({ code: 'unseal-shares', message })
 })

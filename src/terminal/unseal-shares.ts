@@ -10,6 +10,7 @@ import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { decodeShare, Quorum } from '../server/index.ts'
 import { readBytes, textWithGaps } from '../base/text/index.ts'
 import { CommandError, systemHint } from '../base/findings/failure.ts'
+import type { Io } from './io.ts'
 import { askSecret } from './question.ts'
 import type { Screen } from './screen.ts'
 
@@ -20,12 +21,12 @@ const STDIN = '-'
  * is standard input. Shares that are not needed are ignored.
  * @throws {CommandError} if there are too few shares, or a line is none
  */
-export async function keyFromFiles(paths: readonly string[], threshold: number): Promise<Buffer> {
+export async function keyFromFiles(paths: readonly string[], threshold: number, io: Io): Promise<Buffer> {
   const given = new Quorum()
   try {
     for (const path of paths) {
       const name = path === STDIN ? 'standard input' : path
-      for (const { line, share } of sharesIn(await textOf(path, name))) {
+      for (const { line, share } of sharesIn(await textOf(path, name, io))) {
         if (given.progress === threshold) continue
         given.add(shareOf(share, `${name}, line ${line}`))
       }
@@ -42,11 +43,15 @@ export async function keyFromFiles(paths: readonly string[], threshold: number):
  * The shares themselves, for a server that combines them. A file may also be a message that `plenum cluster init` wrote.
  * @throws {CommandError} if a line is no share, or no identity opens a message
  */
-export async function sharesFromFiles(paths: readonly string[], identities: Identities): Promise<Sensitive<string>[]> {
+export async function sharesFromFiles(
+  paths: readonly string[],
+  identities: Identities,
+  io: Io,
+): Promise<Sensitive<string>[]> {
   const shares = []
   for (const path of paths) {
     const name = path === STDIN ? 'standard input' : path
-    const text = await textOf(path, name)
+    const text = await textOf(path, name, io)
     const clear = /^\s*-----BEGIN /.test(text) ? (await decryptWith(identities, Buffer.from(text)))?.toString() : text
     if (clear === undefined)
       throw new CommandError('cluster-keys-closed', `${name} is encrypted, and no given key opens it`, {
@@ -65,7 +70,7 @@ export async function keyFromTerminal(threshold: number, screen: Screen): Promis
   try {
     while (given.progress < threshold) {
       const number = given.progress + 1
-      const text = await askSecret(`Unseal share ${number} of ${threshold} (not shown)`)
+      const text = await askSecret(`Unseal share ${number} of ${threshold} (not shown)`, screen.io)
       try {
         if (!given.add(shareOf(text.reveal().trim(), `share ${number}`))) screen.warn('that share was given before')
       } catch (error) {
@@ -125,8 +130,8 @@ function sharesIn(text: string): WrittenShare[] {
 /** In bytes. */
 const MAX_SHARE_FILE_SIZE = 1024 * 1024
 
-async function textOf(path: string, name: string): Promise<string> {
-  const bytes = path === STDIN ? await readStdin() : readShareFile(path)
+async function textOf(path: string, name: string, io: Io): Promise<string> {
+  const bytes = path === STDIN ? await readStdin(io) : readShareFile(path)
   try {
     if (bytes.length > MAX_SHARE_FILE_SIZE) throw wrongShares(`${name} is larger than 1 MB: these are no unseal shares`)
     return textWithGaps({ bytes })
@@ -135,9 +140,9 @@ async function textOf(path: string, name: string): Promise<string> {
   }
 }
 
-async function readStdin(): Promise<Buffer> {
+async function readStdin({ stdin }: Io): Promise<Buffer> {
   const chunks: Buffer[] = []
-  for await (const chunk of process.stdin) chunks.push(chunk as Buffer)
+  for await (const chunk of stdin) chunks.push(chunk as Buffer)
   const bytes = Buffer.concat(chunks)
   for (const chunk of chunks) chunk.fill(0)
   return bytes

@@ -29,7 +29,8 @@ export async function adoptCommand(
   const path = given ?? options.hub ?? '.'
   if (options.undo === true) return undo(path, options, screen)
   const { yes = false, all = false, dryRun = false } = options
-  const may = async (question: string): Promise<boolean> => yes || (screen.interactive && (await confirmed(question)))
+  const may = async (question: string): Promise<boolean> =>
+    yes || (screen.interactive && (await confirmed(question, screen.io)))
   let hidden: Proposal | undefined
   const adoption = await interruptible((signal) =>
     adopt(path, {

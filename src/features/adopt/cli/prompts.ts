@@ -19,7 +19,7 @@ export function showProposal({ files, remarks, findings }: Proposal, screen: Scr
 
 export async function ask(question: string, yes: boolean | undefined, screen: Screen): Promise<boolean> {
   if (yes === true) return true
-  if (screen.interactive) return confirmed(question)
+  if (screen.interactive) return confirmed(question, screen.io)
   throw new CommandError('apply-unconfirmed', 'changing these files needs a yes, and there is nobody to ask', {
     hint: 'add --yes',
     status: 2,

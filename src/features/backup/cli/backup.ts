@@ -87,7 +87,7 @@ async function run<T>(
   const identities = identitiesOf(flags, screen)
   const shares =
     flags.shares &&
-    (await (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities))
+    (await (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities, screen.io))
   return interruptible((signal) => operation(hub, { ...flags, identities, shares, place, observer: screen, signal }))
 }
 

@@ -20,7 +20,7 @@ export async function writeCommand(system: System, options: Options, screen: Scr
     ...options,
     system,
     mayReplace: async (file) =>
-      options.yes === true || (screen.interactive && (await confirmed(`Replace ${file}, and keep a copy?`))),
+      options.yes === true || (screen.interactive && (await confirmed(`Replace ${file}, and keep a copy?`, screen.io))),
   })
   screen.print(made.written.map((file) => `wrote ${file}`).join('\n') || 'the pipeline is up to date')
   screen.say(['\nbefore its first run:', ...stepsOf(system, made).map((step, at) => `  ${at + 1}. ${step}`)].join('\n'))

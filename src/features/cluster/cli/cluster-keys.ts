@@ -100,7 +100,7 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
       password: passwordOf(admin, passwordFile, screen, how.signal),
       identities: flags.identity && identitiesOf(flags, screen),
       rateLimit,
-      oidc: await oidcOf(flags, how.signal),
+      oidc: await oidcOf(flags, screen, how.signal),
       approve: approving(flags, screen),
     }),
   )
@@ -122,11 +122,12 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
 
 async function oidcOf(
   { oidcIssuer: issuer, oidcClientId: id, oidcSecretFile: file }: HardenFlags,
+  screen: Screen,
   signal: AbortSignal,
 ): Promise<OidcClient | undefined> {
   if ((issuer ?? id ?? file) === undefined) return undefined
   if (issuer !== undefined && id !== undefined && file !== undefined)
-    return { issuer, id, secret: await secretIn(file, signal) }
+    return { issuer, id, secret: await secretIn(file, screen, signal) }
   throw new CommandError('call-wrong', 'the OIDC client is incomplete', {
     hint: 'give --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
     status: 2,
@@ -165,6 +166,6 @@ export async function rootToken(flags: NodesFlags & { readonly generate?: boolea
 }
 
 function warnOfToken(screen: Screen): void {
-  if (readVaultEnvironment(process.env).token !== undefined)
+  if (readVaultEnvironment(screen.io.env).token !== undefined)
     screen.warn('VAULT_TOKEN is set, and counts before this session', 'unset it')
 }

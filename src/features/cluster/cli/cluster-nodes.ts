@@ -65,7 +65,7 @@ export async function down(options: LocalClusterOptions, screen: Screen): Promis
 }
 
 function agrees(screen: Screen): Promise<boolean> {
-  if (screen.interactive) return confirmed('Replace them?')
+  if (screen.interactive) return confirmed('Replace them?', screen.io)
   throw new CommandError('apply-unconfirmed', 'this needs a yes, and there is nobody to ask', {
     hint: 'add --yes',
     status: 2,

@@ -13,10 +13,10 @@ export interface KeyFlags {
 }
 
 /** Asks once for each key's passphrase. */
-export function identitiesOf({ identity: files = [] }: KeyFlags, { interactive }: Screen): Identities {
+export function identitiesOf({ identity: files = [] }: KeyFlags, { interactive, io }: Screen): Identities {
   const known = new Map<string, Sensitive<string>>()
   async function passphrase(file: string): Promise<Sensitive<string>> {
-    const answer = known.get(file) ?? (await askSecret(`Passphrase of ${file}`))
+    const answer = known.get(file) ?? (await askSecret(`Passphrase of ${file}`, io))
     known.set(file, answer)
     return answer
   }
@@ -28,12 +28,12 @@ export function sharesOf(flags: KeyFlags, screen: Screen): ShareOptions['shares'
   if (flags.shares === undefined && flags.identity !== undefined) return identities
   return async (needed) => {
     if (flags.shares !== undefined)
-      return (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities)
+      return (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities, screen.io)
     if (!screen.interactive) throw nobodyToAsk('shares', 'add --identity or --shares')
     const typed: Sensitive<string>[] = []
     while (typed.length < needed) {
-      const share = (await askSecret(`Share (${needed - typed.length} to go; nothing to stop)`)).map((text) =>
-        text.trim(),
+      const share = (await askSecret(`Share (${needed - typed.length} to go; nothing to stop)`, screen.io)).map(
+        (text) => text.trim(),
       )
       if (share.reveal() === '') break
       typed.push(share)
@@ -42,8 +42,8 @@ export function sharesOf(flags: KeyFlags, screen: Screen): ShareOptions['shares'
   }
 }
 
-export async function secretIn(file: string, signal: AbortSignal): Promise<Sensitive<string>> {
-  return (await import('../../../terminal/input.ts')).readValueFile(file, signal)
+export async function secretIn(file: string, { io }: Screen, signal: AbortSignal): Promise<Sensitive<string>> {
+  return (await import('../../../terminal/input.ts')).readValueFile(file, io, signal)
 }
 
 export function passwordOf(
@@ -53,10 +53,10 @@ export function passwordOf(
   signal: AbortSignal,
 ): SignInOptions['password'] {
   return async (isNew) => {
-    if (file !== undefined) return secretIn(file, signal)
+    if (file !== undefined) return secretIn(file, screen, signal)
     if (!screen.interactive) throw nobodyToAsk(`the password of ${admin}`, 'add --password-file')
-    const password = await askSecret(`Password of ${admin}`)
-    if (!isNew || (await askSecret('Once more')).reveal() === password.reveal()) return password
+    const password = await askSecret(`Password of ${admin}`, screen.io)
+    if (!isNew || (await askSecret('Once more', screen.io)).reveal() === password.reveal()) return password
     throw new CommandError('call-wrong', 'the two passwords differ', { hint: 'nothing was changed', status: 2 })
   }
 }

@@ -32,6 +32,8 @@ interface Memory {
   typed?: Sensitive<string>
   /** Whether the person was told of somebody else's version. */
   hasLostRace?: boolean
+  /** The environment, with a token that the person has entered in place of a denied one. */
+  processEnv: NodeJS.ProcessEnv
 }
 
 export function set(
@@ -41,21 +43,22 @@ export function set(
 ): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
     const enter = async (question: string, isSecret: boolean) =>
-      (memory.typed ??= await enterValue(question, isSecret, how.signal))
+      (memory.typed ??= await enterValue(question, isSecret, screen.io, how.signal))
     return setField(hub, name, { ...how, field, value: options.unset === true ? null : enter, isJson: options.asJson })
   })
 }
 
 export function addConnection(options: Options & ConnectionOptions, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
-    const value = async () => (memory.typed ??= await enterConnection(options, screen.interactive, how.signal))
+    const value = async () => (memory.typed ??= await enterConnection(options, screen, how.signal))
     return addEntry(hub, { kind: 'connection', id, project: options.project, value }, how)
   })
 }
 
 export function addVariable(options: Options, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
-    const value = async () => (memory.typed ??= await enterValue(`value of variable ${id}`, true, how.signal))
+    const value = async () =>
+      (memory.typed ??= await enterValue(`value of variable ${id}`, true, screen.io, how.signal))
     return addEntry(hub, { kind: 'variable', id, project: options.project, value }, how)
   })
 }
@@ -64,7 +67,7 @@ export function edit(options: Options, screen: Screen, name: string): Promise<nu
   let draft: EntryDraft | undefined
   return change(options, screen, async (hub, how, memory) => {
     draft ??= await draftEntry(hub, name, how)
-    memory.typed ??= editText(sensitive(draft.text))
+    memory.typed ??= editText(sensitive(draft.text), screen.io)
     return saveDraft(hub, memory.hasLostRace === true ? { ...draft, version: undefined } : draft, memory.typed, how)
   })
 }
@@ -95,36 +98,33 @@ function change(
     return options.dryRun !== true && confirmOrFail(actionText(review), options, screen)
   }
   return interruptible(async (signal) => {
-    const memory: Memory = {}
+    const memory: Memory = { processEnv: options.processEnv }
     for (;;) {
       try {
-        return report(
-          await work(openHub(options, screen, 'unchecked'), { observer: screen, signal, approve }, memory),
-          options,
-          screen,
-        )
+        const hub = openHub({ ...options, processEnv: memory.processEnv }, screen, 'unchecked')
+        return report(await work(hub, { observer: screen, signal, approve }, memory), options, screen)
       } catch (error) {
         const failure = describeFailure(error)
         const code = failure.problems[0]?.code ?? 'internal'
         if (!screen.interactive || memory.typed === undefined || ['interrupted', 'internal'].includes(code)) throw error
         screen.failure(failure)
-        if (!(await prepareRetry(code, memory, memory.typed))) return failure.status
+        if (!(await prepareRetry(code, memory, memory.typed, screen))) return failure.status
       }
     }
   })
 }
 
-async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>): Promise<boolean> {
+async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>, { io }: Screen): Promise<boolean> {
   const isOfText =
     code.startsWith('hub-') || ['entry-value', 'entry-decided-elsewhere', 'entry-not-editable'].includes(code)
-  if (!(await confirmed(isOfText ? 'Correct what you typed in your editor?' : 'Try again with what you typed?')))
+  if (!(await confirmed(isOfText ? 'Correct what you typed in your editor?' : 'Try again with what you typed?', io)))
     return false
-  if (isOfText) memory.typed = editText(typed)
+  if (isOfText) memory.typed = editText(typed, io)
   if (code === 'entry-race') memory.hasLostRace = true
   // A token in a file is read again by the next try. Nobody else can change this process's variable.
-  if (code.endsWith('-denied') && process.env['VAULT_TOKEN'] !== undefined) {
-    const token = (await askSecret('A new token, or nothing for the same')).reveal()
-    if (token !== '') process.env['VAULT_TOKEN'] = token
+  if (code.endsWith('-denied') && io.env['VAULT_TOKEN'] !== undefined) {
+    const token = (await askSecret('A new token, or nothing for the same', io)).reveal()
+    if (token !== '') memory.processEnv = { ...io.env, VAULT_TOKEN: token }
   }
   return true
 }

@@ -6,6 +6,8 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { askSecret, askText, confirmed } from '../../../terminal/question.ts'
 import { enterValue } from '../../../terminal/input.ts'
+import type { Io } from '../../../terminal/io.ts'
+import type { Screen } from '../../../terminal/screen.ts'
 
 const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
 
@@ -18,15 +20,15 @@ export interface ConnectionOptions
 /** Returns a URI or JSON. @throws {CommandError} */
 export async function enterConnection(
   options: ConnectionOptions,
-  canAsk: boolean,
+  { interactive, io }: Screen,
   signal: AbortSignal,
 ): Promise<Sensitive<string>> {
   const fields = new Map<string, Json>(
     PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
   )
-  if (options.uri === true || (!canAsk && options.type === undefined)) {
+  if (options.uri === true || (!interactive && options.type === undefined)) {
     if (fields.size === 0 && options.extra === undefined && options.passwordStdin !== true)
-      return enterValue('URI or JSON of the connection', true, signal)
+      return enterValue('URI or JSON of the connection', true, io, signal)
     throw new CommandError('call-wrong', 'a connection needs a type', {
       hint: 'add --type, such as postgres, http or generic',
       status: 2,
@@ -41,29 +43,29 @@ export async function enterConnection(
   const extra = new Map(Object.entries(given))
   const type =
     options.type ??
-    (await askText('Type, such as postgres, http, aws or generic', (text) =>
+    (await askText('Type, such as postgres, http, aws or generic', io, (text) =>
       /^[\w.+-]+$/.test(text) ? undefined : 'A type is one word',
     ))
-  if (options.passwordStdin === true) fields.set('password', (await enterValue('password', true, signal)).reveal())
-  if (canAsk) {
+  if (options.passwordStdin === true) fields.set('password', (await enterValue('password', true, io, signal)).reveal())
+  if (interactive) {
     const form = formOf(type)
-    await fillIn(fields, form.fields)
-    await fillIn(extra, form.extra)
+    await fillIn(fields, form.fields, io)
+    await fillIn(extra, form.extra, io)
   }
   return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
 }
 
-async function fillIn(values: Map<string, Json>, fields: readonly FormField[]): Promise<void> {
+async function fillIn(values: Map<string, Json>, fields: readonly FormField[], io: Io): Promise<void> {
   for (const field of fields.filter(({ name, isUsual }) => isUsual && !values.has(name))) {
-    const answer = await answerTo(field)
+    const answer = await answerTo(field, io)
     if (answer !== '') values.set(field.name, answer)
   }
 }
 
-async function answerTo({ name, label, kind, isSecret }: FormField): Promise<Json> {
-  if (kind === 'boolean') return confirmed(`${label}?`)
-  if (isSecret) return (await askSecret(label)).reveal()
-  return askText(label, (text) =>
+async function answerTo({ name, label, kind, isSecret }: FormField, io: Io): Promise<Json> {
+  if (kind === 'boolean') return confirmed(`${label}?`, io)
+  if (isSecret) return (await askSecret(label, io)).reveal()
+  return askText(label, io, (text) =>
     name !== 'port' || text === '' || parsePort(text) !== undefined ? undefined : `A port is ${PORT_TEXT}`,
   )
 }

@@ -34,7 +34,7 @@ export async function show(
     return 0
   }
   const value = (await look(options, screen, (hub, how) => revealField(hub, name, field, how))).reveal()
-  screen.print(process.stdout.isTTY ? value.split('\n').map(visible).join('\n') : value)
+  screen.print(screen.io.stdout.isTTY === true ? value.split('\n').map(visible).join('\n') : value)
   screen.document({ field, value })
   return 0
 }

@@ -9,6 +9,7 @@ import { CommandError, describeFailure, type Problem, ProblemsError } from '../.
 import type { Observer, OperationEvent } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
 import { prepareHome } from '../../../core/runtime/run-folder.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 
@@ -29,11 +30,12 @@ const MAIN = fileURLToPath(
 )
 
 /** @throws {CommandError} when the child ended before it was ready. */
-export async function startDetached(hub: OpenHub, observer: Observer, options: readonly string[]): Promise<Detached> {
+export async function startDetached(hub: OpenHub, screen: Screen, options: readonly string[]): Promise<Detached> {
   prepareHome(hub.run)
   const log = openSync(hub.run.serverLog, 'w', 0o600)
   const args = ['up', '--hub', hub.hub.folder, '-e', hub.environment, '--no-color', '--report-to-parent', ...options]
   const child = spawn(process.execPath, [...process.execArgv, MAIN, ...args], {
+    env: screen.io.env,
     detached: true,
     stdio: ['ignore', log, log, 'ipc'],
   })
@@ -48,7 +50,7 @@ export async function startDetached(hub: OpenHub, observer: Observer, options: r
         child.on('error', reject)
         child.on('message', (message) => {
           if (!isUpMessage(message) || child.pid === undefined) return
-          if (message.plenum === 'warning') return observer.tell(message.event)
+          if (message.plenum === 'warning') return screen.tell(message.event)
           child.removeAllListeners()
           child.disconnect()
           child.unref()

@@ -29,14 +29,14 @@ export async function promoteCommand(
   options: PromoteCommandOptions,
   screen: Screen,
 ): Promise<number> {
-  const { hub, all = false, yes = false } = options
-  const from = openHub({ hub, environment: options.from }, silent, 'unchecked')
-  const to = openHub({ hub, environment: options.to }, screen, 'unchecked')
+  const { all = false, yes = false } = options
+  const from = openHub({ ...options, environment: options.from }, silent, 'unchecked')
+  const to = openHub({ ...options, environment: options.to }, screen, 'unchecked')
   const show = (plan: PromotionPlan): void => screen.print(promotionText(plan, screen.paint, all))
   const approve = async (plan: PromotionPlan): Promise<boolean> => {
     show(plan)
     if (yes) return true
-    if (screen.interactive) return confirmed(`Write this to environment ${plan.to} at ${plan.address}?`)
+    if (screen.interactive) return confirmed(`Write this to environment ${plan.to} at ${plan.address}?`, screen.io)
     throw new CommandError('apply-unconfirmed', `writing to ${plan.to} needs a yes, and there is nobody to ask`, {
       hint: 'add --yes',
       status: 2,
@@ -75,11 +75,12 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
 
 export async function compareCommand(
   names: readonly string[],
-  { hub, project, all = false }: CompareCommandOptions,
+  options: CompareCommandOptions,
   screen: Screen,
 ): Promise<number> {
+  const { project, all = false } = options
   const hubs = names.map((environment, index) =>
-    openHub({ hub, environment }, index === 0 ? screen : silent, 'unchecked'),
+    openHub({ ...options, environment }, index === 0 ? screen : silent, 'unchecked'),
   )
   const comparison = await interruptible((signal) => compareEnvironments(hubs, { project, observer: screen, signal }))
   screen.print(comparisonText(comparison, screen.paint, all))

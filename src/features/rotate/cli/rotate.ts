@@ -36,7 +36,7 @@ export async function rotate(options: Options, screen: Screen, id: string | unde
   return interruptible(async (signal) => {
     const how = { observer: screen, signal, approve, afterMs, wait, retired, auditLog }
     if (id === undefined) return (due ? allDue : list)(hub, how, screen)
-    const value = (question: string) => enterValue(question, true, signal)
+    const value = (question: string) => enterValue(question, true, screen.io, signal)
     const rotated = await (abandon ? abandonRotation : rotateEntry)(hub, id, { ...how, value })
     screen.print(screen.calls(outcomeText(rotated)))
     screen.document(rotated)

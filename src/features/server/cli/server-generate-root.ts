@@ -14,6 +14,7 @@ import { configFolder } from '../../../core/runtime/config-folder.ts'
 import { CommandError, systemHint } from '../../../base/findings/failure.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { findRun, nearestHub, noneFrom, shown } from '../../../core/runtime/open-hub.ts'
+import { writeTo } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type ServingOptions, settleServing } from './settings.ts'
 import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/unseal-shares.ts'
@@ -66,7 +67,7 @@ async function makeToken(
     storage: { kind: 'lmdb', folder },
     auditFolders,
     // Only the token goes to standard output. Entries of an audit device that writes there go to stderr instead.
-    auditPlace: { stdout: writeToStderr, allowPrefix: true },
+    auditPlace: { stdout: (text) => writeTo(screen.io.stderr, text), allowPrefix: true },
     report: (event) => screen.tell({ kind: 'server', event }),
   })
   try {
@@ -97,8 +98,8 @@ async function findKey(core: Core, { shares, keyFile }: GenerateRootOptions, scr
   if (keyFile !== undefined) return fromFile(resolve(keyFile))
   const asked = shares === undefined || (shares.length === 1 && shares[0] === '-')
   if (shares !== undefined && !(asked && screen.interactive))
-    return { key: await keyFromFiles(shares, threshold), from: SHARES }
-  const own = configFolder({ env: process.env }).unsealKey(storeId)
+    return { key: await keyFromFiles(shares, threshold, screen.io), from: SHARES }
+  const own = configFolder({ env: screen.io.env }).unsealKey(storeId)
   if (shares === undefined && existsSync(own)) return fromFile(own)
   if (screen.interactive) return { key: await keyFromTerminal(threshold, screen), from: SHARES }
   throw wrongCall(
@@ -143,12 +144,6 @@ function noStore(message: string): CommandError {
 
 function wrongCall(message: string, hint = '`plenum server generate-root --help` shows the options'): CommandError {
   return new CommandError('call-wrong', message, { hint, status: 2 })
-}
-
-function writeToStderr(text: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    process.stderr.write(text, (error) => (error ? reject(error) : resolve()))
-  })
 }
 
 /**

@@ -6,7 +6,7 @@
 import { noToken, sealStatus, serverStatus, type TokenProvider, VaultClient, VaultError } from '../../../vault/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
-import { nearestHub, openHub, type HubOptions } from '../../../core/runtime/open-hub.ts'
+import { nearestHub, openHub } from '../../../core/runtime/open-hub.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type Details, statusDocument, statusText } from './status-output.ts'
 import {
@@ -17,7 +17,6 @@ import {
   endpointAt,
   endpointOf,
 } from '../../../core/runtime/endpoint.ts'
-import { processEnvOf } from '../../../core/runtime/process-env.ts'
 
 export interface ServerStatusOptions extends GlobalOptions {
   readonly address?: string
@@ -43,9 +42,8 @@ export async function serverStatusCommand(options: ServerStatusOptions, screen: 
 }
 
 /** The server in `--address` or VAULT_ADDR, else the hub's, else the default address of `plenum server`. */
-async function targetOf(options: ServerStatusOptions & HubOptions, screen: Screen): Promise<Target> {
-  const { address } = options
-  const env = processEnvOf(options)
+async function targetOf(options: ServerStatusOptions, screen: Screen): Promise<Target> {
+  const { address, processEnv: env } = options
   const named = address ?? env['VAULT_ADDR'] ?? ''
   if (named !== '') {
     const endpoint = await endpointAt(named, address === undefined ? 'VAULT_ADDR' : '--address', env)

@@ -13,6 +13,7 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { keepHeapModest } from '../../../terminal/heap.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
+import { writeTo } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type DevTls, makeDevTls } from './dev-tls.ts'
 import { openLog, type ServerLog } from './log.ts'
@@ -63,11 +64,11 @@ async function serve(options: ServerCommandOptions, devTls: DevTls | undefined, 
   const { dev = false, auditPrefix = false } = options
   const serving = settleServing(options, devTls)
   const { storage, listeners, auditFolders, leaseTtl } = serving
-  const logFormat = serving.logFormat ?? (process.stderr.isTTY ? 'standard' : 'json')
+  const logFormat = serving.logFormat ?? (screen.io.stderr.isTTY === true ? 'standard' : 'json')
   const log = openLog({
     level: screen.quiet ? 'error' : serving.logLevel,
     format: logFormat,
-    stream: process.stderr,
+    stream: screen.io.stderr,
     now: Date.now,
     exit: () => process.exit(),
   })
@@ -92,10 +93,10 @@ async function serve(options: ServerCommandOptions, devTls: DevTls | undefined, 
       storage,
       listeners,
       auditFolders,
-      userLockout: userLockoutOf(process.env),
+      userLockout: userLockoutOf(options.processEnv),
       userLockoutSettings: serving.userLockout,
       auditPlace: {
-        stdout: writeOut,
+        stdout: (text) => writeTo(screen.io.stdout, text),
         allowPrefix: auditPrefix,
         reserveBytes: serving.auditReserve,
         // A server that keeps its data in memory needs no audit log that goes on when the disk is full.
@@ -200,13 +201,6 @@ function tellOpen(
   say(
     'dev mode: NOT SAFE for production (in memory, unsealed, root token on the screen). Ctrl-C stops it and forgets everything.',
   )
-}
-
-/** Writes to standard output. Resolves when the text has been handed over. */
-function writeOut(text: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    process.stdout.write(text, (error) => (error ? reject(error) : resolve()))
-  })
 }
 
 /** A placeholder that is never connected to: requests go straight to the server in this process. */

@@ -11,7 +11,7 @@ const AS_SHELLS: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'ex
 
 export async function exec(options: ExecOptions, screen: Screen, command: readonly string[]): Promise<number> {
   // Without the dashes, Plenum would take the program's -q or -e for its own.
-  if (process.argv.at(-command.length - 1) !== '--')
+  if (screen.argv.at(-command.length - 1) !== '--')
     throw new CommandError('call-wrong', 'the program must stand after --', {
       hint: 'usage: plenum exec [options] -- COMMAND',
       status: 2,

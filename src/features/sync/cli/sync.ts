@@ -16,7 +16,7 @@ import { CONFLICT_HINT, countText, eventJson, objectLine, seconds } from './outp
 
 export async function sync(options: SyncCommandOptions, screen: Screen): Promise<number> {
   if (options.printTrigger === true) {
-    process.stdout.write(NOTIFY_SQL)
+    screen.io.stdout.write(NOTIFY_SQL)
     return 0
   }
   if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
@@ -44,7 +44,7 @@ export async function sync(options: SyncCommandOptions, screen: Screen): Promise
     const { problems, status } = describeFailure(error)
     for (const { code, message, hint } of problems) screen.fail(message, hint, code)
     const errors = problems.map((problem) => ({ ...problem, hint: problem.hint && screen.calls(problem.hint) }))
-    process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), event: 'failed', errors })}\n`)
+    screen.io.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), event: 'failed', errors })}\n`)
     return status
   }
 }
@@ -118,7 +118,7 @@ class Teller {
       // Passes that found no changes are not reported. There are thousands a day.
       if (event.result.kind === 'changes' && event.result.looked === 0) return
     }
-    if (this.#screen.json) process.stdout.write(`${eventJson(event, Date.now())}\n`)
+    if (this.#screen.json) this.#screen.io.stdout.write(`${eventJson(event, Date.now())}\n`)
     else this.#show(event)
   }
 

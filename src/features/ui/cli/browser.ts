@@ -5,11 +5,11 @@ import { spawn } from 'node:child_process'
 const TIMEOUT_MS = 2000
 
 /** False if there is no browser, or it did not start. */
-export async function openBrowser(address: string): Promise<boolean> {
-  const program = opener()
+export async function openBrowser(address: string, processEnv: NodeJS.ProcessEnv): Promise<boolean> {
+  const program = opener(processEnv)
   if (program === undefined) return false
   // The browser outlives this command, and has no use for its token.
-  const env = { ...process.env, VAULT_TOKEN: undefined }
+  const env = { ...processEnv, VAULT_TOKEN: undefined }
   const child = spawn(program, [address], { stdio: 'ignore', detached: true, env })
   child.unref()
   return new Promise((resolve) => {
@@ -19,8 +19,7 @@ export async function openBrowser(address: string): Promise<boolean> {
   })
 }
 
-function opener(): string | undefined {
-  const { BROWSER = '', DISPLAY = '', WAYLAND_DISPLAY = '' } = process.env
+function opener({ BROWSER = '', DISPLAY = '', WAYLAND_DISPLAY = '' }: NodeJS.ProcessEnv): string | undefined {
   if (BROWSER !== '') return BROWSER
   if (process.platform === 'darwin') return 'open'
   return DISPLAY + WAYLAND_DISPLAY === '' ? undefined : 'xdg-open'

@@ -40,7 +40,7 @@ async function leadThere(served: ServedUi, { open, printLink, url }: UiCommandOp
   if (link !== undefined) return screen.print(link)
   if (url !== undefined) return screen.say('everybody signs in on the page; `plenum people` shows who can')
   const target = handOver === undefined ? page : pathToFileURL(handOver.file).href
-  const isOpen = open && printLink !== true && (await openBrowser(target))
+  const isOpen = open && printLink !== true && (await openBrowser(target, screen.io.env))
   const advice =
     handOver === undefined
       ? 'open it in a browser, and sign in there'

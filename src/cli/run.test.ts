@@ -1,0 +1,84 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { PassThrough, Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
+import { createScreen } from '../terminal/screen.ts'
+import { run } from './run.ts'
+
+function createIo(env = {}, terminal = {}) {
+  const stream = () => Object.assign(new PassThrough({ highWaterMark: 1e6 }), terminal)
+  return { env, stdin: Readable.from([]), stdout: stream(), stderr: stream() }
+}
+
+async function plenum(line, env = {}, terminal = {}) {
+  const io = createIo(env, terminal)
+  const status = await run(line.split(' '), io)
+  return { status, stdout: await text(io.stdout.end()), stderr: await text(io.stderr.end()) }
+}
+
+afterEach(() => vi.unstubAllEnvs())
+
+it('keeps the environments and streams of concurrent runs apart', async () => {
+  const [level, format] = await Promise.all([
+    plenum('server', { VAULT_LOG_LEVEL: 'loud' }),
+    plenum('server --json', { VAULT_LOG_FORMAT: 'xml' }),
+  ])
+  expect(level).toEqual({ status: 2, stdout: '', stderr: expect.stringContaining("'loud' from env 'VAULT_LOG_LEVEL'") })
+  expect(JSON.parse(format.stdout).errors[0].message).toContain("'xml' from env 'VAULT_LOG_FORMAT'")
+  expect(level.stderr).not.toContain('xml')
+  expect(format.stderr).not.toContain('loud')
+})
+
+it("ignores the process's variables, and prefers an option to its variable", async () => {
+  vi.stubEnv('VAULT_LOG_FORMAT', 'xml')
+  const { stderr } = await plenum('server --log-level info start', { VAULT_LOG_LEVEL: 'loud' })
+  expect(stderr).toContain("unknown command 'start'")
+})
+
+it('names the variable that conflicts with an option', async () => {
+  const { stderr } = await plenum('agent --role airflow', { PLENUM_CREDENTIALS: '/nowhere' })
+  expect(stderr).toContain("environment variable 'PLENUM_CREDENTIALS' cannot be used with option '--role <name>'")
+})
+
+it('gives each handler its own environment, also for CI annotations', async () => {
+  const hub = mkdtempSync(join(tmpdir(), 'plenum-run-'))
+  onTestFinished(() => rmSync(hub, { recursive: true }))
+  writeFileSync(join(hub, 'plenum.yaml'), 'version: [\n')
+  const [inCi, elsewhere] = await Promise.all([
+    plenum(`plan --hub ${hub}`, { GITHUB_ACTIONS: 'true' }),
+    plenum(`plan --hub ${hub}`),
+  ])
+  expect(inCi.stderr).toContain('::error ')
+  expect(elsewhere.stderr).toMatch(/^plenum: /)
+  expect(elsewhere.stderr).not.toContain('::error ')
+})
+
+it.each([
+  [{}, { isTTY: true }, true],
+  [{ NO_COLOR: '1' }, { isTTY: true }, false],
+  [{ TERM: 'dumb' }, { isTTY: true }, false],
+  [{ FORCE_COLOR: '1' }, {}, false],
+])('decides on colours from %j and %j', async (env, terminal, isColored) => {
+  expect((await plenum('plot', env, terminal)).stderr.includes('\u001b[')).toBe(isColored)
+})
+
+it('writes help and completion to the given streams', async () => {
+  const { log } = console
+  const [help, words, script] = await Promise.all([
+    plenum('--help', {}, { isTTY: true, columns: 200 }),
+    plenum('complete -- airflow config c'),
+    plenum('completion zsh'),
+  ])
+  expect(help.stdout).toContain('verified the way Airflow reads them.\n')
+  expect(words).toEqual({ status: 0, stdout: 'cfg\t\ncompose\t\n:4\n', stderr: '' })
+  expect(script.stdout).toMatch(/^#compdef plenum\n/)
+  expect(console.log).toBe(log)
+})
+
+it('leaves the environment out of a JSON document that repeats the options', async () => {
+  const io = createIo({ VAULT_TOKEN: 'canary' })
+  createScreen({ argv: [], io, json: true, color: false }).document({ options: { yes: true, processEnv: io.env } })
+  expect(JSON.parse(await text(io.stdout.end()))).toEqual({ options: { yes: true } })
+})

@@ -1,0 +1,21 @@
+/** The environment and the streams of one run of the command line. `process` is one; tests pass their own. */
+import type { Readable, Writable } from 'node:stream'
+
+export interface OutputStream extends Writable {
+  readonly isTTY?: boolean
+  readonly columns?: number
+}
+
+export interface Io {
+  readonly env: NodeJS.ProcessEnv
+  readonly stdin: Readable & { readonly isTTY?: boolean }
+  readonly stdout: OutputStream
+  readonly stderr: OutputStream
+}
+
+/** Resolves when the stream has accepted the text. */
+export function writeTo(stream: OutputStream, text: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    stream.write(text, (error) => (error ? reject(error) : resolve()))
+  })
+}
