@@ -4,8 +4,9 @@
  */
 import { statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
+import { dirname, join, relative, resolve } from 'node:path'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node'
 
 /** These tests often wait for elections, retries and servers that start, so more run at once than there are cores. */
 const WORKERS = availableParallelism() + 2
@@ -79,14 +80,37 @@ const ALSO_OPENBAO = [
 /** The runner gives `expect.poll` one second, which a busy machine can spend on other processes. */
 const PATIENT = { expect: { poll: { timeout: 15_000 } } } as const
 
-const POOLED = {
-  ...PATIENT,
-  pool: 'forks',
-  maxWorkers: WORKERS,
-  sequence: { groupOrder: 1 },
-  testTimeout: 240_000,
-  hookTimeout: 240_000,
-} as const
+/**
+ * A project that runs in the shared pool. Its imports from `src` load the built modules in `dist`, which Node runs as
+ * they are: compiling `src` again for each project and worker would take longer than most of these tests.
+ */
+function pooled(name: string, include: string[], more: InlineConfig = {}): ViteUserConfig {
+  const src = join(import.meta.dirname, 'src')
+  const dist = join(import.meta.dirname, 'dist')
+  const built = (source: string, importer = ''): string | undefined => {
+    const file = relative(src, resolve(dirname(importer), source))
+    if (!source.startsWith('.') || file.startsWith('..') || /\.(?:helper|case)\.ts$/.test(file)) return undefined
+    return join(dist, file.replace(/\.ts$/, '.js'))
+  }
+  return {
+    plugins: [{ name: 'built-modules', enforce: 'pre', resolveId: built }],
+    test: {
+      name,
+      include,
+      ...PATIENT,
+      globalSetup: 'test/build.helper.ts',
+      server: { deps: { external: [/\/dist\/.*\.js$/] } },
+      pool: 'forks',
+      maxWorkers: WORKERS,
+      sequence: { groupOrder: 1 },
+      testTimeout: 240_000,
+      hookTimeout: 240_000,
+      ...more,
+    },
+  }
+}
+
+const OWN_OPENBAO = { setupFiles: ['test/openbao/own-server.helper.ts'] }
 
 const config: ViteUserConfig = defineConfig({
   test: {
@@ -106,56 +130,25 @@ const config: ViteUserConfig = defineConfig({
           hookTimeout: 60_000,
         },
       },
-      {
-        test: {
-          name: 'integration',
-          ...POOLED,
-          include: ['test/{cli,core,features,package,server}/**/*.test.ts'],
-        },
-      },
-      {
-        test: {
-          name: 'openbao',
-          ...POOLED,
-          include: [
-            'test/openbao/**/*.test.ts',
-            'test/core/{store,history}.test.ts',
-            'test/airflow/added.test.ts',
-            'test/airflow/credentials.test.ts',
-            'test/airflow/team-tasks.test.ts',
-            ...ALSO_OPENBAO.map((name) => `test/{features/*,server}/${name}.test.ts`),
-          ],
-          setupFiles: ['test/openbao/own-server.helper.ts'],
-        },
-      },
-      { test: { name: 'web', include: ['test/web/{journeys,states}.test.ts'], ...POOLED } },
-      {
-        test: {
-          name: 'web-openbao',
-          include: ['test/web/{journeys,oidc}.test.ts'],
-          setupFiles: ['test/openbao/own-server.helper.ts'],
-          ...POOLED,
-        },
-      },
-      {
-        test: {
-          name: 'interop',
-          ...POOLED,
-          include: ['test/interop/**/*.test.ts'],
-          // Go compiles its own library first, once on a machine.
-          hookTimeout: 400_000,
-        },
-      },
-      {
-        test: {
-          name: 'airflow',
-          ...POOLED,
-          include: ['test/airflow/**/*.test.ts'],
-          testTimeout: 300_000,
-          // Six Airflow databases are made and moved in one hook: three minutes, and several times that on a busy machine.
-          hookTimeout: 1_800_000,
-        },
-      },
+      pooled('integration', ['test/{cli,core,features,package,server}/**/*.test.ts']),
+      pooled(
+        'openbao',
+        [
+          'test/openbao/**/*.test.ts',
+          'test/core/{store,history}.test.ts',
+          'test/airflow/added.test.ts',
+          'test/airflow/credentials.test.ts',
+          'test/airflow/team-tasks.test.ts',
+          ...ALSO_OPENBAO.map((name) => `test/{features/*,server}/${name}.test.ts`),
+        ],
+        OWN_OPENBAO,
+      ),
+      pooled('web', ['test/web/{journeys,states}.test.ts']),
+      pooled('web-openbao', ['test/web/{journeys,oidc}.test.ts'], OWN_OPENBAO),
+      // Go compiles its standard library first, once on a machine.
+      pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),
+      // A hook creates and migrates Airflow's databases.
+      pooled('airflow', ['test/airflow/**/*.test.ts'], { testTimeout: 300_000, hookTimeout: 1_800_000 }),
     ],
   },
 })
