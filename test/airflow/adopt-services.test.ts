@@ -7,10 +7,12 @@ import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { bringUpHere } from '../../src/features/lifecycle/up.ts'
 import { ASTRO } from '../features/adopt/projects.helper.ts'
-import { commit, dagWith, filesOf, project, SMALL, whileUp, YES } from '../support/adopt.helper.ts'
+import { commit, dagWith, filesOf, project, SMALL, useProjects, whileUp, YES } from '../support/adopt.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { AIRFLOW_LINES, pythonOf, run } from './airflow.helper.ts'
 import { airflowInService, composeServices, NO_COMPOSE } from './compose.helper.ts'
+
+useProjects()
 
 async function adoptAndStart(files: Readonly<Record<string, string>>): Promise<string> {
   const folder = project(files)
@@ -68,7 +70,7 @@ it.each(AIRFLOW_LINES)(
     const { status, errors } = await run('sh', ['-c', [fill, ...exports].join(' && ')], { cwd: folder, env })
     expect(status, errors).toBe(0)
     expect((await adopt(folder, YES)).adopted).toBe(true)
-    expect(whileUp(folder, 'show version --reveal value', 'show harbour --reveal password')).toMatch(
+    expect(await whileUp(folder, 'show version --reveal value', 'show harbour --reveal password')).toMatch(
       /^1\.10\s*kanary\s*$/,
     )
   },

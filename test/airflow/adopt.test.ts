@@ -8,8 +8,10 @@ import { adopt } from '../../src/features/adopt/adopt.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { bringUpHere } from '../../src/features/lifecycle/up.ts'
-import { project, work, YES } from '../support/adopt.helper.ts'
+import { project, useProjects, work, YES } from '../support/adopt.helper.ts'
 import { AIRFLOW_LINES, pythonOf, run } from './airflow.helper.ts'
+
+useProjects()
 
 /** It covers the hook's key and secret, a connection's password, a variable and a former environment variable. */
 const SIGNATURE = createHmac('sha256', 'bns-example-8be4f19c03')

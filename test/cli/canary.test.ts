@@ -3,16 +3,15 @@
  * to be written. The test plants known values ("canaries"), runs the commands of a hub, also with mistakes, and
  * searches all that was printed, written and left behind.
  */
-import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { searchFolder, searchFor } from '../support/canary.helper.ts'
+import { type Ran, runPlenum, type RunOptions, startPlenum } from '../support/plenum.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-canary-'))
 const hub = join(work, 'hub')
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const said: string[] = []
 
 afterAll(() => rmSync(work, { recursive: true, force: true }))
@@ -57,39 +56,30 @@ const MISPLACED = `  two:
 env_files: [.env]
 `
 
-function plenum(
-  args: readonly string[],
-  env: Record<string, string> = CANARIES,
-  stopWhen?: RegExp,
-): Promise<number | null> {
-  const child = spawn(process.execPath, [main, ...args], {
-    cwd: hub,
-    env: {
-      PATH: process.env['PATH'] ?? '',
-      HOME: join(work, 'home'),
-      XDG_CONFIG_HOME: join(work, 'home/.config'),
-      TMPDIR: join(work, 'tmp'),
-      ...env,
-    },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  let all = ''
-  let stopping = false
-  const collect = (chunk: Buffer): void => {
-    all += chunk.toString()
-    // Only once: a second SIGINT ends the process at once.
-    if (stopping || stopWhen?.test(all) !== true) return
-    stopping = true
+function optionsWith(env: Record<string, string>): RunOptions {
+  const home = join(work, 'home')
+  return { cwd: hub, env: { HOME: home, XDG_CONFIG_HOME: join(home, '.config'), TMPDIR: join(work, 'tmp'), ...env } }
+}
+
+/** Keeps the output for the search. Returns the exit status. */
+function keep(args: readonly string[], { status, stdout, stderr }: Ran): number | null {
+  said.push(`$ plenum ${args.join(' ')}\n${stdout}\n${stderr}`)
+  return status
+}
+
+async function plenum(args: readonly string[], env: Record<string, string> = CANARIES): Promise<number | null> {
+  return keep(args, await runPlenum(args, optionsWith(env)))
+}
+
+/** Runs a server in a process of its own, and stops it as Ctrl-C does. */
+async function serve(args: readonly string[]): Promise<number | null> {
+  const { child, stdout, stderr, ended } = startPlenum(args, optionsWith(CANARIES))
+  try {
+    await expect.poll(() => stdout() + stderr(), { timeout: 60_000 }).toContain('Ctrl-C')
+  } finally {
     child.kill('SIGINT')
   }
-  child.stdout.on('data', collect)
-  child.stderr.on('data', collect)
-  return new Promise((resolve) => {
-    child.once('close', (status) => {
-      said.push(`$ plenum ${args.join(' ')}\n${all}`)
-      resolve(status)
-    })
-  })
+  return keep(args, await ended)
 }
 
 describe('canaries', () => {
@@ -144,7 +134,7 @@ describe('canaries', () => {
     rmSync(join(hub, '.env'))
     writeFileSync(join(hub, 'plenum.yaml'), manifest())
     expect(await plenum(['down'])).toBe(0)
-    expect(await plenum(['up', '--port', '0', '--debug'], CANARIES, /Ctrl-C/)).toBe(0)
+    expect(await serve(['up', '--port', '0', '--debug'])).toBe(0)
 
     const found = [...searchFolder(search, work), ...said.flatMap((text) => search(text.split('\n')[0] ?? '', text))]
     expect(found).toEqual([])

@@ -6,8 +6,10 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sensitive, staticToken, VaultClient } from '../../src/vault/index.ts'
-import { newPlace, type Place, plenum, UP, work } from '../support/hub-place.helper.ts'
+import { newPlace, type Place, plenum, UP, usePlaces, work } from '../support/hub-place.helper.ts'
 import { launchServer, stopServers } from '../support/plenum-server.helper.ts'
+
+usePlaces()
 
 let address: string
 let root: VaultClient
@@ -19,7 +21,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await root.close()
   await stopServers()
-  rmSync(work, { recursive: true, force: true })
 })
 
 let hubs = 0

@@ -11,13 +11,13 @@ import {
   expectRefusal,
   goodPlace,
   keyFile,
-  main,
   newPlace,
   plenum,
   UP,
   useGoodPlace,
   work,
 } from '../support/hub-place.helper.ts'
+import { PLENUM_MAIN } from '../support/plenum.helper.ts'
 
 useGoodPlace()
 
@@ -26,7 +26,13 @@ const OTHER_USER = 65_533
 /** Why nothing can be run here as somebody who is not root; undefined when it can. */
 function whyNoOtherUser(): string | undefined {
   if (process.getuid?.() !== 0) return 'needs root, to become another user'
-  const tried = spawnSync('setpriv', [`--reuid=${OTHER_USER}`, '--clear-groups', process.execPath, main, '--version'])
+  const tried = spawnSync('setpriv', [
+    `--reuid=${OTHER_USER}`,
+    '--clear-groups',
+    process.execPath,
+    PLENUM_MAIN,
+    '--version',
+  ])
   return tried.status === 0 ? undefined : 'needs setpriv, and a folder that other users may enter'
 }
 

@@ -1,10 +1,10 @@
 /** A message about a file that is missing or empty must name that file, and the setting that led to it. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
-import { newPlace, type Place, plenum, work } from '../support/hub-place.helper.ts'
+import { expect, it } from 'vitest'
+import { newPlace, type Place, plenum, usePlaces } from '../support/hub-place.helper.ts'
 
-afterAll(() => rmSync(work, { recursive: true, force: true }))
+usePlaces()
 
 function hubWith(vault: string): Place {
   const place = newPlace()

@@ -9,8 +9,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { startServer } from '../../src/server/index.ts'
+import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-terminal-'))
 const hub = join(work, 'hub')
 const env = { PATH: process.env['PATH'] ?? '', HOME: join(work, 'home'), XDG_CONFIG_HOME: join(work, 'home/config') }
@@ -27,8 +27,7 @@ function tmux(...args: readonly string[]): string {
   return stdout
 }
 
-const plenum = (...args: readonly string[]) =>
-  spawnSync(process.execPath, [main, ...args], { cwd: hub, env, encoding: 'utf8' })
+const plenum = (...args: readonly string[]) => runPlenum(args, { cwd: hub, env })
 
 const PATIENCE_MS = 40_000
 let sessions = 0
@@ -42,7 +41,7 @@ class Terminal {
     // Ctrl-C must end the command alone: the shell goes on, to print the status.
     const script = `trap : INT; ${command.replaceAll('plenum', '"$NODE" "$MAIN"')}; echo "status $?"; exec sleep 300`
     const size = ['-x', String(columns), '-y', '50']
-    const variables = ['-e', `NODE=${process.execPath}`, '-e', `MAIN=${main}`]
+    const variables = ['-e', `NODE=${process.execPath}`, '-e', `MAIN=${PLENUM_MAIN}`]
     tmux('new-session', '-d', '-s', this.#name, ...size, '-c', hub, ...variables, 'sh', '-c', script)
   }
   /** Everything that was shown, also what has scrolled off the screen. `-e` keeps colours. */
@@ -80,29 +79,31 @@ describe('a terminal', () => {
     mkdirSync(hub, { recursive: true })
     declare('project_trading_day: monday')
   })
-  afterAll(() => {
-    plenum('down')
-    if (sessions > 0) tmux('kill-server')
+  afterAll(async () => {
+    if (sessions > 0) {
+      await plenum('down')
+      tmux('kill-server')
+    }
     rmSync(work, { recursive: true, force: true })
   })
 
   it('Ctrl-C ends `up` well: status 0, the data stays', async () => {
     const terminal = new Terminal('plenum up --port 0')
     await terminal.shows(/Ctrl-C stops it, the data stays\./)
-    expect(plenum('plan').stdout).toMatch(/^no changes/)
+    expect((await plenum('plan')).stdout).toMatch(/^no changes/)
     terminal.press('C-c')
     await terminal.shows(/stopping\nstatus 0/)
-    expect(plenum('plan').stderr).toContain('is not running')
+    expect((await plenum('plan')).stderr).toContain('is not running')
   })
 
   it('Ctrl-C ends a question: nothing was changed', async () => {
-    expect(plenum('up', '--port', '0', '--detach', '-q').status).toBe(0)
+    expect((await plenum('up', '--port', '0', '--detach', '-q')).status).toBe(0)
     declare('project_trading_day: tuesday')
     const terminal = new Terminal('plenum apply')
     await terminal.shows(/Make 1 change to environment dev at http:\/\/127\.0\.0\.1:/)
     terminal.press('C-c')
     await terminal.shows(/nothing was changed\nstatus 1/)
-    expect(plenum('plan', '--exit-code').status).toBe(3)
+    expect((await plenum('plan', '--exit-code')).status).toBe(3)
   })
 
   it('`apply` asks: n changes nothing, y does it', async () => {
@@ -111,12 +112,12 @@ describe('a terminal', () => {
     await no.shows(/Make 1 change/)
     no.press('n')
     await no.shows(/nothing was changed\nstatus 1/)
-    expect(plenum('plan', '--exit-code').status).toBe(3)
+    expect((await plenum('plan', '--exit-code')).status).toBe(3)
     const yes = new Terminal('plenum apply')
     await yes.shows(/Make 1 change/)
     yes.press('y')
     await yes.shows(/1 of 1 changed: 1 variable \(.* s\)\nstatus 0/)
-    expect(plenum('plan', '--exit-code').status).toBe(0)
+    expect((await plenum('plan', '--exit-code')).status).toBe(0)
   })
 
   it('the answer to a `prompt` is not shown, and reaches Vault', async () => {
@@ -127,8 +128,8 @@ describe('a terminal', () => {
     terminal.press('Enter')
     await terminal.shows(/status 0/)
     expect(terminal.text()).not.toContain('planted')
-    expect(plenum('plan', '--exit-code').stdout).toMatch(/^no changes/)
-    const before = plenum('verify')
+    expect((await plenum('plan', '--exit-code')).stdout).toMatch(/^no changes/)
+    const before = await plenum('verify')
     expect([before.status, before.stdout]).toEqual([0, expect.stringMatching(/^1 of 1 look-ups? resolves? /)])
   })
 

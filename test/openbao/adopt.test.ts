@@ -7,8 +7,10 @@ import { pythonOf, run } from '../airflow/airflow.helper.ts'
 import { airflowInService, composeServices, NO_COMPOSE, runInService, startService } from '../airflow/compose.helper.ts'
 import { IS_ROOT } from '../airflow/container.helper.ts'
 import { HUB } from '../features/adopt/projects.helper.ts'
-import { project, work, YES } from '../support/adopt.helper.ts'
+import { project, useProjects, work, YES } from '../support/adopt.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
+
+useProjects()
 
 const problem = NO_COMPOSE ?? (existsSync(pythonOf('3.3')) ? undefined : 'Airflow 3.3 is not installed')
 

@@ -7,11 +7,12 @@ import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { applyMerged } from '../../src/features/ci/apply.ts'
 import { writePipeline, type WritePipelineOptions } from '../../src/features/ci/write.ts'
-import { main, work } from '../support/hub-place.helper.ts'
+import { work } from '../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
 import { program } from './node.helper.ts'
 import { makeIssuer } from './platform.helper.ts'
 import { claimsOf, type Run, Runner, shell, type Texts } from './runner.helper.ts'
+import { PLENUM_MAIN } from '../support/plenum.helper.ts'
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
 
@@ -32,7 +33,7 @@ beforeAll(async () => {
   // The tarball starts the built command, so that `npm ci` needs no registry.
   mkdirSync(join(work, 'package'))
   writeFileSync(join(work, 'package/package.json'), '{ "name": "plenum", "version": "0.1.0", "bin": "start" }')
-  writeFileSync(join(work, 'package/start'), `#!/bin/sh\nexec node "${main}" "$@"\n`)
+  writeFileSync(join(work, 'package/start'), `#!/bin/sh\nexec node "${PLENUM_MAIN}" "$@"\n`)
   await as('.', `mkdir -p seed/vendor; tar czf seed/vendor/plenum-0.1.0.tgz package; cd seed; ${install}`)
 })
 afterAll(async () => {
@@ -43,7 +44,7 @@ afterAll(async () => {
 
 /** Runs commands as the administrator, in the repository of this hub. */
 async function as(hub: string, script = '', token = vault.token): Promise<string> {
-  const tools = `plenum() { node "${main}" "$@"; }; vault() { "${program}" "$@"; }`
+  const tools = `plenum() { node "${PLENUM_MAIN}" "$@"; }; vault() { "${program}" "$@"; }`
   const { isOk, log } = await shell(join(work, hub), `${tools}\n${script}`, {
     ...VALUES,
     VAULT_ADDR: vault.address,

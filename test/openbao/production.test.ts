@@ -14,9 +14,10 @@ import { stopRehearsal } from '../../src/features/cluster/local-cluster.ts'
 import { pythonOf } from '../airflow/airflow.helper.ts'
 import { type Backend, startBackend } from '../airflow/backend.helper.ts'
 import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
-import { main, work } from '../support/hub-place.helper.ts'
+import { work } from '../support/hub-place.helper.ts'
 import { program } from './node.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
+import { PLENUM_MAIN } from '../support/plenum.helper.ts'
 
 vi.setConfig({ testTimeout: 400_000 })
 const PATIENT = { timeout: 120_000, interval: 200 }
@@ -42,7 +43,7 @@ beforeAll(async () => {
   hosts = await freeNodes(4)
   tables = await sqliteTables(mkdtempSync(join(work, 'airflow-')))
   for (const name of ['plenum.yaml', '.env.example']) cpSync(join(root, 'examples/hub', name), join(hub, name))
-  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`, { mode: 0o700 })
+  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec "${process.execPath}" "${PLENUM_MAIN}" "$@"\n`, { mode: 0o700 })
 })
 afterAll(async () => {
   endWriters()

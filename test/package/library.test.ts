@@ -26,8 +26,10 @@ import {
   verifyOpenHub,
 } from '../../src/index.ts'
 import { startTestServer, type TestServer } from '../../src/testing/index.ts'
-import { removePlaces, variable, wasmPlace } from '../support/airflow-places.helper.ts'
+import { useDatabasePlaces, variable, wasmPlace } from '../support/airflow-places.helper.ts'
 import { createTables, insert } from '../support/airflow-tables.helper.ts'
+
+useDatabasePlaces()
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-library-'))
@@ -49,7 +51,6 @@ beforeAll(async () => {
 afterAll(async () => {
   vi.unstubAllEnvs()
   await server.close()
-  removePlaces()
   rmSync(work, { recursive: true, force: true })
 })
 

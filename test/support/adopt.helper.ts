@@ -1,16 +1,23 @@
 /** Projects for `plenum adopt` in a temporary folder, which also has the user's configuration folder. */
-import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, vi } from 'vitest'
 import { silent } from '../../src/core/runtime/observer.ts'
 import type { Adoption, AdoptOptions } from '../../src/features/adopt/adopt.ts'
+import { useFolder } from './folder.helper.ts'
+import { runPlenum } from './plenum.helper.ts'
 
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-adopt-'))
-afterAll(() => rmSync(work, { recursive: true, force: true }))
-vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config'))
-for (const name of ['VAULT_ADDR', 'VAULT_TOKEN', 'VIRTUAL_ENV']) vi.stubEnv(name, undefined)
+
+/** Call it at the top of a file. The file's tests do not see the user's Vault, configuration or Python. */
+export function useProjects(): void {
+  useFolder(work)
+  vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config'))
+  for (const name of ['VAULT_ADDR', 'VAULT_TOKEN', 'VIRTUAL_ENV']) vi.stubEnv(name, undefined)
+  afterAll(() => void vi.unstubAllEnvs())
+}
 
 export const YES: AdoptOptions = {
   environment: 'dev',
@@ -86,19 +93,19 @@ export function idsOf({ vault }: Pick<Adoption, 'vault'>): string[] {
 }
 
 /** Runs the built command with a scrubbed environment. `text` has both outputs. */
-export function plenumIn(cwd: string, ...args: string[]): { status: number | null; text: string } {
-  const main = join(import.meta.dirname, '../../dist/cli/main.js')
-  const env = { PATH: process.env['PATH'], HOME: work }
-  const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], { cwd, env, encoding: 'utf8' })
+export async function plenumIn(cwd: string, ...args: string[]): Promise<{ status: number | null; text: string }> {
+  const { status, stdout, stderr } = await runPlenum(args, { cwd, env: { HOME: work } })
   return { status, text: stdout + stderr }
 }
 
 /** The output of each command, while the project's embedded server runs. */
-export function whileUp(folder: string, ...commands: string[]): string {
-  plenumIn(folder, 'up', '--detach', '--port', '0')
+export async function whileUp(folder: string, ...commands: string[]): Promise<string> {
+  await plenumIn(folder, 'up', '--detach', '--port', '0')
   try {
-    return commands.map((line) => plenumIn(folder, ...line.split(' ')).text).join('')
+    let text = ''
+    for (const line of commands) text += (await plenumIn(folder, ...line.split(' '))).text
+    return text
   } finally {
-    plenumIn(folder, 'down')
+    await plenumIn(folder, 'down')
   }
 }

@@ -70,6 +70,7 @@ const writers = new Set<ChildProcess>()
 
 export function endWriters(): void {
   for (const writer of writers) writer.kill('SIGKILL')
+  writers.clear()
 }
 
 /** SQLite as Airflow writes it: through Python, which keeps it open. */

@@ -1,9 +1,11 @@
 /** Makes databases with Airflow's tables on each engine, for suites that read them, and has the rows for them. */
 import { execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import sqlite from 'node-sqlite3-wasm'
+import { afterAll } from 'vitest'
 import type { JsonObject } from '../../src/airflow/index.ts'
 import { type AirflowDatabase, openAirflowDatabase, parseDsn, type RawRow } from '../../src/airflow/db/index.ts'
 import { createRowReader, readAirflowDatabase } from '../../src/sources/read/airflow-db/index.ts'
@@ -11,12 +13,13 @@ import type { Reading } from '../../src/sources/read/found.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { type Cells, encrypt, type EngineName, insert, makeKey } from './airflow-tables.helper.ts'
 import type { RunningDatabase } from './database-process.helper.ts'
+import { useFolder } from './folder.helper.ts'
 
 /** Path of the Python interpreter itself, not of a wrapper script that looks for it. */
 export const python: string = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], {
   encoding: 'utf8',
 }).trim()
-export const folder: string = mkdtempSync(join(tmpdir(), 'plenum-airflow-db-'))
+export const folder: string = join(tmpdir(), `plenum-airflow-db-${randomUUID()}`)
 export const NEW: string = makeKey()
 export const OLD: string = makeKey()
 export const LOST: string = makeKey()
@@ -76,10 +79,12 @@ export const wasmPlace: Place = {
  */
 const walHolders: (() => void)[] = []
 
-/** Ends the processes that hold databases open, and removes all databases. */
-export function removePlaces(): void {
-  for (const end of walHolders) end()
-  rmSync(folder, { recursive: true, force: true })
+/** Call it at the top of a file that makes SQLite databases or uses `folder`. */
+export function useDatabasePlaces(): void {
+  useFolder(folder)
+  afterAll(() => {
+    for (const end of walHolders.splice(0)) end()
+  })
 }
 
 const PYTHON_WAL = `

@@ -2,15 +2,19 @@
  * Makes hubs, each in a folder of its own and with a home of its own, and runs the built command line on them. For
  * tests of what can go wrong around a hub.
  */
-import { spawn } from 'node:child_process'
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterAll, beforeAll, expect } from 'vitest'
+import { beforeAll, expect } from 'vitest'
+import { useFolder } from './folder.helper.ts'
+import { type Ran, runPlenum, startPlenum } from './plenum.helper.ts'
 
-export const main: string = join(import.meta.dirname, '../../dist/cli/main.js')
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-bad-'))
-chmodSync(work, 0o755)
+
+/** Call it at the top of a file that uses `work` or `newPlace`. Some tests enter the folder as another user. */
+export function usePlaces(): void {
+  useFolder(work, 0o755)
+}
 
 const HUB = `version: 1
 hub: demo
@@ -52,38 +56,26 @@ export function newPlace(inside: string = work): Place {
   return place
 }
 
-interface Ran {
-  readonly status: number | null
-  readonly stdout: string
-  readonly stderr: string
-}
-
 interface How {
   readonly env?: Readonly<Record<string, string>>
   /** The user who runs the command, and who is not root. */
   readonly uid?: number
+  /** Words of a shell behind the command, such as `| true`. */
   readonly redirect?: string
+  /** Asks for a process of its own, as `uid` and `redirect` do. */
+  readonly isOwnProcess?: boolean
 }
 
-/** Runs `plenum`. Not with `spawnSync`, because some of the servers that it talks to are in this process. */
-export function plenum(
-  { hub, home }: Place,
-  args: readonly string[],
-  { env = {}, uid, redirect = '' }: How = {},
-): Promise<Ran> {
-  const user = uid === undefined ? [] : ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups']
-  const child = spawn('sh', ['-c', `"$@" ${redirect}`, 'sh', ...user, process.execPath, main, ...args], {
-    cwd: hub,
-    env: { PATH: process.env['PATH'] ?? '', HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  const ran = { stdout: '', stderr: '' }
-  child.stdout.on('data', (chunk: Buffer) => (ran.stdout += chunk.toString()))
-  child.stderr.on('data', (chunk: Buffer) => (ran.stderr += chunk.toString()))
-  return new Promise((resolve, reject) => {
-    child.on('error', reject)
-    child.on('close', (status) => resolve({ status, ...ran }))
-  })
+/** Runs `plenum` in the hub's folder. */
+export function plenum({ hub, home }: Place, args: readonly string[], how: How = {}): Promise<Ran> {
+  const { env, uid, redirect, isOwnProcess = false } = how
+  const options = { cwd: hub, env: { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env } }
+  const through = [
+    ...(redirect === undefined ? [] : ['sh', '-c', `"$@" ${redirect}`, 'sh']),
+    ...(uid === undefined ? [] : ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups']),
+  ]
+  if (through.length === 0 && !isOwnProcess) return runPlenum(args, options)
+  return startPlenum(args, { ...options, through }).ended
 }
 
 export const UP: readonly string[] = ['up', '--port', '0', '-q']
@@ -91,15 +83,15 @@ export const UP: readonly string[] = ['up', '--port', '0', '-q']
 /** A hub with a store that `up` made and `down` left. Each test gets a copy. */
 let good: Place | undefined
 
-/** Call it at the top of a file: it makes that store before the tests, and removes everything after them. */
+/** Call it at the top of a file, in place of `usePlaces`: it also makes that store before the tests. */
 export function useGoodPlace(): void {
+  usePlaces()
   beforeAll(async () => {
     const place = newPlace()
     expect(await plenum(place, [...UP, '--detach'])).toEqual({ status: 0, stdout: '', stderr: '' })
     expect(await plenum(place, ['down', '-q'])).toEqual({ status: 0, stdout: '', stderr: '' })
     good = place
   })
-  afterAll(() => rmSync(work, { recursive: true, force: true }))
 }
 
 export function goodPlace(): Place {

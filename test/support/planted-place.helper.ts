@@ -3,8 +3,8 @@
  * files and the hubs, a Vault with planted values, and the built command line. All that the commands print is kept, and
  * `leaks()` searches everything in the end.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { type ChildProcess, execFileSync } from 'node:child_process'
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -15,19 +15,20 @@ import { startTestServer, type TestServer } from '../../src/testing/index.ts'
 import { enableSecretsEngine } from '../../src/vault/index.ts'
 import { FERNET_KEY, hard, MARK, plain, plantSources } from './before-plenum-canaries.helper.ts'
 import { filesBelow, type Search, searchFolder, searchFor } from './canary.helper.ts'
+import { useFolder } from './folder.helper.ts'
+import { runPlenum, startPlenum } from './plenum.helper.ts'
 
-export const main: string = join(import.meta.dirname, '../../dist/cli/main.js')
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-import-canary-'))
 export function place(name: string): string {
   const folder = join(work, name)
   mkdirSync(folder, { recursive: true })
   return folder
 }
-const home = place('home')
-const temporary = place('tmp')
-const kept = place('kept')
-const children = place('children')
-const bin = place('bin')
+const home = join(work, 'home')
+const temporary = join(work, 'tmp')
+const kept = join(work, 'kept')
+const children = join(work, 'children')
+const bin = join(work, 'bin')
 
 /** Files that the user wrote: the only ones that may hold planted values in the clear. */
 export const sources: Set<string> = new Set()
@@ -50,7 +51,8 @@ export const said: Map<string, string> = new Map()
 export const closing: (() => unknown)[] = []
 
 /** What is searched for. Fernet tokens are among it, because whoever has the key has their values. */
-const secrets = [MARK, FERNET_KEY, 'gAAAAAB']
+const PLANTED = [MARK, FERNET_KEY, 'gAAAAAB']
+let secrets = [...PLANTED]
 let searching: Search = searchFor(secrets)
 export const search: Search = (where, what) => searching(where, what)
 
@@ -72,6 +74,8 @@ export function oldVault(): TestServer {
 
 /** Call it at the top of a file: it starts `oldVault` before the tests, and removes everything after them. */
 export function usePlantedPlace(): void {
+  useFolder(work)
+  for (const folder of [home, temporary, kept, children, bin]) mkdirSync(folder)
   beforeAll(async () => {
     plantPrograms()
     planted = await newVault()
@@ -79,8 +83,9 @@ export function usePlantedPlace(): void {
     await plantVersions(planted)
   })
   afterAll(async () => {
-    for (const close of closing.reverse()) await close()
-    rmSync(work, { recursive: true, force: true })
+    for (const close of closing.splice(0).reverse()) await close()
+    for (const known of [sources, said, given]) known.clear()
+    secrets = [...PLANTED]
   })
 }
 
@@ -144,6 +149,8 @@ export interface Ran {
 export interface Call {
   readonly hub: string
   readonly env?: Readonly<Record<string, string>>
+  /** Asks for a process of its own, as `watch` and `started` do. */
+  readonly isOwnProcess?: boolean | undefined
   /** Called each time the process prints something, with the process and all its output so far. */
   readonly watch?: (child: ChildProcess, all: string) => void
   readonly started?: (child: ChildProcess) => void
@@ -173,38 +180,26 @@ function environment(hub: string, more: Readonly<Record<string, string>> = {}): 
  * Runs `plenum`. Planted values in `args` are what the user wrote there: the name of the call in `said` leaves them
  * out.
  */
-export function plenum({ hub, env, watch, started }: Call, ...args: readonly string[]): Promise<Ran> {
-  const child = spawn(process.execPath, [main, ...args], {
-    cwd: hub,
-    env: environment(hub, env),
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  const end = (): boolean => child.exitCode !== null || child.kill('SIGKILL')
-  closing.push(end)
-  started?.(child)
+export async function plenum(call: Call, ...args: readonly string[]): Promise<Ran> {
+  const { hub, env, watch, started, isOwnProcess = watch !== undefined || started !== undefined } = call
+  const options = { cwd: hub, env: environment(hub, env) }
   const words = args.map((word) => (search('', word).length > 0 ? '…' : word)).join(' ')
   const name = `${(calls += 1)}: ${basename(hub)}$ plenum ${words}`
-  let out = ''
-  let errors = ''
-  const tell = (): void => {
-    said.set(name, `${out}\n${errors}`)
-    watch?.(child, out + errors)
+  if (!isOwnProcess) {
+    const { status, stdout, stderr } = await runPlenum(args, options)
+    said.set(name, `${stdout}\n${stderr}`)
+    return { status, signal: null, out: stdout, errors: stderr }
   }
-  child.stdout.on('data', (chunk: Buffer) => {
-    out += chunk.toString()
-    tell()
-  })
-  child.stderr.on('data', (chunk: Buffer) => {
-    errors += chunk.toString()
-    tell()
-  })
-  return new Promise((resolve, reject) => {
-    child.once('error', reject)
-    child.once('close', (status, signal) => {
-      closing.splice(closing.indexOf(end), 1)
-      resolve({ status, signal, out, errors })
-    })
-  })
+  const { child, stdout, stderr, ended } = startPlenum(args, options)
+  closing.push(() => child.kill('SIGKILL'))
+  started?.(child)
+  const tell = (): void => {
+    said.set(name, `${stdout()}\n${stderr()}`)
+    watch?.(child, stdout() + stderr())
+  }
+  for (const stream of [child.stdout, child.stderr]) stream?.on('data', tell)
+  const { status } = await ended
+  return { status, signal: child.signalCode, out: stdout(), errors: stderr() }
 }
 
 /** Expects that the command ended by itself, printed no planted value, and met no bug. */

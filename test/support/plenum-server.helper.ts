@@ -1,8 +1,7 @@
 /** Runs `plenum server` as a process of its own. */
-import { type ChildProcess, spawn } from 'node:child_process'
-import { join } from 'node:path'
+import type { ChildProcess } from 'node:child_process'
+import { startPlenum } from './plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
 const running: ChildProcess[] = []
 
 export interface ServerProcess {
@@ -29,23 +28,17 @@ export async function launchServer(
   args: readonly string[],
   { folder, env = {}, err = 'pipe', until = /==> Vault server started!/ }: ServerProcessOptions,
 ): Promise<ServerProcess> {
-  const child = spawn(process.execPath, [main, 'server', ...args], {
+  const { child, stdout, stderr, ended } = startPlenum(['server', ...args], {
     cwd: folder,
-    env: { PATH: process.env['PATH'] ?? '', HOME: folder, ...env },
+    env: { HOME: folder, ...env },
     stdio: ['ignore', 'pipe', err],
   })
   running.push(child)
-  let errors = ''
-  child.stderr?.on('data', (chunk: Buffer) => (errors += chunk.toString()))
   const out = await new Promise<string>((resolve, reject) => {
-    let text = ''
-    child.stdout?.on('data', (chunk: Buffer) => {
-      text += chunk.toString()
-      if (until.test(text)) resolve(text)
-    })
-    child.on('exit', (status) => reject(new Error(`ended with ${String(status)}: ${errors}`)))
+    child.stdout?.on('data', () => until.test(stdout()) && resolve(stdout()))
+    ended.then(({ status }) => reject(new Error(`ended with ${String(status)}: ${stderr()}`)), reject)
   })
-  return { child, out, address: /Api Address: (\S+)/.exec(out)?.[1] ?? '', log: () => errors }
+  return { child, out, address: /Api Address: (\S+)/.exec(out)?.[1] ?? '', log: stderr }
 }
 
 /** Stops a server. Returns its exit status. */

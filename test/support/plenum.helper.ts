@@ -73,15 +73,18 @@ export function startPlenum(args: readonly string[], options: StartOptions = {})
 /** A process that waits for commands, and the files that are its standard output and error. */
 interface Warm {
   readonly child: ChildProcess
+  /** The NODE_OPTIONS that it was started with. */
+  readonly nodeOptions: string | undefined
   readonly stdout: number
   readonly stderr: number
 }
 
-/** They serve all test files of this process, and end when it ends. */
+/** They serve all test files of this process, and end when it ends. The one that was used last comes first. */
 const idle: Warm[] = []
+const MOST_IDLE = 3
 
-/** Variables that Node or OpenSSL read only when a process starts. */
-const READ_AT_START = /^(?:NODE_|UV_|SSL_|OPENSSL_|LD_)/
+/** Variables that Node or OpenSSL read only when a process starts. A command that has one gets a new process. */
+const READ_AT_START = /^(?:NODE_(?!OPTIONS$)|UV_|SSL_|OPENSSL_|LD_)/
 
 /**
  * Runs a command to its end. Output of the programs that it starts is included, but they do not get `input`.
@@ -90,15 +93,16 @@ const READ_AT_START = /^(?:NODE_|UV_|SSL_|OPENSSL_|LD_)/
 export async function runPlenum(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const env = environmentOf(options.env)
   if (Object.keys(env).some((name) => READ_AT_START.test(name))) return startPlenum(args, options).ended
-  const warm = idle.pop() ?? startWarm()
+  const warm = takeWarm(env['NODE_OPTIONS'])
   const { child } = warm
   try {
     const late = drain(warm.stdout) + drain(warm.stderr)
     if (late !== '') throw new Error(`an earlier command wrote after its end: ${late}`)
     const status = await ask(child, { args, cwd: options.cwd ?? process.cwd(), env, input: options.input ?? '' })
     const ran = { status, stdout: drain(warm.stdout), stderr: drain(warm.stderr) }
-    if (child.connected) idle.push(warm)
+    if (child.connected) idle.unshift(warm)
     else discard(warm)
+    for (const spare of idle.splice(MOST_IDLE)) discard(spare)
     return ran
   } catch (error) {
     discard(warm)
@@ -106,16 +110,22 @@ export async function runPlenum(args: readonly string[], options: RunOptions = {
   }
 }
 
-function startWarm(): Warm {
+function takeWarm(nodeOptions: string | undefined): Warm {
+  const index = idle.findIndex((warm) => warm.nodeOptions === nodeOptions)
+  const [found] = index < 0 ? [] : idle.splice(index, 1)
+  return found ?? startWarm(nodeOptions)
+}
+
+function startWarm(nodeOptions: string | undefined): Warm {
   const [stdout, stderr] = [namelessFile(), namelessFile()]
   const child = fork(join(import.meta.dirname, 'warm-plenum.mjs'), [PLENUM_MAIN], {
-    env: {},
+    env: { NODE_OPTIONS: nodeOptions },
     execArgv: [],
     serialization: 'advanced',
     stdio: ['ignore', stdout, stderr, 'ipc'],
   })
   child.unref()
-  return { child, stdout, stderr }
+  return { child, nodeOptions, stdout, stderr }
 }
 
 function discard({ child, stdout, stderr }: Warm): void {

@@ -2,7 +2,7 @@
  * Preloaded into a process of `plenum` (`node --import`). It keeps copies of the files that the process removes, so
  * that tests can search temporary files too, and makes the process break where a test says so.
  *
- * PLENUM_PROBE_KEPT   folder for copies of what is removed
+ * PLENUM_PROBE_KEPT   folder for copies of what is removed; read at each removal, because a process may run several commands
  * PLENUM_PROBE_BREAK  `uncaught` or `rejected`: an error that nobody catches as plenum.yaml is put in its place;
  *                     `disk`: the system refuses that
  */
@@ -10,7 +10,7 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename, join } from 'node:path'
 
-const { PLENUM_PROBE_KEPT: kept, PLENUM_PROBE_BREAK: breaking } = process.env
+const breaking = process.env.PLENUM_PROBE_BREAK
 const { copyFileSync, lstatSync, readdirSync, renameSync } = fs
 let count = 0
 
@@ -19,23 +19,21 @@ function keep(path) {
   if (found?.isDirectory() === true) for (const name of readdirSync(path)) keep(join(path, name))
   if (found?.isFile() !== true) return
   count += 1
-  copyFileSync(path, join(kept, `${process.pid}-${count}-${basename(path)}`))
+  copyFileSync(path, join(process.env.PLENUM_PROBE_KEPT, `${process.pid}-${count}-${basename(path)}`))
 }
 
-if (kept !== undefined) {
-  for (const [of, name] of [
-    [fs, 'rmSync'],
-    [fs, 'unlinkSync'],
-    [fs, 'rm'],
-    [fs, 'unlink'],
-    [fs.promises, 'rm'],
-    [fs.promises, 'unlink'],
-  ]) {
-    const remove = of[name]
-    of[name] = (path, ...rest) => {
-      keep(path)
-      return remove.call(of, path, ...rest)
-    }
+for (const [of, name] of [
+  [fs, 'rmSync'],
+  [fs, 'unlinkSync'],
+  [fs, 'rm'],
+  [fs, 'unlink'],
+  [fs.promises, 'rm'],
+  [fs.promises, 'unlink'],
+]) {
+  const remove = of[name]
+  of[name] = (path, ...rest) => {
+    keep(path)
+    return remove.call(of, path, ...rest)
   }
 }
 

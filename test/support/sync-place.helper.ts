@@ -2,7 +2,7 @@
  * Sets up `plenum sync` as a person runs it: a hub that was applied, an Airflow database that the tests edit, and the
  * built command between them, with no more rights than the hub's own role for sync has.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,8 +18,7 @@ import {
 } from '../../src/vault/index.ts'
 import type { AirflowTables } from './airflow-edits.helper.ts'
 import type { Target } from './target.helper.ts'
-
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
+import { type RunOptions, runPlenum, type Started, startPlenum } from './plenum.helper.ts'
 
 /** How long tests wait for something before they fail. In ms. */
 const PATIENCE_MS = 45_000
@@ -111,15 +110,9 @@ export class SyncHub {
     this.#token = (await provider.token(client)).reveal()
   }
 
-  plenum(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ran> {
-    const child = this.#spawn(args, env)
-    let [out, errors] = ['', '']
-    child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()))
-    child.stderr?.on('data', (chunk: Buffer) => (errors += chunk.toString()))
-    return new Promise((resolve, reject) => {
-      child.once('error', reject)
-      child.once('close', (status) => resolve({ status, out, errors }))
-    })
+  async plenum(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ran> {
+    const { status, stdout, stderr } = await runPlenum(args, this.#options(env))
+    return { status, out: stdout, errors: stderr }
   }
 
   /** Runs one pass. */
@@ -133,7 +126,10 @@ export class SyncHub {
 
   start(database: AirflowTables, ...args: readonly string[]): RunningSync {
     const given = ['--interval', '100ms', ...(args.includes('--listen') ? [] : ['--listen', 'none']), '--json']
-    return watch(this.#spawn(['sync', ...database.options, ...given, ...args], this.#syncEnv()))
+    const started = startPlenum(['sync', ...database.options, ...given, ...args], this.#options(this.#syncEnv()))
+    running.add(started.child)
+    started.child.once('close', () => running.delete(started.child))
+    return watch(started)
   }
 
   /** Makes sync use this token instead of one of its role. */
@@ -145,16 +141,9 @@ export class SyncHub {
     return this.#token === '' ? {} : { VAULT_TOKEN: this.#token }
   }
 
-  #spawn(args: readonly string[], env: Readonly<Record<string, string>>): ChildProcess {
+  #options(env: Readonly<Record<string, string>>): RunOptions {
     const home = join(this.folder, 'home')
-    const child = spawn(process.execPath, [main, ...args], {
-      cwd: this.folder,
-      env: { PATH: process.env['PATH'] ?? '', HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
-    running.add(child)
-    child.once('close', () => running.delete(child))
-    return child
+    return { cwd: this.folder, env: { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env } }
   }
 
   pathOf(address: string): string {
@@ -198,9 +187,8 @@ function linesOf(out: string): SyncLine[] {
   return lines.map((line) => JSON.parse(line) as SyncLine)
 }
 
-function watch(child: ChildProcess): RunningSync {
+function watch({ child, stderr }: Started): RunningSync {
   const events: SyncLine[] = []
-  let errors = ''
   let status: number | null | undefined
   const wake: (() => void)[] = []
   const tell = (): void => {
@@ -211,10 +199,7 @@ function watch(child: ChildProcess): RunningSync {
     events.push(...linesOf(line))
     tell()
   })
-  child.stderr.on('data', (chunk: Buffer) => {
-    errors += chunk.toString()
-    tell()
-  })
+  child.stderr.on('data', tell)
   child.once('close', (code) => {
     status = code
     tell()
@@ -227,7 +212,7 @@ function watch(child: ChildProcess): RunningSync {
       if (status !== undefined || Date.now() > end) {
         const last = events.slice(-5).map((event) => JSON.stringify(event))
         throw new Error(
-          `${what} did not come (${status === undefined ? 'still running' : `ended with ${status}`})\n${errors}\n${last.join('\n')}`,
+          `${what} did not come (${status === undefined ? 'still running' : `ended with ${status}`})\n${stderr()}\n${last.join('\n')}`,
         )
       }
       await new Promise<void>((resolve) => {
@@ -238,9 +223,9 @@ function watch(child: ChildProcess): RunningSync {
   }
   return {
     events,
-    errors: () => errors,
+    errors: stderr,
     until: (isWanted, since = 0) => wait(() => events.slice(since).find(isWanted), 'the event'),
-    untilSaid: (pattern) => wait(() => pattern.exec(errors) ?? undefined, String(pattern)),
+    untilSaid: (pattern) => wait(() => pattern.exec(stderr()) ?? undefined, String(pattern)),
     end: async (signal = 'SIGTERM') => {
       child.kill(signal)
       if (status === undefined) await new Promise((resolve) => child.once('close', resolve))

@@ -20,6 +20,7 @@ import {
   plenumIn,
   project,
   SMALL,
+  useProjects,
   whileUp,
   work,
   YES,
@@ -27,6 +28,8 @@ import {
 import { ASTRO, HUB } from './projects.helper.ts'
 import { postgresTables } from '../../support/airflow-edits.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
+
+useProjects()
 
 const QUICK = { ...YES, skip: ['proof'] } as const
 const DRY = { ...YES, dryRun: true }
@@ -54,9 +57,9 @@ it.each([
   expect(filesOf(folder)).toEqual(files)
 })
 
-it('adopts a hub with a dev server that is built, and lists what the repository lacks', () => {
+it('adopts a hub with a dev server that is built, and lists what the repository lacks', async () => {
   const folder = project(HUB)
-  const { status, text } = plenumIn(folder, 'adopt', '--yes')
+  const { status, text } = await plenumIn(folder, 'adopt', '--yes')
   expect([status, text.split('\n').length < 70], text).toEqual([0, true])
   const ending = text.slice(text.indexOf('\nAdopted.\n'))
   expect(ending).toMatch(/Dockerfile does not exist[^]*env_file \.\.\/elsewhere\/\.env does not exist/)
@@ -73,7 +76,7 @@ it('adopts a hub with a dev server that is built, and lists what the repository 
   const { services } = yamlOf(folder, 'docker-compose.yml')
   const wired = Object.keys(services).filter((name) => JSON.stringify(services[name]).includes('/run/plenum'))
   expect([services.vault, wired]).toEqual([undefined, ['airflow-webserver', 'airflow-scheduler', 'airflow-init']])
-  expect(whileUp(folder, 'add connection x --type http --host x --project trading --dry-run')).toContain(
+  expect(await whileUp(folder, 'add connection x --type http --host x --project trading --dry-run')).toContain(
     'add -e compose',
   )
 })
@@ -108,7 +111,7 @@ const IN_DOCKER = {
 it('finds the Airflow of a monorepo from its root, and sends a user in the subfolder there', async () => {
   const folder = project(IN_DOCKER)
   commit(folder)
-  const inside = plenumIn(join(folder, 'docker'), 'adopt', '--yes')
+  const inside = await plenumIn(join(folder, 'docker'), 'adopt', '--yes')
   expect([inside.status, inside.text]).toEqual([
     1,
     expect.stringMatching(/Not adopted:\n {2}1\. .*\n +plenum adopt \.\. --file compose\.yaml\n$/),
@@ -125,7 +128,7 @@ it('finds the Airflow of a monorepo from its root, and sends a user in the subfo
 
 it('asks which of two Airflows is meant, and takes a compose file of any name', async () => {
   const folder = project({ 'a/compose.yaml': SMALL['compose.yaml'], 'b/compose.yaml': SMALL['compose.yaml'] })
-  expect(plenumIn(folder, 'adopt', '--yes')).toEqual({
+  expect(await plenumIn(folder, 'adopt', '--yes')).toEqual({
     status: 1,
     text: expect.stringMatching(/plenum adopt a\n +plenum adopt b\n$/),
   })
@@ -359,7 +362,7 @@ it.each([
     'tide --reveal password',
     'zone --reveal value',
   ]
-  const shown = whileUp(clone, ...fields.map((one) => `show ${one}`))
+  const shown = await whileUp(clone, ...fields.map((one) => `show ${one}`))
   expect(shown).toMatch(/^second-1\s*second-2\s*second-3\s*eu\s*$/)
 })
 
@@ -381,19 +384,22 @@ it("reads the connections of Airflow's UI at the database's published port, afte
   expect(idsOf(await adopt(folder, { ...QUICK, mayConnect: async () => false }))).toEqual([])
   const done = await adopt(folder, QUICK)
   expect([done.adopted, idsOf(done)]).toEqual([true, ['connection:harbour']])
-  expect(whileUp(folder, 'show harbour --reveal password')).toContain('kanary')
+  expect(await whileUp(folder, 'show harbour --reveal password')).toContain('kanary')
 })
 
-it('ends with a numbered list and status 1 where it cannot wire, and with status 3 in a dry run', () => {
+it('ends with a numbered list and status 1 where it cannot wire, and with status 3 in a dry run', async () => {
   const folder = project({ '.env': SMALL['.env'], 'dags/pit.py': SMALL['dags/pit.py'] })
-  expect([plenumIn(folder, 'adopt', '--dry-run').status, existsSync(join(folder, '.plenum'))]).toEqual([3, false])
-  const { status, text } = plenumIn(folder, 'adopt', '--yes')
+  expect([(await plenumIn(folder, 'adopt', '--dry-run')).status, existsSync(join(folder, '.plenum'))]).toEqual([
+    3,
+    false,
+  ])
+  const { status, text } = await plenumIn(folder, 'adopt', '--yes')
   expect([status, text]).toEqual([
     1,
     expect.stringMatching(/\nNot adopted:\n {2}1\. Airflow does not read Vault yet.*\n.*airflow config\n.*--wired\n$/),
   ])
   expect(text).not.toMatch(/Adopted\.|no result changes|verified/)
-  const skipped = plenumIn(folder, 'adopt', '--yes', '--skip', 'wiring')
+  const skipped = await plenumIn(folder, 'adopt', '--yes', '--skip', 'wiring')
   expect(skipped).toEqual({
     status: 0,
     text: expect.stringContaining('Skipped: wiring. Airflow does not read Vault yet.'),

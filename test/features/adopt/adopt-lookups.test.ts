@@ -14,9 +14,12 @@ import {
   plenumIn,
   project,
   SMALL,
+  useProjects,
   whileUp,
   YES,
 } from '../../support/adopt.helper.ts'
+
+useProjects()
 
 const QUICK = { ...YES, skip: ['proof'] } as const
 const DRY = { ...YES, dryRun: true }
@@ -97,7 +100,7 @@ it('imports nothing from an env file that Airflow does not get', async () => {
 it('imports the value that Airflow uses, where two sources differ', async () => {
   const folder = project({ ...BASE, ...READS, '.env.local': 'AIRFLOW_VAR_TIDE_KEY=other\n' })
   expect((await adopt(folder, QUICK)).adopted).toBe(true)
-  expect(whileUp(folder, 'show tide_key --reveal value')).toContain('kanary')
+  expect(await whileUp(folder, 'show tide_key --reveal value')).toContain('kanary')
 })
 
 it('does not let a stale .env replace what Airflow reads from Vault', async () => {
@@ -150,7 +153,7 @@ it('takes an old export for the database only if the user says so', async () => 
   writeFileSync(join(folder, '.plenum/connections-export.json'), '{}')
   writeFileSync(join(folder, '.plenum/variables-export.json'), '{"tide_key": "kanary"}')
   expect((await adopt(folder, QUICK)).adopted).toBe(true)
-  expect(whileUp(folder, 'show tide_key --reveal value')).toContain('kanary')
+  expect(await whileUp(folder, 'show tide_key --reveal value')).toContain('kanary')
   expect(readFileSync(join(folder, '.plenum/variables-export.json'), 'utf8')).toBe('{}\n')
 })
 
@@ -230,23 +233,23 @@ it('repeats the choices of a run in the commands that it prints', async () => {
 const IMPORT = ['import', 'folder', '.', '--port', '0', '--yes']
 const BACKEND = 'AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend'
 
-it('import --finish keeps the copy that a service without the backend reads', () => {
+it('import --finish keeps the copy that a service without the backend reads', async () => {
   const unwired = `  worker:\n    ${IMAGE}\n    env_file: .env\n`
   const folder = project({ ...BASE, ...READS, 'compose.yaml': composeWith(BACKEND) + unwired })
-  expect(plenumIn(folder, ...IMPORT).status).toBe(0)
-  expect(plenumIn(folder, ...IMPORT, '--finish').text).toContain(
+  expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)
+  expect((await plenumIn(folder, ...IMPORT, '--finish')).text).toContain(
     'worker gets the variable tide_key from the environment',
   )
   expect(filesOf(folder)['.env']).toBe(BASE['.env'])
   writeFileSync(join(folder, 'compose.yaml'), composeWith(BACKEND))
-  expect(plenumIn(folder, ...IMPORT, '--finish').status).toBe(0)
+  expect((await plenumIn(folder, ...IMPORT, '--finish')).status).toBe(0)
   expect(filesOf(folder)['.env']).not.toContain('kanary')
 })
 
-it('import --finish keeps a variable that mounted code may ask for in a spelling that Vault lacks', () => {
+it('import --finish keeps a variable that mounted code may ask for in a spelling that Vault lacks', async () => {
   const compose = `${composeWith(BACKEND)}    volumes: [./pipeline:/opt/airflow/dags]\n`
   const folder = project({ ...BASE, 'compose.yaml': compose, 'pipeline/pit.py': dagWith('Variable.get(f"{a}_KEY")') })
-  expect(plenumIn(folder, ...IMPORT).status).toBe(0)
-  expect(plenumIn(folder, ...IMPORT, '--finish').text).toContain('TIDE_KEY from the environment today')
+  expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)
+  expect((await plenumIn(folder, ...IMPORT, '--finish')).text).toContain('TIDE_KEY from the environment today')
   expect(readFileSync(join(folder, '.env'), 'utf8')).toBe(BASE['.env'])
 })

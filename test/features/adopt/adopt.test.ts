@@ -28,9 +28,12 @@ import {
   IMAGE,
   project,
   SMALL,
+  useProjects,
   work,
   YES,
 } from '../../support/adopt.helper.ts'
+
+useProjects()
 
 it('adopts the example without showing a value, changes nothing the second time, and undoes all', async () => {
   const folder = project()

@@ -13,8 +13,11 @@ import {
   IMAGE,
   project,
   SMALL,
+  useProjects,
   YES,
 } from '../../support/adopt.helper.ts'
+
+useProjects()
 
 const FAULTY = {
   'compose.yaml': `x-common: &common

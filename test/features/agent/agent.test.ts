@@ -13,10 +13,10 @@ import { freePort } from '../../ports.helper.ts'
 import { startBetween } from '../../support/between.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+import { PLENUM_MAIN } from '../../support/plenum.helper.ts'
 
 useTeamsTarget()
 
-const MAIN = join(import.meta.dirname, '../../../dist/cli/main.js')
 const CANARY = 'planted-agent-canary'
 const ROLE = 'team-trading'
 const KEY = 'variables/trading/key'
@@ -49,7 +49,7 @@ async function newWorker({ onTestFinished }: TestContext) {
   const logins = () => link.seen.filter((url) => url.endsWith('/login')).length
 
   async function start({ args = [] as string[], home = 'home', shell = '' } = {}) {
-    const command = [process.execPath, MAIN, 'agent', '--credentials', worker, ...args]
+    const command = [process.execPath, PLENUM_MAIN, 'agent', '--credentials', worker, ...args]
     const env = { HOME: join(hub.folder, home), VAULT_ADDR: `http://127.0.0.1:${port}` }
     const child = startChild('sh', ['-c', `${shell} exec "$@"`, 'sh', ...command], { cwd: '/', env })
     onTestFinished(async () => {

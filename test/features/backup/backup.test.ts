@@ -16,7 +16,7 @@ const DAY = 86_400_000
 const entry = 'project_trading_report'
 
 useGoodPlace()
-afterEach(() => vi.useRealTimers())
+afterEach(() => void vi.useRealTimers().unstubAllEnvs())
 
 async function laptop() {
   const place = goodPlace()

@@ -1,5 +1,5 @@
 /** Tests doctor on real folders: its reports, bad input, what it must never do, and its looks at other systems. */
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
   existsSync,
@@ -7,23 +7,24 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
 import Ajv from 'ajv'
-import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { BACKEND } from '../../../src/airflow/index.ts'
 import { applyBaseline } from '../../../src/features/doctor/baseline-file.ts'
 import { examine, type ExamineOptions } from '../../../src/features/doctor/examine.ts'
 import { installed } from '../../../src/base/system/programs.ts'
 import { projectFiles } from '../../../src/features/doctor/project-files.ts'
 import { startTestServer } from '../../../src/testing/index.ts'
-import { main, work } from '../../support/hub-place.helper.ts'
+import { usePlaces, work } from '../../support/hub-place.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 
-afterAll(() => rmSync(work, { recursive: true, force: true }))
+usePlaces()
+
 afterEach(() => vi.unstubAllEnvs())
 
 const CANARY = 'canaryQ7x'
@@ -46,15 +47,11 @@ async function found(folder: string, options: Partial<ExamineOptions> = {}): Pro
 }
 
 function doctor(cwd: string, ...words: string[]) {
-  return spawnSync(process.execPath, [main, 'doctor', ...words], {
-    cwd,
-    env: { HOME: cwd, GITHUB_ACTIONS: 'true' },
-    encoding: 'utf8',
-  })
+  return runPlenum(['doctor', ...words], { cwd, env: { PATH: undefined, HOME: cwd, GITHUB_ACTIONS: 'true' } })
 }
 
 describe('the reports', () => {
-  it('have places from the current folder and no value, and SARIF passes its schema', () => {
+  it('have places from the current folder and no value, and SARIF passes its schema', async () => {
     const cwd = project({
       'my hub/a.env': `${LEAK}PIT_PASSWORD=a$${CANARY}\nAIRFLOW__SECRETS__BACKEND_KWARGS={'token': '${CANARY}'}\n"${CANARY}`,
       'my hub/.env.example': EMPTY,
@@ -62,12 +59,12 @@ describe('the reports', () => {
       'my hub/add.sh': `airflow connections add --conn-password a ${CANARY} q\nairflow connections add --conn-extra --conn-password ${CANARY} q`,
       'my hub/\u001b[2J.env': EMPTY,
     })
-    const text = doctor(cwd, 'my hub', '--all', '--sarif', 'log')
+    const text = await doctor(cwd, 'my hub', '--all', '--sarif', 'log')
     expect(text.status).toBe(1)
     expect(text.stdout).toMatch(/1\. error settings-lost-to-quoting[^]*my hub\/a\.env:3:1[^]*to do:[^]*warning[^]*note/)
     expect(text.stdout).not.toContain('\u001b')
     expect(text.stderr).toContain('::error file=my hub/a.env,line=1,col=1,')
-    const json = doctor(project({}), '--hub', join(cwd, 'my hub'), '--json').stdout
+    const json = (await doctor(project({}), '--hub', join(cwd, 'my hub'), '--json')).stdout
     expect(JSON.parse(json).findings[0]).toMatchObject({
       severity: 'error',
       at: { file: `../${basename(cwd)}/my hub/a.env`, line: 3 },
@@ -80,27 +77,27 @@ describe('the reports', () => {
     expect(isValid(JSON.parse(log)), JSON.stringify(isValid.errors)).toBe(true)
     expect(isValid(JSON.parse(log.replace('"level": "note"', '"level": "hint"')))).toBe(false)
 
-    expect(doctor(cwd, 'my hub', '--write-baseline').status).toBe(0)
+    expect((await doctor(cwd, 'my hub', '--write-baseline')).status).toBe(0)
     const baseline = readFileSync(join(cwd, 'my hub/plenum-baseline.json'), 'utf8')
     expect([text.stdout, text.stderr, json, log, baseline].join()).not.toContain(CANARY)
   })
 
-  it('group repeats and leave notes out, but keep every place in the data', () => {
+  it('group repeats and leave notes out, but keep every place in the data', async () => {
     const cwd = project({
       '.env': Array.from({ length: 35 }, (_, n) => `AIRFLOW_VAR_V${n}=\n`).join(''),
       '.env.example': EMPTY,
     })
-    const { stdout } = doctor(cwd)
+    const { stdout } = await doctor(cwd)
     expect(stdout.match(/\.env/g)).toHaveLength(1)
     expect(stdout).toMatch(/AIRFLOW_VAR_V3, … \(35 places\)[^]*1 warning, 1 note; --all/)
-    expect(doctor(cwd, '--fail-on', 'note').stdout).toContain('note fernet-key-empty')
-    expect(doctor(cwd, '--all').stdout.match(/\.env:/g)).toHaveLength(35)
-    expect(JSON.parse(doctor(cwd, '--json').stdout).findings).toHaveLength(36)
+    expect((await doctor(cwd, '--fail-on', 'note')).stdout).toContain('note fernet-key-empty')
+    expect((await doctor(cwd, '--all')).stdout.match(/\.env:/g)).toHaveLength(35)
+    expect(JSON.parse((await doctor(cwd, '--json')).stdout).findings).toHaveLength(36)
   })
 
-  it('fail on a warning only if that is asked for', () => {
+  it('fail on a warning only if that is asked for', async () => {
     const cwd = project({ '.env': 'AIRFLOW_VAR_PIT=' })
-    expect([doctor(cwd).status, doctor(cwd, '--fail-on', 'warning').status]).toEqual([0, 1])
+    expect([(await doctor(cwd)).status, (await doctor(cwd, '--fail-on', 'warning')).status]).toEqual([0, 1])
   })
 
   it('leave out what a baseline of version 1 has, in whatever line, and keep what is new', async () => {

@@ -15,13 +15,15 @@ import {
   type Place,
   plain,
   read,
-  removePlaces,
   rowsOf,
   serverPlace,
+  useDatabasePlaces,
 } from '../../support/airflow-places.helper.ts'
 import { createTables, type EngineName } from '../../support/airflow-tables.helper.ts'
 import { startMariadb } from '../../support/mariadb.helper.ts'
 import { type RunningDatabase, startPostgres } from '../../support/postgres.helper.ts'
+
+useDatabasePlaces()
 
 let postgres: RunningDatabase
 let mariadb: RunningDatabase | undefined
@@ -32,7 +34,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all([postgres.stop(), mariadb?.stop()])
-  removePlaces()
 })
 
 describe('a server', () => {

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { emptiedColumns, openAirflowDatabase, parseDsn } from '../../../src/airflow/db/index.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import {
@@ -20,21 +20,22 @@ import {
   plain,
   python,
   read,
-  removePlaces,
   rowsOf,
   sqlitePath,
+  useDatabasePlaces,
   variable,
   walPlace,
   wasmPlace,
 } from '../../support/airflow-places.helper.ts'
 import { createTables, insert } from '../../support/airflow-tables.helper.ts'
 
+useDatabasePlaces()
+
 beforeAll(() => {
   // A folder of its own for temporary files: the tests count the copies that this process makes.
-  process.env['TMPDIR'] = mkdtempSync(join(folder, 'tmp-'))
+  vi.stubEnv('TMPDIR', mkdtempSync(join(folder, 'tmp-')))
 })
-
-afterAll(removePlaces)
+afterAll(() => void vi.unstubAllEnvs())
 
 const digestOf = (path: string): Record<string, string> =>
   Object.fromEntries(

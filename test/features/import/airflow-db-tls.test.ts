@@ -11,13 +11,15 @@ import {
   type Place,
   plain,
   read,
-  removePlaces,
   serverPlace,
+  useDatabasePlaces,
 } from '../../support/airflow-places.helper.ts'
 import { createTables } from '../../support/airflow-tables.helper.ts'
 import { certify } from '../../support/certificate.helper.ts'
 import { startMariadb } from '../../support/mariadb.helper.ts'
 import { type RunningDatabase, startPostgres } from '../../support/postgres.helper.ts'
+
+useDatabasePlaces()
 
 const ca = join(folder, 'server.pem')
 const servers: RunningDatabase[] = []
@@ -36,7 +38,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all(servers.map((server) => server.stop()))
-  removePlaces()
 })
 
 function fill(at: Place): Promise<string> {

@@ -17,10 +17,10 @@ import {
   type Place,
   plain,
   read,
-  removePlaces,
   rowsOf,
   serverPlace,
   sqlitePath,
+  useDatabasePlaces,
   variable,
   walPlace,
   wasmPlace,
@@ -37,6 +37,8 @@ import {
 import { startMariadb } from '../../support/mariadb.helper.ts'
 import { type RunningDatabase, startPostgres } from '../../support/postgres.helper.ts'
 
+useDatabasePlaces()
+
 const places = new Map<string, Place>([
   ['SQLite', wasmPlace],
   ['SQLite with a live WAL', walPlace],
@@ -52,7 +54,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all([postgres.stop(), mariadb?.stop()])
-  removePlaces()
 })
 
 describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s', (name) => {

@@ -3,7 +3,7 @@
  * repeats what it was sent, when a signal comes, or when an error is not caught.
  */
 import { type ChildProcess } from 'node:child_process'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { freePort } from '../../ports.helper.ts'
 import { plain } from '../../support/before-plenum-canaries.helper.ts'
 import {
@@ -25,8 +25,6 @@ import {
 } from '../../support/planted-place.helper.ts'
 
 usePlantedPlace()
-// A test runs up to ten commands, and the machine may be busy.
-vi.setConfig({ testTimeout: 240_000 })
 
 const CLOSED_PORT = await freePort()
 /** Otherwise each write that is sent to the closed port waits for an election. */
@@ -46,8 +44,8 @@ const ECHOES: Readonly<Record<string, Answer>> = {
   'as data of another shape': (body) => ({ status: 200, text: JSON.stringify({ data: [body, { version: body }] }) }),
 }
 
-describe.concurrent('a server that is no real Vault', () => {
-  it.concurrent.for(Object.entries(ECHOES))('repeats what it was sent %s', async ([how, answer]) => {
+describe('a server that is no real Vault', () => {
+  it.for(Object.entries(ECHOES))('repeats what it was sent %s', async ([how, answer]) => {
     const hub = plantedHub(`echo-${Object.keys(ECHOES).indexOf(how)}`)
     const vault = await newVault()
     const address = await startFront(vault, echo(answer, isObjectWritten))
@@ -62,7 +60,7 @@ describe.concurrent('a server that is no real Vault', () => {
     expectDone(await plenum({ hub, env: { ...inVault(vault, all), ...NO_RETRIES } }, ...words, '--json'), [1])
   })
 
-  it.concurrent('answers reads with values in places where none belong', async () => {
+  it('answers reads with values in places where none belong', async () => {
     const hub = plantedHub('reads')
     const vault = await newVault()
     const words = ['import', 'env-file', '.env', '--debug', '--name', 'reads']
@@ -93,8 +91,8 @@ describe.concurrent('a server that is no real Vault', () => {
   })
 })
 
-describe.concurrent('an import that is interrupted', () => {
-  it.concurrent.for(['SIGKILL', 'SIGINT'] as const)('by %s after a write can be run again', async (signal) => {
+describe('an import that is interrupted', () => {
+  it.for(['SIGKILL', 'SIGINT'] as const)('by %s after a write can be run again', async (signal) => {
     const hub = plantedHub(`ended-${signal}`)
     const vault = await newVault()
     const words = ['import', 'airflow-db', '--airflow-home', 'airflow', '--yes', '--debug', '--name', 'ended']
@@ -116,10 +114,19 @@ describe.concurrent('an import that is interrupted', () => {
     expectDone(await plenum({ hub, env: inVault(vault) }, ...words), [0])
   })
 
-  it.concurrent.for(['uncaught', 'rejected', 'disk'])('by an error: %s', async (how) => {
+  it.for(['uncaught', 'rejected', 'disk'])('by an error: %s', async (how) => {
     const hub = plantedHub(`broken-off-${how}`)
     const env = { ...inVault(await newVault()), PLENUM_PROBE_BREAK: how }
-    const ran = await plenum({ hub, env }, 'import', 'env-file', '.env', '--yes', '--debug', '--name', `off_${how}`)
+    const ran = await plenum(
+      { hub, env, isOwnProcess: true },
+      'import',
+      'env-file',
+      '.env',
+      '--yes',
+      '--debug',
+      '--name',
+      `off_${how}`,
+    )
     expect([0, null]).not.toContain(ran.status)
     expect(ran.errors).toContain('forced on the way')
     expect(search('output', ran.errors + ran.out)).toEqual([])

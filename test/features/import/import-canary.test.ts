@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { writeSecret } from '../../../src/vault/index.ts'
 import {
@@ -19,12 +19,12 @@ import {
   plantBroken,
 } from '../../support/before-plenum-canaries.helper.ts'
 import {
+  type Call,
   closing,
   expectDone,
-  leaks,
   inEnvironment,
   inVault,
-  main,
+  leaks,
   newVault,
   oldVault,
   place,
@@ -40,16 +40,6 @@ import {
 } from '../../support/planted-place.helper.ts'
 
 usePlantedPlace()
-// A test runs up to ten commands, and the machine may be busy.
-vi.setConfig({ testTimeout: 240_000 })
-
-/** The help, which lists the sources that this Plenum has. */
-const listed = execFileSync(process.execPath, [main, 'import', '--help'], { encoding: 'utf8' })
-function requireSource(name: string, skip: () => void): void {
-  if (new RegExp(`^  ${name} `, 'm').test(listed)) return
-  process.stdout.write(`plenum import ${name} is not there, and not tested\n`)
-  skip()
-}
 
 interface Source {
   readonly name: string
@@ -60,11 +50,13 @@ interface Source {
   readonly isEmbedded?: boolean
   /** Whether there is something that `--finish` can remove. */
   readonly isCleanedUp?: boolean
+  /** Whether each command gets a process of its own, so that what a process leaves at its end is searched too. */
+  readonly isOwnProcess?: boolean
 }
 
 const SOURCES: readonly Source[] = [
   { name: 'folder', args: ['.'], brings: 19, isEmbedded: true, isCleanedUp: true },
-  { name: 'airflow-db', args: ['--airflow-home', 'airflow'], brings: 5, isCleanedUp: true },
+  { name: 'airflow-db', args: ['--airflow-home', 'airflow'], brings: 5, isCleanedUp: true, isOwnProcess: true },
   { name: 'env-file', args: ['.env'], brings: 4, isCleanedUp: true },
   {
     name: 'compose',
@@ -81,22 +73,21 @@ const SOURCES: readonly Source[] = [
   { name: 'helm', args: ['values.yaml'], brings: 3 },
 ]
 
-describe.concurrent('every source, in every way', () => {
-  it.concurrent.for(SOURCES)('$name', async ({ name, args, brings, isEmbedded, isCleanedUp }, { skip }) => {
-    requireSource(name, skip)
+describe('every source, in every way', () => {
+  it.for(SOURCES)('$name', async ({ name, args, brings, isEmbedded, isCleanedUp, isOwnProcess }) => {
     const env = { ...inEnvironment(ENVIRONMENT), ...(isEmbedded === true ? {} : inVault(await newVault())) }
-    const finished = await inEveryWay({ hub: plantedHub(name), env, words: [name, ...args], brings })
+    const finished = await inEveryWay({ hub: plantedHub(name), env, words: [name, ...args], brings, isOwnProcess })
     expect(finished.errors).toMatch(isCleanedUp === true ? /^cleaned up/m : /^(?:cleaned up|nothing to clean up)/m)
   })
 
-  it.concurrent('vault, KV version 2 with its versions', async () => {
+  it('vault, KV version 2 with its versions', async () => {
     const from = ['--from-address', oldVault().address, '--from-token-file', TOKEN_FILE, '--mount', 'old']
     const words = ['vault', ...from, '--with-versions']
     const finished = await inEveryWay({ hub: place('vault'), env: {}, words, brings: 4 })
     expect(finished.errors).toContain('nothing to clean up')
   })
 
-  it.concurrent('vault, KV version 1', async () => {
+  it('vault, KV version 1', async () => {
     const from = ['--from-address', await startVersionOne(), '--from-token-file', TOKEN_FILE]
     const words = ['vault', ...from, '--mount', 'old', '--kv-version', '1']
     const finished = await inEveryWay({ hub: place('vault-1'), env: inVault(await newVault()), words, brings: 4 })
@@ -104,17 +95,15 @@ describe.concurrent('every source, in every way', () => {
   })
 })
 
-interface EveryWay {
-  readonly hub: string
-  readonly env: Record<string, string>
+interface EveryWay extends Call {
   readonly words: readonly string[]
   readonly brings: number
 }
 
 /** Runs an import with each of its options. Returns what `--finish` printed. */
-async function inEveryWay({ hub, env, words, brings }: EveryWay): Promise<Ran> {
+async function inEveryWay({ words, brings, ...call }: EveryWay): Promise<Ran> {
   const act = (...more: readonly string[]): Promise<Ran> =>
-    plenum({ hub, env }, 'import', ...words, '--port', '0', '--name', `planted_${hub.slice(work.length + 1)}`, ...more)
+    plenum(call, 'import', ...words, '--port', '0', '--name', `planted_${call.hub.slice(work.length + 1)}`, ...more)
   expectDone(await act('--dry-run', '--report', 'report.json', '--all'))
   const brought = await act('--yes', '--json', '--debug', '--report', 'report.md')
   expectDone(brought)
@@ -142,12 +131,11 @@ const tryOut = (hub: string, env: Record<string, string>, ...words: readonly str
     'wrong',
   )
 
-describe.concurrent('what is wrong', () => {
+describe('what is wrong', () => {
   const broken = plantBroken(place('broken'))
   for (const path of Object.values(broken).flat()) sources.add(path)
 
-  it.concurrent.for(Object.entries(broken))('%s: files broken inside a value', async ([name, files], { skip }) => {
-    requireSource(name, skip)
+  it.for(Object.entries(broken))('%s: files broken inside a value', async ([name, files]) => {
     const hub = place(`broken-${name}`)
     // In one call, compose files would be merged.
     const calls = name === 'compose' ? files.map((file) => [file]) : [files]
@@ -160,7 +148,7 @@ describe.concurrent('what is wrong', () => {
   })
   const CONNECTIONS = ['--what', 'connections']
 
-  it.concurrent('rows with a lost key, without JSON, too large, with ids that Vault cannot hold', async () => {
+  it('rows with a lost key, without JSON, too large, with ids that Vault cannot hold', async () => {
     const hub = plantedHub('bad-rows')
     change(join(hub, 'airflow/airflow.db'), badRows())
     const home = ['airflow-db', '--airflow-home', 'airflow']
@@ -182,7 +170,7 @@ describe.concurrent('what is wrong', () => {
     }
   })
 
-  it.concurrent('databases that cannot be reached, and what they say', async () => {
+  it('databases that cannot be reached, and what they say', async () => {
     const hub = place('dsn')
     const password = plain('DsnPassword')
     const postgres = await startEchoingPostgres()
@@ -196,17 +184,15 @@ describe.concurrent('what is wrong', () => {
       `oracle://user:${password}@host.invalid/airflow`,
       password,
     ]
-    await Promise.all(
-      urls.map(async (url, index) => {
-        const [words, env] = index % 2 === 0 ? [['--dsn', url], {}] : [[], { PLENUM_IMPORT_DSN: url }]
-        const ran = await tryOut(hub, inEnvironment(env), 'airflow-db', ...words)
-        expectDone(ran, [1, 2])
-        expect(ran.errors).toMatch(/^plenum: /m)
-      }),
-    )
+    for (const [index, url] of urls.entries()) {
+      const [words, env] = index % 2 === 0 ? [['--dsn', url], {}] : [[], { PLENUM_IMPORT_DSN: url }]
+      const ran = await tryOut(hub, inEnvironment(env), 'airflow-db', ...words)
+      expectDone(ran, [1, 2])
+      expect(ran.errors).toMatch(/^plenum: /m)
+    }
   })
 
-  it.concurrent('settings of Airflow, keys of others, rules and DAGs with a value in them', async () => {
+  it('settings of Airflow, keys of others, rules and DAGs with a value in them', async () => {
     const hub = plantedHub('settings')
     const config = (text: string): string => source(join(hub, 'airflow/airflow.cfg'), text)
     const failing = source(
@@ -251,7 +237,7 @@ describe.concurrent('what is wrong', () => {
     expect(ran.errors).toContain('.plenum')
   })
 
-  it.concurrent('two values under one name, and another value in Vault', async () => {
+  it('two values under one name, and another value in Vault', async () => {
     const hub = place('differing')
     const write = (name: string, value: string): string =>
       source(

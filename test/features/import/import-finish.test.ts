@@ -3,7 +3,6 @@
  * back to the byte, and no record may stay that nobody needs. Runs on a copy of examples/before-plenum, with a Vault
  * outside of it.
  */
-import { spawn } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,9 +10,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
 import { listAllSecrets } from '../../../src/vault/index.ts'
 import { type Between, startBetween } from '../../support/between.helper.ts'
+import { type Ran, runPlenum, startPlenum } from '../../support/plenum.helper.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const main = join(root, 'dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-import-finish-'))
 const hub = join(work, 'hub')
 let server: TestServer
@@ -41,36 +40,20 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-interface Ran {
-  readonly status: number | null
-  readonly out: string
-  readonly errors: string
-}
-
 /** `killAt`: the number of the write of the record after which the process is killed. */
 function plenum(args: readonly string[], killAt?: number): Promise<Ran> {
-  const child = spawn(process.execPath, [main, 'import', 'folder', '.', '--dags', 'dags', ...args], {
+  const words = ['import', 'folder', '.', '--dags', 'dags', ...args]
+  const options = {
     cwd: hub,
-    env: {
-      PATH: process.env['PATH'] ?? '',
-      HOME: work,
-      XDG_CONFIG_HOME: join(work, 'config'),
-      VAULT_TOKEN: server.rootToken.reveal(),
-    },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
+    env: { HOME: work, XDG_CONFIG_HOME: join(work, 'config'), VAULT_TOKEN: server.rootToken.reveal() },
+  }
+  const doomed = killAt === undefined ? undefined : startPlenum(words, options)
   let writes = 0
   onWrite = () => {
     writes += 1
-    if (writes === killAt) child.kill('SIGKILL')
+    if (writes === killAt) doomed?.child.kill('SIGKILL')
   }
-  let [out, errors] = ['', '']
-  child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()))
-  child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()))
-  return new Promise((resolve, reject) => {
-    child.once('error', reject)
-    child.once('close', (status) => resolve({ status, out, errors }))
-  })
+  return doomed?.ended ?? runPlenum(words, options)
 }
 
 const env = (): string => readFileSync(join(hub, '.env'), 'utf8')
@@ -79,7 +62,7 @@ interface Listed {
   readonly records: readonly { readonly id: string; readonly state: string }[]
 }
 const records = async (): Promise<Listed['records']> =>
-  (JSON.parse((await plenum(['--undo', '--list', '--json'])).out) as Listed).records
+  (JSON.parse((await plenum(['--undo', '--list', '--json'])).stdout) as Listed).records
 
 const SECRET = 'mft-example-55b0c1'
 
@@ -91,7 +74,7 @@ describe('a clean-up', () => {
 
   it('that is killed after the rows goes on with the files when it is run again', async () => {
     const brought = await plenum(['--yes'])
-    expect(brought.status, brought.errors).toBe(0)
+    expect(brought.status, brought.stderr).toBe(0)
     before = env()
     expect(before).toContain(SECRET)
     expect((await plenum(['--finish', '--yes'], ROWS)).status).toBeNull()
@@ -100,24 +83,24 @@ describe('a clean-up', () => {
     expect(interrupted).toMatchObject({ state: 'prepared' })
 
     const shown = await plenum(['--finish', '--dry-run'])
-    expect(shown.errors).toMatch(/^an earlier clean-up ended in the middle: .*\.env.*, \d+ rows of SQLite file .*$/m)
+    expect(shown.stderr).toMatch(/^an earlier clean-up ended in the middle: .*\.env.*, \d+ rows of SQLite file .*$/m)
     expect(env()).toBe(before)
     const again = await plenum(['--finish', '--yes'])
-    expect(again.status, again.errors).toBe(0)
+    expect(again.status, again.stderr).toBe(0)
     // The rows were removed by the first run.
-    expect(again.errors).toMatch(/^cleaned up: (?!.* rows?$).*\.env/m)
+    expect(again.stderr).toMatch(/^cleaned up: (?!.* rows?$).*\.env/m)
     expect(env()).not.toContain(SECRET)
     expect(await records()).toMatchObject([{ id: interrupted?.id, state: 'done' }])
   })
 
   it('is undone by one command, which leaves no record', async () => {
     const listed = await plenum(['--undo', '--list'])
-    expect(listed.out).toMatch(
+    expect(listed.stdout).toMatch(
       /^\d{8}t\d{6}z-[0-9a-f]{8}  \d{4}-\d\d-\d\d \d\d:\d\dZ  folder \.  .*\.env.*, \d+ rows of SQLite file \S+  can be put back\n$/,
     )
-    expect(`${listed.out}${listed.errors}`).not.toContain(SECRET)
+    expect(`${listed.stdout}${listed.stderr}`).not.toContain(SECRET)
     const undone = await plenum(['--undo', '--yes'])
-    expect(undone.status, undone.errors).toBe(0)
+    expect(undone.status, undone.stderr).toBe(0)
     expect(env()).toBe(before)
     expect((await plenum(['--check'])).status).toBe(0)
     expect(await records()).toEqual([])
@@ -132,13 +115,13 @@ describe('a clean-up', () => {
     expect(pieces).toMatchObject({ state: 'incomplete' })
     const id = pieces?.id ?? ''
     const unasked = await plenum(['--undo', '--forget', id])
-    expect([unasked.status, unasked.errors]).toEqual([2, expect.stringContaining('add --yes')])
+    expect([unasked.status, unasked.stderr]).toEqual([2, expect.stringContaining('add --yes')])
     expect(await records()).toHaveLength(1)
     const forgotten = await plenum(['--undo', '--forget', id, '--yes'])
-    expect(forgotten.status, forgotten.errors).toBe(0)
+    expect(forgotten.status, forgotten.stderr).toBe(0)
     expect(await records()).toEqual([])
     const unknown = await plenum(['--undo', '--forget', id, '--yes'])
-    expect([unknown.status, unknown.errors]).toEqual([1, expect.stringContaining(`there is no record ${id}`)])
+    expect([unknown.status, unknown.stderr]).toEqual([1, expect.stringContaining(`there is no record ${id}`)])
   })
 
   it('refuses options that do not belong together', async () => {

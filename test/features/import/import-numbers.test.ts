@@ -2,7 +2,6 @@
  * `plenum import vault` must bring every field as the source has it, also numbers that JavaScript would write in
  * another way. Python distinguishes `1.0` from `1`, and an id of twenty digits is another id when it is rounded.
  */
-import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type JsonObject, parseJson, stringifyJson } from '../../../src/base/json/index.ts'
 import { enableSecretsEngine } from '../../../src/vault/index.ts'
 import { openTarget, type Target } from '../../support/target.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-numbers-'))
 const tokenFile = join(work, 'token')
 let target: Target
@@ -102,28 +101,11 @@ async function dataOf(path: string): Promise<JsonObject> {
   return 'metadata' in data ? (data['data'] as JsonObject) : data
 }
 
-function importVault(hub: string, options: readonly string[]): Promise<Ran> {
+async function importVault(hub: string, options: readonly string[]): Promise<Ran> {
   const source = ['--from-address', target.address, '--from-token-file', tokenFile]
-  const child = spawn(
-    process.execPath,
-    [main, 'import', 'vault', ...source, ...options, '--project', 'trading', '--yes', '--hub', hub],
-    {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: {
-        PATH: process.env['PATH'],
-        HOME: work,
-        XDG_CONFIG_HOME: join(work, 'config'),
-        VAULT_TOKEN: target.token,
-      },
-    },
+  const { status, stdout, stderr } = await runPlenum(
+    ['import', 'vault', ...source, ...options, '--project', 'trading', '--yes', '--hub', hub],
+    { env: { HOME: work, XDG_CONFIG_HOME: join(work, 'config'), VAULT_TOKEN: target.token } },
   )
-  let output = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (chunk: Buffer) => {
-      output += chunk.toString()
-    })
-  return new Promise((resolve, reject) => {
-    child.once('error', reject)
-    child.once('close', (status) => resolve({ status, output }))
-  })
+  return { status, output: stdout + stderr }
 }

@@ -7,8 +7,8 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { PLENUM_MAIN, runPlenum } from '../../support/plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../../dist/cli/main.js')
 const TEXT = 'AIRFLOW_VAR_TIDE_TABLE=north\nAIRFLOW_CONN_PILOT_DB=postgres://pilot:secret@db.example.com/pilots\n'
 
 let work = ''
@@ -30,12 +30,11 @@ interface Document {
 }
 
 /** Runs an import with `--json`. Fails unless the command ends with 0. */
-function imported(...args: readonly string[]): Document {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [main, 'import', ...args, '--port', '0', '--yes', '--json'],
-    { cwd: work, env: { PATH: process.env['PATH'] ?? '', HOME: join(work, 'home') }, encoding: 'utf8' },
-  )
+async function imported(...args: readonly string[]): Promise<Document> {
+  const { status, stdout, stderr } = await runPlenum(['import', ...args, '--port', '0', '--yes', '--json'], {
+    cwd: work,
+    env: { HOME: join(work, 'home') },
+  })
   expect(status, stderr).toBe(0)
   return JSON.parse(stdout) as Document
 }
@@ -45,10 +44,10 @@ const ids = ({ entries }: Document): string[] => entries.map(({ id }) => id)
 it.each([
   ['beside the source', 'dags'],
   ['in the Airflow home', 'home/airflow/dags'],
-])('finds the DAGs %s, and brings each spelling that they use', (_, folder) => {
+])('finds the DAGs %s, and brings each spelling that they use', async (_, folder) => {
   put(`${folder}/a.py`, 'Variable.get("TIDE_TABLE")')
   put(`${folder}/b.sql`, "select '{{ var.value.tide_table }}'")
-  const first = imported('env-file', '.env')
+  const first = await imported('env-file', '.env')
   expect(ids(first)).toEqual(['pilot_db', 'TIDE_TABLE', 'tide_table'])
   expect(first.outcome.proof).toHaveLength(3)
   expect(first.entries.map(({ notes }) => notes[0]?.text)).toEqual([
@@ -57,22 +56,22 @@ it.each([
     `AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: ${folder}/b.sql spells it so`,
   ])
   const declared = readFileSync(join(work, 'plenum.yaml'), 'utf8')
-  const again = imported('env-file', '.env', '--spelling', 'upper')
+  const again = await imported('env-file', '.env', '--spelling', 'upper')
   expect(ids(again)).toEqual(ids(first))
   expect(again.outcome.application.done).toEqual([])
   expect(readFileSync(join(work, 'plenum.yaml'), 'utf8')).toBe(declared)
-  imported('env-file', '.env', '--finish', 'remove')
+  await imported('env-file', '.env', '--finish', 'remove')
   expect(readFileSync(join(work, '.env'), 'utf8')).toBe('')
 })
 
-it('follows --spelling where no DAG shows the case', () => {
-  expect(ids(imported('folder', '.', '--spelling', 'upper'))).toEqual(['PILOT_DB', 'TIDE_TABLE'])
+it('follows --spelling where no DAG shows the case', async () => {
+  expect(ids(await imported('folder', '.', '--spelling', 'upper'))).toEqual(['PILOT_DB', 'TIDE_TABLE'])
 })
 
-it('adds what DAGs need to a hub that has the id in lower case already', () => {
-  expect(ids(imported('env-file', '.env'))).toEqual(['pilot_db', 'tide_table'])
+it('adds what DAGs need to a hub that has the id in lower case already', async () => {
+  expect(ids(await imported('env-file', '.env'))).toEqual(['pilot_db', 'tide_table'])
   put('code/harbour/a.py', 'Variable.get("TIDE_TABLE")')
-  expect(ids(imported('env-file', '.env', '--dags', 'code'))).toEqual(['pilot_db', 'tide_table', 'TIDE_TABLE'])
+  expect(ids(await imported('env-file', '.env', '--dags', 'code'))).toEqual(['pilot_db', 'tide_table', 'TIDE_TABLE'])
   expect(readFileSync(join(work, 'plenum.yaml'), 'utf8')).toMatch(/ {2}harbour:\n {4}variables:\n {6}TIDE_TABLE:/)
 })
 
@@ -85,7 +84,7 @@ it('goes on without DAGs that nobody named and that it may not read', () => {
   const isRoot = process.getuid?.() === 0
   if (isRoot) chownSync(work, UNPRIVILEGED, UNPRIVILEGED)
   const run = (...args: readonly string[]): ReturnType<typeof spawnSync> =>
-    spawnSync(process.execPath, [main, 'import', 'env-file', '.env', '--port', '0', '--dry-run', ...args], {
+    spawnSync(process.execPath, [PLENUM_MAIN, 'import', 'env-file', '.env', '--port', '0', '--dry-run', ...args], {
       cwd: work,
       env: { PATH: process.env['PATH'] ?? '', HOME: work },
       encoding: 'utf8',

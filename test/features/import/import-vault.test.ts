@@ -3,7 +3,6 @@
  * the metadata that others keep beside it. The same must hold when the command is killed after any of its writes and
  * run again.
  */
-import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,8 +18,8 @@ import {
   writeSecret,
 } from '../../../src/vault/index.ts'
 import { type Between, startBetween } from '../../support/between.helper.ts'
+import { runPlenum, startPlenum } from '../../support/plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-import-vault-'))
 const tokenFile = join(work, 'token')
 let old: TestServer
@@ -81,27 +80,16 @@ interface Ran {
 }
 
 /** `killAt`: the number of the write to `rotated` after which the process is killed. */
-function importVersions(mount: string, killAt?: number): Promise<Ran> {
-  const args = ['import', 'vault', '--from-address', old.address, '--from-token-file', tokenFile, '--with-versions']
-  const child = spawn(process.execPath, [main, ...args, '--project', 'trading', '--yes', '--hub', join(work, mount)], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: {
-      PATH: process.env['PATH'],
-      HOME: work,
-      XDG_CONFIG_HOME: join(work, `${mount}-config`),
-      VAULT_TOKEN: fresh.rootToken.reveal(),
-    },
-  })
+async function importVersions(mount: string, killAt?: number): Promise<Ran> {
+  const source = ['vault', '--from-address', old.address, '--from-token-file', tokenFile, '--with-versions']
+  const args = ['import', ...source, '--project', 'trading', '--yes', '--hub', join(work, mount)]
+  const env = { HOME: work, XDG_CONFIG_HOME: join(work, `${mount}-config`), VAULT_TOKEN: fresh.rootToken.reveal() }
+  const doomed = killAt === undefined ? undefined : startPlenum(args, { env })
   watch.set(mount, (writes) => {
-    if (writes === killAt) child.kill('SIGKILL')
+    if (writes === killAt) doomed?.child.kill('SIGKILL')
   })
-  let errors = ''
-  child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()))
-  child.stdout.on('data', (chunk: Buffer) => (errors += chunk.toString()))
-  return new Promise((resolve, reject) => {
-    child.once('error', reject)
-    child.once('close', (status) => resolve({ status, errors }))
-  })
+  const { status, stdout, stderr } = await (doomed?.ended ?? runPlenum(args, { env }))
+  return { status, errors: stdout + stderr }
 }
 
 /** The value of each version that has arrived, and the custom metadata. */
@@ -147,21 +135,13 @@ describe('plenum import vault --with-versions', () => {
   })
 
   it('killed after any of its writes and run again, writes no version twice and misses none', async () => {
-    const outcomes = await mapBounded(
-      Array.from({ length: WRITES }, (_, index) => index + 1),
-      2,
-      async (killAt) => {
-        const mount = `m${killAt}`
-        hubFor(mount)
-        const killed = await importVersions(mount, killAt)
-        const again = await importVersions(mount)
-        return { killAt, killed: killed.status, again, whole: await arrived(mount), wanted: WHOLE(mount) }
-      },
-    )
-    for (const { killAt, killed, again, whole, wanted } of outcomes) {
-      expect(killed, `${killAt}`).toBeNull()
+    for (let killAt = 1; killAt <= WRITES; killAt += 1) {
+      const mount = `m${killAt}`
+      hubFor(mount)
+      expect((await importVersions(mount, killAt)).status, `${killAt}`).toBeNull()
+      const again = await importVersions(mount)
       expect(again.status, `${killAt}: ${again.errors}`).toBe(0)
-      expect(whole, `${killAt}`).toEqual(wanted)
+      expect(await arrived(mount), `${killAt}`).toEqual(WHOLE(mount))
     }
   })
 })

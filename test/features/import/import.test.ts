@@ -2,15 +2,14 @@
  * `plenum import` as a person uses it, on a copy of examples/before-plenum: everything comes in by one call, is proved,
  * cleaned up and put back, and a second run writes nothing.
  */
-import { spawn } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BACKEND } from '../../../src/airflow/index.ts'
+import { type Ran, runPlenum } from '../../support/plenum.helper.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const main = join(root, 'dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-import-'))
 const hub = join(work, 'hub')
 const home = join(work, 'home')
@@ -39,29 +38,10 @@ const SECRETS = [
   '8841-example-77',
 ]
 
-interface Ran {
-  readonly status: number | null
-  readonly out: string
-  readonly errors: string
-}
-
-function plenum(...args: readonly string[]): Promise<Ran> {
-  const child = spawn(process.execPath, [main, ...args], {
-    cwd: hub,
-    env: { PATH: process.env['PATH'] ?? '', HOME: home },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  let out = ''
-  let errors = ''
-  child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()))
-  child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()))
-  return new Promise((resolve, reject) => {
-    child.once('error', reject)
-    child.once('close', (status) => {
-      for (const secret of SECRETS) expect(`${out}${errors}`).not.toContain(secret)
-      resolve({ status, out, errors })
-    })
-  })
+async function plenum(...args: readonly string[]): Promise<Ran> {
+  const ran = await runPlenum(args, { cwd: hub, env: { HOME: home } })
+  for (const secret of SECRETS) expect(`${ran.stdout}${ran.stderr}`).not.toContain(secret)
+  return ran
 }
 
 const file = (name: string): string => readFileSync(join(hub, name), 'utf8')
@@ -70,23 +50,23 @@ const folder = ['import', 'folder', '.', '--dags', 'dags', '--port', '0'] as con
 describe('a hub before Plenum', () => {
   it('is shown first, and nothing is written', async () => {
     const ran = await plenum(...folder, '--dry-run')
-    expect(ran.status, ran.errors).toBe(0)
-    expect(ran.errors).toContain('nothing was changed')
-    expect(ran.out).toMatch(/\+ connection +broker_api/)
+    expect(ran.status, ran.stderr).toBe(0)
+    expect(ran.stderr).toContain('nothing was changed')
+    expect(ran.stdout).toMatch(/\+ connection +broker_api/)
     expect(readdirSync(hub)).not.toContain('plenum.yaml')
   })
 
   it('is not changed without a question; where nobody can answer, the message says to add --yes', async () => {
     const ran = await plenum(...folder)
     expect(ran.status).toBe(2)
-    expect(ran.errors).toContain('add --yes')
+    expect(ran.stderr).toContain('add --yes')
   })
 
   it('comes in by one call, and every object is proved', async () => {
     const ran = await plenum(...folder, '--yes')
-    expect(ran.status, `${ran.errors}${ran.out}`).toBe(0)
-    expect(ran.errors).toMatch(/(\d+) of \1 objects arrive/)
-    expect(ran.errors).toContain('wrote plenum.yaml')
+    expect(ran.status, `${ran.stderr}${ran.stdout}`).toBe(0)
+    expect(ran.stderr).toMatch(/(\d+) of \1 objects arrive/)
+    expect(ran.stderr).toContain('wrote plenum.yaml')
     const declared = file('plenum.yaml')
     for (const id of [
       'broker_api',
@@ -106,8 +86,8 @@ describe('a hub before Plenum', () => {
   it('changes nothing when it is run again', async () => {
     const before = file('plenum.yaml')
     const ran = await plenum(...folder, '--yes', '--json')
-    expect(ran.status, ran.errors).toBe(0)
-    const document = JSON.parse(ran.out) as { outcome: { application: { done: unknown[] }; proof: unknown[] } }
+    expect(ran.status, ran.stderr).toBe(0)
+    const document = JSON.parse(ran.stdout) as { outcome: { application: { done: unknown[] }; proof: unknown[] } }
     expect(document.outcome.application.done).toEqual([])
     expect(document.outcome.proof).toHaveLength(20)
     expect(file('plenum.yaml')).toBe(before)
@@ -120,14 +100,14 @@ describe('a hub before Plenum', () => {
     const ran = await plenum(...folder, '--check')
     writeFileSync(join(hub, '.env'), env)
     expect(ran.status).toBe(1)
-    expect(ran.errors).toMatch(/x variable +market_feed_token +differs from the source: value/)
+    expect(ran.stderr).toMatch(/x variable +market_feed_token +differs from the source: value/)
   })
 
   it('is not cleaned up while Airflow has no secrets backend', async () => {
     const before = [file('.env'), file('docker-compose.yml')]
     const ran = await plenum(...folder, '--finish', '--yes')
-    expect(ran.errors).toMatch(/warning: no service sets AIRFLOW__SECRETS__BACKEND: .* \(scheduler, api-server\)/)
-    expect(ran.out).toContain('scheduler gets the connection broker_api from the database today')
+    expect(ran.stderr).toMatch(/warning: no service sets AIRFLOW__SECRETS__BACKEND: .* \(scheduler, api-server\)/)
+    expect(ran.stdout).toContain('scheduler gets the connection broker_api from the database today')
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
   })
 
@@ -135,30 +115,30 @@ describe('a hub before Plenum', () => {
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND=${BACKEND}\n`)
     const before = [file('.env'), file('docker-compose.yml')]
     const shown = await plenum(...folder, '--finish', '--dry-run')
-    expect(shown.status, shown.errors).toBe(0)
+    expect(shown.status, shown.stderr).toBe(0)
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
 
     const ran = await plenum(...folder, '--finish', '--yes')
-    expect(ran.errors).toMatch(/cleaned up: /)
+    expect(ran.stderr).toMatch(/cleaned up: /)
     // The order gateway reads its keys from the environment, as before.
     const ofGateway = ['exk-example-9f3a77d21c', 'correct horse # example', 'gws-example-0c44a1be93']
     for (const secret of SECRETS)
       expect((file('.env') + file('docker-compose.yml')).includes(secret), secret).toBe(ofGateway.includes(secret))
-    expect(ran.out).toMatch(/= GATEWAY_SIGNING_SECRET +docker-compose\.yml:\d+:\d+: read by order-gateway/)
+    expect(ran.stdout).toMatch(/= GATEWAY_SIGNING_SECRET +docker-compose\.yml:\d+:\d+: read by order-gateway/)
 
     const moved = await plenum(...folder, '--finish', '--moved', 'EXCHANGE_*', '--moved', 'GATEWAY_*', '--yes')
-    expect(moved.errors).toMatch(/cleaned up: /)
+    expect(moved.stderr).toMatch(/cleaned up: /)
     for (const secret of SECRETS) expect(file('.env') + file('docker-compose.yml')).not.toContain(secret)
     expect(file('docker-compose.yml')).toContain('- GATEWAY_PORT=7070')
     expect((await plenum(...folder, '--undo', '--yes')).status).toBe(0)
     // Files that are not edited are named.
-    expect(ran.errors).toMatch(/by hand: connections\.json/)
+    expect(ran.stderr).toMatch(/by hand: connections\.json/)
     expect(file('.env')).toContain('LOG_LEVEL=INFO')
     const left = await plenum('import', 'airflow-db', '--airflow-home', 'airflow', '--port', '0', '--dry-run', '--json')
-    expect(JSON.parse(left.out)).toMatchObject({ counts: { taken: 0 } })
+    expect(JSON.parse(left.stdout)).toMatchObject({ counts: { taken: 0 } })
 
     const undone = await plenum(...folder, '--undo', '--yes')
-    expect(undone.status, undone.errors).toBe(0)
+    expect(undone.status, undone.stderr).toBe(0)
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
     expect((await plenum(...folder, '--check')).status).toBe(0)
   })
@@ -168,7 +148,7 @@ describe('a hub before Plenum', () => {
     writeFileSync(join(hub, 'plenum.yaml'), Buffer.from(`\uFEFF${before}`, 'utf16le'))
     writeFileSync(join(hub, 'more.env'), 'LATE_API_TOKEN=late-example-1\n')
     const ran = await plenum('import', 'env-file', 'more.env', '--project', 'research', '--port', '0', '--yes')
-    expect(ran.status, ran.errors).toBe(0)
+    expect(ran.status, ran.stderr).toBe(0)
     const after = readFileSync(join(hub, 'plenum.yaml')).toString('utf16le')
     expect([after.slice(0, 20), after.length > before.length + 1]).toEqual([`\uFEFF${before}`.slice(0, 20), true])
   })

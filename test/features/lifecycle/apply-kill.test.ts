@@ -2,7 +2,6 @@
  * Kills `plenum apply` with SIGKILL at random moments: every entry must be whole, the next apply must finish the work,
  * and after it nothing may be left to do. PLENUM_KILLS sets the number of kills (default 6; 200 before a release).
  */
-import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,11 +9,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { mapBounded } from '../../../src/base/concurrency/index.ts'
 import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
 import { listAllSecrets, readSecret } from '../../../src/vault/index.ts'
+import { type Ran, runPlenum, startPlenum } from '../../support/plenum.helper.ts'
 
 const KILLS = Number(process.env['PLENUM_KILLS'] ?? '6')
 const ENTRIES = 400
 const hub = mkdtempSync(join(tmpdir(), 'plenum-apply-kill-'))
-const main = join(import.meta.dirname, '../../../dist/cli/main.js')
 let server: TestServer
 
 beforeAll(async () => {
@@ -37,35 +36,16 @@ function declare(round: number): void {
   )
 }
 
-function plenum(
-  args: readonly string[],
-  killAfterMs?: number,
-): Promise<{ status: number | null; out: string; errors: string }> {
-  const child = spawn(process.execPath, [main, ...args, '--hub', hub], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: {
-      PATH: process.env['PATH'],
-      HOME: hub,
-      XDG_CONFIG_HOME: join(hub, 'config'),
-      VAULT_TOKEN: server.rootToken.reveal(),
-    },
-  })
-  let out = ''
-  let errors = ''
-  child.stdout.on('data', (chunk) => {
-    out += chunk
-  })
-  child.stderr.on('data', (chunk) => {
-    errors += chunk
-  })
+const options = () => ({
+  env: { HOME: hub, XDG_CONFIG_HOME: join(hub, 'config'), VAULT_TOKEN: server.rootToken.reveal() },
+})
+const plenum = (args: readonly string[]): Promise<Ran> => runPlenum([...args, '--hub', hub], options())
+
+/** Applies in a process of its own, so that the time of one apply says when to kill the next. */
+async function applyAlone(killAfterMs?: number): Promise<Ran> {
+  const { child, ended } = startPlenum(['apply', '--yes', '--hub', hub], options())
   const timer = killAfterMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), killAfterMs)
-  return new Promise((resolve, reject) => {
-    child.once('error', reject)
-    child.once('close', (status) => {
-      clearTimeout(timer)
-      resolve({ status, out, errors })
-    })
-  })
+  return ended.finally(() => clearTimeout(timer))
 }
 
 describe(`kill -9 of plenum apply, ${KILLS} times`, () => {
@@ -74,13 +54,13 @@ describe(`kill -9 of plenum apply, ${KILLS} times`, () => {
     async () => {
       declare(0)
       const began = Date.now()
-      const first = await plenum(['apply', '--yes'])
-      expect(first.status, first.errors).toBe(0)
+      const first = await applyAlone()
+      expect(first.status, first.stderr).toBe(0)
       const usual = Date.now() - began
       let midway = 0
       for (let round = 1; round <= KILLS; round += 1) {
         declare(round)
-        await plenum(['apply', '--yes'], usual * (0.3 + Math.random() * 0.7))
+        await applyAlone(usual * (0.3 + Math.random() * 0.7))
         const paths = await listAllSecrets(server.client, 'secret', 'airflow/variables/', { concurrency: 16 })
         expect(paths).toHaveLength(ENTRIES)
         const values = await mapBounded(paths, 16, async (path) => {
@@ -91,9 +71,9 @@ describe(`kill -9 of plenum apply, ${KILLS} times`, () => {
         expect(values.filter((value) => value !== now && value !== before)).toEqual([])
         if (values.includes(now ?? '') && values.includes(before ?? '')) midway += 1
         const again = await plenum(['apply', '--yes'])
-        expect(again.status, again.errors).toBe(0)
+        expect(again.status, again.stderr).toBe(0)
         const after = await plenum(['plan', '--exit-code'])
-        expect(after.status, after.out).toBe(0)
+        expect(after.status, after.stdout).toBe(0)
       }
       if (KILLS >= 20) expect(midway).toBeGreaterThan(0)
     },

@@ -2,13 +2,15 @@
  * The embedded server also listens for containers. Here 127.0.0.2 stands for the address of Docker's bridge, and this
  * process for a container that knows the machine by its name there.
  */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { freePort } from '../../ports.helper.ts'
-import { newPlace, type Place, plenum, work } from '../../support/hub-place.helper.ts'
+import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
 
 let place: Place
 let port: number
@@ -25,10 +27,7 @@ beforeAll(async () => {
   said = stdout + stderr
   expect(status, said).toBe(0)
 })
-afterAll(async () => {
-  await plenum(place, ['down'])
-  rmSync(work, { recursive: true, force: true })
-})
+afterAll(() => plenum(place, ['down']))
 
 interface Asked {
   readonly ca: string

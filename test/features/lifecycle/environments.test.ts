@@ -5,8 +5,10 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { newPlace, type Place, plenum, UP, work } from '../../support/hub-place.helper.ts'
+import { afterEach, describe, expect, it } from 'vitest'
+import { newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
 
 const OLDER = join(import.meta.dirname, '../../older-hubs/one-store')
 const BY_HAND = 'projects/trading/by-hand'
@@ -17,7 +19,6 @@ afterEach(async () => {
   for (const place of places) for (const name of ['dev', 'staging']) await plenum(place, ['down', '-e', name])
   places = []
 })
-afterAll(() => rmSync(work, { recursive: true, force: true }))
 
 function makeHub(environments: readonly string[]): Place {
   const place = newPlace()

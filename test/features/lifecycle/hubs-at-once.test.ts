@@ -3,7 +3,6 @@
  * them, and the other must go on with what is there. The test brings that moment about: answers about mounts wait until
  * both hubs have asked.
  */
-import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,8 +10,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readAuthMounts, readMounts } from '../../../src/vault/index.ts'
 import { type Between, startBetween } from '../../support/between.helper.ts'
 import { openTarget, type Target } from '../../support/target.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-at-once-'))
 let target: Target
 let between: Between
@@ -50,31 +49,17 @@ function meet(url: string): Promise<void> {
   return Promise.resolve()
 }
 
-function applyHub(name: string): Promise<{ readonly status: number | null; readonly output: string }> {
+async function applyHub(name: string): Promise<{ readonly status: number | null; readonly output: string }> {
   const hub = join(work, name)
   mkdirSync(hub)
   writeFileSync(
     join(hub, 'plenum.yaml'),
     `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${mount} }\nenvironments:\n  dev: { vault: { address: "${between.address}" } }\nprojects:\n  ${name}: { variables: { ${name}_limit: "3" } }\n`,
   )
-  const child = spawn(process.execPath, [main, 'apply', '--yes', '--hub', hub], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: {
-      PATH: process.env['PATH'],
-      HOME: work,
-      XDG_CONFIG_HOME: join(work, `${name}-config`),
-      VAULT_TOKEN: target.token,
-    },
+  const { status, stdout, stderr } = await runPlenum(['apply', '--yes', '--hub', hub], {
+    env: { HOME: work, XDG_CONFIG_HOME: join(work, `${name}-config`), VAULT_TOKEN: target.token },
   })
-  let output = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (chunk: Buffer) => {
-      output += chunk.toString()
-    })
-  return new Promise((resolve, reject) => {
-    child.once('error', reject)
-    child.once('close', (status) => resolve({ status, output }))
-  })
+  return { status, output: stdout + stderr }
 }
 
 it('both hubs are applied completely', async ({ skip }) => {

@@ -1,12 +1,12 @@
 /** Tests the logs that `plenum plan --sarif` and `plenum verify --sarif` write. */
-import { spawnSync } from 'node:child_process'
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { explain } from '../../../src/base/findings/index.ts'
-import { main, newPlace, plenum, UP, work } from '../../support/hub-place.helper.ts'
+import { newPlace, plenum, UP, usePlaces, work } from '../../support/hub-place.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 
-afterAll(() => rmSync(work, { recursive: true, force: true }))
+usePlaces()
 
 const HEAD = `version: 1
 hub: demo
@@ -18,21 +18,20 @@ projects:
 `
 
 /** Plans a hub with this one variable, or a folder without a hub. */
-function plan(variable: string | undefined): { status: number | null; stderr: string; log: unknown } {
+async function plan(variable: string | undefined): Promise<{ status: number | null; stderr: string; log: unknown }> {
   const cwd = mkdtempSync(join(work, 'repository-'))
   mkdirSync(join(cwd, 'my hub'))
   if (variable !== undefined) writeFileSync(join(cwd, 'my hub/plenum.yaml'), `${HEAD}      ${variable}\n`)
-  const { status, stderr } = spawnSync(process.execPath, [main, 'plan', '-q', '--hub', 'my hub', '--sarif', 'log'], {
+  const { status, stderr } = await runPlenum(['plan', '-q', '--hub', 'my hub', '--sarif', 'log'], {
     cwd,
     env: { HOME: cwd },
-    encoding: 'utf8',
   })
   const file = join(cwd, 'log')
   return { status, stderr, log: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined }
 }
 
-it('has an error with its place, hint and rule, and the command fails as it does without the option', () => {
-  const { status, stderr, log } = plan('project_trading_key: { env: TRADING_KEY }')
+it('has an error with its place, hint and rule, and the command fails as it does without the option', async () => {
+  const { status, stderr, log } = await plan('project_trading_key: { env: TRADING_KEY }')
   expect(status).toBe(1)
   expect(stderr).toContain('[hub-unresolved]')
   const rule = { id: 'hub-unresolved', help: { text: explain('hub-unresolved')?.mend } }
@@ -42,19 +41,21 @@ it('has an error with its place, hint and rule, and the command fails as it does
   expect(JSON.stringify(log)).toContain('set TRADING_KEY')
 })
 
-it('has warnings, also with -q', () => {
-  expect(plan(`project_trading_desk: "\${DESK}"`).log).toMatchObject({ runs: [{ results: [{ level: 'warning' }] }] })
+it('has warnings, also with -q', async () => {
+  expect((await plan(`project_trading_desk: "\${DESK}"`)).log).toMatchObject({
+    runs: [{ results: [{ level: 'warning' }] }],
+  })
 })
 
-it('reports a secret in clear text without its value', () => {
-  const { log } = plan('project_trading_password: planted-Zq81xTw4')
+it('reports a secret in clear text without its value', async () => {
+  const { log } = await plan('project_trading_password: planted-Zq81xTw4')
   expect(log).toMatchObject({ runs: [{ results: [{ level: 'error' }] }] })
   expect(JSON.stringify(log)).not.toContain('planted')
 })
 
-it('is not written without a hub, or without an answer of Vault', () => {
-  expect(plan('project_trading_symbols: AAPL')).toMatchObject({ status: 1, log: undefined })
-  expect(plan(undefined)).toMatchObject({ status: 1, log: undefined })
+it('is not written without a hub, or without an answer of Vault', async () => {
+  expect(await plan('project_trading_symbols: AAPL')).toMatchObject({ status: 1, log: undefined })
+  expect(await plan(undefined)).toMatchObject({ status: 1, log: undefined })
 })
 
 it('is empty for a healthy hub, and has what plan and verify find at its declaration', async () => {

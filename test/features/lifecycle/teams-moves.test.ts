@@ -1,6 +1,6 @@
 /** Hubs, teams and objects move without losing a value. Runs against the embedded server or any Vault or OpenBao. */
 import { readFileSync } from 'node:fs'
-import { afterAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { VaultClient } from '../../../src/vault/index.ts'
 import { endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
 import { SyncHub } from '../../support/sync-place.helper.ts'
@@ -9,6 +9,7 @@ import { PROJECTS, TeamsHub, useTeamsTarget } from '../../support/teams.helper.t
 
 useTeamsTarget()
 afterAll(endWriters)
+afterEach(() => vi.restoreAllMocks())
 const start = (teams: string, projects = PROJECTS) => new TeamsHub().declare({ teams, projects }).up()
 const INTERRUPTS = { code: 'teams-interruption' }
 

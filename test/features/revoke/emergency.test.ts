@@ -1,18 +1,17 @@
 /** Runs the commands of docs/emergency.md in their order, on the embedded server. `--yes` stands in for the answer. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { newPlace, plenum, UP, work } from '../../support/hub-place.helper.ts'
+import { newPlace, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
 
 const place = newPlace()
 const page = readFileSync(join(import.meta.dirname, '../../../docs/emergency.md'), 'utf8')
 
-afterAll(async () => {
-  await plenum(place, ['down'])
-  rmSync(work, { recursive: true, force: true })
-})
+afterAll(() => plenum(place, ['down']))
 
-it('runs every command of the page, and ends with a hub that works', { timeout: 300_000 }, async () => {
+it('runs every command of the page, and ends with a hub that works', async () => {
   const file = join(place.hub, 'plenum.yaml')
   const broker = '    connections:\n      broker: { conn_type: http, host: broker, password: { env: TRADING_KEY } }\n'
   writeFileSync(file, readFileSync(file, 'utf8') + broker)

@@ -1,13 +1,12 @@
 /** Audit devices of the embedded server: what depends on its start options, on its disk, and on its own process. */
-import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { type AuditPlace, type EmbeddedServer, startServer } from '../../../src/server/index.ts'
 import { launchServer, stopServer, stopServers } from '../../support/plenum-server.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-audit-server-'))
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
@@ -241,20 +240,22 @@ projects:
   one: { variables: { symbols: "A,B" } }
 `,
     )
-    const env = { PATH: process.env['PATH'] ?? '', HOME: work, XDG_CONFIG_HOME: join(work, '.config') }
-    const plenum = (...args: string[]) =>
-      execFileSync(process.execPath, [main, ...args, '--hub', hub], { env, encoding: 'utf8', stdio: 'pipe' })
-    plenum('up', '--detach', '--port', '0')
+    const env = { HOME: work, XDG_CONFIG_HOME: join(work, '.config') }
+    const plenum = async (...args: string[]) => {
+      const { status, stderr } = await runPlenum([...args, '--hub', hub], { env })
+      expect(status, stderr).toBe(0)
+    }
+    await plenum('up', '--detach', '--port', '0')
     try {
       const log = join(hub, '.plenum/audit.log')
       const { pid } = JSON.parse(readFileSync(join(hub, '.plenum/server.json'), 'utf8')) as { pid: number }
       renameSync(log, `${log}.1`)
       process.kill(pid, 'SIGHUP')
       await expect.poll(() => existsSync(log), { timeout: 10_000 }).toBe(true)
-      plenum('plan')
+      await plenum('plan')
       expect(readFileSync(log, 'utf8')).toContain('"path":"sys/mounts"')
     } finally {
-      plenum('down')
+      await plenum('down')
     }
   })
 })

@@ -2,15 +2,14 @@
  * `plenum server generate-root`: a new root token for a stopped store, for whoever has its unseal shares or its key file.
  * It runs the built package.
  */
-import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer, writeKeyFile } from '../../../src/server/index.ts'
 import { sensitive, staticToken, VaultClient } from '../../../src/vault/index.ts'
+import { type Ran, runPlenum } from '../../support/plenum.helper.ts'
 
-const main = join(import.meta.dirname, '../../../dist/cli/main.js')
 const work = mkdtempSync(join(tmpdir(), 'plenum-generate-root-'))
 const data = join(work, 'vault')
 const audit = join(work, 'audit')
@@ -21,19 +20,9 @@ let shares: readonly string[] = []
 const open = (): Promise<EmbeddedServer> =>
   startServer({ storage: { kind: 'lmdb', folder: data }, port: 0, auditFolders: [audit] })
 
-interface Ran {
-  readonly status: number | null
-  readonly stdout: string
-  readonly stderr: string
-}
-
-function run(args: readonly string[], input = ''): Ran {
-  return spawnSync(process.execPath, [main, 'server', 'generate-root', ...args], {
-    cwd: work,
-    env: { PATH: process.env['PATH'] ?? '', HOME: work, XDG_CONFIG_HOME: configHome },
-    encoding: 'utf8',
-    input,
-  })
+function run(args: readonly string[], input = ''): Promise<Ran> {
+  const env = { HOME: work, XDG_CONFIG_HOME: configHome }
+  return runPlenum(['server', 'generate-root', ...args], { cwd: work, env, input })
 }
 
 const onStore = (...args: string[]): string[] => ['--data', data, '--audit-folder', audit, ...args]
@@ -80,9 +69,12 @@ afterAll(() => rmSync(work, { recursive: true, force: true }))
 
 describe('plenum server generate-root', () => {
   it('makes a root token from shares in files and on standard input, twice in a row', async () => {
-    const first = run(onStore('--shares', file('one.txt', [shares[0] ?? '', '']), '--shares', '-'), `${shares[2]}\n`)
+    const first = await run(
+      onStore('--shares', file('one.txt', [shares[0] ?? '', '']), '--shares', '-'),
+      `${shares[2]}\n`,
+    )
     expect(first.status, first.stderr).toBe(0)
-    const again = run(onStore('--shares', file('all.txt', ['', ...shares])))
+    const again = await run(onStore('--shares', file('all.txt', ['', ...shares])))
     expect(again.status, again.stderr).toBe(0)
     const tokens = [first.stdout, again.stdout].map((out) => out.trim())
     expect(tokens[0]).toMatch(/^hvs\.[A-Za-z0-9]{24}$/)
@@ -92,16 +84,16 @@ describe('plenum server generate-root', () => {
     for (const secret of [...shares, ...tokens]) expect(first.stderr + again.stderr).not.toContain(secret)
   })
 
-  it('asks which store, where there is no hub and none is named', () => {
-    const { status, stdout, stderr } = run([])
+  it('asks which store, where there is no hub and none is named', async () => {
+    const { status, stdout, stderr } = await run([])
     expect([status, stdout]).toEqual([1, ''])
     expect(stderr).toContain(`which store? There is no plenum.yaml in ${work}`)
     expect(stderr).toContain("name the store's folder with --data")
   })
 
-  it('S16: is recorded by the audit devices, before and after, without share and token', () => {
+  it('S16: is recorded by the audit devices, before and after, without share and token', async () => {
     const before = readFileSync(log, 'utf8').split('\n').length
-    const { stdout, status } = run(onStore('--shares', file('all.txt', shares), '--json'))
+    const { stdout, status } = await run(onStore('--shares', file('all.txt', shares), '--json'))
     expect(status).toBe(0)
     const { root_token: token } = JSON.parse(stdout) as { readonly root_token: string }
     const lines = readFileSync(log, 'utf8')
@@ -118,11 +110,11 @@ describe('plenum server generate-root', () => {
     for (const secret of [...shares, token]) expect(lines.join('\n')).not.toContain(secret)
   })
 
-  it('makes no token when no audit device accepts the entry', () => {
+  it('makes no token when no audit device accepts the entry', async () => {
     rmSync(audit, { recursive: true })
     writeFileSync(audit, 'in the way')
     const out = join(work, 'unaudited')
-    const { status, stdout, stderr } = run(onStore('--shares', file('all.txt', shares), '--out', out))
+    const { status, stdout, stderr } = await run(onStore('--shares', file('all.txt', shares), '--out', out))
     rmSync(audit)
     mkdirSync(audit)
     expect([status, stdout, existsSync(out)]).toEqual([1, '', false])
@@ -131,12 +123,12 @@ describe('plenum server generate-root', () => {
 
   it('writes a file of 0600 that was not there before', async () => {
     const out = join(work, 'token')
-    const { status, stdout, stderr } = run(onStore('--shares', file('all.txt', shares), '--out', out))
+    const { status, stdout, stderr } = await run(onStore('--shares', file('all.txt', shares), '--out', out))
     expect([status, stdout], stderr).toEqual([0, ''])
     expect(statSync(out).mode & 0o777).toBe(0o600)
     const token = readFileSync(out, 'utf8')
     expect(await lookUp(token.trim())).toMatchObject({ data: { policies: ['root'] } })
-    const again = run(onStore('--shares', file('all.txt', shares), '--out', out))
+    const again = await run(onStore('--shares', file('all.txt', shares), '--out', out))
     expect(again.status).toBe(1)
     expect(again.stderr).toContain('name a file that is not there yet')
     expect(readFileSync(out, 'utf8')).toBe(token)
@@ -157,16 +149,16 @@ describe('plenum server generate-root', () => {
       ['--hub', hub, '--key-file', path],
       ['--data', join(hub, '.plenum/vault')],
     ]) {
-      const { status, stdout, stderr } = run(args)
+      const { status, stdout, stderr } = await run(args)
       expect(status, stderr).toBe(0)
       expect(stdout).toMatch(/^hvs\.\w{24}\n$/)
     }
     rmSync(path)
     writeKeyFile(path, Buffer.alloc(32, 7), id)
-    const old = run(['--hub', hub])
+    const old = await run(['--hub', hub])
     expect([old.status, old.stdout]).toEqual([1, ''])
     expect(old.stderr).toMatch(/this store does not open with .*config\/plenum\/unseal.*\n.*--shares/)
-    const other = run(onStore('--key-file', path))
+    const other = await run(onStore('--key-file', path))
     expect([other.status, other.stdout]).toEqual([1, ''])
     expect(other.stderr).toContain('holds the key of another store')
   })
@@ -174,7 +166,7 @@ describe('plenum server generate-root', () => {
   it('refuses while a server has the store open', async () => {
     const server = await open()
     try {
-      const { status, stdout, stderr } = run(onStore('--shares', file('all.txt', shares)))
+      const { status, stdout, stderr } = await run(onStore('--shares', file('all.txt', shares)))
       expect([status, stdout]).toEqual([1, ''])
       expect(stderr).toMatch(/open|process/)
     } finally {
@@ -189,23 +181,23 @@ describe('plenum server generate-root', () => {
     ['of another store, at a position that is taken', () => [shares[0] ?? '', foreignShareAt(0)], /do not belong/],
     ['of other lengths', () => [shares[0] ?? '', Buffer.alloc(20, 7).toString('hex')], /do not belong together/],
     ['none at all', () => ['hvs.thisIsNoShareAtAll'], /bad\.txt, line 1: this is no unseal share/],
-  ])('refuses shares that are %s, and repeats none', (_, given, message) => {
+  ])('refuses shares that are %s, and repeats none', async (_, given, message) => {
     const lines = given()
-    const { status, stdout, stderr } = run(onStore('--shares', file('bad.txt', lines)))
+    const { status, stdout, stderr } = await run(onStore('--shares', file('bad.txt', lines)))
     expect([status, stdout]).toEqual([1, ''])
     expect(stderr).toMatch(message)
     for (const line of lines) expect(stderr).not.toContain(line)
   })
 
-  it('refuses a wrong call, and makes no store where there is none', () => {
-    const nobody = run(onStore())
+  it('refuses a wrong call, and makes no store where there is none', async () => {
+    const nobody = await run(onStore())
     expect([nobody.status, nobody.stdout]).toEqual([2, ''])
     expect(nobody.stderr).toContain('no terminal to ask for its unseal shares')
-    expect(run(onStore('--shares', 'x', '--key-file', 'y')).stderr).toContain('the key is given twice')
-    expect(run(['--dev']).stderr).toContain('a server of --dev has no stored data')
-    expect(run(onStore('--shares', join(work, 'absent'))).stderr).toContain('cannot be read')
-    expect(run(onStore(shares[0] ?? '')).status).toBe(2)
-    const nowhere = run(['--data', join(work, 'nothing'), '--shares', file('all.txt', shares)])
+    expect((await run(onStore('--shares', 'x', '--key-file', 'y'))).stderr).toContain('the key is given twice')
+    expect((await run(['--dev'])).stderr).toContain('a server of --dev has no stored data')
+    expect((await run(onStore('--shares', join(work, 'absent')))).stderr).toContain('cannot be read')
+    expect((await run(onStore(shares[0] ?? ''))).status).toBe(2)
+    const nowhere = await run(['--data', join(work, 'nothing'), '--shares', file('all.txt', shares)])
     expect([nowhere.status, nowhere.stdout]).toEqual([1, ''])
     expect(nowhere.stderr).toContain('there is no store in')
     expect(readdirSync(work)).not.toContain('nothing')

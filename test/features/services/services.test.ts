@@ -1,5 +1,5 @@
 /** `plenum exec`, `plenum env` and `openSecrets` on the example hub, and everything that docs/services.md shows. */
-import { execFile, spawn } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import {
   appendFileSync,
@@ -23,10 +23,12 @@ import { writeServiceFiles } from '../../../src/core/credentials/service-file.ts
 import { startTestServer } from '../../../src/testing/index.ts'
 import { openSecrets } from '../../../src/vault/index.ts'
 import { readServiceFile } from '../../../src/vault/service-folder.ts'
-import { expectRefusal, main, newPlace, plenum, work } from '../../support/hub-place.helper.ts'
+import { expectRefusal, newPlace, plenum, usePlaces, work } from '../../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../../support/target.helper.ts'
+import { PLENUM_MAIN, startPlenum } from '../../support/plenum.helper.ts'
 
-vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
+usePlaces()
+
 const CANARY = 'planted-trading-key'
 const EXEC = ['exec', '--project', 'trading']
 const root = resolve(import.meta.dirname, '../../..')
@@ -45,26 +47,13 @@ const blocks = (language: string) =>
     .join('')
 
 function start(args: readonly string[], script: string) {
-  const child = spawn(
-    process.execPath,
-    [
-      main,
-      'exec',
-      '--credentials',
-      credentials,
-      ...args,
-      '--',
-      'sh',
-      '-c',
-      `${script}; while sleep 0.1 && kill -0 $PPID; do :; done`,
-    ],
+  const forever = `${script}; while sleep 0.1 && kill -0 $PPID; do :; done`
+  const { child, stdout, stderr } = startPlenum(
+    ['exec', '--credentials', credentials, ...args, '--', 'sh', '-c', forever],
     { cwd: work, env },
   )
-  const said = { out: '', errors: '' }
-  child.stdout.on('data', (chunk) => (said.out += chunk))
-  child.stderr.on('data', (chunk) => (said.errors += chunk))
   onTestFinished(() => void child.kill('SIGKILL'))
-  return { child, said, end: once(child, 'close') }
+  return { child, stdout, stderr, end: once(child, 'close') }
 }
 
 beforeAll(async () => {
@@ -79,19 +68,17 @@ beforeAll(async () => {
       `vault: { address: "${target.address}", auth: { token: { env: ADMIN } } }`,
     ),
   )
-  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`, { mode: 0o700 })
+  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec "${process.execPath}" "${PLENUM_MAIN}" "$@"\n`, { mode: 0o700 })
   const up = await plenum(place, ['up', '--yes'], { env: { ADMIN: target.token, EXCHANGE_KEY: CANARY } })
   expect(up.status, up.stderr).toBe(0)
 })
-afterAll(async () => {
-  await target.close()
-  rmSync(work, { recursive: true })
-})
+afterAll(() => target.close())
 
 it("runs the example's service, with no value in any output, argument or file", async () => {
   const script = 'node services/sign-order.mjs; cat /proc/$$/cmdline /proc/$PPID/cmdline /proc/$PPID/environ; exit 42'
   const { status, stdout, stderr } = await plenum(place, [...EXEC, '--debug', '--', 'sh', '-c', script], {
     env: { TMPDIR: work },
+    isOwnProcess: true,
   })
   expect([status, stdout]).toEqual([42, expect.stringMatching(/^BUY 10 AAPL signed \w{64}/)])
   const files = readdirSync(work, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
@@ -189,30 +176,33 @@ it('follows plenum.yaml, and gives bytes back as bytes', async () => {
 })
 
 it('passes signals on, ends by the same one, and removes the files', async () => {
-  const { child, said, end } = start(['--file', 'EXCHANGE_KEY'], 'trap "echo reload" USR1; echo $EXCHANGE_KEY_FILE')
-  await until(() => expect(said.out).toContain('\n'))
-  const file = said.out.trim()
+  const { child, stdout, stderr, end } = start(
+    ['--file', 'EXCHANGE_KEY'],
+    'trap "echo reload" USR1; echo $EXCHANGE_KEY_FILE',
+  )
+  await until(() => expect(stdout()).toContain('\n'))
+  const file = stdout().trim()
   expect(readFileSync(file, 'utf8')).toBe(CANARY)
   child.kill('SIGUSR1')
-  await until(() => expect(said.out).toContain('reload'))
+  await until(() => expect(stdout()).toContain('reload'))
   child.kill('SIGTERM')
-  expect([await end, existsSync(file), said.errors]).toEqual([[null, 'SIGTERM'], false, ''])
+  expect([await end, existsSync(file), stderr()]).toEqual([[null, 'SIGTERM'], false, ''])
 })
 
 it('restarts even a program that ignores TERM, but not for values that it cannot get', async () => {
   await store('trading/node', { id: 'one' })
-  const { child, said, end } = start(
+  const { child, stdout, stderr, end } = start(
     ['--secret', 'node', '--interval', '100ms', '--kill-after', '100ms'],
     'trap "" TERM; trap "exit 7" INT; echo $NODE_ID',
   )
-  await until(() => expect(said.out).toBe('one\n'))
+  await until(() => expect(stdout()).toBe('one\n'))
   await store('trading/node', { id: 'two', options: CANARY })
-  await until(() => expect(said.errors).toContain('NODE_OPTIONS'))
+  await until(() => expect(stderr()).toContain('NODE_OPTIONS'))
   await store('trading/node', { id: 3 })
-  await until(() => expect(said.out).toBe('one\n3\n'))
+  await until(() => expect(stdout()).toBe('one\n3\n'))
   child.kill('SIGINT')
   expect(await end).toEqual([7, null])
-  expect(said.errors).not.toContain(CANARY)
+  expect(stderr()).not.toContain(CANARY)
 })
 
 it('tells of a change again until the service has taken it', async () => {

@@ -6,7 +6,7 @@
 import { type ChildProcess } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { readSecret, writeSecret } from '../../../src/vault/index.ts'
 import { badRows, change, FERNET_KEY, makeDatabase, plain } from '../../support/before-plenum-canaries.helper.ts'
@@ -33,8 +33,6 @@ import {
 } from '../../support/planted-place.helper.ts'
 
 usePlantedPlace()
-// A test runs up to ten commands, and the machine may be busy.
-vi.setConfig({ testTimeout: 240_000 })
 
 /** Waits for texts in the output of a command. */
 function listener(): {
@@ -69,8 +67,8 @@ environments: { dev: { vault: embedded } }
 projects: { trading: { variables: { note: about } } }
 `
 
-describe.concurrent('sync', () => {
-  it.concurrent('once, for long, in conflict, without a Vault, and killed', async () => {
+describe('sync', () => {
+  it('once, for long, in conflict, without a Vault, and killed', async () => {
     const hub = place('synced')
     writeFileSync(join(hub, 'plenum.yaml'), EMPTY_HUB)
     place('synced/airflow')

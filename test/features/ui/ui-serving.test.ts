@@ -1,5 +1,4 @@
 /** What `plenum ui` serves, passes on and refuses. The Vaults are stand-ins on 127.0.0.1 that note what reaches them. */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, request, type Server } from 'node:http'
@@ -15,6 +14,7 @@ import { placeOf } from '../../../src/core/runtime/ui-address.ts'
 import { SECURITY_HEADERS } from '../../../src/features/ui/reply.ts'
 import { certify } from '../../support/certificate.helper.ts'
 import { agreeing, smallPage } from '../../support/people.helper.ts'
+import { startPlenum } from '../../support/plenum.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-serving-'))
 const tls = certify(work, 'tls')
@@ -228,14 +228,12 @@ it.each(['browser', 'no-browser'])(
     const opened = join(work, 'browser.opened')
     writeFileSync(join(work, 'browser'), '#!/bin/sh\necho "$@" > "$0.opened"\n', { mode: 0o700 })
     const env = { ...process.env, VAULT_TOKEN: '', BROWSER: join(work, browser) }
-    const main = join(import.meta.dirname, '../../../dist/cli/main.js')
-    const child = spawn(process.execPath, [main, 'ui', '-e', 'local', '--port', '0'], { cwd: work, env })
+    const { child, stdout, stderr } = startPlenum(['ui', '-e', 'local', '--port', '0'], { cwd: work, env })
     onTestFinished(() => void child.kill())
-    let said = ''
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (said += chunk))
+    const said = () => stdout() + stderr()
     const file = await vi.waitFor(() => {
-      expect(said).toContain('Ctrl-C')
-      return new URL(/file:\S+/.exec(browser === 'browser' ? readFileSync(opened, 'utf8') : said)?.[0] ?? '')
+      expect(said()).toContain('Ctrl-C')
+      return new URL(/file:\S+/.exec(browser === 'browser' ? readFileSync(opened, 'utf8') : said())?.[0] ?? '')
     }, 50_000)
     const [, port, wrap = ''] = /:(\d+)\/ui\/sign-in#wrap=([^"]+)/.exec(readFileSync(file, 'utf8')) ?? []
     const unwrapped = await ask('/v1/sys/wrapping/unwrap', { port, method: 'POST', headers: { 'x-vault-token': wrap } })
@@ -246,6 +244,6 @@ it.each(['browser', 'no-browser'])(
     expect((await ask('/v1/auth/token/lookup-self', as)).status).toBe(403)
     child.kill('SIGINT')
     expect(await once(child, 'close')).toEqual([0, null])
-    expect([existsSync(file), said.includes(wrap), said.includes(token)]).toEqual([false, false, false])
+    expect([existsSync(file), said().includes(wrap), said().includes(token)]).toEqual([false, false, false])
   },
 )

@@ -1,10 +1,9 @@
 /** What DAG code needs, beside a hub and its Vault. */
-import { spawnSync } from 'node:child_process'
-import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { listUses, type UsesOptions, type UsesReport } from '../../../src/index.ts'
 import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 
 useTeamsTarget()
 
@@ -69,11 +68,13 @@ it('shows the places that may build an id, and refuses an unknown one', async ()
   await expect(uses({ id: 'variable:db' })).rejects.toMatchObject({ code: 'entry-unknown' })
 })
 
-it('reads a project that is large enough for two threads, and exits with 1 for what is missing', () => {
+it('reads a project that is large enough for two threads, and exits with 1 for what is missing', async () => {
   const large = new EntriesHub().put('.env', '').declare({ teams: 'together', projects: PROJECTS })
   large.put('common.py', 'def read(key):\n    return Variable.get(key)')
   for (let n = 0; n < 600; n += 1) large.put(`d${n}.py`, `from common import read\nDAG("d${n}", schedule=read("cron"))`)
-  const command = [join(import.meta.dirname, '../../../dist/cli/main.js'), 'uses', 'cron', '--offline']
-  const { status, stdout } = spawnSync(process.execPath, command, { cwd: large.folder, encoding: 'utf8' })
+  const { status, stdout } = await runPlenum(['uses', 'cron', '--offline'], {
+    cwd: large.folder,
+    env: { HOME: large.folder },
+  })
   expect([status, stdout.match(/\.py:2:/g)?.length]).toEqual([1, 600])
 })
