@@ -1,18 +1,18 @@
 /**
- * Builds the program from the command tree (`command-tree.ts`): adds the options that every command takes, help, error
+ * Builds the program from the list of commands (`commands.ts`): adds the options that every command takes, help, error
  * messages and exit status.
  */
-import { Command, type CommanderError, Option } from 'commander'
-import { COMMANDS } from './command-tree.ts'
-import type { CommandSpec, Positional } from '../terminal/command.ts'
+import { Command, type CommanderError } from 'commander'
+import * as COMMANDS from './commands.ts'
+import { type CommandSpec, HELP_GROUPS } from '../terminal/command.ts'
 import { CommandError, describeFailure } from '../base/findings/failure.ts'
-import type { GlobalOptions } from '../terminal/globals.ts'
+import { GLOBAL_OPTIONS, type GlobalOptions } from '../terminal/globals.ts'
 import type { Io } from '../terminal/io.ts'
 import { callsOfHub } from '../terminal/same-hub.ts'
 import { createScreen } from '../terminal/screen.ts'
 import { addCompletion } from './completion.ts'
 import { IoCommand } from './io-command.ts'
-import { grouped, OTHER_COMMANDS } from './help-groups.ts'
+import { argumentsOf, optionsOf } from './parameters.ts'
 import { readVersion } from '../base/system/version.ts'
 
 /** Called with the exit status of a command that ran to its end. */
@@ -39,12 +39,12 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
       '\nStart with `plenum doctor` in an Airflow project, or `plenum up` in a folder with a plenum.yaml.\nExit status: 0 done, 1 failed or found a problem, 2 wrong call, 3 changes (plan --exit-code).',
     )
   // The global options are added here for `plenum --hub DIR plan`, and to each command for its help and for completion.
-  for (const option of globalOptions()) program.addOption(option)
-  for (const [heading, spec] of grouped(COMMANDS))
-    addCommand(program.commandsGroup(heading), spec, 'plenum', { argv, io, finish })
+  for (const option of optionsOf(GLOBAL_OPTIONS)) program.addOption(option)
+  for (const spec of Object.values(COMMANDS).toSorted(byPlaceInHelp))
+    addCommand(program.commandsGroup(`${groupOf(spec)[0]}:`), spec, 'plenum', { argv, io, finish })
   // With their arguments, the names would leave half a line for the summaries.
   program
-    .commandsGroup(OTHER_COMMANDS)
+    .commandsGroup('More:')
     .helpCommand(true)
     .configureHelp({ subcommandTerm: (command) => command.name() })
   addCompletion(program, io.stdout)
@@ -60,7 +60,7 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
   const hint = '`plenum --help` lists the commands'
   const probe = new Command().option('-V, --version').option('-h, --help')
   probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => refuse(error, hint))
-  for (const option of globalOptions()) probe.addOption(option)
+  for (const option of optionsOf(GLOBAL_OPTIONS)) probe.addOption(option)
   const { operands, unknown } = probe.parseOptions([...args])
   const { version = false, help = false } = probe.opts<{ version?: boolean; help?: boolean }>()
   if ((!version && !help) || operands[0] === 'help') return
@@ -79,24 +79,35 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
   })
 }
 
+function groupOf({ group = ['More', 0] }: CommandSpec): NonNullable<CommandSpec['group']> {
+  return group
+}
+
+function byPlaceInHelp(a: CommandSpec, b: CommandSpec): number {
+  const [first, second] = [groupOf(a), groupOf(b)]
+  return HELP_GROUPS.indexOf(first[0]) - HELP_GROUPS.indexOf(second[0]) || first[1] - second[1]
+}
+
 function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {
   const words = `${above} ${spec.name}`
   const command = parent.command(spec.name).summary(spec.summary).description(spec.description)
   command.exitOverride((error) => refuse(error, `\`${words} --help\` shows the options`))
   command.addHelpText('after', `\nExamples:\n${spec.examples.map((example) => `  $ ${example}`).join('\n')}`)
-  for (const argument of spec.arguments ?? []) command.addArgument(argument)
+  for (const argument of argumentsOf(spec.arguments)) command.addArgument(argument)
   for (const child of spec.commands ?? []) addCommand(command, child, words, invocation)
   const { run } = spec
   if (run === undefined) return
-  for (const option of [...(spec.options ?? []), ...globalOptions()]) command.addOption(option)
+  for (const option of optionsOf({ ...spec.options, ...GLOBAL_OPTIONS })) command.addOption(option)
   const only = spec.arguments === undefined ? spec.commands : undefined
   // Without this, commander answers an unknown subcommand with the misleading message that `server` takes no arguments.
   if (only !== undefined) command.allowExcessArguments()
   command.action(async () => {
     if (only !== undefined && command.args.length > 0) throw noneOf(only, command.args[0] ?? '', words)
-    const argument: unknown = command.processedArgs.length > 1 ? command.processedArgs : command.processedArgs[0]
+    const args = Object.fromEntries(
+      command.registeredArguments.map((one, at) => [one.name(), command.processedArgs[at]]),
+    )
     const options = { ...command.optsWithGlobals<GlobalOptions>(), processEnv: invocation.io.env }
-    invocation.finish(await runReported(run, options, argument as Positional, invocation))
+    invocation.finish(await runReported(run, options, args, invocation))
   })
 }
 
@@ -132,28 +143,16 @@ function refuse(error: CommanderError, hint: string): never {
 async function runReported(
   run: NonNullable<CommandSpec['run']>,
   options: GlobalOptions,
-  argument: Positional,
+  args: object,
   { argv, io }: Invocation,
 ): Promise<number> {
   const screen = createScreen({ ...options, argv, io, calls: callsOfHub(options) })
   try {
-    return await run(options as never, screen, argument)
+    return await run(options, screen, args)
   } catch (error) {
     const failure = describeFailure(error)
     screen.failure(failure)
     if (options.debug === true && error instanceof Error) io.stderr.write(`${error.stack ?? ''}\n`)
     return failure.status
   }
-}
-
-function globalOptions(): Option[] {
-  const options: Record<Exclude<keyof GlobalOptions, 'processEnv'>, Option> = {
-    hub: new Option('--hub <dir>', 'folder of plenum.yaml (default: the nearest one upwards)'),
-    environment: new Option('-e, --environment <name>', 'environment of plenum.yaml').default('dev'),
-    json: new Option('--json', 'one JSON document on stdout, nothing else there'),
-    color: new Option('--no-color', 'no colour, also on a terminal'),
-    quiet: new Option('-q, --quiet', 'errors and data only'),
-    debug: new Option('--debug', 'stack traces of failures'),
-  }
-  return Object.values(options)
 }

@@ -1,5 +1,5 @@
 /** Parses and checks the values of options, so that a wrong value is refused before anything begins. */
-import { InvalidArgumentError, Option } from 'commander'
+import { InvalidArgumentError } from 'commander'
 import { durationMs } from '../base/text/duration.ts'
 
 export function parsePort(text: string): number {
@@ -17,12 +17,6 @@ export function parseMebibytes(text: string): number {
 export function parseVersion(text: string): string {
   if (/^\d+\.\d+(\.\d+)?$/.test(text)) return text
   throw new InvalidArgumentError('A version looks like 3.3 or 4.8.4.')
-}
-
-/** An option that may be given more than once. */
-export function several(flags: string, description: string): Option {
-  const collect = (value: string, before?: readonly string[]): string[] => [...(before ?? []), value]
-  return new Option(flags, `${description}; may be given more than once`).argParser(collect)
 }
 
 /** `500ms`, `2s`, `1m`, `1h`, `30d` -> milliseconds; at least 100. */

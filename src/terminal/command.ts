@@ -1,18 +1,44 @@
-/** The definition of a command: its name, help, options and handler. */
-import type { Argument, Option } from 'commander'
+/** The definition of a command: its name, help, options, arguments and handler. */
+import type { Flags, GlobalOptions } from './globals.ts'
+import type { Checked, ParameterTable, ValuesOf } from './parameters.ts'
 import type { Screen } from './screen.ts'
 
-/** The positional argument. A list for a command that takes several (`<file...>`). */
-export type Positional = string | readonly string[] | undefined
+/** The headings of `plenum --help`, in the order in which a hub comes to need their commands. */
+export const HELP_GROUPS = [
+  'Move a project in',
+  'Run a hub',
+  'See and change entries',
+  'Services, pipelines and people',
+  'Production',
+  'Keep it safe',
+  'More',
+] as const
 
 export interface CommandSpec {
   readonly name: string
+  /** For a top-level command: its heading in `plenum --help`, and its position there. Default: last, under "More". */
+  readonly group?: readonly [heading: (typeof HELP_GROUPS)[number], position: number]
   readonly summary: string
   readonly description: string
-  readonly arguments?: readonly Argument[]
-  readonly options?: readonly Option[]
   readonly examples: readonly string[]
-  /** Absent for a command that only has subcommands. */
-  readonly run?: (options: never, screen: Screen, argument: Positional) => Promise<number>
+  readonly arguments?: ParameterTable
+  readonly options?: ParameterTable
+  /** Returns the exit status. Absent for a command that only has subcommands. */
+  readonly run?: (options: GlobalOptions, screen: Screen, args: object) => Promise<number>
   readonly commands?: readonly CommandSpec[]
+}
+
+interface Definition<Options, Arguments> extends Omit<CommandSpec, 'arguments' | 'options' | 'run'> {
+  readonly arguments?: Arguments & Checked<Arguments>
+  readonly options?: Options & Checked<Options>
+  /** Imports its handler with `import()`, so that help and completion start quickly. */
+  readonly run?: (options: Flags<Options>, screen: Screen, args: ValuesOf<Arguments>) => Promise<number>
+}
+
+/** Checks `run` against the types that the options and arguments produce. */
+export function defineCommand<const Options = unknown, const Arguments = unknown>(
+  definition: Definition<Options, Arguments>,
+): CommandSpec {
+  // `cli/program.ts` parses the command line with these same tables, so `run` gets the values that it expects.
+  return definition as CommandSpec
 }

@@ -1,10 +1,16 @@
 /** Options that every command takes. */
-import type { HubOptions } from '../core/runtime/open-hub.ts'
+import type { ValuesOf } from './parameters.ts'
 
-export interface GlobalOptions extends HubOptions {
-  readonly processEnv: NodeJS.ProcessEnv
-  readonly json?: boolean
-  readonly color: boolean
-  readonly quiet?: boolean
-  readonly debug?: boolean
-}
+export const GLOBAL_OPTIONS = {
+  '--hub <dir>': 'folder of plenum.yaml (default: the nearest one upwards)',
+  '-e, --environment <name>': { help: 'environment of plenum.yaml', default: 'dev' },
+  '--json': 'one JSON document on stdout, nothing else there',
+  '--no-color': 'no colour, also on a terminal',
+  '-q, --quiet': 'errors and data only',
+  '--debug': 'stack traces of failures',
+} as const
+
+export type GlobalOptions = ValuesOf<typeof GLOBAL_OPTIONS> & { readonly processEnv: NodeJS.ProcessEnv }
+
+/** What the handler of a command with these options gets. */
+export type Flags<Options> = GlobalOptions & ValuesOf<Options>

@@ -15,15 +15,23 @@ describe('a command that a text names', () => {
     )
   })
 
+  it('needs no entry in a list', () => {
+    expect(callsOfHub({ environment: 'prod' })('`plenum new-command`')).toBe('`plenum new-command -e prod`')
+  })
+
   it('keeps an environment that it names already', () => {
     const text = callsOfHub({ environment: 'prod', hub: 'x' })('`plenum import folder . -e dev`')
     expect(text).toBe('`plenum import folder . -e dev --hub x`')
   })
 
-  it.each(['`plenum server status`', '`plenum --help`', 'plenum up: demo', 'plenum apply'])(
-    'is not recognised in %s',
-    (text) => {
-      expect(callsOfHub({ environment: 'prod' })(text)).toBe(text)
-    },
-  )
+  it.each([
+    '`plenum server status`',
+    '`plenum doctor`',
+    '`plenum promote`',
+    '`plenum --help`',
+    'plenum up: demo',
+    'plenum apply',
+  ])('is not recognised in %s', (text) => {
+    expect(callsOfHub({ environment: 'prod' })(text)).toBe(text)
+  })
 })

@@ -5,8 +5,8 @@
 import { shellQuote } from '../airflow/index.ts'
 import type { HubOptions } from '../core/runtime/open-hub.ts'
 
-const CALL =
-  /`(plenum (?:up|down|list|show|why|set|add|edit|history|restore|remove|rename|rotate|plan|apply|verify|sync|ui|people|revoke|access|ci|cluster|backup|uses|credentials|monitor|import|adopt|agent|exec|env|airflow config)\b[^`]*)`/g
+/** The commands that are left out need no hub, or name their environments themselves. */
+const CALL = /`(plenum (?!(?:server|doctor|promote|compare|completion|complete|help)\b)[a-z][^`]*)`/g
 
 export function callsOfHub({ hub, environment }: Pick<HubOptions, 'hub' | 'environment'>): (text: string) => string {
   const ofEnvironment = environment === 'dev' ? '' : ` -e ${shellQuote(environment)}`

@@ -1,14 +1,9 @@
 /** `--schedule`: in place of running, a command writes a timer that repeats its command line. */
-import { Option } from 'commander'
-import { type Period, PERIODS, type Scheduler, SCHEDULERS } from '../core/schedule/periods.ts'
-import type { GlobalOptions } from './globals.ts'
+import { type Period, PERIODS, SCHEDULERS } from '../core/schedule/periods.ts'
+import type { Flags } from './globals.ts'
 import type { Screen } from './screen.ts'
 
-export interface ScheduleOptions extends GlobalOptions {
-  readonly schedule?: Scheduler
-  readonly every: Period
-  readonly image?: string
-}
+export type ScheduleOptions = Flags<ReturnType<typeof scheduleOptions>>
 
 export interface ScheduledJob {
   /** Part of the timer's name, such as `backup`. */
@@ -18,12 +13,12 @@ export interface ScheduledJob {
   readonly flags?: readonly string[]
 }
 
-export function scheduleOptions(usual: Period = 'day'): Option[] {
-  return [
-    new Option('--schedule <by>', 'do nothing now; write a timer that runs this command').choices(SCHEDULERS),
-    new Option('--every <period>', 'how often the timer runs').choices(Object.keys(PERIODS)).default(usual),
-    new Option('--image <image>', 'for a CronJob: an image that has plenum'),
-  ]
+export function scheduleOptions(usual: Period = 'day') {
+  return {
+    '--schedule <by>': { help: 'do nothing now; write a timer that runs this command', choices: SCHEDULERS },
+    '--every <period>': { help: 'how often the timer runs', choices: Object.keys(PERIODS) as Period[], default: usual },
+    '--image <image>': 'for a CronJob: an image that has plenum',
+  } as const
 }
 
 const OWN_OPTION = /^--(?:schedule|every|image)$/

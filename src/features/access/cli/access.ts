@@ -2,17 +2,16 @@
 import { instant } from '../model/coverage.ts'
 import { grantRows } from '../model/report.ts'
 import { RIGHTS } from '../../../core/access/rights.ts'
-import { requireRecentReview, reviewAccess, type ReviewOptions } from '../review.ts'
+import { requireRecentReview, reviewAccess } from '../review.ts'
 import { showAccess } from '../show.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { keepHeapSmall } from '../../../terminal/heap.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../terminal/table.ts'
-
-type ReviewFlags = ScheduleOptions & Omit<ReviewOptions, 'observer' | 'signal'> & { readonly check?: boolean }
+import type { ReviewFlags } from './options.ts'
 
 export async function access(options: GlobalOptions, screen: Screen, wanted: string | undefined): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')

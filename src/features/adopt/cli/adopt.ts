@@ -1,31 +1,19 @@
 /** `plenum adopt`, and its undoing. */
 import { someOf } from '../model/step.ts'
-import { adopt, type Adoption, type AdoptOptions, type Proposal } from '../adopt.ts'
+import { adopt, type Adoption, type Proposal } from '../adopt.ts'
 import { undoAdoption } from '../undo.ts'
 import type { Observer } from '../../../core/runtime/observer.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { ask, showProposal } from './prompts.ts'
 import { showSummary, showVerdict } from './output.ts'
 import { plural } from '../../../base/text/plural.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { AdoptFlags } from './options.ts'
 
-export interface AdoptCommandOptions
-  extends GlobalOptions,
-    Omit<AdoptOptions, 'show' | 'approve' | 'mayRun' | 'mayConnect' | 'observer' | 'signal'> {
-  readonly yes?: boolean
-  readonly undo?: boolean
-  readonly all?: boolean
-}
-
-export async function adoptCommand(
-  given: string | undefined,
-  options: AdoptCommandOptions,
-  screen: Screen,
-): Promise<number> {
+export async function adoptCommand(given: string | undefined, options: AdoptFlags, screen: Screen): Promise<number> {
   const path = given ?? options.hub ?? '.'
   if (options.undo === true) return undo(path, options, screen)
   const { yes = false, all = false, dryRun = false } = options
@@ -92,7 +80,7 @@ function results({ status, files, compared: { lookups, services }, proof }: Adop
   return lines
 }
 
-async function undo(path: string, { environment, dryRun, yes }: AdoptCommandOptions, screen: Screen): Promise<number> {
+async function undo(path: string, { environment, dryRun, yes }: AdoptFlags, screen: Screen): Promise<number> {
   const approve = async (files: readonly string[]): Promise<boolean> => {
     for (const file of files) screen.print(visible(file))
     return dryRun !== true && ask('Put these files back as they were before adopt?', yes, screen)

@@ -2,27 +2,20 @@
 import { listBackups } from '../find.ts'
 import { proveBackup } from '../restore-test.ts'
 import { restoreBackup } from '../restore.ts'
-import type { RestoreBackupOptions } from '../restore-options.ts'
 import { type BackupOptions, type BackupTaken, recipientsOf, takeBackup } from '../take.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { openHub, type OpenHub } from '../../../core/runtime/open-hub.ts'
-import { identitiesOf, type KeyFlags } from '../../cluster/cli/index.ts'
+import { identitiesOf } from '../../cluster/cli/index.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
+import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags } from './options.ts'
 
 type Backup = BackupTaken['backup']
-type Flags = ScheduleOptions &
-  KeyFlags &
-  Omit<BackupOptions & RestoreBackupOptions, 'place' | 'observer' | 'signal' | 'approve' | 'shares' | 'identities'> & {
-    readonly to?: string
-    /** Only the subcommands have it. */
-    readonly from: string
-    readonly yes?: boolean
-  }
 
-export async function backup(flags: Flags, screen: Screen): Promise<number> {
+export async function backup(flags: BackupFlags, screen: Screen): Promise<number> {
   if (flags.to === undefined)
     throw new CommandError('call-wrong', '--to has to say where the backup goes', {
       hint: 'give a folder, or s3://BUCKET/FOLDER',
@@ -40,7 +33,7 @@ export async function backup(flags: Flags, screen: Screen): Promise<number> {
   return 0
 }
 
-export async function list(flags: Flags, screen: Screen): Promise<number> {
+export async function list(flags: ListFlags, screen: Screen): Promise<number> {
   const backups = await run(flags, flags.from, screen, listBackups)
   for (const one of backups)
     screen.print(
@@ -51,14 +44,14 @@ export async function list(flags: Flags, screen: Screen): Promise<number> {
   return 0
 }
 
-export async function prove(name: string | undefined, flags: Flags, screen: Screen): Promise<number> {
+export async function prove(name: string | undefined, flags: ProveFlags, screen: Screen): Promise<number> {
   const proven = await run(flags, flags.from, screen, (hub, options) => proveBackup(hub, { ...options, name }))
   screen.print(`${proven.name}  ${proofOf(proven)}`)
   screen.document({ backup: published(proven) })
   return 0
 }
 
-export async function restore(name: string | undefined, flags: Flags, screen: Screen): Promise<number> {
+export async function restore(name: string | undefined, flags: RestoreFlags, screen: Screen): Promise<number> {
   const approve = approving(flags, screen)
   const done = await run(flags, flags.from, screen, (hub, options) => restoreBackup(hub, { ...options, name, approve }))
   const texts = {
@@ -72,7 +65,7 @@ export async function restore(name: string | undefined, flags: Flags, screen: Sc
 }
 
 async function run<T>(
-  flags: Flags,
+  flags: GlobalOptions & Partial<BackupFlags>,
   place: string,
   screen: Screen,
   operation: (hub: OpenHub, options: BackupOptions) => Promise<T>,

@@ -5,17 +5,16 @@ import { commentOnRequest, planBranch } from '../plan.ts'
 import { writePipeline, type WritePipelineOptions, type WrittenPipeline } from '../write.ts'
 import { previewText } from '../model/preview.ts'
 import { planDocument } from '../../../core/plan/index.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { reportApplied } from '../../../terminal/apply-report.ts'
+import type { ApplyFlags, PlanFlags, WriteFlags } from './options.ts'
 
 type System = WritePipelineOptions['system']
-type Options = GlobalOptions & Omit<WritePipelineOptions, 'system' | 'mayReplace'> & { readonly yes?: boolean }
 
-export async function writeCommand(system: System, options: Options, screen: Screen): Promise<number> {
+export async function writeCommand(system: System, options: WriteFlags, screen: Screen): Promise<number> {
   const made = await writePipeline(openHub(options, screen, 'unchecked'), {
     ...options,
     system,
@@ -46,14 +45,7 @@ function stepsOf(system: System, { name, branch, secrets, mount, include }: Writ
   ].filter((step) => step !== false)
 }
 
-interface PlanOptions extends GlobalOptions {
-  readonly base: string
-  readonly project?: string
-  readonly offline?: boolean
-  readonly comment?: boolean
-}
-
-export async function planCommand(options: PlanOptions, screen: Screen): Promise<number> {
+export async function planCommand(options: PlanFlags, screen: Screen): Promise<number> {
   const { base, project, offline = false, comment = false } = options
   const hub = openHub(options, screen, 'unchecked')
   return interruptible(async (signal) => {
@@ -66,7 +58,7 @@ export async function planCommand(options: PlanOptions, screen: Screen): Promise
   })
 }
 
-export async function applyCommand(options: Options, screen: Screen): Promise<number> {
+export async function applyCommand(options: ApplyFlags, screen: Screen): Promise<number> {
   const { project, approle } = options
   const hub = openHub(options, screen, referencesOf(project))
   const observer = showingPlans(screen, true)

@@ -10,36 +10,11 @@ import { unsealCluster } from '../keys/unseal.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { readVaultEnvironment } from '../../../vault/index.ts'
-import { identitiesOf, type KeyFlags, passwordOf, secretIn, sharesOf } from './key-input.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { identitiesOf, passwordOf, secretIn, sharesOf } from './key-input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
-
-export interface NodesFlags extends GlobalOptions, KeyFlags {
-  readonly dir?: string
-  readonly keys?: string
-  readonly wait?: number
-}
-
-interface InitFlags extends NodesFlags {
-  readonly holder: readonly string[]
-  readonly threshold?: number
-  readonly rootHolder?: string
-}
-
-interface SignInFlags extends NodesFlags {
-  readonly admin: string
-  readonly passwordFile?: string
-}
-
-interface HardenFlags extends SignInFlags {
-  readonly rateLimit?: number
-  readonly oidcIssuer?: string
-  readonly oidcClientId?: string
-  readonly oidcSecretFile?: string
-  readonly yes?: boolean
-}
+import type { HardenFlags, InitFlags, LoginFlags, NodesFlags, RootTokenFlags, UnsealFlags } from './options.ts'
 
 export function atNodes<T>(
   flags: NodesFlags,
@@ -80,7 +55,7 @@ function showKeys(files: readonly KeyFile[], screen: Screen): void {
   screen.say('initialised; waiting until every node is unsealed and votes')
 }
 
-export async function unseal(flags: NodesFlags, screen: Screen): Promise<number> {
+export async function unseal(flags: UnsealFlags, screen: Screen): Promise<number> {
   const done = await atNodes(flags, screen, (hub, how) =>
     unsealCluster(hub, { ...how, shares: sharesOf(flags, screen) }),
   )
@@ -134,7 +109,7 @@ async function oidcOf(
   })
 }
 
-export async function login(flags: SignInFlags & { readonly printToken?: boolean }, screen: Screen): Promise<number> {
+export async function login(flags: LoginFlags, screen: Screen): Promise<number> {
   const { admin, passwordFile, printToken = false } = flags
   const { token, expiresAt } = await atNodes(flags, screen, (hub, how) =>
     signIn(hub, { ...how, admin, password: passwordOf(admin, passwordFile, screen, how.signal) }),
@@ -153,7 +128,7 @@ export async function logout(flags: NodesFlags, screen: Screen): Promise<number>
   return 0
 }
 
-export async function rootToken(flags: NodesFlags & { readonly generate?: boolean }, screen: Screen): Promise<number> {
+export async function rootToken(flags: RootTokenFlags, screen: Screen): Promise<number> {
   const token = await atNodes(flags, screen, (hub, how) =>
     flags.generate === true
       ? newRootToken(hub, { ...how, shares: sharesOf(flags, screen) })

@@ -1,14 +1,15 @@
 /** `plenum cluster config`, `check`, `up` and `down`: the cluster's files, and its nodes on this machine. */
-import { type CheckOptions, checkClusterFiles } from '../check-files.ts'
-import { type ConfigOptions, planClusterFiles, writeClusterFiles } from '../configure.ts'
+import { checkClusterFiles } from '../check-files.ts'
+import { planClusterFiles, writeClusterFiles } from '../configure.ts'
 import { environmentText, requireClusterFolder } from '../../../core/cluster/folder.ts'
-import { type LocalClusterOptions, startRehearsal, stopRehearsal } from '../local-cluster.ts'
+import { startRehearsal, stopRehearsal } from '../local-cluster.ts'
 import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { CheckFlags, ConfigFlags, LocalFlags } from './options.ts'
 
-export async function config(options: ConfigOptions & { readonly yes?: boolean }, screen: Screen): Promise<number> {
+export async function config(options: ConfigFlags, screen: Screen): Promise<number> {
   const planned = await planClusterFiles(options)
   const { cluster, files } = planned
   const where = shown(planned.path)
@@ -37,7 +38,7 @@ export async function config(options: ConfigOptions & { readonly yes?: boolean }
   return 0
 }
 
-export function check(options: CheckOptions, screen: Screen, named: readonly string[]): number {
+export function check(options: CheckFlags, screen: Screen, named: readonly string[]): number {
   const { files, problems } = checkClusterFiles(options, named)
   if (problems.length > 0) throw new ProblemsError(problems)
   screen.say(['nothing to refuse in:', ...files].join('\n  '))
@@ -45,7 +46,7 @@ export function check(options: CheckOptions, screen: Screen, named: readonly str
   return 0
 }
 
-export async function up(options: LocalClusterOptions, screen: Screen): Promise<number> {
+export async function up(options: LocalFlags, screen: Screen): Promise<number> {
   const { folder, isNew, nodes } = await startRehearsal(options, screen)
   for (const { name, address, changed } of nodes)
     screen.say(`${name} ${changed ? 'started' : 'runs already'} at ${address}`)
@@ -57,7 +58,7 @@ export async function up(options: LocalClusterOptions, screen: Screen): Promise<
   return 0
 }
 
-export async function down(options: LocalClusterOptions, screen: Screen): Promise<number> {
+export async function down(options: LocalFlags, screen: Screen): Promise<number> {
   const nodes = await stopRehearsal(options)
   for (const { name, changed } of nodes) screen.say(`${name} ${changed ? 'stopped; its data stays' : 'is not running'}`)
   screen.document({ nodes })

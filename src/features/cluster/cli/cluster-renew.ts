@@ -1,12 +1,13 @@
 /** `plenum cluster renew`: renews certificates and credentials, or writes the timer that does. */
-import { type RenewOptions, renewCluster } from '../renew.ts'
+import { renewCluster } from '../renew.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { sayRenewal } from '../../credentials/cli/index.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { RenewFlags } from './options.ts'
 
-export async function renew(options: RenewOptions & ScheduleOptions, screen: Screen): Promise<number> {
+export async function renew(options: RenewFlags, screen: Screen): Promise<number> {
   if (options.schedule !== undefined)
     return writeSchedule({ name: 'renew', summary: 'Renew certificates and credentials' }, options, screen)
   const hub = openHub(options, screen, 'unchecked')

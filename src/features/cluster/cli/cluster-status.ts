@@ -1,11 +1,12 @@
 /** `plenum cluster status`: the facts on stdout, then what is wrong and what to do on stderr. */
 import { type ClusterStatus, clusterStatus } from '../keys/status.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { atNodes, type NodesFlags } from './cluster-keys.ts'
+import { atNodes } from './cluster-keys.ts'
+import type { StatusFlags } from './options.ts'
 
 type Row = readonly [label: string, ...parts: (string | false | undefined)[]]
 
-export async function status(flags: NodesFlags, screen: Screen): Promise<number> {
+export async function status(flags: StatusFlags, screen: Screen): Promise<number> {
   const found = await atNodes(flags, screen, clusterStatus)
   for (const [label, ...parts] of [...nodeRows(found), ...insideRows(found)]) {
     const text = parts.filter((part) => typeof part === 'string').join(', ')

@@ -1,2 +1,2 @@
 /** What other commands use of `plenum cluster`. */
-export { identitiesOf, type KeyFlags } from './key-input.ts'
+export { identitiesOf } from './key-input.ts'

@@ -6,11 +6,7 @@ import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { askSecret } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-
-export interface KeyFlags {
-  readonly identity?: readonly string[]
-  readonly shares?: readonly string[]
-}
+import type { KeyFlags } from './options.ts'
 
 /** Asks once for each key's passphrase. */
 export function identitiesOf({ identity: files = [] }: KeyFlags, { interactive, io }: Screen): Identities {

@@ -5,26 +5,19 @@ import { renewCredentials } from '../renew.ts'
 import { retireCredentials } from '../retire.ts'
 import { credentialsText, isoOf, sayRenewal } from './output.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
+import type { ListFlags, RenewFlags, RetireFlags } from './options.ts'
 
-export interface CredentialsOptions extends ScheduleOptions {
-  readonly auditLog?: readonly string[]
-  readonly lastUse?: boolean
-  readonly due?: number
-  readonly olderThan?: number
-  readonly yes?: boolean
-}
-
-export async function list(options: CredentialsOptions, screen: Screen): Promise<number> {
+export async function list(options: ListFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const { credentials, hidden, logsSince } = await interruptible((signal) =>
     listCredentials(hub, { ...options, observer: screen, signal }),
   )
   screen.print(credentialsText(credentials, Date.now()))
   if (logsSince !== undefined) screen.say(`uses are known since ${isoOf(logsSince)?.slice(0, 10)}`)
-  else if (options.lastUse !== false) screen.say('the last use is in the audit logs: name them with --audit-log')
+  else if (options.lastUse) screen.say('the last use is in the audit logs: name them with --audit-log')
   if (hidden.length > 0)
     screen.warn(`this token may not list the secret-ids of ${hidden.join(', ')}`, "an operator's token lists them all")
   const has = (wanted: string): boolean => credentials.some(({ state }) => state === wanted)
@@ -44,7 +37,7 @@ export async function list(options: CredentialsOptions, screen: Screen): Promise
   return has('missing') || has('ended') ? 1 : 0
 }
 
-export async function renew(options: CredentialsOptions, screen: Screen, roles: readonly string[]): Promise<number> {
+export async function renew(options: RenewFlags, screen: Screen, roles: readonly string[]): Promise<number> {
   if (options.schedule !== undefined)
     return writeSchedule({ name: 'credentials', summary: 'Renew credentials' }, options, screen)
   const hub = openHub(options, screen, 'unchecked')
@@ -58,7 +51,7 @@ export async function renew(options: CredentialsOptions, screen: Screen, roles: 
   return renewed.denied.length === 0 ? 0 : 1
 }
 
-export async function retire(options: CredentialsOptions, screen: Screen, roles: readonly string[]): Promise<number> {
+export async function retire(options: RetireFlags, screen: Screen, roles: readonly string[]): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const approve = approving(options, screen)
   const done = await interruptible((signal) =>

@@ -1,26 +1,16 @@
 /** `plenum doctor` */
 import { join, relative } from 'node:path'
-import { type DoctorFinding, findingOf, type Level, LEVELS } from '../model/index.ts'
+import { type DoctorFinding, findingOf, LEVELS } from '../model/index.ts'
 import { explain } from '../../../base/findings/index.ts'
-import { applyBaseline, type BaselineOptions } from '../baseline-file.ts'
-import { examine, type ExamineOptions } from '../examine.ts'
+import { applyBaseline } from '../baseline-file.ts'
+import { examine } from '../examine.ts'
 import { ask, showProposal } from '../../adopt/cli/index.ts'
 import { writeSarif } from '../../../terminal/ci-report.ts'
 import { reportText } from './output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { DoctorFlags } from './options.ts'
 
-interface DoctorOptions extends Omit<ExamineOptions, 'folder'>, BaselineOptions {
-  readonly hub?: string | undefined
-  readonly all?: boolean
-  readonly failOn: Level
-  readonly sarif?: string
-  readonly environment: string
-  readonly fix?: boolean
-  readonly yes?: boolean
-  readonly allowDirty?: boolean
-}
-
-export async function doctor(given: string | undefined, options: DoctorOptions, screen: Screen): Promise<number> {
+export async function doctor(given: string | undefined, options: DoctorFlags, screen: Screen): Promise<number> {
   const folder = given ?? options.hub ?? '.'
   if (options.fix === true) await fix(folder, options, screen)
   const examined = await examine({ ...options, folder })
@@ -39,7 +29,7 @@ export async function doctor(given: string | undefined, options: DoctorOptions, 
 }
 
 /** The report stays alone on stdout. */
-async function fix(folder: string, options: DoctorOptions, screen: Screen): Promise<void> {
+async function fix(folder: string, options: DoctorFlags, screen: Screen): Promise<void> {
   const { fixFindings } = await import('../../adopt/index.ts')
   const { status } = await fixFindings(folder, {
     ...options,

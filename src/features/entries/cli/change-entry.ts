@@ -12,20 +12,14 @@ import { setField } from '../set.ts'
 import { describeFailure } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { type ConnectionOptions, enterConnection } from './connection-form.ts'
+import { enterConnection } from './connection-form.ts'
 import { editText, enterValue } from '../../../terminal/input.ts'
 import { actionText, reviewText } from './output.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { askSecret, confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-
-interface Options extends GlobalOptions {
-  readonly yes?: boolean
-  readonly dryRun?: boolean
-  readonly project?: string
-}
+import type { AddConnectionFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
 
 /** What lasts from one try to the next. */
 interface Memory {
@@ -36,11 +30,7 @@ interface Memory {
   processEnv: NodeJS.ProcessEnv
 }
 
-export function set(
-  options: Options & { readonly unset?: boolean; readonly asJson?: boolean },
-  screen: Screen,
-  [name = '', field]: readonly string[],
-): Promise<number> {
+export function set(options: SetFlags, screen: Screen, name: string, field: string | undefined): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
     const enter = async (question: string, isSecret: boolean) =>
       (memory.typed ??= await enterValue(question, isSecret, screen.io, how.signal))
@@ -48,14 +38,14 @@ export function set(
   })
 }
 
-export function addConnection(options: Options & ConnectionOptions, screen: Screen, id: string): Promise<number> {
+export function addConnection(options: AddConnectionFlags, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
     const value = async () => (memory.typed ??= await enterConnection(options, screen, how.signal))
     return addEntry(hub, { kind: 'connection', id, project: options.project, value }, how)
   })
 }
 
-export function addVariable(options: Options, screen: Screen, id: string): Promise<number> {
+export function addVariable(options: AddVariableFlags, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
     const value = async () =>
       (memory.typed ??= await enterValue(`value of variable ${id}`, true, screen.io, how.signal))
@@ -63,7 +53,7 @@ export function addVariable(options: Options, screen: Screen, id: string): Promi
   })
 }
 
-export function edit(options: Options, screen: Screen, name: string): Promise<number> {
+export function edit(options: ChangeFlags, screen: Screen, name: string): Promise<number> {
   let draft: EntryDraft | undefined
   return change(options, screen, async (hub, how, memory) => {
     draft ??= await draftEntry(hub, name, how)
@@ -72,24 +62,20 @@ export function edit(options: Options, screen: Screen, name: string): Promise<nu
   })
 }
 
-export function restore(options: Options, screen: Screen, [name = '', version]: readonly string[]): Promise<number> {
-  return change(options, screen, (hub, how) => restoreEntry(hub, name, Number(version), how))
+export function restore(options: ChangeFlags, screen: Screen, name: string, version: number): Promise<number> {
+  return change(options, screen, (hub, how) => restoreEntry(hub, name, version, how))
 }
 
-export function remove(options: Options, screen: Screen, name: string): Promise<number> {
+export function remove(options: ChangeFlags, screen: Screen, name: string): Promise<number> {
   return change(options, screen, (hub, how) => removeEntry(hub, name, how))
 }
 
-export function rename(
-  options: Options,
-  screen: Screen,
-  [name = '', newName = '']: readonly string[],
-): Promise<number> {
+export function rename(options: ChangeFlags, screen: Screen, name: string, newName: string): Promise<number> {
   return change(options, screen, (hub, how) => renameEntry(hub, name, newName, how))
 }
 
 function change(
-  options: Options,
+  options: ChangeFlags,
   screen: Screen,
   work: (hub: OpenHub, how: ChangeOptions, memory: Memory) => Promise<EntryChanged>,
 ): Promise<number> {
@@ -129,7 +115,7 @@ async function prepareRetry(code: string, memory: Memory, typed: Sensitive<strin
   return true
 }
 
-function report(changed: EntryChanged, { dryRun = false }: Options, screen: Screen): number {
+function report(changed: EntryChanged, { dryRun = false }: ChangeFlags, screen: Screen): number {
   const { status, action, version, unfinished } = changed
   const undo = changed.undo === null ? null : `\`${changed.undo}\``
   screen.document({

@@ -8,18 +8,13 @@ import { askSecret, askText, confirmed } from '../../../terminal/question.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import type { Io } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { AddConnectionFlags } from './options.ts'
 
 const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
 
-export interface ConnectionOptions
-  extends Partial<Readonly<Record<(typeof PLAIN)[number] | 'type' | 'extra', string>>> {
-  readonly uri?: boolean
-  readonly passwordStdin?: boolean
-}
-
 /** Returns a URI or JSON. @throws {CommandError} */
 export async function enterConnection(
-  options: ConnectionOptions,
+  options: AddConnectionFlags,
   { interactive, io }: Screen,
   signal: AbortSignal,
 ): Promise<Sensitive<string>> {

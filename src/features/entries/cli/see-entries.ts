@@ -1,6 +1,6 @@
 /** `plenum list`, `show`, `history` and `why`: they change nothing. */
 import type { EntryOptions } from '../../../core/entries/find.ts'
-import { listEntries, type ListFilter } from '../list.ts'
+import { listEntries } from '../list.ts'
 import { entryHistory, revealField, showEntry } from '../show.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -8,12 +8,9 @@ import { entryText, historyText, listText, lookupText } from './output.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { ListFlags, ShowFlags, WhyFlags } from './options.ts'
 
-export async function list(
-  options: GlobalOptions & ListFilter,
-  screen: Screen,
-  find: string | undefined,
-): Promise<number> {
+export async function list(options: ListFlags, screen: Screen, find: string | undefined): Promise<number> {
   const entries = await look(options, screen, (hub, how) => listEntries(hub, { ...options, ...how, find }))
   if (entries.length === 0) screen.say(`no such entries in ${options.environment}`)
   else screen.print(listText(entries, Date.now(), screen.paint))
@@ -21,11 +18,7 @@ export async function list(
   return 0
 }
 
-export async function show(
-  options: GlobalOptions & { readonly reveal?: string },
-  screen: Screen,
-  name: string,
-): Promise<number> {
+export async function show(options: ShowFlags, screen: Screen, name: string): Promise<number> {
   const { reveal: field } = options
   if (field === undefined) {
     const entry = await look(options, screen, (hub, how) => showEntry(hub, name, how))
@@ -48,11 +41,7 @@ export async function history(options: GlobalOptions, screen: Screen, name: stri
   return 0
 }
 
-export async function why(
-  options: GlobalOptions & { readonly project?: string },
-  screen: Screen,
-  name: string,
-): Promise<number> {
+export async function why(options: WhyFlags, screen: Screen, name: string): Promise<number> {
   const { explainLookUp } = await import('../why.ts')
   const found = await look(options, screen, (hub, how) =>
     explainLookUp(hub, name, { ...how, project: options.project }),

@@ -13,7 +13,6 @@ import type { OpenedImport } from '../opened-import.ts'
 import type { Observer, OperationEvent } from '../../../core/runtime/observer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
-import type { Positional } from '../../../terminal/command.ts'
 import { keepHeapTight } from '../../../terminal/heap.ts'
 import { modeOf } from './mode.ts'
 import { proofLines, proofSummary, translationWarning } from './outcome.ts'
@@ -27,7 +26,7 @@ export async function importCommand(
   source: ImportSource,
   options: ImportOptions,
   screen: Screen,
-  positional: Positional,
+  paths: readonly string[],
 ): Promise<number> {
   const mode = modeOf(options)
   checkReportFile(options)
@@ -37,10 +36,10 @@ export async function importCommand(
       mode === 'finish'
         ? (await import('./import-finish.ts')).finishCommand
         : (await import('./import-undo.ts')).undoCommand
-    return command(source, options, screen, pathsOf(positional))
+    return command(source, options, screen, paths)
   }
   return interruptible(async (signal) => {
-    const opened = await openImport(source, pathsOf(positional), options, screen, signal)
+    const opened = await openImport(source, paths, options, screen, signal)
     const report = tellSelection(opened, options, screen)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
@@ -49,10 +48,6 @@ export async function importCommand(
     }
     return mode === 'check' ? check(run) : runImport(run)
   })
-}
-
-export function pathsOf(positional: Positional): readonly string[] {
-  return positional === undefined ? [] : typeof positional === 'string' ? [positional] : positional
 }
 
 /** What the steps of one call share, after its source was read. */

@@ -4,17 +4,16 @@
  */
 import { type AirflowConfigOptions, configureAirflow } from '../airflow-config.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { AirflowConfigFlags } from './options.ts'
 
-export interface ConfigCommandOptions extends GlobalOptions {
-  readonly project?: string
-  readonly for?: AirflowConfigOptions['process']
-}
-
-export async function airflowConfig(options: ConfigCommandOptions, screen: Screen, format: string): Promise<number> {
+export async function airflowConfig(
+  options: AirflowConfigFlags,
+  screen: Screen,
+  format: AirflowConfigOptions['format'],
+): Promise<number> {
   const { text, settings, note } = await configureAirflow(openHub(options, screen, 'unchecked'), {
-    format: format as AirflowConfigOptions['format'],
+    format,
     project: options.project,
     process: options.for,
     observer: screen,

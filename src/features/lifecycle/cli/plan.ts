@@ -3,23 +3,14 @@ import { findingsOfPlan } from '../../../core/reconcile/report-findings.ts'
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { planHub } from '../../../core/reconcile/plan-and-apply.ts'
 import { isEmptyPlan, planDocument, renderPlan } from '../../../core/plan/index.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { reportingToCi } from '../../../terminal/ci-report.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-
-export interface PlanCommandOptions extends GlobalOptions {
-  readonly exitCode?: boolean
-  readonly all?: boolean
-  readonly overwrite?: boolean
-  readonly atOnce?: boolean
-  readonly project?: string
-  readonly sarif?: string
-}
+import type { PlanFlags } from './options.ts'
 
 const STATUS_CHANGES = 3
 
-export async function plan(options: PlanCommandOptions, screen: Screen): Promise<number> {
+export async function plan(options: PlanFlags, screen: Screen): Promise<number> {
   const { all = false, overwrite, atOnce, project, exitCode = false, sarif } = options
   return reportingToCi(sarif, screen, async (observer) => {
     const hub = openHub(options, observer, referencesOf(project))

@@ -9,23 +9,14 @@ import { isAllWell, type UpReport } from '../../../core/reconcile/up-report.ts'
 import { bringUpHere, bringUpThere, placeToBringUp, type StartedHub } from '../up.ts'
 import { renderPlan } from '../../../core/plan/index.ts'
 import { reportFailureToParent, reportToParent, startDetached, warningParent } from './detached.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { keepHeapModest } from '../../../terminal/heap.ts'
 import { interruptible, watchInterruption } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { DEV_WARNING, renderUp, upDocument, upProblems } from './up-output.ts'
 import { mayApply } from '../../../terminal/apply-report.ts'
+import type { UpFlags } from './options.ts'
 
-export interface UpCommandOptions extends GlobalOptions {
-  readonly port?: number
-  readonly detach?: boolean
-  readonly yes?: boolean
-  readonly overwrite?: boolean
-  readonly atOnce?: boolean
-  readonly reportToParent?: boolean
-}
-
-export async function up(options: UpCommandOptions, screen: Screen): Promise<number> {
+export async function up(options: UpFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen)
   // Done before anything is started, to find references that lead nowhere.
   resolveEntries(hub)
@@ -48,7 +39,7 @@ export async function up(options: UpCommandOptions, screen: Screen): Promise<num
   }
 }
 
-type UpHereOptions = UpCommandOptions & { readonly port: number }
+type UpHereOptions = UpFlags & { readonly port: number }
 
 /** Runs the embedded server in this process until a signal arrives. */
 async function upHere(
@@ -98,7 +89,7 @@ async function upDetached(
 }
 
 /** On a Vault that runs elsewhere, in another process or on another machine. */
-async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpCommandOptions, screen: Screen): Promise<number> {
+async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: Screen): Promise<number> {
   const { overwrite, atOnce, yes = false } = options
   const report = await interruptible((signal) =>
     bringUpThere(hub, endpoint, {

@@ -7,18 +7,11 @@ import { isVerified, type RealReport, verifyOpenHub } from '../../../core/reconc
 import type { Paint } from '../../../core/plan/index.ts'
 import { renderVerify, verifyDocument } from '../../../core/verify/index.ts'
 import { reportingToCi } from '../../../terminal/ci-report.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { VerifyFlags } from './options.ts'
 
-export interface VerifyCommandOptions extends GlobalOptions {
-  /** Path of a Python interpreter. */
-  readonly airflow?: string
-  readonly project?: string
-  readonly sarif?: string
-}
-
-export async function verify(options: VerifyCommandOptions, screen: Screen): Promise<number> {
+export async function verify(options: VerifyFlags, screen: Screen): Promise<number> {
   return reportingToCi(options.sarif, screen, async (observer) => {
     const hub = openHub(options, observer, 'unchecked')
     const { airflow: python, project } = options

@@ -3,26 +3,20 @@ import { TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
-import { Monitor, type MonitorOptions } from '../monitor.ts'
-import { type MonitoringFilesOptions, setUpMonitor, writeMonitoringFiles } from '../setup.ts'
+import { Monitor } from '../monitor.ts'
+import { setUpMonitor, writeMonitoringFiles } from '../setup.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import type { ListenPlace } from '../../../terminal/arguments.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { listenForStatus, urlOf } from '../../../terminal/status-listener.ts'
-
-interface Options extends GlobalOptions, Omit<MonitorOptions, 'signal' | 'syncUrl'> {
-  readonly once?: boolean
-  readonly listen: ListenPlace | 'none'
-  readonly sync?: ListenPlace | 'none'
-}
+import type { ConfigFlags, MonitorFlags } from './options.ts'
 
 const MAX_NOTES = 10
 const DAY = 86_400_000
 
-export function monitor(options: Options, screen: Screen): Promise<number> {
+export function monitor(options: MonitorFlags, screen: Screen): Promise<number> {
   const { once = false, listen, sync = 'none', interval, fullEvery } = options
   if (!once && (options.window < 2 * interval || Math.max(interval, fullEvery) > DAY))
     throw new CommandError('call-wrong', 'the monitor would miss faults with these times', {
@@ -94,8 +88,9 @@ export async function setup(options: GlobalOptions, screen: Screen): Promise<num
   return 0
 }
 
-export function config(options: GlobalOptions & Omit<MonitoringFilesOptions, 'observer'>, screen: Screen): number {
-  const files = writeMonitoringFiles(openHub(options, screen, 'unchecked'), { ...options, observer: screen })
+export function config(options: ConfigFlags, screen: Screen): number {
+  const { mailTo = '' } = options
+  const files = writeMonitoringFiles(openHub(options, screen, 'unchecked'), { ...options, mailTo, observer: screen })
   for (const file of files) screen.print(shown(file))
   screen.document({ files })
   return 0

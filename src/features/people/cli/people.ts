@@ -8,7 +8,8 @@ import type { AccessChanged } from '../../../core/runtime/steps.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { type AccessCommandOptions, approving } from '../../../terminal/approving.ts'
+import { approving } from '../../../terminal/approving.ts'
+import type { AddFlags, LinkFlags, RemoveFlags } from './options.ts'
 
 type Changed = AccessChanged & Partial<PersonChanged>
 
@@ -28,16 +29,19 @@ export async function people(options: GlobalOptions, screen: Screen): Promise<nu
   return 0
 }
 
+export function grant(kind: 'add' | 'change', name: string, options: AddFlags, screen: Screen): Promise<number> {
+  const { right, project = [], allProjects = false } = options
+  return changeAccess({ kind, right, projects: allProjects ? 'all' : project }, name, options, screen)
+}
+
 export async function changeAccess(
-  kind: PersonChange['kind'],
+  change: PersonChange,
   name: string,
-  options: AccessCommandOptions,
+  options: LinkFlags & RemoveFlags,
   screen: Screen,
 ): Promise<number> {
-  const { right, project = [], allProjects = false, group = false, oidcMount, url, valid } = options
+  const { group = false, oidcMount, url, valid } = options
   const hub = openHub(options, screen, 'unchecked')
-  const change: PersonChange =
-    kind === 'add' || kind === 'change' ? { kind, right, projects: allProjects ? 'all' : project } : { kind }
   const { link, ...changed } = await interruptible<Changed>((signal) => {
     const how = { url, approve: approving(options, screen), observer: screen, signal }
     return group && change.kind !== 'link'

@@ -1,76 +1,70 @@
-/** `plenum ui` and `plenum people`: their options and help texts. */
-import { Argument, Option } from 'commander'
-import { parseDuration, several } from '../../../terminal/arguments.ts'
-import type { CommandSpec } from '../../../terminal/command.ts'
+/** Defines `plenum people`. */
+import { defineCommand } from '../../../terminal/command.ts'
+import { ADD_OPTIONS, CHANGE_OPTIONS, LINK_OPTIONS, REMOVE_OPTIONS } from './options.ts'
 
-const rights = (): Option[] => [
-  new Option('--right <right>', 'review sees no values; replace writes them unseen; edit reads and writes them')
-    .choices(['review', 'replace', 'edit'])
-    .makeOptionMandatory(),
-  several('--project <name>', 'the project that the right is for'),
-  new Option('--all-projects', 'the right is for the whole hub, future projects included').conflicts('project'),
-]
-const group = (): Option[] => [
-  new Option('--group', "the name is a group of the Vault's OIDC; needs an administrator's token"),
-  new Option('--oidc-mount <path>', 'the OIDC method of the group, if Vault has several').implies({ group: true }),
-]
-const url = (): Option =>
-  new Option('--url <address>', 'where people open the page (default: http://127.0.0.1:8190)').env('PLENUM_UI_URL')
-const valid = (): Option =>
-  new Option('--valid <duration>', 'how long the link works (default: 24h)').argParser(parseDuration).conflicts('group')
+const NAME = { '<name>': 'the name that the person signs in with' } as const
 
-function changing(name: 'add' | 'change' | 'link' | 'remove', options: readonly Option[]) {
-  return {
-    name,
-    arguments: [new Argument('<name>', 'the name that the person signs in with')],
-    options: [...options, new Option('-y, --yes', 'do it without asking')],
-    run: async (given, screen, who) => (await import('./people.ts')).changeAccess(name, String(who), given, screen),
-  } satisfies Partial<CommandSpec>
-}
+const commands = () => import('./people.ts')
 
-const LIST: CommandSpec = {
+const LIST = defineCommand({
   name: 'list',
   summary: 'who has access; the same as `plenum people` alone',
   description:
     'Lists the people and OIDC groups that were given access to this environment of the hub, with their rights.',
   examples: ['plenum people list -e prod --json'],
-  run: async (options, screen) => (await import('./people.ts')).people(options, screen),
-}
+  run: async (options, screen) => (await commands()).people(options, screen),
+})
 
-export const PEOPLE_COMMAND: CommandSpec = {
-  ...LIST,
+export const PEOPLE_COMMAND = defineCommand({
   name: 'people',
+  group: ['Services, pipelines and people', 4],
   summary: 'who has access; give, change and take it',
+  description: LIST.description,
   examples: ['plenum people', 'plenum people add analyst --right edit --project trading'],
+  run: async (options, screen) => (await commands()).people(options, screen),
   commands: [
     LIST,
-    {
-      ...changing('add', [...rights(), ...group(), url(), valid()]),
+    defineCommand({
+      name: 'add',
       summary: 'give a person or a group a right',
       description:
         'Gives a right in the named projects, and leaves rights in others as they are. For a new person it prints a one-time link, with which they set their own password.',
+      arguments: NAME,
+      options: ADD_OPTIONS,
       examples: [
         'plenum people add analyst --right edit --project trading',
         'plenum people add security --group --right review --all-projects -e prod --url https://plenum.example.com',
       ],
-    },
-    {
-      ...changing('change', [...rights(), ...group(), url()]),
+      run: async (options, screen, { name }) => (await commands()).grant('add', name, options, screen),
+    }),
+    defineCommand({
+      name: 'change',
       summary: 'replace all their rights by this one',
       description: 'Gives this right and takes all others in the hub away, at once. A person has to sign in again.',
+      arguments: NAME,
+      options: CHANGE_OPTIONS,
       examples: ['plenum people change analyst --right replace --project trading'],
-    },
-    {
-      ...changing('link', [url(), valid()]),
+      run: async (options, screen, { name }) => (await commands()).grant('change', name, options, screen),
+    }),
+    defineCommand({
+      name: 'link',
       summary: 'a new link, for a forgotten password',
       description: "Prints a new one-time link. The person's password, sessions and earlier links stop working.",
+      arguments: NAME,
+      options: LINK_OPTIONS,
       examples: ['plenum people link analyst'],
-    },
-    {
-      ...changing('remove', group()),
+      run: async (options, screen, { name }) =>
+        (await commands()).changeAccess({ kind: 'link' }, name, options, screen),
+    }),
+    defineCommand({
+      name: 'remove',
       summary: 'take all their access away',
       description: "Removes a person and ends their sessions, or takes this hub's rights from a group.",
+      arguments: NAME,
+      options: REMOVE_OPTIONS,
       examples: ['plenum people remove analyst', 'plenum people remove security --group -e prod'],
-    },
+      run: async (options, screen, { name }) =>
+        (await commands()).changeAccess({ kind: 'remove' }, name, options, screen),
+    }),
   ],
-}
+})

@@ -1,34 +1,18 @@
 /** `plenum promote` and `plenum compare`: the commands that work on several environments at once. */
 import { compareEnvironments } from '../compare.ts'
-import { promote, type PromoteOptions, type Promotion, type PromotionPlan } from '../promote.ts'
+import { promote, type Promotion, type PromotionPlan } from '../promote.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { comparisonText, promotionText } from './output.ts'
 import { plural } from '../../../base/text/plural.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { CompareFlags, PromoteFlags } from './options.ts'
 
-export interface CompareCommandOptions extends GlobalOptions, Pick<PromoteOptions, 'project'> {
-  readonly all?: boolean
-}
-
-export interface PromoteCommandOptions
-  extends CompareCommandOptions,
-    Pick<PromoteOptions, 'newest' | 'overwrite' | 'dryRun'> {
-  readonly from: string
-  readonly to: string
-  readonly yes?: boolean
-}
-
-export async function promoteCommand(
-  ids: readonly string[],
-  options: PromoteCommandOptions,
-  screen: Screen,
-): Promise<number> {
+export async function promoteCommand(ids: readonly string[], options: PromoteFlags, screen: Screen): Promise<number> {
   const { all = false, yes = false } = options
   const from = openHub({ ...options, environment: options.from }, silent, 'unchecked')
   const to = openHub({ ...options, environment: options.to }, screen, 'unchecked')
@@ -73,11 +57,7 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
   return status === 'planned' ? 3 : 0
 }
 
-export async function compareCommand(
-  names: readonly string[],
-  options: CompareCommandOptions,
-  screen: Screen,
-): Promise<number> {
+export async function compareCommand(names: readonly string[], options: CompareFlags, screen: Screen): Promise<number> {
   const { project, all = false } = options
   const hubs = names.map((environment, index) =>
     openHub({ ...options, environment }, index === 0 ? screen : silent, 'unchecked'),

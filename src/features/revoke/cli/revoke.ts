@@ -5,27 +5,14 @@ import { liftHint } from '../../../core/credentials/revocation-guards.ts'
 import { type Lifted, liftRevocation, listRevocations, type Revocation } from '../lift.ts'
 import { revoke, type Revoked } from '../revoke.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
-
-export interface RevokeCommandOptions extends GlobalOptions {
-  readonly drill?: boolean
-  readonly since?: number
-  readonly auditLog?: readonly string[]
-  readonly lift?: boolean
-  readonly atOnce?: boolean
-  readonly yes?: boolean
-}
+import type { RevokeFlags } from './options.ts'
 
 const time = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`
 
-export async function revokeCommand(
-  name: string | undefined,
-  options: RevokeCommandOptions,
-  screen: Screen,
-): Promise<number> {
+export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
   const wrong = (text: string) =>
     new CommandError('call-wrong', text, { hint: 'see `plenum revoke --help`', status: 2 })

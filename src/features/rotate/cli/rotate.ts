@@ -9,17 +9,11 @@ import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { intentText, listText, outcomeText } from './output.ts'
-import { type ScheduleOptions, writeSchedule } from '../../../terminal/schedule.ts'
+import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { RotateFlags } from './options.ts'
 
-interface Options extends ScheduleOptions, Pick<RotateOptions, 'wait' | 'retired' | 'auditLog'> {
-  readonly due?: boolean
-  readonly after?: number
-  readonly abandon?: boolean
-  readonly yes?: boolean
-}
-
-export async function rotate(options: Options, screen: Screen, id: string | undefined): Promise<number> {
+export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
   requireFitting(options, id)
   if (options.schedule !== undefined)
@@ -44,7 +38,7 @@ export async function rotate(options: Options, screen: Screen, id: string | unde
   })
 }
 
-function requireFitting({ due, schedule, wait, after, retired, abandon }: Options, id: string | undefined): void {
+function requireFitting({ due, schedule, wait, after, retired, abandon }: RotateFlags, id: string | undefined): void {
   const wrong = (message: string): CommandError =>
     new CommandError('call-wrong', message, { hint: '`plenum rotate --help` has examples', status: 2 })
   if (due === true && id !== undefined) throw wrong('give an id or --due, not both')

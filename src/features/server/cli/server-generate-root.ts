@@ -12,19 +12,12 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { type Core, isStoreFolder, openCore, readKeyFile } from '../../../server/index.ts'
 import { configFolder } from '../../../core/runtime/config-folder.ts'
 import { CommandError, systemHint } from '../../../base/findings/failure.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { findRun, nearestHub, noneFrom, shown } from '../../../core/runtime/open-hub.ts'
 import { writeTo } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { type ServingOptions, settleServing } from './settings.ts'
+import { settleServing } from './settings.ts'
 import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/unseal-shares.ts'
-
-export interface GenerateRootOptions extends GlobalOptions, ServingOptions {
-  /** Files of unseal shares; `-` is standard input. */
-  readonly shares?: readonly string[]
-  readonly keyFile?: string
-  readonly out?: string
-}
+import type { GenerateRootFlags } from './options.ts'
 
 /** A store on disk, and the folders that its audit logs may be in. */
 interface StoreLocation {
@@ -32,7 +25,7 @@ interface StoreLocation {
   readonly auditFolders: readonly string[]
 }
 
-export async function generateRoot(options: GenerateRootOptions, screen: Screen): Promise<number> {
+export async function generateRoot(options: GenerateRootFlags, screen: Screen): Promise<number> {
   refuseWrongCall(options)
   const place = settlePlace(options)
   if (!isStoreFolder(place.folder)) throw noStore(`there is no store in ${shown(place.folder)}`)
@@ -60,7 +53,7 @@ export async function generateRoot(options: GenerateRootOptions, screen: Screen)
 
 async function makeToken(
   { folder, auditFolders }: StoreLocation,
-  options: GenerateRootOptions,
+  options: GenerateRootFlags,
   screen: Screen,
 ): Promise<Sensitive<string>> {
   const core = openCore({
@@ -92,7 +85,7 @@ interface FoundKey {
 
 const SHARES = 'these unseal shares'
 
-async function findKey(core: Core, { shares, keyFile }: GenerateRootOptions, screen: Screen): Promise<FoundKey> {
+async function findKey(core: Core, { shares, keyFile }: GenerateRootFlags, screen: Screen): Promise<FoundKey> {
   const { storeId, threshold } = core
   const fromFile = (path: string): FoundKey => ({ key: readKeyFile(path, storeId), from: shown(path) })
   if (keyFile !== undefined) return fromFile(resolve(keyFile))
@@ -117,14 +110,14 @@ async function unseal(core: Core, { key, from }: FoundKey): Promise<void> {
   }
 }
 
-function refuseWrongCall({ dev = false, shares, keyFile }: GenerateRootOptions): void {
+function refuseWrongCall({ dev = false, shares, keyFile }: GenerateRootFlags): void {
   if (dev) throw wrongCall('a server of --dev has no stored data, so no root token can be made for it')
   if (shares !== undefined && keyFile !== undefined)
     throw wrongCall('the key is given twice: --shares and --key-file', 'leave one out')
 }
 
 /** @throws {CommandError} if there is neither `--data` nor `--config` nor a hub */
-function settlePlace(options: GenerateRootOptions): StoreLocation {
+function settlePlace(options: GenerateRootFlags): StoreLocation {
   if (options.data === undefined && options.config === undefined) {
     // Outside of a hub, the message should also name the other options, not only a missing plenum.yaml.
     if (options.hub === undefined && nearestHub() === undefined) throw noStore(`which store? There is ${noneFrom()}`)

@@ -5,7 +5,6 @@
  */
 import { noToken, sealStatus, serverStatus, type TokenProvider, VaultClient, VaultError } from '../../../vault/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { nearestHub, openHub } from '../../../core/runtime/open-hub.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type Details, statusDocument, statusText } from './status-output.ts'
@@ -17,10 +16,7 @@ import {
   endpointAt,
   endpointOf,
 } from '../../../core/runtime/endpoint.ts'
-
-export interface ServerStatusOptions extends GlobalOptions {
-  readonly address?: string
-}
+import type { StatusFlags } from './options.ts'
 
 interface Target {
   readonly endpoint: Endpoint
@@ -31,7 +27,7 @@ interface Target {
 /** Errors that mean that there is no token, as opposed to a wrong one. */
 const TOKENLESS: ReadonlySet<string> = new Set(['token-missing', 'operator-credentials-missing'])
 
-export async function serverStatusCommand(options: ServerStatusOptions, screen: Screen): Promise<number> {
+export async function serverStatusCommand(options: StatusFlags, screen: Screen): Promise<number> {
   const { endpoint, tokens } = await targetOf(options, screen)
   const seal = await withClient(endpoint, noToken, (client) => sealStatus(client))
   const details = seal.sealed ? ({ kind: 'sealed' } as const) : await detailsOf(endpoint, tokens)
@@ -42,7 +38,7 @@ export async function serverStatusCommand(options: ServerStatusOptions, screen: 
 }
 
 /** The server in `--address` or VAULT_ADDR, else the hub's, else the default address of `plenum server`. */
-async function targetOf(options: ServerStatusOptions, screen: Screen): Promise<Target> {
+async function targetOf(options: StatusFlags, screen: Screen): Promise<Target> {
   const { address, processEnv: env } = options
   const named = address ?? env['VAULT_ADDR'] ?? ''
   if (named !== '') {

@@ -10,7 +10,6 @@ import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
 import { type EmbeddedServer, type LocalServer, startServer, VAULT_VERSION } from '../../../server/index.ts'
 import { enableSecretsEngine, revokeSelf, staticToken, VaultClient } from '../../../vault/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { keepHeapModest } from '../../../terminal/heap.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { writeTo } from '../../../terminal/io.ts'
@@ -20,22 +19,13 @@ import { openLog, type ServerLog } from './log.ts'
 import type { ServingEvent } from '../../../terminal/server-events.ts'
 import { type PidFile, writePidFile } from './pid-file.ts'
 import { reload } from './reload.ts'
-import { type ServingOptions, settleServing } from './settings.ts'
+import { settleServing } from './settings.ts'
 import { devBanner, startedMessage } from './output.ts'
 import { userLockoutOf } from '../../../core/runtime/user-lockout.ts'
 import { readVersion } from '../../../base/system/version.ts'
+import type { ServerFlags } from './options.ts'
 
-export interface ServerCommandOptions extends GlobalOptions, ServingOptions {
-  /** Whether audit devices may be enabled with a prefix. */
-  readonly auditPrefix?: boolean
-  readonly devRootTokenId?: string
-  readonly devKvV1?: boolean
-  readonly devTls?: boolean
-  readonly devTlsCertDir?: string
-  readonly devTlsSan?: readonly string[]
-}
-
-export async function server(options: ServerCommandOptions, screen: Screen): Promise<number> {
+export async function server(options: ServerFlags, screen: Screen): Promise<number> {
   keepHeapModest()
   const { devTls: withTls = false, devTlsCertDir: folder, devTlsSan: names = [] } = options
   if (!withTls) {
@@ -60,7 +50,7 @@ export async function server(options: ServerCommandOptions, screen: Screen): Pro
   }
 }
 
-async function serve(options: ServerCommandOptions, devTls: DevTls | undefined, screen: Screen): Promise<number> {
+async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: Screen): Promise<number> {
   const { dev = false, auditPrefix = false } = options
   const serving = settleServing(options, devTls)
   const { storage, listeners, auditFolders, leaseTtl } = serving
@@ -213,7 +203,7 @@ const IN_PROCESS = 'http://127.0.0.1'
 async function fillDev(
   local: LocalServer,
   first: Sensitive<string>,
-  { devRootTokenId: wantedToken, devKvV1 = false }: Pick<ServerCommandOptions, 'devRootTokenId' | 'devKvV1'>,
+  { devRootTokenId: wantedToken, devKvV1 = false }: Pick<ServerFlags, 'devRootTokenId' | 'devKvV1'>,
 ): Promise<Sensitive<string>> {
   const client = new VaultClient({ address: IN_PROCESS, local, tokens: staticToken(first) })
   try {

@@ -18,20 +18,7 @@ import {
 import { decodeText, readBytes } from '../../../base/text/index.ts'
 import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
 import type { DevTls } from './dev-tls.ts'
-
-export interface ServingOptions {
-  readonly port?: number
-  /** Files, or folders of them. */
-  readonly config?: readonly string[]
-  readonly data?: string
-  readonly auditFolder?: string
-  /** MiB */
-  readonly auditReserve?: number
-  readonly logLevel?: LogLevel
-  readonly logFormat?: LogFormat
-  readonly dev?: boolean
-  readonly devListenAddress?: string
-}
+import type { ServerFlags } from './options.ts'
 
 export type DevTlsFiles = Pick<DevTls, 'certificateFile' | 'keyFile'>
 
@@ -61,7 +48,7 @@ const DEFAULT_RESERVE_MIB = 64
  * `devTls` has the certificate files for the listener of `--dev`.
  * @throws {CommandError | ProblemsError} for a wrong call, or with everything that is wrong in a configuration.
  */
-export function settleServing(options: ServingOptions, devTls?: DevTlsFiles): Serving {
+export function settleServing(options: ServerFlags, devTls?: DevTlsFiles): Serving {
   const { auditFolder, dev = false } = options
   const config = mergeConfigs((options.config ?? []).flatMap(filesOf).map(readConfigFile))
   const { storage, storageType } = settleStorage(options, config)
@@ -139,7 +126,7 @@ function mergeConfigs(configs: readonly ServerConfig[]): ServerConfig {
 }
 
 function settleStorage(
-  { data, dev = false }: ServingOptions,
+  { data, dev = false }: ServerFlags,
   { storage }: ServerConfig,
 ): Pick<Serving, 'storage' | 'storageType'> {
   const memory = { storage: { kind: 'memory' }, storageType: 'inmem' } as const
@@ -163,7 +150,7 @@ function settleStorage(
 }
 
 function settleListeners(
-  { port, devListenAddress }: ServingOptions,
+  { port, devListenAddress }: ServerFlags,
   { listeners }: ServerConfig,
   dev: boolean,
   devTls: DevTlsFiles | undefined,

@@ -1,17 +1,11 @@
 /** `plenum env`: lists a project's variables, writes them to a file, or prints them. */
 import { CommandError } from '../../../base/findings/failure.ts'
-import { type EnvFormat, envText } from '../env-text.ts'
+import { envText } from '../env-text.ts'
 import { readVariables, writeEnvFile } from '../env.ts'
-import type { ServiceChoice } from '../find-service.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { EnvFlags } from './options.ts'
 
-interface EnvOptions extends ServiceChoice {
-  readonly format?: EnvFormat
-  readonly out?: string
-  readonly reveal?: boolean
-}
-
-export async function env(options: EnvOptions, screen: Screen): Promise<number> {
+export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options
   if (out !== undefined && options.format === undefined)
     throw new CommandError('call-wrong', '--out needs --format, because each reader has its own quoting', {

@@ -2,14 +2,15 @@
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
-import { type ExecOptions, execService } from '../exec.ts'
+import { execService } from '../exec.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { ExecFlags } from './options.ts'
 
 /** Not SIGSEGV and its like: they would dump this process's memory, with the credentials in it. */
 const REPEATED: ReadonlySet<string> = new Set(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'])
 const AS_SHELLS: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'exec-not-started': 126 }
 
-export async function exec(options: ExecOptions, screen: Screen, command: readonly string[]): Promise<number> {
+export async function exec(options: ExecFlags, screen: Screen, command: readonly string[]): Promise<number> {
   // Without the dashes, Plenum would take the program's -q or -e for its own.
   if (screen.argv.at(-command.length - 1) !== '--')
     throw new CommandError('call-wrong', 'the program must stand after --', {

@@ -2,12 +2,12 @@
 import { askSync } from '../fetch-status.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { SyncCommandOptions } from './options.ts'
 import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
+import type { SyncFlags } from './options.ts'
 
 /** Returns status 1 if sync is failing or has objects that somebody has to look at. */
-export async function syncStatus({ listen }: SyncCommandOptions, screen: Screen): Promise<number> {
+export async function syncStatus({ listen }: SyncFlags, screen: Screen): Promise<number> {
   if (listen === 'none') {
     throw new CommandError('call-wrong', '--status needs a place to ask at', {
       hint: 'give the --listen HOST:PORT of the sync that runs',

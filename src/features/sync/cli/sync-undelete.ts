@@ -4,10 +4,10 @@ import { type FoundDeleted, passName, undeleteSynced } from '../undelete.ts'
 import { count, confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { SyncCommandOptions } from './options.ts'
 import { deletedLine } from './output.ts'
+import type { SyncFlags } from './options.ts'
 
-export async function undelete(options: SyncCommandOptions, screen: Screen): Promise<number> {
+export async function undelete(options: SyncFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const { undelete: pass = 'last', since, port, dryRun = false } = options
   const { chosen, isDone, ...found } = await interruptible((signal) =>
@@ -32,11 +32,7 @@ export async function undelete(options: SyncCommandOptions, screen: Screen): Pro
   return isDone || dryRun || objects.length === 0 ? 0 : 1
 }
 
-async function confirmUndelete(
-  { passes, chosen }: FoundDeleted,
-  options: SyncCommandOptions,
-  screen: Screen,
-): Promise<boolean> {
+async function confirmUndelete({ passes, chosen }: FoundDeleted, options: SyncFlags, screen: Screen): Promise<boolean> {
   const objects = chosen.flat()
   for (const { address, version } of objects) screen.print(deletedLine(address, version, screen.paint))
   for (const pass of passes.filter((one) => !chosen.includes(one))) {

@@ -10,11 +10,11 @@ import { ReportFilter, type Outcome, type SyncEvent, SyncStatus } from '../model
 import { keepHeapSmall } from '../../../terminal/heap.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { SyncCommandOptions } from './options.ts'
 import { listenForStatus } from '../../../terminal/status-listener.ts'
 import { CONFLICT_HINT, countText, eventJson, objectLine, seconds } from './output.ts'
+import type { SyncFlags } from './options.ts'
 
-export async function sync(options: SyncCommandOptions, screen: Screen): Promise<number> {
+export async function sync(options: SyncFlags, screen: Screen): Promise<number> {
   if (options.printTrigger === true) {
     screen.io.stdout.write(NOTIFY_SQL)
     return 0
@@ -49,12 +49,7 @@ export async function sync(options: SyncCommandOptions, screen: Screen): Promise
   }
 }
 
-async function onePass(
-  hub: OpenHub,
-  call: SyncCall,
-  { port, dryRun }: SyncCommandOptions,
-  screen: Screen,
-): Promise<number> {
+async function onePass(hub: OpenHub, call: SyncCall, { port, dryRun }: SyncFlags, screen: Screen): Promise<number> {
   const { result, outcomes } = await syncOnce(hub, { ...call, port })
   screen.say(`${dryRun === true ? 'nothing was written; ' : ''}${countText(outcomes)}`)
   return isInStep({ result, outcomes }) ? 0 : 1
@@ -63,7 +58,7 @@ async function onePass(
 async function follow(
   hub: OpenHub,
   call: SyncCall,
-  { interval, fullEvery, listen }: SyncCommandOptions,
+  { interval, fullEvery, listen }: SyncFlags,
   teller: Teller,
   screen: Screen,
 ): Promise<number> {

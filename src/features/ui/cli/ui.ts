@@ -1,21 +1,13 @@
 /** `plenum ui`: serves the page until Ctrl-C, and starts a browser or says what to open. */
 import { pathToFileURL } from 'node:url'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import type { PlaceOptions } from '../../../core/runtime/ui-address.ts'
 import { type ServedUi, serveUi } from '../serve.ts'
-import type { ListenPlace } from '../../../terminal/arguments.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { openBrowser } from './browser.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { UiFlags } from './options.ts'
 
-export interface UiCommandOptions extends GlobalOptions, Omit<PlaceOptions, 'host'> {
-  readonly listen?: ListenPlace
-  readonly open: boolean
-  readonly printLink?: boolean
-}
-
-export async function ui(options: UiCommandOptions, screen: Screen): Promise<number> {
+export async function ui(options: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const interruption = watchInterruption()
   let served: ServedUi | undefined
@@ -32,7 +24,7 @@ export async function ui(options: UiCommandOptions, screen: Screen): Promise<num
   }
 }
 
-async function leadThere(served: ServedUi, { open, printLink, url }: UiCommandOptions, screen: Screen): Promise<void> {
+async function leadThere(served: ServedUi, { open, printLink, url }: UiFlags, screen: Screen): Promise<void> {
   const page = `${served.address}/ui/`
   const handOver = await served.handOver()
   const link = printLink === true ? handOver?.link.reveal() : undefined

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { CONFLICT_RULES } from '../model/index.ts'
-import { SYNC_COMMAND } from './spec.ts'
+import { SYNC_OPTIONS } from './options.ts'
 
 it('--on-conflict offers exactly the rules that sync has', () => {
-  expect(SYNC_COMMAND.options?.find(({ long }) => long === '--on-conflict')?.argChoices).toEqual(CONFLICT_RULES)
+  expect(SYNC_OPTIONS['--on-conflict <rule>'].choices).toEqual(CONFLICT_RULES)
 })

@@ -1,0 +1,34 @@
+/** Turns the tables of a command's options and arguments into commander's objects. */
+import { Argument, Option } from 'commander'
+import type { Parameter, ParameterTable } from '../terminal/parameters.ts'
+
+export function optionsOf(table: ParameterTable = {}): Option[] {
+  return entriesOf(table).map(([flags, parameter]) => {
+    const { help, repeat, required = false, hidden = false, preset, env, conflicts = [], implies } = parameter
+    const option = new Option(flags, repeat ? `${help}; may be given more than once` : help)
+    if (repeat) option.argParser((value, earlier: readonly string[] = []) => [...earlier, value])
+    if (preset !== undefined) option.preset(preset)
+    if (env !== undefined) option.env(env)
+    if (implies !== undefined) option.implies(implies)
+    option
+      .makeOptionMandatory(required)
+      .hideHelp(hidden)
+      .conflicts([...conflicts])
+    return withValues(option, parameter)
+  })
+}
+
+export function argumentsOf(table: ParameterTable = {}): Argument[] {
+  return entriesOf(table).map(([name, parameter]) => withValues(new Argument(name, parameter.help), parameter))
+}
+
+function entriesOf(table: ParameterTable): [string, Parameter][] {
+  return Object.entries(table).map(([key, value]) => [key, typeof value === 'string' ? { help: value } : value])
+}
+
+function withValues<T extends Option | Argument>(target: T, { choices, parse, default: text }: Parameter): T {
+  if (choices !== undefined) target.choices(choices)
+  if (parse !== undefined) target.argParser(parse)
+  if (text !== undefined) target.default(parse === undefined ? text : parse(text), parse && text)
+  return target
+}

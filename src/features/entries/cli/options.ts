@@ -1,0 +1,58 @@
+/** The options of the commands that see and change entries. */
+import { parseMoment } from '../../../terminal/arguments.ts'
+import type { Flags } from '../../../terminal/globals.ts'
+import { YES } from '../../../terminal/shared-options.ts'
+
+export const CHANGE_OPTIONS = {
+  ...YES,
+  '--dry-run': 'only show what would change',
+} as const
+export type ChangeFlags = Flags<typeof CHANGE_OPTIONS>
+
+const OWNER = {
+  '--project <name>': 'the project that gets it (default: the only one, or the one that the id names)',
+} as const
+
+export const LIST_OPTIONS = {
+  '--project <name>': 'only this project',
+  '--problems': 'only what needs somebody',
+  '--older-than <time>': { help: 'only what was last written before: 90d, or a date', parse: parseMoment },
+  '--deleted': 'only what is deleted',
+} as const
+export type ListFlags = Flags<typeof LIST_OPTIONS>
+
+export const SHOW_OPTIONS = { '--reveal <field>': 'print the value of this field IN CLEAR, and nothing else' } as const
+export type ShowFlags = Flags<typeof SHOW_OPTIONS>
+
+export const WHY_OPTIONS = {
+  '--project <name>': 'with teams apart: the project whose task asks (default: the owner)',
+} as const
+export type WhyFlags = Flags<typeof WHY_OPTIONS>
+
+export const SET_OPTIONS = {
+  '--unset': 'remove the field',
+  '--as-json': { help: 'the value for a key of extra is JSON', conflicts: ['unset'] },
+  ...CHANGE_OPTIONS,
+} as const
+export type SetFlags = Flags<typeof SET_OPTIONS>
+
+export const ADD_CONNECTION_OPTIONS = {
+  ...OWNER,
+  '--uri': {
+    help: 'ask for a URI or JSON, or read it from standard input',
+    conflicts: ['type', 'host', 'port', 'schema', 'login', 'description', 'extra', 'passwordStdin'],
+  },
+  '--type <type>': 'conn_type: postgres, http, aws, …',
+  '--host <host>': 'its host',
+  '--port <port>': 'its port',
+  '--schema <schema>': 'its schema',
+  '--login <login>': 'its login',
+  '--description <description>': 'its description',
+  '--extra <json>': 'a JSON object without secrets',
+  '--password-stdin': 'read the password from standard input',
+  ...CHANGE_OPTIONS,
+} as const
+export type AddConnectionFlags = Flags<typeof ADD_CONNECTION_OPTIONS>
+
+export const ADD_VARIABLE_OPTIONS = { ...OWNER, ...CHANGE_OPTIONS } as const
+export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>

@@ -1,0 +1,67 @@
+/** The options of `plenum up`, `down`, `plan`, `apply`, `verify` and `airflow`. */
+import { parsePort } from '../../../terminal/arguments.ts'
+import type { Flags } from '../../../terminal/globals.ts'
+import { YES } from '../../../terminal/shared-options.ts'
+
+const PORT = {
+  '--port <port>': {
+    help: 'port of the embedded server (default: where Airflow knows it, else 8200)',
+    parse: parsePort,
+  },
+} as const
+const OVERWRITE = {
+  '--overwrite': 'also write what somebody else changed in Vault since Plenum wrote it, or what was there before',
+} as const
+const AT_ONCE = {
+  '--at-once': 'also change the walls between teams in a way that takes secrets from running tasks',
+} as const
+const SARIF = { '--sarif <file>': 'also write what is wrong as SARIF' } as const
+const PROJECT = {
+  '--project <name>': 'only this project: others may lack values, and nothing of theirs is read or changed',
+} as const
+
+export const UP_OPTIONS = {
+  ...PORT,
+  '--detach': 'run in the background; `plenum down` stops it',
+  ...YES,
+  ...OVERWRITE,
+  ...AT_ONCE,
+  // `--detach` starts this command again with this option, so that the result goes to the parent process.
+  '--report-to-parent': { help: '', hidden: true },
+} as const
+export type UpFlags = Flags<typeof UP_OPTIONS>
+
+export const PLAN_OPTIONS = {
+  '--exit-code': 'exit 3 when there is something to do',
+  ...SARIF,
+  '--all': 'show every line of a long list',
+  ...OVERWRITE,
+  ...PROJECT,
+  ...AT_ONCE,
+} as const
+export type PlanFlags = Flags<typeof PLAN_OPTIONS>
+
+export const APPLY_OPTIONS = {
+  ...YES,
+  ...OVERWRITE,
+  '--all': 'show every line of a long list',
+  ...PROJECT,
+  ...AT_ONCE,
+} as const
+export type ApplyFlags = Flags<typeof APPLY_OPTIONS>
+
+export const VERIFY_OPTIONS = {
+  '--airflow <python>': 'also ask the real VaultBackend of this Python interpreter, and compare',
+  '--project <name>': 'only what this project declares, and who may read it',
+  ...SARIF,
+} as const
+export type VerifyFlags = Flags<typeof VERIFY_OPTIONS>
+
+export const AIRFLOW_CONFIG_OPTIONS = {
+  '--project <name>': 'with teams apart: the settings of this team',
+  '--for <process>': {
+    help: 'with teams apart: the process that gets them',
+    choices: ['worker', 'dag-processor', 'triggerer', 'api-server'],
+  },
+} as const
+export type AirflowConfigFlags = Flags<typeof AIRFLOW_CONFIG_OPTIONS>

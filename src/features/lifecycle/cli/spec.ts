@@ -1,0 +1,87 @@
+/** Defines `plenum up`, `down`, `plan`, `apply`, `verify` and `airflow`. */
+import { defineCommand } from '../../../terminal/command.ts'
+import { AIRFLOW_CONFIG_OPTIONS, APPLY_OPTIONS, PLAN_OPTIONS, UP_OPTIONS, VERIFY_OPTIONS } from './options.ts'
+
+export const UP_COMMAND = defineCommand({
+  name: 'up',
+  group: ['Run a hub', 1],
+  summary: 'start the embedded server if needed, apply, verify, print the Airflow settings',
+  description:
+    'Brings a hub up: starts the embedded Vault server when the environment asks for one, applies plenum.yaml, checks every look-up as Airflow makes it, and writes the Airflow settings. Runs until Ctrl-C; the data stays.',
+  options: UP_OPTIONS,
+  examples: ['plenum up', 'plenum up --detach --port 8201', 'plenum up -e prod'],
+  run: async (options, screen) => (await import('./up.ts')).up(options, screen),
+})
+
+export const DOWN_COMMAND = defineCommand({
+  name: 'down',
+  group: ['Run a hub', 2],
+  summary: 'stop what `up --detach` started',
+  description: 'Stops the embedded server of this environment. Its data stays, encrypted; `plenum up` starts it again.',
+  examples: ['plenum down', 'plenum down -e staging'],
+  run: async (options, screen) => (await import('./down.ts')).down(options, screen),
+})
+
+export const PLAN_COMMAND = defineCommand({
+  name: 'plan',
+  group: ['Run a hub', 3],
+  summary: 'show what apply would change, without a value',
+  description:
+    'Compares plenum.yaml with Vault and lists what apply would do: which fields change, never their values. Also lists what drifted, what nobody declared, and what Vault hides from Airflow.',
+  options: PLAN_OPTIONS,
+  examples: [
+    'plenum plan',
+    'plenum plan --project trading',
+    'plenum plan --json | jq .changes',
+    'plenum plan -e prod --exit-code',
+  ],
+  run: async (options, screen) => (await import('./plan.ts')).plan(options, screen),
+})
+
+export const APPLY_COMMAND = defineCommand({
+  name: 'apply',
+  group: ['Run a hub', 4],
+  summary: 'make Vault what plenum.yaml says',
+  description:
+    'Shows the plan, asks, and carries it out in parallel, with check-and-set on every write: what somebody else changed meanwhile is reported and not overwritten. Safe to interrupt and to run again.',
+  options: APPLY_OPTIONS,
+  examples: ['plenum apply', 'plenum apply --yes', 'plenum apply --project trading', 'plenum apply -e prod'],
+  run: async (options, screen) => (await import('./apply.ts')).apply(options, screen),
+})
+
+export const VERIFY_COMMAND = defineCommand({
+  name: 'verify',
+  group: ['Run a hub', 5],
+  summary: 'make every declared look-up as Airflow makes it',
+  description:
+    "Logs in as Airflow's role and makes exactly VaultBackend's requests for every declared connection and variable; then checks that each project reads its own secrets and nothing else. Exit 1 when anything fails.",
+  options: VERIFY_OPTIONS,
+  examples: ['plenum verify', 'plenum verify --airflow ~/airflow/venv/bin/python'],
+  run: async (options, screen) => (await import('./verify.ts')).verify(options, screen),
+})
+
+export const AIRFLOW_COMMAND = defineCommand({
+  name: 'airflow',
+  group: ['Run a hub', 6],
+  summary: "Airflow's own settings",
+  description: "Airflow's own settings.",
+  examples: ['plenum airflow config'],
+  commands: [
+    defineCommand({
+      name: 'config',
+      summary: 'the [secrets] settings for this Airflow and provider',
+      description:
+        "Prints the settings that make Airflow read from this hub's Vault. The secret_id stays in a file of mode 0600 that the settings refer to; no secret is printed.",
+      arguments: { '[format]': { help: 'how', choices: ['env', 'cfg', 'json', 'compose', 'pod'], default: 'env' } },
+      options: AIRFLOW_CONFIG_OPTIONS,
+      examples: [
+        'plenum airflow config',
+        'plenum airflow config cfg',
+        'plenum airflow config compose',
+        'plenum airflow config pod --project trading',
+      ],
+      run: async (options, screen, { format }) =>
+        (await import('./airflow-config.ts')).airflowConfig(options, screen, format),
+    }),
+  ],
+})

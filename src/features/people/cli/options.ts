@@ -1,0 +1,39 @@
+/** The options of `plenum people`. */
+import { parseDuration } from '../../../terminal/arguments.ts'
+import type { Flags } from '../../../terminal/globals.ts'
+import { YES } from '../../../terminal/shared-options.ts'
+
+const RIGHTS = {
+  '--right <right>': {
+    help: 'review sees no values; replace writes them unseen; edit reads and writes them',
+    choices: ['review', 'replace', 'edit'],
+    required: true,
+  },
+  '--project <name>': { help: 'the project that the right is for', repeat: true },
+  '--all-projects': { help: 'the right is for the whole hub, future projects included', conflicts: ['project'] },
+} as const
+const GROUP = {
+  '--group': "the name is a group of the Vault's OIDC; needs an administrator's token",
+  '--oidc-mount <path>': { help: 'the OIDC method of the group, if Vault has several', implies: { group: true } },
+} as const
+const PAGE_URL = {
+  '--url <address>': { help: 'where people open the page (default: http://127.0.0.1:8190)', env: 'PLENUM_UI_URL' },
+} as const
+const VALID = { help: 'how long the link works (default: 24h)', parse: parseDuration } as const
+
+export const ADD_OPTIONS = {
+  ...RIGHTS,
+  ...GROUP,
+  ...PAGE_URL,
+  '--valid <duration>': { ...VALID, conflicts: ['group'] },
+  ...YES,
+} as const
+export type AddFlags = Flags<typeof ADD_OPTIONS>
+
+export const CHANGE_OPTIONS = { ...RIGHTS, ...GROUP, ...PAGE_URL, ...YES } as const
+
+export const LINK_OPTIONS = { ...PAGE_URL, '--valid <duration>': VALID, ...YES } as const
+export type LinkFlags = Flags<typeof LINK_OPTIONS>
+
+export const REMOVE_OPTIONS = { ...GROUP, ...YES } as const
+export type RemoveFlags = Flags<typeof REMOVE_OPTIONS>
