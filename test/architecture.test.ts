@@ -75,9 +75,9 @@ const TABLE = parseTable({
     'airflow airflow/detect base/system core/apply core/reconcile core/runtime hub sources/clean-up vault node:crypto node:fs node:path',
   'core/plan': 'airflow hub',
   'core/reconcile':
-    'base/system core/apply core/credentials core/plan core/runtime core/verify hub vault node:crypto node:fs',
+    'base/system core/apply core/credentials core/plan core/runtime core/verify hub vault node:crypto',
   'core/runtime':
-    'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads',
+    'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
   'core/verify': 'airflow hub vault',
   testing:

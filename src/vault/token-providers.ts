@@ -83,6 +83,28 @@ export function platformToken({ mount, role, tokenFile, now }: PlatformTokenOpti
   return new LoginTokens(now, (transport) => loginPlatform(transport, { mount, role, jwt: readToken(tokenFile) }))
 }
 
+/**
+ * Withholds `tokens` until `check` has passed. It runs again before a denied token is replaced, because the denial may
+ * come from another server that has taken over the address.
+ */
+export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): TokenProvider {
+  let passed: Promise<void> | undefined
+  return {
+    async token(login) {
+      await (passed ??= check().catch((error: unknown) => {
+        passed = undefined
+        throw error
+      }))
+      return tokens.token(login)
+    },
+    invalidate(used) {
+      const hasAnother = tokens.invalidate(used)
+      if (hasAnother) passed = undefined
+      return hasAnother
+    },
+  }
+}
+
 /** How long before its end a token is replaced: a fifth of its life, at most this. */
 const MAX_MARGIN_MS = 60_000
 

@@ -8,7 +8,7 @@ import { generateKey } from 'openpgp'
 import { vi } from 'vitest'
 import type { ConfigOptions } from '../../src/features/cluster/configure.ts'
 import { environmentText } from '../../src/core/cluster/folder.ts'
-import { endpointOf, openClient, operatorTokens } from '../../src/core/runtime/endpoint.ts'
+import { endpointOf, openClient } from '../../src/core/runtime/endpoint.ts'
 import { using } from '../../src/features/cluster/keys/nodes.ts'
 import { describeFailure } from '../../src/base/findings/failure.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
@@ -19,6 +19,7 @@ import { sensitive } from '../../src/base/sensitive/index.ts'
 import type { TokenProvider, VaultClient } from '../../src/vault/index.ts'
 import { agreeing } from '../support/people.helper.ts'
 import { type Nodes, startNodes } from './nodes.helper.ts'
+import { tokensFor } from '../../src/core/runtime/connect.ts'
 
 export const PASSWORD = 'canary-password-of-admin'
 const MAIN = resolve(import.meta.dirname, '../../dist/cli/main.js')
@@ -79,7 +80,7 @@ export async function keyedCluster(count: 1 | 3, options: Partial<ConfigOptions>
     }),
     async ask<T>(work: (client: VaultClient) => Promise<T>, tokens?: TokenProvider): Promise<T> {
       const endpoint = await endpointOf(hub)
-      return using(openClient(endpoint, tokens ?? operatorTokens(hub, endpoint)), work)
+      return using(openClient(endpoint, tokens ?? tokensFor(hub, { as: 'operator', endpoint })), work)
     },
     run: (words: string, input = '') =>
       new Promise((done) => {

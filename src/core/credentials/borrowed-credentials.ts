@@ -6,7 +6,8 @@ import { BORROWED_FOR, type HubAccess, type HubRole, projectOfRole, shortRoleNam
 import { generateSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
 import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { openOperator, type Endpoint } from '../runtime/endpoint.ts'
+import { type Endpoint } from '../runtime/endpoint.ts'
+import { connect } from '../runtime/connect.ts'
 
 interface Borrowing {
   readonly access: HubAccess
@@ -26,7 +27,7 @@ export async function borrowCredentials(
     .filter((role) => projectOfRole(role) === project && role.purpose.kind !== 'team-ci' && role.login === undefined)
     .filter((role) => readCredentials(hub.run.credentials(hub.environment, shortRoleName(role))) === undefined)
   if (lacking.length === 0) return borrowed
-  const client = openOperator(hub, endpoint)
+  const client = connect(hub, { as: 'operator', endpoint })
   try {
     for (const role of lacking) {
       const credentials = await borrowOne(client, access, role, signal)

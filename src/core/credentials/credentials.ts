@@ -16,18 +16,14 @@ import {
   type SecretIdInfo,
   type VaultClient,
 } from '../../vault/index.ts'
-import {
-  type CredentialFiles,
-  type Credentials,
-  readCredentials,
-  writeCredentials,
-  ISSUED_BY,
-} from '../runtime/credential-files.ts'
+import { type CredentialFiles, readCredentials, writeCredentials, ISSUED_BY } from '../runtime/credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type OpenHub, shown } from '../runtime/open-hub.ts'
-import { changeRecord } from './record.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { changeRecord } from '../runtime/issue-record.ts'
 import { isRoleRevoked } from './revocation-guards.ts'
-import { roleFiles } from './roles.ts'
+import { roleFiles } from '../runtime/role-files.ts'
+import { type Endpoint, isDeclared } from '../runtime/endpoint.ts'
+import { readClusterId } from '../../vault/cluster-id.ts'
 
 /** The key in a secret-id's metadata that tells it from the role's others in an audit log. */
 export const SERIAL = 'serial'
@@ -63,17 +59,24 @@ export interface IssueOptions {
   readonly client: VaultClient
   readonly hub: OpenHub
   readonly access: HubAccess
-  readonly storeId: string | undefined
+  readonly endpoint: Endpoint
+  /** From `issuerId`. */
+  readonly clusterId: string | undefined
   readonly concurrency: Bound
   readonly now: number
   readonly signal?: AbortSignal
 }
 
+/** The cluster ID to record with credentials. The embedded server needs none: `server.json` has its ID. */
+export async function issuerId({ kind, connection }: Endpoint): Promise<string | undefined> {
+  return kind === 'embedded' ? undefined : readClusterId(connection)
+}
+
 export async function issueCredentials(options: IssueOptions): Promise<IssuedCredentials> {
-  const { hub, access, storeId, concurrency } = options
+  const { hub, access, endpoint, concurrency } = options
   for (const role of access.roles) if (role.login !== undefined) await requireRole(role, options)
   const wanted = access.roles.flatMap((role) => {
-    const files = role.login === undefined ? roleFiles(hub, role, storeId) : undefined
+    const files = role.login === undefined ? roleFiles(hub, role, endpoint.storeId) : undefined
     return files === undefined ? [] : [{ role, files }]
   })
   const results = await mapBounded(wanted, concurrency, async ({ role, files }) => ({
@@ -82,33 +85,6 @@ export async function issueCredentials(options: IssueOptions): Promise<IssuedCre
   }))
   const names = (fresh: boolean) => results.filter((result) => result.fresh === fresh).map(({ name }) => name)
   return { issued: names(true), kept: names(false) }
-}
-
-/**
- * A role's credentials from their files.
- * @throws {CommandError} if there are none, naming the command that issues them.
- */
-export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string | undefined): Credentials {
-  const files = roleFiles(hub, role, storeId)
-  const credentials = files === undefined ? undefined : readCredentials(files)
-  if (credentials !== undefined) return credentials
-  throw new CommandError(
-    'credentials-missing',
-    `no credentials of ${shortRoleName(role)} for environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
-    {
-      hint: newCredentialsHint(hub, storeId),
-    },
-  )
-}
-
-/**
- * Says how a role gets new credentials. That is `plenum up`, except if VAULT_ADDR is set in an embedded environment:
- * `up` issues credentials only for the environment's own server.
- */
-export function newCredentialsHint({ target }: Pick<OpenHub, 'target'>, storeId: string | undefined): string {
-  return target.kind === 'embedded' && storeId === undefined
-    ? 'VAULT_ADDR leads to another Vault than the one of this environment: unset it, or declare that Vault as an environment'
-    : '`plenum up` issues new ones'
 }
 
 /** Without its role in Vault, a reader must not get the settings that make it log in there. */
@@ -126,17 +102,19 @@ function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandErro
 export async function issueOne(
   role: Pick<HubRole, 'name'>,
   files: CredentialFiles,
-  { client, hub, now, signal }: Pick<IssueOptions, 'client' | 'hub' | 'now' | 'signal'>,
+  { client, hub, endpoint, clusterId, now, signal }: Omit<IssueOptions, 'access' | 'concurrency'>,
   unwanted?: string,
 ): Promise<boolean> {
   const mount = AUTH_MOUNT
   const roleId = await readRoleId(client, mount, role.name, signal)
   if (roleId === undefined) throw roleMissing(role, '`plenum apply` makes it')
-  const held = readCredentials(files)
+  const stored = readCredentials(files)
+  // The lookup sends the secret ID. A server at an undeclared address gets it only if it knows the matching role ID.
+  const held = stored?.roleId === roleId || isDeclared(hub, endpoint) ? stored : undefined
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
   if (held !== undefined && stillServes(info, now) && info?.accessor !== unwanted) {
     writeCredentials(files, { roleId, secretId: held.secretId })
-    changeRecord(files, () => ({ expiresAt: info?.expiresAt }))
+    changeRecord(files, () => ({ clusterId, expiresAt: info?.expiresAt }))
     return false
   }
   if (await isRoleRevoked(client, role.name, signal)) return false
@@ -155,6 +133,6 @@ export async function issueOne(
     }))
   }
   writeCredentials(files, { roleId, secretId })
-  changeRecord(files, () => ({ expiresAt: ttlSeconds === 0 ? undefined : Date.now() + ttlSeconds * 1000 }))
+  changeRecord(files, () => ({ clusterId, expiresAt: ttlSeconds === 0 ? undefined : Date.now() + ttlSeconds * 1000 }))
   return true
 }

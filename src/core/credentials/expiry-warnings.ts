@@ -7,7 +7,7 @@ import { SOON_MS } from './credentials.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
-import { readRecord } from './record.ts'
+import { readRecord } from '../runtime/issue-record.ts'
 
 export async function warnOfEndings(
   hub: OpenHub,

@@ -7,13 +7,14 @@ import { centralReader, type HubAccess, type HubRole, readersOf, roleOf, shortRo
 import { nodeAddresses, type VaultClient } from '../../vault/index.ts'
 import { writeAgentFiles } from './agent-files.ts'
 import { writeAirflowFiles } from './airflow-files.ts'
-import { type IssuedCredentials, issueCredentials, requireCredentials } from './credentials.ts'
+import { type IssuedCredentials, issueCredentials, issuerId } from './credentials.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { rememberPort } from '../runtime/ports.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { prepareRunFolder } from '../runtime/run-folder.ts'
 import { writeServiceFiles } from './service-file.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
+import { requireCredentials } from '../runtime/role-files.ts'
 
 export interface EquippedReaders {
   readonly credentials: IssuedCredentials
@@ -32,7 +33,17 @@ export async function writeReaderCredentials(
   prepareRunFolder(hub.run)
   const { storeId } = endpoint
   const now = Date.now()
-  const credentials = await issueCredentials({ client, hub, access, storeId, concurrency: client.pace, now, signal })
+  const clusterId = await issuerId(endpoint)
+  const credentials = await issueCredentials({
+    client,
+    hub,
+    access,
+    endpoint,
+    clusterId,
+    concurrency: client.pace,
+    now,
+    signal,
+  })
   if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
   const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
   if (endpoint.containers !== undefined) writeAuthority(hub, access, endpoint.containers.authority)

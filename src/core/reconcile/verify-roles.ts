@@ -1,6 +1,5 @@
 /** Verifies a hub with the credentials on this machine: each look-up is made as the role that makes it in practice. */
-import { accessSync, constants } from 'node:fs'
-import { type HubAccess, type HubRole, platformMethods, type PlatformLogin } from '../../hub/index.ts'
+import { type HubAccess, type HubRole, platformMethods } from '../../hub/index.ts'
 import type { FingerprintKey } from '../../base/sensitive/index.ts'
 import {
   health,
@@ -15,14 +14,14 @@ import {
 import { Elsewhere, type RoleFacts, type VerifyReport, verifyHub } from '../verify/index.ts'
 import { borrowCredentials } from '../credentials/borrowed-credentials.ts'
 import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
-import { newCredentialsHint, requireCredentials } from '../credentials/credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
-import { openClient, openOperator, type Endpoint } from '../runtime/endpoint.ts'
+import { openClient, type Endpoint } from '../runtime/endpoint.ts'
 import { beginStep, type Observer } from '../runtime/observer.ts'
 import { isRoleRevoked } from '../credentials/revocation-guards.ts'
 import { tokensOf } from '../runtime/role-login.ts'
-import { roleFiles } from '../credentials/roles.ts'
+import { roleFiles, requireCredentials, newCredentialsHint, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
+import { connect } from '../runtime/connect.ts'
 
 export interface VerificationOptions {
   readonly access: HubAccess
@@ -93,7 +92,7 @@ async function factsOf(
   const { roleId, secretId } = requireCredentials(hub, role, endpoint.storeId)
   let operator: VaultClient | undefined
   try {
-    operator = openOperator(hub, endpoint)
+    operator = connect(hub, { as: 'operator', endpoint })
     const settings = await readRole(operator, access.authMount, role.name, signal)
     if (settings === undefined) return { settings, isItsRoleId: false, secretId: undefined }
     return {
@@ -129,22 +128,6 @@ export function elsewhereOf(
   const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
   return new Elsewhere(`${shown(files.folder)} has no credentials`, 'verify it where `plenum up` has written them')
-}
-
-function whereAirflowIs({ environment }: OpenHub, login: PlatformLogin): string {
-  const call = `run \`plenum verify -e ${environment}\` `
-  return login.kind === 'kubernetes'
-    ? `${call}in a pod with service account ${login.serviceAccounts.join(' or ')} in namespace ${login.namespaces.join(' or ')}`
-    : `${call}where Airflow runs, which has that file`
-}
-
-function isReadable(path: string): boolean {
-  try {
-    accessSync(path, constants.R_OK)
-    return true
-  } catch {
-    return false
-  }
 }
 
 /** A client that logs in as this role does. @throws {CommandError} if what it logs in with is not here. */

@@ -1,49 +1,26 @@
 /**
- * Finds the Vault of an environment, and the token with which this command logs in there.
- *
- * The address is VAULT_ADDR, else that of the running embedded server, else the one in plenum.yaml. The token is
- * VAULT_TOKEN, else the one of the operator's AppRole for the embedded server, else that of `plenum cluster login`,
- * else the one that the environment's `auth` gives.
- *
- * Invariant: credentials go only to the server that they belong to. If VAULT_ADDR is set in an embedded environment,
- * the operator's credentials are not used, and a token has to be given.
+ * Finds the Vault of an environment: the address in VAULT_ADDR, else that of the running embedded server, else the one
+ * in plenum.yaml. `connect.ts` logs in there.
  */
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import type { Pace } from '../../base/concurrency/index.ts'
-import {
-  HubReferenceError,
-  type Reference,
-  resolveText,
-  unsetVariable,
-  type VaultAuth,
-  type VaultTarget,
-} from '../../hub/index.ts'
-import { type Sensitive } from '../../base/sensitive/index.ts'
+import type { VaultTarget } from '../../hub/index.ts'
 import { isLoopbackHost } from '../../base/text/index.ts'
 import {
-  appRoleToken,
   Cluster,
-  fileToken,
   type LocalServer,
   newPace,
   readCertificates,
   readVaultEnvironment,
-  staticToken,
   type TokenProvider,
   VaultClient,
   type VaultClientOptions,
   type VaultEnvironment,
 } from '../../vault/index.ts'
 import type { ContainerEndpoint } from './container-listener.ts'
-import { readCredentials } from './credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { callFor, type OpenHub, shown } from './open-hub.ts'
-import { tokensOf } from './role-login.ts'
 import { findRunning } from './running.ts'
-import { readSession } from './saved-session.ts'
 import type { RunningServer } from './server-file.ts'
-import { homeOf } from './process-env.ts'
 
 /** How to reach a Vault, without a token. */
 export interface Endpoint {
@@ -114,7 +91,7 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.
   }
 }
 
-/** False if VAULT_ADDR leads to another Vault than the environment's own. */
+/** False if VAULT_ADDR is an address that plenum.yaml does not name. It may still be the same Vault: see own-server.ts. */
 export function isDeclared({ target }: Pick<OpenHub, 'target'>, { kind, address }: Endpoint): boolean {
   if (target.kind === 'embedded') return kind === 'embedded'
   return [target.address, target.airflowAddress, ...target.otherAddresses].includes(address)
@@ -177,89 +154,8 @@ export function embeddedEndpoint(
   }
 }
 
-/** The operator's client. Connects to nothing yet. @throws {CommandError} if there is no token. */
-export function openOperator(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): VaultClient {
-  return openClient(endpoint, operatorTokens(hub, endpoint, env))
-}
-
 export function openClient(endpoint: Endpoint, tokens: TokenProvider): VaultClient {
   return new VaultClient({ ...endpoint.connection, tokens })
-}
-
-/** The token in VAULT_TOKEN, else the one that `vault login` saved. @throws {CommandError} if there is neither. */
-export function ambientTokens(env: NodeJS.ProcessEnv, where = ''): TokenProvider {
-  const { token } = readVaultEnvironment(env)
-  if (token !== undefined) return staticToken(token)
-  const file = join(homeOf(env), '.vault-token')
-  if (existsSync(file)) return fileToken(file)
-  throw new CommandError('token-missing', `no token${where}`, {
-    hint: 'set VAULT_TOKEN, log in with `vault login` or `plenum cluster login`, or declare `auth` for the environment in plenum.yaml',
-  })
-}
-
-/** The operator's token, from the first place that has one. @throws {CommandError} if there is none. */
-export function operatorTokens(
-  hub: OpenHub,
-  endpoint: Endpoint,
-  env: NodeJS.ProcessEnv = hub.env.all(),
-): TokenProvider {
-  const { token } = readVaultEnvironment(env)
-  if (token !== undefined) return staticToken(token)
-  if (endpoint.storeId !== undefined) return embeddedTokens(hub, endpoint.storeId)
-  const session = readSession(hub, endpoint)
-  if (session !== undefined) return staticToken(session)
-  return declaredTokens(hub, hub.target.kind === 'remote' ? hub.target.auth : { kind: 'ambient' })
-}
-
-function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
-  const files = hub.config.operator(storeId)
-  const credentials = readCredentials(files)
-  if (credentials === undefined) {
-    throw new CommandError('operator-credentials-missing', `no operator credentials in ${files.folder}`, {
-      hint: '`plenum down`, then `plenum up` issues new ones; or give a token with VAULT_TOKEN',
-    })
-  }
-  return tokensOf(credentials)
-}
-
-function declaredTokens(hub: OpenHub, auth: VaultAuth): TokenProvider {
-  switch (auth.kind) {
-    case 'ambient':
-      return ambientTokens({ HOME: hub.env.get('HOME') }, ` for environment ${hub.environment}`)
-    case 'token':
-      return staticToken(credential(hub, 'token', auth.token))
-    case 'approle':
-      return appRoleToken({
-        mount: auth.mount,
-        roleId: credential(hub, 'approle.role_id', auth.roleId),
-        secretId: credential(hub, 'approle.secret_id', auth.secretId),
-        now: Date.now,
-      })
-  }
-}
-
-/**
- * Resolves one reference of this environment's `auth` and no others: what other environments refer to may not be
- * available here.
- */
-function credential(hub: OpenHub, field: string, reference: Reference): Sensitive<string> {
-  try {
-    return resolveText(reference, hub)
-  } catch (cause) {
-    const [missing] = cause instanceof HubReferenceError ? cause.missing : []
-    if (missing === undefined) throw cause
-    const absent =
-      missing.kind === 'env' ? `${unsetVariable(missing.name)} is not set` : 'the file of this reference cannot be read'
-    const what = missing.reason ?? absent
-    throw new CommandError(
-      'environment-auth',
-      `${shown(hub.hub.file)}: environments.${hub.environment}.vault.auth.${field}: ${what}`,
-      {
-        hint: missing.kind === 'env' ? 'set it, or give a token with VAULT_TOKEN' : 'is it there, and may you read it?',
-        cause,
-      },
-    )
-  }
 }
 
 /** Settings that all clients of one command share. */

@@ -6,8 +6,9 @@ import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
 import { addressAt, settlePort } from './ports.ts'
 import { findRunning } from './running.ts'
-import { openOperator, type Endpoint, endpointOf } from './endpoint.ts'
+import { type Endpoint, endpointOf } from './endpoint.ts'
 import type { Observer } from './observer.ts'
+import { connect, type Job } from './connect.ts'
 
 export interface VaultWork<T> {
   readonly hub: OpenHub
@@ -22,9 +23,9 @@ export interface VaultWork<T> {
    * none of their own. Default false.
    */
   readonly needsFirst?: boolean | undefined
-  /**
-   * Makes the client for a server that runs already. Default: the operator's client. May return one with fewer rights.
-   */
+  /** Who logs in to a server that runs already. Default: the operator. */
+  readonly as?: Job | undefined
+  /** Makes the client for such a server instead of `connect`. */
   readonly enter?: ((endpoint: Endpoint) => VaultClient | undefined) | undefined
   /** Has the `VAULT_*` variables that count. Default: the hub's. */
   readonly env?: NodeJS.ProcessEnv
@@ -32,7 +33,7 @@ export interface VaultWork<T> {
 }
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, enter, work, env } = options
+  const { hub, as = 'operator', enter, work, env } = options
   if (await mustStart(options)) {
     const embedded = await start(options)
     try {
@@ -42,7 +43,7 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
     }
   }
   const endpoint = await endpointOf(hub, env)
-  const client = enter?.(endpoint) ?? openOperator(hub, endpoint, env)
+  const client = enter?.(endpoint) ?? connect(hub, { as, endpoint, env })
   try {
     return await work(endpoint, client)
   } finally {

@@ -18,7 +18,6 @@ import {
   refuseAny,
   using,
 } from '../cluster/index.ts'
-import { openOperator, operatorTokens } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -32,6 +31,7 @@ import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
 import { withScratch } from './scratch.ts'
 import { recipientsOf, save } from './take.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
+import { connect, tokensFor } from '../../core/runtime/connect.ts'
 
 const NOTES = [
   "shares, passwords and credentials are those of the backup's time, and what was revoked since is back",
@@ -142,12 +142,12 @@ async function replace(
     `replace ALL of it, also what is not this hub's, by ${name}`,
   ]
   if (!(await options.approve(steps, endpoint.address))) return { outcome: 'declined', name, notes: [] }
-  return using(openOperator(hub, endpoint), async (client) => {
+  return using(connect(hub, { as: 'operator', endpoint }), async (client) => {
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
     await withScratch(session, fetched, options, async () => undefined)
     const markedAt = await mark(session)
     const { backup: before } = await save(session, place, recipients, { markedAt, replaced: true })
-    await install(cluster, fetched, operatorTokens(hub, endpoint), markedAt)
+    await install(cluster, fetched, tokensFor(hub, { as: 'operator', endpoint }), markedAt)
     await serveInstalled(cluster, fetched.backup, options.shares ?? [])
     dropFirstKeys(hub)
     return { outcome: 'restored', name, before: before.name, notes: NOTES }

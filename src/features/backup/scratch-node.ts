@@ -24,7 +24,7 @@ import {
   using,
 } from '../cluster/index.ts'
 import { readClusterFolder, readText, sealVariables } from '../../core/cluster/folder.ts'
-import { endpointAt, openClient, operatorTokens } from '../../core/runtime/endpoint.ts'
+import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
@@ -36,6 +36,7 @@ import { initialiseFor, install, serveInstalled } from './install.ts'
 import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import { roleTokens } from './snapshot.ts'
+import { tokensFor } from '../../core/runtime/connect.ts'
 
 const WAIT_MS = 120_000
 
@@ -136,7 +137,7 @@ async function enter(
   const { endpoint, mount } = session
   const ways = [
     ...(login === undefined ? [] : [() => tokensOf(login)]),
-    () => roleTokens(session, endpoint) ?? operatorTokens(session, endpoint),
+    () => roleTokens(session, endpoint) ?? tokensFor(session, { as: 'operator', endpoint }),
   ]
   for (const way of ways) {
     const tokens = way()

@@ -17,7 +17,7 @@ import {
   readHoldings,
   unlessRoleGone,
 } from './list.ts'
-import { readRecord } from '../../core/credentials/record.ts'
+import { readRecord } from '../../core/runtime/issue-record.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { readUses, type Uses } from './uses.ts'
 

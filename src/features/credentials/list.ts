@@ -19,7 +19,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { tokensOf } from '../../core/runtime/role-login.ts'
-import { roleFiles } from '../../core/credentials/roles.ts'
+import { roleFiles } from '../../core/runtime/role-files.ts'
 import { readSession } from '../../core/runtime/saved-session.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 

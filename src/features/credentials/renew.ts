@@ -7,14 +7,14 @@ import { TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
 import { writeAirflowFiles } from '../../core/credentials/airflow-files.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
-import { issueOne, stillServes } from '../../core/credentials/credentials.ts'
+import { issueOne, stillServes, issuerId } from '../../core/credentials/credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { isRoleRevoked } from '../../core/credentials/revocation-guards.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { chosen, type Holding, isUndelivered, openRenewer, readHoldings } from './list.ts'
-import { changeRecord } from '../../core/credentials/record.ts'
+import { changeRecord } from '../../core/runtime/issue-record.ts'
 import { type EvidenceOptions, hasOtherReaders, type Retirement, retireOnEvidence } from './retire.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
@@ -55,7 +55,9 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       const result: Record<'issued' | 'kept' | 'denied', string[]> = { issued: [], kept: [], denied: [] }
       const settled: Holding[] = []
       const justReplaced: Retirement['waiting'] = []
-      for (const holding of chosen(await readHoldings(hub, endpoint, client, options), roles)) {
+      const holdings = chosen(await readHoldings(hub, endpoint, client, options), roles)
+      const clusterId = await issuerId(endpoint)
+      for (const holding of holdings) {
         const { name, declared, files, info, credential } = holding
         const { role, folder } = credential
         if (info === undefined && (await isRoleRevoked(client, name, signal))) {
@@ -66,12 +68,15 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
         }
         if (info !== undefined)
           changeRecord(files, ({ replaced }) => ({
+            clusterId,
             expiresAt: info.expiresAt,
             replaced: replaced.filter(({ expiresAt = Infinity }) => expiresAt > now),
           }))
         const fresh =
           isDue(holding, options, now) &&
-          (await unlessDenied(() => issueOne({ name }, files, { client, hub, now, signal }, info?.accessor)))
+          (await unlessDenied(() =>
+            issueOne({ name }, files, { client, hub, endpoint, clusterId, now, signal }, info?.accessor),
+          ))
         if (fresh === 'hidden') {
           warn(
             observer,

@@ -14,7 +14,7 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import { auditLogGap, processGap } from './evidence.ts'
 import { chosen, type CredentialOptions, type Holding, isUndelivered, readHoldings } from './list.ts'
 import { airflowProcesses } from './processes.ts'
-import { changeRecord, readRecord } from '../../core/credentials/record.ts'
+import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
 import { readUses, type Uses } from './uses.ts'
 
 export interface EvidenceOptions extends CredentialOptions {

@@ -7,8 +7,9 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Definition, definitionsIn, type Facts, foldersOf, prefixOf, type VaultSecret } from './model/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { listPlainSecrets, listSecrets, readPlainSecret, readSecret, type VaultClient } from '../../vault/index.ts'
-import { ambientTokens, endpointAt, openClient } from '../../core/runtime/endpoint.ts'
+import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { ambientTokens } from '../../core/runtime/connect.ts'
 
 const AT_ONCE = 8
 

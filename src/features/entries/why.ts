@@ -20,7 +20,6 @@ import {
 import { visible } from '../../base/sensitive/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { deniedHint } from '../../core/verify/index.ts'
-import { newCredentialsHint } from '../../core/credentials/credentials.ts'
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { type Asker, askerFor, isOfLogin } from './as-airflow.ts'
@@ -36,6 +35,7 @@ import {
   type Session,
 } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
+import { newCredentialsHint } from '../../core/runtime/role-files.ts'
 
 interface LookupStep {
   readonly step: string

@@ -9,10 +9,11 @@ import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/runtime/approve.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { portFor, settlePort } from '../../core/runtime/ports.ts'
-import { embeddedEndpoint, openOperator, type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
+import { embeddedEndpoint, type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import type { RunningServer } from '../../core/runtime/server-file.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
+import { connect } from '../../core/runtime/connect.ts'
 
 /** Where a hub is brought up. */
 export type UpPlace =
@@ -68,7 +69,7 @@ export async function bringUpThere(
   { overwrite = false, atOnce, observer, signal, approve }: UpOptions & { readonly approve: Approve },
 ): Promise<UpReport | undefined> {
   const resolved = resolveEntries(hub)
-  const client = openOperator(hub, endpoint)
+  const client = connect(hub, { as: 'operator', endpoint })
   try {
     return await makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve })
   } finally {

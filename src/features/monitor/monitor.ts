@@ -12,7 +12,7 @@ import { type CheckName, CHECKS } from './model/checks.ts'
 import { metricsText, type Sample, sample } from './model/metrics.ts'
 import { lookupSelf } from '../../vault/index.ts'
 import { using } from '../cluster/index.ts'
-import { endpointOf, openOperator } from '../../core/runtime/endpoint.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
@@ -22,6 +22,7 @@ import { checkBackup, checkCredentials, checkDrift, checkMembers, checkReview, c
 import type { Checked } from './checked.ts'
 import { checkSeal, checkSync } from './outside.ts'
 import { checkVerify } from './verify.ts'
+import { connect } from '../../core/runtime/connect.ts'
 
 /** Times are milliseconds. */
 export interface MonitorOptions {
@@ -125,12 +126,15 @@ export class Monitor {
     const { signal } = this.#options
     try {
       const endpoint = await endpointOf(hub)
-      await using(openTimer(hub, endpoint, TIMER.monitor) ?? openOperator(hub, endpoint), async (client) => {
-        // A login that is refused is then tried once, and not once for each check.
-        await lookupSelf(client, signal)
-        const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
-        for (const [name, check] of INSIDE) await this.#make(name, () => check(session))
-      })
+      await using(
+        openTimer(hub, endpoint, TIMER.monitor) ?? connect(hub, { as: 'operator', endpoint }),
+        async (client) => {
+          // A login that is refused is then tried once, and not once for each check.
+          await lookupSelf(client, signal)
+          const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
+          for (const [name, check] of INSIDE) await this.#make(name, () => check(session))
+        },
+      )
     } catch (error) {
       for (const [name] of INSIDE) this.#fail(name, error)
     }

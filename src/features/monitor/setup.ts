@@ -5,7 +5,7 @@ import { AUTH_MOUNT, hasDenial } from '../../hub/index.ts'
 import { dashboardText, isMailAddress, type Mail, routesText, rulesText } from './model/files.ts'
 import { readPolicy, writePolicy, writeRole } from '../../vault/index.ts'
 import { readIfThere } from '../../core/cluster/folder.ts'
-import { issueOne } from '../../core/credentials/credentials.ts'
+import { issueOne, issuerId } from '../../core/credentials/credentials.ts'
 import { isDeclared } from '../../core/runtime/endpoint.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -26,7 +26,8 @@ export function setUpMonitor(open: OpenHub, options: EntryOptions): Promise<{ ro
       })
     await writePolicy(client, role.name, role.policy, signal)
     await writeRole(client, AUTH_MOUNT, role.name, role.settings, signal)
-    await issueOne(role, files, { client, hub: open, now: Date.now(), signal })
+    const clusterId = await issuerId(endpoint)
+    await issueOne(role, files, { client, hub: open, endpoint, clusterId, now: Date.now(), signal })
     return { role: role.name, folder: files.folder }
   })
 }

@@ -3,7 +3,7 @@ import { accessOf, roleOf } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { roleFiles } from '../../core/credentials/roles.ts'
+import { roleFiles } from '../../core/runtime/role-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { openAsRole } from '../../core/reconcile/verify-roles.ts'
 

@@ -16,11 +16,12 @@ import { againAfterLostAnswer, type VaultClient, VaultError } from '../../vault/
 import { databaseOf, type DatabaseSource } from '../import/index.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
-import { openOperator, endpointOf } from '../../core/runtime/endpoint.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import type { SyncOptions } from './options.ts'
 import { clientOfRole } from './role-client.ts'
 import { Session } from './session.ts'
+import { connect } from '../../core/runtime/connect.ts'
 
 export interface SyncCall {
   readonly options: SyncOptions & HubOptions
@@ -96,7 +97,7 @@ export async function followDatabase(hub: OpenHub, call: FollowCall): Promise<vo
   const { fullEveryMs = options.bothWays === true ? 60_000 : 600_000 } = call
   const source = await databaseOf(options)
   const endpoint = await endpointOf(hub)
-  const client = clientOfRole(hub, endpoint) ?? openOperator(hub, endpoint)
+  const client = clientOfRole(hub, endpoint) ?? connect(hub, { as: 'operator', endpoint })
   const alarm = new Alarm()
   const session = openSession(hub, call, { source, client, onNotify: () => alarm.ring() })
   try {

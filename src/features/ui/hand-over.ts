@@ -20,9 +20,10 @@ import {
   VaultError,
   wrapData,
 } from '../../vault/index.ts'
-import { type Endpoint, endpointOf, openClient, operatorTokens } from '../../core/runtime/endpoint.ts'
+import { type Endpoint, endpointOf, openClient } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
+import { tokensFor } from '../../core/runtime/connect.ts'
 
 const VALID_SECONDS = 60
 
@@ -40,7 +41,7 @@ export interface OpenHandOver extends HandOver {
 /** @throws {CommandError | VaultError} if there is no token, or Vault does not take it */
 export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal): Promise<OpenHandOver> {
   const endpoint = await endpointOf(hub)
-  const tokens = operatorTokens(hub, endpoint)
+  const tokens = tokensFor(hub, { as: 'operator', endpoint })
   const client = openClient(endpoint, tokens)
   try {
     const own = await tokens.token(client)
@@ -58,7 +59,7 @@ export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal
   }
 }
 
-/** Whether `operatorTokens` makes a new token by AppRole. */
+/** Whether `tokensFor` makes a new token by AppRole. */
 function logsIn({ target, env }: OpenHub, { storeId }: Endpoint): boolean {
   if (readVaultEnvironment(env.all()).token !== undefined) return false
   return storeId !== undefined || (target.kind === 'remote' && target.auth.kind === 'approle')

@@ -9,7 +9,7 @@ import { accessOf } from '../../../hub/index.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { listRootTokens, readAuthMounts, staticToken, type TokenProvider } from '../../../vault/index.ts'
-import { issueOne } from '../../../core/credentials/credentials.ts'
+import { issueOne, issuerId } from '../../../core/credentials/credentials.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
@@ -117,8 +117,9 @@ async function setUpCluster(at: Hardening): Promise<string[]> {
   const { credentials, settings } = await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), at)
   for (const warning of settings.warnings) warn(observer, warning)
   const issued = [...credentials.issued]
+  const clusterId = await issuerId(at.endpoint)
   for (const role of timerRoles(hub))
-    if (await issueOne(role, hub.run.credentials(hub.environment, role.short), { ...at, now: Date.now() }))
+    if (await issueOne(role, hub.run.credentials(hub.environment, role.short), { ...at, clusterId, now: Date.now() }))
       issued.push(role.short)
   return issued
 }

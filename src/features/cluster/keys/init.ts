@@ -16,7 +16,7 @@ import {
   type TokenProvider,
   VaultError,
 } from '../../../vault/index.ts'
-import { openClient, operatorTokens } from '../../../core/runtime/endpoint.ts'
+import { openClient } from '../../../core/runtime/endpoint.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { forgetSession } from '../../../core/runtime/saved-session.ts'
@@ -37,6 +37,7 @@ import {
 } from './nodes.ts'
 import { putIntoService } from './unseal.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
+import { tokensFor } from '../../../core/runtime/connect.ts'
 
 export interface InitOptions extends NodesOptions {
   /** One share for each: `age1…`, or a file of public keys. Every key of one file opens that share. */
@@ -81,7 +82,10 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
   if (rootToken !== undefined) forgetSession(hub, cluster.endpoint)
   await putIntoService(cluster, () => Promise.resolve(keys))
   if (first.seal?.storageType === 'raft')
-    await awaitVoters(cluster, rootToken === undefined ? operatorTokens(hub, cluster.endpoint) : staticToken(rootToken))
+    await awaitVoters(
+      cluster,
+      rootToken === undefined ? tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint }) : staticToken(rootToken),
+    )
   return { ...split, kind: first.seal?.type === 'shamir' ? 'unseal' : 'recovery', files, nodes: cluster.addresses }
 }
 
@@ -126,7 +130,7 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
       return await using(openNode(cluster, address), (client) =>
         initialize(client, { ...split, recovery: seal?.type !== 'shamir' }),
       )
-    const tokens = operatorTokens(cluster.hub, cluster.endpoint)
+    const tokens = tokensFor(cluster.hub, { as: 'operator', endpoint: cluster.endpoint })
     await putIntoService(cluster, () => Promise.resolve([]))
     const active = (await lookAtNodes(cluster)).find(({ state }) => state === 'active')
     return {

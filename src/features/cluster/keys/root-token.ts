@@ -11,7 +11,7 @@ import {
   type TokenProvider,
   VaultError,
 } from '../../../vault/index.ts'
-import { openClient, operatorTokens } from '../../../core/runtime/endpoint.ts'
+import { openClient } from '../../../core/runtime/endpoint.ts'
 import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { openKeyFiles } from './key-files.ts'
@@ -25,6 +25,7 @@ import {
   using,
 } from './nodes.ts'
 import { explainWrongShares, type ShareOptions, sharesFrom } from './unseal.ts'
+import { tokensFor } from '../../../core/runtime/connect.ts'
 
 /** @throws {CommandError | VaultError} */
 export async function firstRootToken(
@@ -74,7 +75,7 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
 /** The token that other commands would use, which may be none. */
 export function tokensAtHand({ hub, endpoint }: FoundCluster): TokenProvider {
   try {
-    return operatorTokens(hub, endpoint)
+    return tokensFor(hub, { as: 'operator', endpoint })
   } catch (error) {
     if (error instanceof CommandError && (error.code === 'token-missing' || error.code === 'environment-auth'))
       return noToken

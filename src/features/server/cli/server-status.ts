@@ -8,15 +8,9 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { nearestHub, openHub } from '../../../core/runtime/open-hub.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type Details, statusDocument, statusText } from './status-output.ts'
-import {
-  ambientTokens,
-  DEFAULT_ADDRESS,
-  operatorTokens,
-  type Endpoint,
-  endpointAt,
-  endpointOf,
-} from '../../../core/runtime/endpoint.ts'
 import type { StatusFlags } from './options.ts'
+import { DEFAULT_ADDRESS, type Endpoint, endpointAt, endpointOf } from '../../../core/runtime/endpoint.ts'
+import { ambientTokens, tokensFor } from '../../../core/runtime/connect.ts'
 
 interface Target {
   readonly endpoint: Endpoint
@@ -50,7 +44,7 @@ async function targetOf(options: StatusFlags, screen: Screen): Promise<Target> {
   }
   const hub = openHub(options, screen, 'unchecked')
   const endpoint = await endpointOf(hub)
-  return { endpoint, tokens: () => operatorTokens(hub, endpoint) }
+  return { endpoint, tokens: () => tokensFor(hub, { as: 'operator', endpoint }) }
 }
 
 async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promise<Details> {

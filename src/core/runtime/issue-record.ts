@@ -1,23 +1,31 @@
 /**
- * `issued.json` in a role's folder: when its secret-id ends, and which ones it has replaced. Vault cannot tell the
- * latter from those of another machine, and the former lets a command warn without a token. It holds no secret.
+ * `issued.json` in a role's folder: which Vault issued its secret ID, when that expires, and which ones it has replaced.
+ * Vault cannot tell the replaced ones from those of another machine, and the expiry lets a command warn without a token.
+ * It holds no secret.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { CredentialFiles } from '../runtime/credential-files.ts'
+import type { CredentialFiles } from './credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { shown } from '../runtime/open-hub.ts'
+import { shown } from './open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 
 /** Times are Unix ms, and absent for what never ends. */
 export interface IssueRecord {
+  /** Absent for the embedded server, and in the folders of older releases. */
+  readonly clusterId?: string | undefined
   readonly expiresAt?: number | undefined
   readonly replaced: readonly { readonly accessor: string; readonly expiresAt?: number | undefined }[]
 }
 
 const END = { expiresAt: z.number().optional() }
-const STORED = z.object({ format: z.literal(1), ...END, replaced: z.array(z.object({ accessor: z.string(), ...END })) })
+const STORED = z.object({
+  format: z.literal(1),
+  clusterId: z.string().optional(),
+  ...END,
+  replaced: z.array(z.object({ accessor: z.string(), ...END })),
+})
 
 const fileOf = ({ folder }: CredentialFiles): string => join(folder, 'issued.json')
 
@@ -39,7 +47,8 @@ export function readRecord(files: CredentialFiles): IssueRecord {
 /** A record with nothing to say has no file. */
 export function changeRecord(files: CredentialFiles, change: (before: IssueRecord) => Partial<IssueRecord>): void {
   const before = readRecord(files)
-  const { expiresAt, replaced } = { ...before, ...change(before) }
-  if (expiresAt === undefined && replaced.length === 0) rmSync(fileOf(files), { force: true })
-  else writePrivateFile(fileOf(files), `${JSON.stringify({ format: 1, expiresAt, replaced })}\n`)
+  const { clusterId, expiresAt, replaced } = { ...before, ...change(before) }
+  if (clusterId === undefined && expiresAt === undefined && replaced.length === 0)
+    rmSync(fileOf(files), { force: true })
+  else writePrivateFile(fileOf(files), `${JSON.stringify({ format: 1, clusterId, expiresAt, replaced })}\n`)
 }

@@ -1,0 +1,179 @@
+/**
+ * Logs in to a hub's Vault. The first login that is available counts:
+ *
+ *   as             1                2                3                4
+ *   operator       VAULT_TOKEN      saved session    `auth`
+ *   sync, backup   VAULT_TOKEN      its own files    saved session    `auth`
+ *   renew          VAULT_TOKEN      saved session    its own files    `auth`
+ *   monitor        its own files    VAULT_TOKEN      saved session    `auth`
+ *   a `HubRole`    its own files, or its platform's token: these callers test what the role itself can read
+ *
+ * `auth` is the login that plenum.yaml declares, by default `~/.vault-token`. On the embedded server, the operator's
+ * AppRole replaces the session and `auth`.
+ *
+ * Invariant: role files, platform tokens and declared logins reach only a server that passes `requireOwnServer`. A
+ * session is found only at the addresses where it was made. VAULT_TOKEN and `~/.vault-token` go wherever VAULT_ADDR
+ * points, as they do with the `vault` command.
+ */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import {
+  accessOf,
+  AUTH_MOUNT,
+  HubReferenceError,
+  type HubRole,
+  type Reference,
+  resolveText,
+  roleOf,
+  type TIMER,
+  timerRoleName,
+  unsetVariable,
+} from '../../hub/index.ts'
+import {
+  appRoleToken,
+  fileToken,
+  platformToken,
+  readVaultEnvironment,
+  staticToken,
+  type TokenProvider,
+  type VaultClient,
+} from '../../vault/index.ts'
+import { afterCheck } from '../../vault/token-providers.ts'
+import { type Credentials, readCredentials } from './credential-files.ts'
+import { type Endpoint, openClient } from './endpoint.ts'
+import { type OpenHub, shown } from './open-hub.ts'
+import { requireOwnServer, type RoleFolder } from './own-server.ts'
+import { homeOf } from './process-env.ts'
+import { isReadable, requireCredentials, roleFiles, whereAirflowIs } from './role-files.ts'
+import { readSession } from './saved-session.ts'
+
+/** A command that can run unattended, with a role of its own. */
+export type Job = 'sync' | keyof typeof TIMER
+
+export interface ConnectOptions {
+  readonly as: 'operator' | Job | HubRole
+  readonly endpoint: Endpoint
+  /** Credentials that this server has just issued for the `HubRole`, to use instead of its files. */
+  readonly issued?: Credentials | undefined
+  /** Has the VAULT_TOKEN that counts. Default: the hub's variables. */
+  readonly env?: NodeJS.ProcessEnv | undefined
+}
+
+/**
+ * The client's first request checks the server and logs in. The caller closes the client.
+ * @throws {CommandError} if no login is available
+ */
+export function connect(hub: OpenHub, options: ConnectOptions): VaultClient {
+  return openClient(options.endpoint, tokensFor(hub, options))
+}
+
+/** The login of `connect`, for callers that need the token itself or several clients. @throws {CommandError} */
+export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider {
+  const { as, endpoint, issued, env = hub.env.all() } = options
+  if (typeof as === 'object') return issued === undefined ? roleTokens(hub, as, endpoint) : appRoleTokens(issued)
+  return (as === 'operator' ? undefined : jobTokens(hub, as, endpoint, env)) ?? operatorTokens(hub, endpoint, env)
+}
+
+/** Whether `connect` uses the job's own role, and not the operator's login. */
+export function usesOwnRole(hub: OpenHub, job: Job, endpoint: Endpoint): boolean {
+  return jobTokens(hub, job, endpoint, hub.env.all()) !== undefined
+}
+
+/** The token in VAULT_TOKEN, else the one that `vault login` saved. @throws {CommandError} if there is neither. */
+export function ambientTokens(env: NodeJS.ProcessEnv, where = ''): TokenProvider {
+  const { token } = readVaultEnvironment(env)
+  if (token !== undefined) return staticToken(token)
+  const file = join(homeOf(env), '.vault-token')
+  if (existsSync(file)) return fileToken(file)
+  throw new CommandError('token-missing', `no token${where}`, {
+    hint: 'set VAULT_TOKEN, log in with `vault login` or `plenum cluster login`, or declare `auth` for the environment in plenum.yaml',
+  })
+}
+
+function jobTokens(hub: OpenHub, job: Job, endpoint: Endpoint, env: NodeJS.ProcessEnv): TokenProvider | undefined {
+  if (job !== 'monitor' && readVaultEnvironment(env).token !== undefined) return undefined
+  if (job === 'renew' && readSession(hub, endpoint) !== undefined) return undefined
+  // The embedded server is backed up with its unseal key, and has no such role.
+  if (job === 'backup' && hub.target.kind === 'embedded') return undefined
+  const files = hub.run.credentials(hub.environment, job)
+  const held = readCredentials(files)
+  if (held === undefined) return undefined
+  const name = job === 'sync' ? roleOf(accessOf(hub.hub, hub.target), { kind: job }).name : timerRoleName(hub.hub, job)
+  return guarded(hub, endpoint, appRoleTokens(held), { name, files })
+}
+
+function roleTokens(hub: OpenHub, role: HubRole, endpoint: Endpoint): TokenProvider {
+  const { name, login } = role
+  if (login === undefined) {
+    const files = roleFiles(hub, role, endpoint.storeId)
+    const tokens = appRoleTokens(requireCredentials(hub, role, endpoint.storeId))
+    return guarded(hub, endpoint, tokens, files && { name, files })
+  }
+  const { mount, tokenFile } = login
+  if (!isReadable(tokenFile))
+    throw new CommandError('platform-token-missing', `${tokenFile} cannot be read here: ${name} logs in with it`, {
+      hint: whereAirflowIs(hub, login),
+    })
+  return guarded(hub, endpoint, platformToken({ mount, role: name, tokenFile, now: Date.now }))
+}
+
+function operatorTokens(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv): TokenProvider {
+  const { token } = readVaultEnvironment(env)
+  if (token !== undefined) return staticToken(token)
+  if (endpoint.storeId !== undefined) return embeddedTokens(hub, endpoint.storeId)
+  const session = readSession(hub, endpoint)
+  if (session !== undefined) return staticToken(session)
+  const { target, environment } = hub
+  if (target.kind === 'embedded' || target.auth.kind === 'ambient')
+    return ambientTokens({ HOME: hub.env.get('HOME') }, ` for environment ${environment}`)
+  const { auth } = target
+  if (auth.kind === 'token') return guarded(hub, endpoint, staticToken(credential(hub, 'token', auth.token)))
+  const roleId = credential(hub, 'approle.role_id', auth.roleId)
+  const secretId = credential(hub, 'approle.secret_id', auth.secretId)
+  return guarded(hub, endpoint, appRoleToken({ mount: auth.mount, roleId, secretId, now: Date.now }))
+}
+
+function guarded(hub: OpenHub, endpoint: Endpoint, tokens: TokenProvider, role?: RoleFolder): TokenProvider {
+  return afterCheck(() => requireOwnServer(hub, endpoint, role), tokens)
+}
+
+function appRoleTokens({ roleId, secretId }: Credentials): TokenProvider {
+  return appRoleToken({ mount: AUTH_MOUNT, roleId: sensitive(roleId), secretId, now: Date.now })
+}
+
+function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
+  const files = hub.config.operator(storeId)
+  const credentials = readCredentials(files)
+  if (credentials === undefined) {
+    throw new CommandError('operator-credentials-missing', `no operator credentials in ${files.folder}`, {
+      hint: '`plenum down`, then `plenum up` issues new ones; or give a token with VAULT_TOKEN',
+    })
+  }
+  return appRoleTokens(credentials)
+}
+
+/**
+ * Resolves one reference of this environment's `auth` and no others: what other environments refer to may not be
+ * available here.
+ */
+function credential(hub: OpenHub, field: string, reference: Reference): Sensitive<string> {
+  try {
+    return resolveText(reference, hub)
+  } catch (cause) {
+    const [missing] = cause instanceof HubReferenceError ? cause.missing : []
+    if (missing === undefined) throw cause
+    const absent =
+      missing.kind === 'env' ? `${unsetVariable(missing.name)} is not set` : 'the file of this reference cannot be read'
+    const what = missing.reason ?? absent
+    throw new CommandError(
+      'environment-auth',
+      `${shown(hub.hub.file)}: environments.${hub.environment}.vault.auth.${field}: ${what}`,
+      {
+        hint: missing.kind === 'env' ? 'set it, or give a token with VAULT_TOKEN' : 'is it there, and may you read it?',
+        cause,
+      },
+    )
+  }
+}

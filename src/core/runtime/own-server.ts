@@ -1,0 +1,80 @@
+/**
+ * Checks that a server is the environment's own Vault before it gets a stored credential. An address that plenum.yaml
+ * names needs no check. Any other, which can only come from VAULT_ADDR, has to report a cluster ID that is
+ *
+ * 1. recorded with the credentials, that of the running embedded server, or set in PLENUM_VAULT_CLUSTER_ID; or
+ * 2. reported by a declared address.
+ *
+ * If there are no two IDs to compare, the server has to show VAULT_TOKEN the role ID that this machine holds.
+ */
+import { CommandError } from '../../base/findings/failure.ts'
+import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
+import { clusterIdsAt, readClusterId } from '../../vault/cluster-id.ts'
+import { readRoleId, readVaultEnvironment, staticToken, VaultError } from '../../vault/index.ts'
+import { type CredentialFiles, readCredentials } from './credential-files.ts'
+import { type Endpoint, isDeclared, openClient } from './endpoint.ts'
+import { readRecord } from './issue-record.ts'
+import type { OpenHub } from './open-hub.ts'
+import { readServerFile } from './server-file.ts'
+
+export interface RoleFolder {
+  /** The role's name in Vault. */
+  readonly name: string
+  readonly files: CredentialFiles
+}
+
+/**
+ * `role` is the one whose credentials are to be sent. Without it, the folder of any role of the environment counts.
+ * @throws {CommandError} if the server is another Vault, or nothing shows that it is not
+ * @throws {VaultError} if it is sealed or unavailable
+ */
+export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, role?: RoleFolder): Promise<void> {
+  if (isDeclared(hub, endpoint)) return
+  const { target, environment } = hub
+  const roles = role === undefined ? roleFolders(hub) : [role]
+  const reported = await readClusterId(endpoint.connection)
+  const known = [
+    hub.env.get('PLENUM_VAULT_CLUSTER_ID') || undefined,
+    target.kind === 'embedded' ? readServerFile(hub.run)?.storeId : undefined,
+    ...roles.map(({ files }) => readRecord(files).clusterId),
+  ].filter((id) => id !== undefined)
+  if (reported !== undefined) {
+    if (!known.includes(reported) && target.kind === 'remote')
+      known.push(...(await clusterIdsAt([target.address, ...target.otherAddresses], endpoint.connection)))
+    if (known.includes(reported)) return
+    if (known.length > 0)
+      throw refusal(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
+  }
+  if (await showsRoleId(hub, endpoint, roles)) return
+  const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
+  throw refusal(
+    `cannot tell whether VAULT_ADDR leads to the Vault of environment ${environment}; no stored credential was sent`,
+    `unset it; or, if it is that Vault, ${confirm}declare the address in plenum.yaml`,
+  )
+}
+
+function roleFolders({ hub, target, run, environment }: OpenHub): RoleFolder[] {
+  const { roles } = accessOf(hub, target)
+  return roles.map((role) => ({ name: role.name, files: run.credentials(environment, shortRoleName(role)) }))
+}
+
+/** Vault generates role IDs at random, so only the server that issued one can know it. */
+async function showsRoleId({ env }: OpenHub, endpoint: Endpoint, roles: readonly RoleFolder[]): Promise<boolean> {
+  const { token } = readVaultEnvironment(env.all())
+  const role = roles.find(({ files }) => readCredentials(files) !== undefined)
+  if (token === undefined || role === undefined) return false
+  const client = openClient(endpoint, staticToken(token))
+  try {
+    const shown = await readRoleId(client, AUTH_MOUNT, role.name)
+    return shown !== undefined && shown === readCredentials(role.files)?.roleId
+  } catch (error) {
+    if (error instanceof VaultError && ['vault-denied', 'vault-not-found'].includes(error.code)) return false
+    throw error
+  } finally {
+    await client.close()
+  }
+}
+
+function refusal(message: string, hint: string): CommandError {
+  return new CommandError('call-wrong', message, { hint, status: 2 })
+}

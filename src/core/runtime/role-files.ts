@@ -1,0 +1,58 @@
+/**
+ * Finds the files with a role's credentials. Those of the operator are in the user's configuration folder, all others
+ * in `.plenum`. A role that logs in with its platform's identity has a token file instead.
+ */
+import { accessSync, constants } from 'node:fs'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type HubRole, type PlatformLogin, shortRoleName } from '../../hub/index.ts'
+import { type CredentialFiles, type Credentials, readCredentials } from './credential-files.ts'
+import { type OpenHub, shown } from './open-hub.ts'
+
+/** `undefined` for the operator of a Vault that is not embedded: Plenum keeps no credentials for it. */
+export function roleFiles(hub: OpenHub, role: HubRole, storeId: string | undefined): CredentialFiles | undefined {
+  if (role.purpose.kind === 'operator') return storeId === undefined ? undefined : hub.config.operator(storeId)
+  return hub.run.credentials(hub.environment, shortRoleName(role))
+}
+
+/**
+ * A role's credentials from their files.
+ * @throws {CommandError} if there are none, naming the command that issues them.
+ */
+export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string | undefined): Credentials {
+  const files = roleFiles(hub, role, storeId)
+  const credentials = files === undefined ? undefined : readCredentials(files)
+  if (credentials !== undefined) return credentials
+  throw new CommandError(
+    'credentials-missing',
+    `no credentials of ${shortRoleName(role)} for environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
+    {
+      hint: newCredentialsHint(hub, storeId),
+    },
+  )
+}
+
+/**
+ * Says how a role gets new credentials. That is `plenum up`, except if VAULT_ADDR is set in an embedded environment:
+ * `up` issues credentials only for the environment's own server.
+ */
+export function newCredentialsHint({ target }: Pick<OpenHub, 'target'>, storeId: string | undefined): string {
+  return target.kind === 'embedded' && storeId === undefined
+    ? 'VAULT_ADDR leads to another Vault than the one of this environment: unset it, or declare that Vault as an environment'
+    : '`plenum up` issues new ones'
+}
+
+export function whereAirflowIs({ environment }: OpenHub, login: PlatformLogin): string {
+  const call = `run \`plenum verify -e ${environment}\` `
+  return login.kind === 'kubernetes'
+    ? `${call}in a pod with service account ${login.serviceAccounts.join(' or ')} in namespace ${login.namespaces.join(' or ')}`
+    : `${call}where Airflow runs, which has that file`
+}
+
+export function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK)
+    return true
+  } catch {
+    return false
+  }
+}
