@@ -19,7 +19,6 @@ import { type HubOptions, type OpenHub, reopenHub } from '../../core/runtime/ope
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import type { SyncOptions } from './options.ts'
-import { clientOfRole } from './role-client.ts'
 import { Session } from './session.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
@@ -49,7 +48,7 @@ export async function syncOnce(
     port,
     observer,
     isLook: options.dryRun,
-    enter: (endpoint) => clientOfRole(hub, endpoint),
+    as: 'sync',
     async work(_, client) {
       const session = openSession(hub, call, { source, client, onNotify: () => undefined })
       try {
@@ -97,7 +96,7 @@ export async function followDatabase(hub: OpenHub, call: FollowCall): Promise<vo
   const { fullEveryMs = options.bothWays === true ? 60_000 : 600_000 } = call
   const source = await databaseOf(options)
   const endpoint = await endpointOf(hub)
-  const client = clientOfRole(hub, endpoint) ?? connect(hub, { as: 'operator', endpoint })
+  const client = connect(hub, { as: 'sync', endpoint })
   const alarm = new Alarm()
   const session = openSession(hub, call, { source, client, onNotify: () => alarm.ring() })
   try {

@@ -12,7 +12,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { SyncedObjects } from './objects.ts'
-import { clientOfRole } from './role-client.ts'
+import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
 
 export interface UndeleteOptions {
   /** A pass, named by the time of its first deletion, or `last` for the last mass deletion. */
@@ -87,7 +87,7 @@ async function undeleteAll(
 ): Promise<void> {
   const { mount } = hub.hub.vault
   // Restoring also changes metadata. The operator may lack the right to do that, but sync's role has it.
-  const role = clientOfRole(hub, endpoint)
+  const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
     // The first deletion is restored last, so that the pass keeps its name until everything is restored.
