@@ -9,10 +9,10 @@ import { parsePolicy } from '../../server/policy/parse.ts'
 import { readPolicy, readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
 import { borrowOne } from '../../core/credentials/borrowed-credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { openAsRole } from '../../core/reconcile/verify-roles.ts'
 import { type Content, readNames } from '../../core/entries/content.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { connect } from '../../core/runtime/connect.ts'
 
 /** `refused`: Airflow gets a 403. `hidden`: this token cannot tell. Undefined: a 404. */
 export type Answer = Content | 'refused' | 'hidden' | undefined
@@ -51,14 +51,14 @@ export function isOfLogin({ path }: VaultError): boolean {
 async function clientOf(session: Session, access: HubAccess, role: HubRole): Promise<VaultClient | undefined> {
   const { client, endpoint, signal } = session
   try {
-    return openAsRole(session, role, { access, endpoint })
+    return connect(session, { as: role, endpoint })
   } catch (error) {
     if (!(error instanceof CommandError) || !['credentials-missing', 'platform-token-missing'].includes(error.code))
       throw error
   }
   if (role.login !== undefined) return undefined
   const borrowed = await unlessDenied(() => borrowOne(client, access, role, signal))
-  return typeof borrowed === 'object' ? openAsRole(session, role, { access, endpoint }, borrowed) : undefined
+  return typeof borrowed === 'object' ? connect(session, { as: role, endpoint, issued: borrowed }) : undefined
 }
 
 async function byPolicy(session: Session, { name }: HubRole): Promise<Asker> {
