@@ -24,10 +24,10 @@ import { type ArrivalFinding, type ExpectedObject, proveArrival } from '../../co
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
-import { openAsRole } from '../../core/reconcile/verify-roles.ts'
 import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
 import { begunHistory, type History } from './history.ts'
 import { beginStep, type Observer } from '../../core/runtime/observer.ts'
+import { connect } from '../../core/runtime/connect.ts'
 
 export interface ImportPlan {
   readonly plan: Plan
@@ -153,7 +153,7 @@ export async function proveImport(
       objects,
       key: fingerprintKey(),
       concurrency: endpoint.connection.pace,
-      clientFor: (role) => openAsRole(hub, role, { access, endpoint }),
+      clientFor: (role) => connect(hub, { as: role, endpoint }),
       onProgress: (done, total) => progress.update(done, total),
       signal,
     })
