@@ -6,7 +6,6 @@
  * outage resolves no alert.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import { TIMER } from '../../hub/index.ts'
 import { type Firing, firingOf } from './model/alerts.ts'
 import { type CheckName, CHECKS } from './model/checks.ts'
 import { metricsText, type Sample, sample } from './model/metrics.ts'
@@ -16,7 +15,6 @@ import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
-import { openTimer } from '../credentials/index.ts'
 import { auditCheck } from './audit.ts'
 import { checkBackup, checkCredentials, checkDrift, checkMembers, checkReview, checkRotations } from './inside.ts'
 import type { Checked } from './checked.ts'
@@ -126,15 +124,12 @@ export class Monitor {
     const { signal } = this.#options
     try {
       const endpoint = await endpointOf(hub)
-      await using(
-        openTimer(hub, endpoint, TIMER.monitor) ?? connect(hub, { as: 'operator', endpoint }),
-        async (client) => {
-          // A login that is refused is then tried once, and not once for each check.
-          await lookupSelf(client, signal)
-          const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
-          for (const [name, check] of INSIDE) await this.#make(name, () => check(session))
-        },
-      )
+      await using(connect(hub, { as: 'monitor', endpoint }), async (client) => {
+        // A login that is refused is then tried once, and not once for each check.
+        await lookupSelf(client, signal)
+        const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
+        for (const [name, check] of INSIDE) await this.#make(name, () => check(session))
+      })
     } catch (error) {
       for (const [name] of INSIDE) this.#fail(name, error)
     }

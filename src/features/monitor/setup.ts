@@ -6,20 +6,20 @@ import { dashboardText, isMailAddress, type Mail, routesText, rulesText } from '
 import { readPolicy, writePolicy, writeRole } from '../../vault/index.ts'
 import { readIfThere } from '../../core/cluster/folder.ts'
 import { issueOne, issuerId } from '../../core/credentials/credentials.ts'
-import { isDeclared } from '../../core/runtime/endpoint.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { monitorRole } from '../../core/credentials/timer-roles.ts'
+import { requireOwnServer } from '../../core/runtime/own-server.ts'
 
 /** Needs an operator's token, and keeps a secret-id that works. @throws {CommandError | VaultError} */
 export function setUpMonitor(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
   const role = monitorRole(open)
   const files = open.run.credentials(open.environment, role.short)
   return inSession(open, options, 'change', async ({ endpoint, client, signal }) => {
-    if (!isDeclared(open, endpoint)) throw wrongCall('VAULT_ADDR leads to another Vault', 'unset it')
+    await requireOwnServer(open, endpoint)
     if (hasDenial(await readPolicy(client, role.name, signal)))
       throw new CommandError('revocation-in-force', `a revocation is in force in the policy ${role.name}`, {
         hint: 'lift it first: see `plenum revoke --help`',

@@ -9,9 +9,10 @@ import { accessOf } from '../../hub/index.ts'
 import { Elsewhere, verifyHub } from '../../core/verify/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { readHoldings } from '../credentials/index.ts'
-import { elsewhereOf, openAsRole } from '../../core/reconcile/verify-roles.ts'
+import { elsewhereOf } from '../../core/reconcile/verify-roles.ts'
 import { byProject, unseen } from './inside.ts'
 import type { Checked } from './checked.ts'
+import { connect } from '../../core/runtime/connect.ts'
 
 export async function checkVerify(session: Session): Promise<Checked> {
   const { hub, target, endpoint, client, signal } = session
@@ -27,7 +28,7 @@ export async function checkVerify(session: Session): Promise<Checked> {
     clientFor(role) {
       const { info, credential } = held.get(role.name) ?? {}
       if (role.login !== undefined || info !== undefined)
-        return elsewhereOf(session, role, marked) ?? openAsRole(session, role, marked)
+        return elsewhereOf(session, role, marked) ?? connect(session, { as: role, endpoint: marked.endpoint })
       return new Elsewhere(credential?.state === 'hidden' ? unseen('its secret-id') : 'no valid secret-id is here', '')
     },
   })
