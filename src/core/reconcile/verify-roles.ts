@@ -5,7 +5,6 @@ import {
   health,
   lookupSecretId,
   noToken,
-  platformToken,
   readRole,
   readRoleId,
   type VaultClient,
@@ -13,13 +12,12 @@ import {
 } from '../../vault/index.ts'
 import { Elsewhere, type RoleFacts, type VerifyReport, verifyHub } from '../verify/index.ts'
 import { borrowCredentials } from '../credentials/borrowed-credentials.ts'
-import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
+import { readCredentials } from '../runtime/credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
 import { beginStep, type Observer } from '../runtime/observer.ts'
 import { isRoleRevoked } from '../credentials/revocation-guards.ts'
-import { tokensOf } from '../runtime/role-login.ts'
 import { roleFiles, requireCredentials, newCredentialsHint, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
 import { connect } from '../runtime/connect.ts'
 
@@ -66,7 +64,7 @@ export async function verifyWithCredentials(
       concurrency: endpoint.connection.pace,
       clientFor: (role) =>
         (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, endpoint })) ??
-        openAsRole(hub, role, { access, endpoint }, borrowed.get(role)),
+        connect(hub, { as: role, endpoint, issued: borrowed.get(role) }),
       factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, endpoint }, signal)),
       newCredentialsHint: newCredentialsHint(hub, endpoint.storeId),
       ...(key === undefined ? {} : { key }),
@@ -128,30 +126,4 @@ export function elsewhereOf(
   const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
   return new Elsewhere(`${shown(files.folder)} has no credentials`, 'verify it where `plenum up` has written them')
-}
-
-/** A client that logs in as this role does. @throws {CommandError} if what it logs in with is not here. */
-export function openAsRole(
-  hub: OpenHub,
-  role: HubRole,
-  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
-  credentials?: Credentials,
-): VaultClient {
-  const { login } = role
-  if (login !== undefined) {
-    const { mount, tokenFile } = login
-    if (!isReadable(tokenFile))
-      throw new CommandError(
-        'platform-token-missing',
-        `${tokenFile} cannot be read here: ${role.name} logs in with it`,
-        {
-          hint: whereAirflowIs(hub, login),
-        },
-      )
-    return openClient(endpoint, platformToken({ mount, role: role.name, tokenFile, now: Date.now }))
-  }
-  return openClient(
-    endpoint,
-    tokensOf(credentials ?? requireCredentials(hub, role, endpoint.storeId), access.authMount),
-  )
 }
