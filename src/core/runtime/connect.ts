@@ -55,7 +55,7 @@ export type Job = 'sync' | keyof typeof TIMER
 export interface ConnectOptions {
   readonly as: 'operator' | Job | HubRole
   readonly endpoint: Endpoint
-  /** Credentials that this server has just issued for the `HubRole`, to use instead of its files. */
+  /** Credentials that came from this very server, to use instead of stored ones. They need no check. */
   readonly issued?: Credentials | undefined
   /** Has the VAULT_TOKEN that counts. Default: the hub's variables. */
   readonly env?: NodeJS.ProcessEnv | undefined
@@ -72,7 +72,8 @@ export function connect(hub: OpenHub, options: ConnectOptions): VaultClient {
 /** The login of `connect`, for callers that need the token itself or several clients. @throws {CommandError} */
 export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider {
   const { as, endpoint, issued, env = hub.env.all() } = options
-  if (typeof as === 'object') return issued === undefined ? roleTokens(hub, as, endpoint) : appRoleTokens(issued)
+  if (issued !== undefined) return appRoleTokens(issued)
+  if (typeof as === 'object') return roleTokens(hub, as, endpoint)
   return (as === 'operator' ? undefined : jobTokens(hub, as, endpoint, env)) ?? operatorTokens(hub, endpoint, env)
 }
 

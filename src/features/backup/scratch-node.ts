@@ -30,12 +30,10 @@ import { ProblemsError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { lastingPorts } from '../../core/runtime/ports.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
-import { tokensOf } from '../../core/runtime/role-login.ts'
 import type { Fetched } from './find.ts'
 import { initialiseFor, install, serveInstalled } from './install.ts'
 import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
 import { inScratchFolder } from './scratch-folder.ts'
-import { roleTokens } from './snapshot.ts'
 import { tokensFor } from '../../core/runtime/connect.ts'
 
 const WAIT_MS = 120_000
@@ -136,8 +134,10 @@ async function enter(
 ): Promise<TokenProvider> {
   const { endpoint, mount } = session
   const ways = [
-    ...(login === undefined ? [] : [() => tokensOf(login)]),
-    () => roleTokens(session, endpoint) ?? tokensFor(session, { as: 'operator', endpoint }),
+    ...(login === undefined
+      ? []
+      : [() => tokensFor(session, { as: 'backup', endpoint: scratch.endpoint, issued: login })]),
+    () => tokensFor(session, { as: 'backup', endpoint }),
   ]
   for (const way of ways) {
     const tokens = way()

@@ -4,22 +4,12 @@
  * then exists in the snapshot alone.
  */
 import { BackupError, backupRole, isWhole, SCRATCH_CIDR } from './model/index.ts'
-import { AUTH_MOUNT, TIMER } from '../../hub/index.ts'
+import { AUTH_MOUNT } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
-import {
-  destroySecretId,
-  generateSecretId,
-  readRoleId,
-  readVaultEnvironment,
-  saveSnapshot,
-  type TokenProvider,
-  VaultError,
-} from '../../vault/index.ts'
-import { type Credentials, readCredentials } from '../../core/runtime/credential-files.ts'
-import { type Endpoint, isDeclared, openClient } from '../../core/runtime/endpoint.ts'
+import { destroySecretId, generateSecretId, readRoleId, saveSnapshot, VaultError } from '../../vault/index.ts'
+import type { Credentials } from '../../core/runtime/credential-files.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { tokensOf } from '../../core/runtime/role-login.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 
 /** Logs in as the role `backup` if its files are on this machine and VAULT_TOKEN is not set; otherwise as the operator. */
@@ -31,20 +21,9 @@ export function asBackup<T>(
   return withVault({
     hub,
     observer,
-    enter(endpoint) {
-      const tokens = roleTokens(hub, endpoint)
-      return tokens === undefined ? undefined : openClient(endpoint, tokens)
-    },
+    as: 'backup',
     work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
   })
-}
-
-/** The role's credentials go to no Vault but the one in plenum.yaml. */
-export function roleTokens({ run, environment, target, env }: OpenHub, endpoint: Endpoint): TokenProvider | undefined {
-  if (target.kind !== 'remote' || !isDeclared({ target }, endpoint)) return undefined
-  if (readVaultEnvironment(env.all()).token !== undefined) return undefined
-  const credentials = readCredentials(run.credentials(environment, TIMER.backup))
-  return credentials === undefined ? undefined : tokensOf(credentials)
 }
 
 export function encodeLogin({ roleId, secretId }: Credentials): Buffer {
