@@ -1,4 +1,4 @@
 /** What other features use of `credentials`. */
 export { credentialsIn, type ListedCredential } from './inventory.ts'
-export { type CredentialOptions, type HeldCredential, openRenewer, openTimer, readHoldings } from './list.ts'
+export { type CredentialOptions, type HeldCredential, readHoldings } from './list.ts'
 export { renewCredentials, type RenewedCredentials } from './renew.ts'

@@ -9,14 +9,7 @@ import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { certificateFiles } from '../../core/credentials/certificates.ts'
-import {
-  type CredentialOptions,
-  type HeldCredential,
-  type Holding,
-  openRenewer,
-  readHoldings,
-  unlessRoleGone,
-} from './list.ts'
+import { type CredentialOptions, type HeldCredential, type Holding, readHoldings, unlessRoleGone } from './list.ts'
 import { readRecord } from '../../core/runtime/issue-record.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { readUses, type Uses } from './uses.ts'
@@ -75,7 +68,7 @@ export async function listCredentials(hub: OpenHub, options: ListCredentialsOpti
     hub,
     observer,
     isLook: true,
-    enter: (endpoint) => openRenewer(hub, endpoint),
+    as: 'renew',
     work: (endpoint, client) => credentialsIn(hub, endpoint, client, options, uses),
   })
 }

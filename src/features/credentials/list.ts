@@ -3,25 +3,18 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type HubRole, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
-import {
-  lookupSecretId,
-  readVaultEnvironment,
-  type SecretIdInfo,
-  type VaultClient,
-  VaultError,
-} from '../../vault/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, isReader, shortRoleName } from '../../hub/index.ts'
+import { lookupSecretId, type SecretIdInfo, type VaultClient, VaultError } from '../../vault/index.ts'
 import { type CredentialFiles, readCredentials } from '../../core/runtime/credential-files.ts'
 import { MOUNTED } from '../../core/runtime/container-folder.ts'
 import { stillServes } from '../../core/credentials/credentials.ts'
-import { type Endpoint, isDeclared, openClient } from '../../core/runtime/endpoint.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { tokensOf } from '../../core/runtime/role-login.ts'
 import { roleFiles } from '../../core/runtime/role-files.ts'
-import { readSession } from '../../core/runtime/saved-session.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
+import { requireOwnServer } from '../../core/runtime/own-server.ts'
 
 export interface HeldCredential {
   /** The short name: `airflow`, `ci`, `backup`. */
@@ -74,19 +67,6 @@ export function isUndelivered({ declared, files }: Holding): boolean {
   return !existsSync(files.kwargs) || copies.some(isStale)
 }
 
-/** The client of the role `renew`. Undefined if somebody is signed in, or this machine lacks its credentials. */
-export function openRenewer(hub: OpenHub, endpoint: Endpoint): VaultClient | undefined {
-  const token = readVaultEnvironment(hub.env.all()).token ?? readSession(hub, endpoint)
-  return token === undefined ? openTimer(hub, endpoint, TIMER.renew) : undefined
-}
-
-/** Undefined if this machine lacks the role's credentials, or VAULT_ADDR leads to another Vault. */
-export function openTimer(hub: OpenHub, endpoint: Endpoint, role: string): VaultClient | undefined {
-  if (!isDeclared(hub, endpoint)) return undefined
-  const held = readCredentials(hub.run.credentials(hub.environment, role))
-  return held && openClient(endpoint, tokensOf(held))
-}
-
 /** @throws {CommandError} if VAULT_ADDR leads to another Vault, which must not see these secret-ids. */
 export async function readHoldings(
   hub: OpenHub,
@@ -94,12 +74,7 @@ export async function readHoldings(
   client: VaultClient,
   { signal, now = Date.now() }: CredentialOptions,
 ): Promise<Holding[]> {
-  if (!isDeclared(hub, endpoint))
-    throw new CommandError(
-      'call-wrong',
-      `VAULT_ADDR leads to another Vault than that of environment ${hub.environment}`,
-      { hint: 'unset it', status: 2 },
-    )
+  await requireOwnServer(hub, endpoint)
   const places = [
     ...accessOf(hub.hub, hub.target)
       .roles.filter(({ login }) => login === undefined)
@@ -119,6 +94,8 @@ export async function readHoldings(
   const found = await mapBounded(places, client.pace, async ({ name, declared, role, files }): Promise<Holding[]> => {
     const held = files && readCredentials(files)
     if (files === undefined || held === undefined) return []
+    // Roles can come from different Vaults, if `up` has run against another one.
+    await requireOwnServer(hub, endpoint, { name, files })
     const is = (state: HeldCredential['state'], info?: SecretIdInfo): Holding[] => [
       { name, declared, files, info, credential: { role, folder: files.folder, state, expiresAt: info?.expiresAt } },
     ]

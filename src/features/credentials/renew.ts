@@ -13,9 +13,10 @@ import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { isRoleRevoked } from '../../core/credentials/revocation-guards.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { chosen, type Holding, isUndelivered, openRenewer, readHoldings } from './list.ts'
+import { chosen, type Holding, isUndelivered, readHoldings } from './list.ts'
 import { changeRecord } from '../../core/runtime/issue-record.ts'
 import { type EvidenceOptions, hasOtherReaders, type Retirement, retireOnEvidence } from './retire.ts'
+import { type Endpoint, endpointOf, isDeclared } from '../../core/runtime/endpoint.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
   /** Only these, by their short names. Without `due` and `olderThan` they are replaced now. */
@@ -49,7 +50,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
   return withVault({
     hub,
     observer,
-    enter: (endpoint) => openRenewer(hub, endpoint),
+    as: 'renew',
     async work(endpoint, client) {
       await lookupSelf(client, signal).catch((cause: unknown) => explainRefusal(hub, cause))
       const result: Record<'issued' | 'kept' | 'denied', string[]> = { issued: [], kept: [], denied: [] }
@@ -98,7 +99,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           continue
         }
         if (declared !== undefined && isUndelivered(holding))
-          writeAirflowFiles(hub, declared, endpoint, readCredentials(files))
+          writeAirflowFiles(hub, declared, await airflowEndpoint(hub, endpoint), readCredentials(files))
         if (info !== undefined && !fresh) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
           justReplaced.push({ role, why: 'running readers keep it' })
@@ -108,6 +109,11 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       return { ...result, retired, waiting: [...justReplaced, ...waiting] }
     },
   })
+}
+
+/** A port-forward in VAULT_ADDR must not become Airflow's address. */
+async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
+  return isDeclared(hub, endpoint) ? endpoint : endpointOf(hub, { ...hub.env.all(), VAULT_ADDR: undefined })
 }
 
 function isDue({ info }: Holding, { roles = [], due, olderThan }: RenewCredentialsOptions, now: number): boolean {

@@ -73,9 +73,9 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
 }
 
 /** The token that other commands would use, which may be none. */
-export function tokensAtHand({ hub, endpoint }: FoundCluster): TokenProvider {
+export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
   try {
-    return tokensFor(hub, { as: 'operator', endpoint })
+    return tokensFor(hub, { as, endpoint })
   } catch (error) {
     if (error instanceof CommandError && (error.code === 'token-missing' || error.code === 'environment-auth'))
       return noToken

@@ -16,7 +16,7 @@ import { servedTo } from '../../../core/cluster/served-certificate.ts'
 import { isDeclared, openClient } from '../../../core/runtime/endpoint.ts'
 import { describeFailure, type Problem } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
-import { openRenewer, readHoldings } from '../../credentials/index.ts'
+import { readHoldings } from '../../credentials/index.ts'
 import { type Inside, judgeCluster, type SeenNode, stalledProblems, type Verdict } from './health.ts'
 import {
   type NodesOptions,
@@ -54,7 +54,7 @@ export async function clusterStatus(hub: OpenHub, options: NodesOptions): Promis
 }
 
 async function look(cluster: FoundCluster): Promise<ClusterStatus> {
-  const { hub, endpoint } = cluster
+  const { endpoint } = cluster
   const states = await lookAtNodes(cluster)
   const nodes = await Promise.all(
     states.map(async (node) => ({ ...node, certificateEnds: await certificateEnd(cluster, node) })),
@@ -67,9 +67,7 @@ async function look(cluster: FoundCluster): Promise<ClusterStatus> {
     warnings = [],
     ...inside
   } = isLed
-    ? await using(openRenewer(hub, endpoint) ?? openClient(endpoint, tokensAtHand(cluster)), (client) =>
-        lookInside(cluster, client, nodes),
-      )
+    ? await using(openClient(endpoint, tokensAtHand(cluster, 'renew')), (client) => lookInside(cluster, client, nodes))
     : {}
   const verdict = judgeCluster(nodes, inside, Date.now())
   return {
