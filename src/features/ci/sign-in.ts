@@ -16,6 +16,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { identityToken, jobVariable, refuseFork } from './runner.ts'
+import { requireOwnServer } from '../../core/runtime/own-server.ts'
 
 export interface JobOptions {
   /** Default: the whole hub. */
@@ -39,6 +40,7 @@ export async function signedIn<T>(
 ): Promise<T> {
   refuseFork()
   const endpoint = await endpointOf(hub)
+  await requireOwnServer(hub, endpoint)
   const door = openClient(endpoint, noToken)
   let token: Sensitive<string>
   try {
