@@ -10,7 +10,8 @@ import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'
 import { readVaultEnvironment } from './environment.ts'
 import { VaultUsageError } from './errors.ts'
-import { appRoleToken } from './token-providers.ts'
+import { afterCheck, appRoleToken } from './token-providers.ts'
+import { clusterIdsAt, readClusterId } from './cluster-id.ts'
 
 export const SERVICE_FILE = 'service.json'
 
@@ -25,6 +26,8 @@ export interface FolderVault {
 
 export interface ServiceFile extends FolderVault {
   readonly format: 1
+  /** Of the Vault that issued the credentials. Absent in the folders of older releases. */
+  readonly clusterId?: string | undefined
   readonly mount: string
   /** The folder of the secrets, below the mount. */
   readonly path: string
@@ -50,7 +53,7 @@ export function readServiceFile(folder: string): ServiceFile {
     throw unusable(folder, SERVICE_FILE, 'is no JSON')
   }
   if (file.format !== 1) throw unusable(folder, SERVICE_FILE, 'has a format that this version does not know')
-  const texts = [file.mount, file.path, file.stamp, file.namespace ?? '', file.authority ?? '']
+  const texts = [file.mount, file.path, file.stamp, file.namespace ?? '', file.authority ?? '', file.clusterId ?? '']
   const lists = [texts, file.addresses, file.secrets, file.binary, file.withheld, file.sources]
   if (!lists.every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string')))
     throw unusable(folder, SERVICE_FILE, 'is damaged')
@@ -84,20 +87,33 @@ export async function folderConnection(
 
 /** A client with the folder's role. */
 export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Promise<VaultClient> {
-  return new VaultClient({
-    ...(await folderConnection(folder, SERVICE_FILE, readServiceFile(folder), env)),
-    // Each login reads the files again, so a replaced secret-id needs no restart.
-    tokens: appRoleToken({
-      mount: 'approle',
-      now: Date.now,
-      get roleId() {
-        return sensitive(readIn(folder, 'role_id'))
-      },
-      get secretId() {
-        return sensitive(readIn(folder, 'secret_id'))
-      },
-    }),
+  const file = readServiceFile(folder)
+  const connection = await folderConnection(folder, SERVICE_FILE, file, env)
+  // Each login reads the files again, so a replaced secret-id needs no restart.
+  const tokens = appRoleToken({
+    mount: 'approle',
+    now: Date.now,
+    get roleId() {
+      return sensitive(readIn(folder, 'role_id'))
+    },
+    get secretId() {
+      return sensitive(readIn(folder, 'secret_id'))
+    },
   })
+  return new VaultClient({ ...connection, tokens: afterCheck(() => refuseOtherVault(folder, connection), tokens) })
+}
+
+/**
+ * Refuses a VAULT_ADDR whose server has another cluster ID than the folder's Vault. An older folder whose addresses
+ * are unreachable has no ID to compare, and logs in: an upgrade must not stop a container that relies on VAULT_ADDR.
+ */
+async function refuseOtherVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
+  const { addresses, clusterId } = readServiceFile(folder)
+  if (connection.addressFrom !== 'VAULT_ADDR' || addresses.includes(connection.address)) return
+  const known = clusterId === undefined ? await clusterIdsAt(addresses, connection) : [clusterId]
+  if (known.length === 0 || known.includes((await readClusterId(connection)) ?? '')) return
+  const message = `VAULT_ADDR leads to another Vault than the one that issued ${folder}, or hides sys/seal-status; unset or correct it`
+  throw new VaultUsageError('vault-setting', 'VAULT_ADDR', message)
 }
 
 /** The text of one of the folder's files. @throws {VaultUsageError} */

@@ -47,7 +47,7 @@ export async function writeReaderCredentials(
   if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
   const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
   if (endpoint.containers !== undefined) writeAuthority(hub, access, endpoint.containers.authority)
-  writeServiceFiles(hub, endpoint)
+  writeServiceFiles(hub, endpoint, clusterId ?? storeId)
   writeAgentFiles(hub, access, endpoint)
   const equip = (role: HubRole): AirflowSettings => {
     const own = role.login === undefined ? requireCredentials(hub, role, storeId) : undefined

@@ -10,10 +10,10 @@ import { type HubOptions, type OpenHub, openHub, requireProject } from '../runti
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { stampAsRead } from './stamp.ts'
 
-export function writeServiceFiles(hub: OpenHub, endpoint: Endpoint): void {
+export function writeServiceFiles(hub: OpenHub, endpoint: Endpoint, clusterId: string | undefined): void {
   for (const { name } of hub.hub.projects) {
     const files = filesOf(hub, name)
-    write(files.folder, { format: 1, ...prepareFolder(files, endpoint), ...declared(hub.hub, name) })
+    write(files.folder, { format: 1, clusterId, ...prepareFolder(files, endpoint), ...declared(hub.hub, name) })
   }
 }
 
