@@ -74,8 +74,7 @@ const TABLE = parseTable({
   'core/entries':
     'airflow airflow/detect base/system core/apply core/reconcile core/runtime hub sources/clean-up vault node:crypto node:fs node:path',
   'core/plan': 'airflow hub',
-  'core/reconcile':
-    'base/system core/apply core/credentials core/plan core/runtime core/verify hub vault node:crypto',
+  'core/reconcile': 'base/system core/apply core/credentials core/plan core/runtime core/verify hub vault node:crypto',
   'core/runtime':
     'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',

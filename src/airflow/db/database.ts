@@ -42,6 +42,8 @@ export interface DatabaseOptions {
   readonly access: 'read' | 'write'
   /** Time limit for connecting and for each statement, in ms. Default 15 s. */
   readonly timeoutMs?: number
+  /** For the Python that writes to an SQLite file. Default: the variables of this process. */
+  readonly env?: NodeJS.ProcessEnv | undefined
 }
 
 export interface DatabaseDescription {

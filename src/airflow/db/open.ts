@@ -44,7 +44,7 @@ export async function openAirflowDatabase(options: DatabaseOptions): Promise<Air
   return engine.listen === undefined ? database : Object.assign(database, { listen: engine.listen.bind(engine) })
 }
 
-function engineOf({ target, access, timeoutMs = TIMEOUT_MS }: DatabaseOptions): Engine {
+function engineOf({ target, access, timeoutMs = TIMEOUT_MS, env }: DatabaseOptions): Engine {
   const dsn = readDsn(target.dsn)
   const attempt = { label: target.label, access, schema: target.schema }
   switch (dsn.kind) {
@@ -53,7 +53,7 @@ function engineOf({ target, access, timeoutMs = TIMEOUT_MS }: DatabaseOptions): 
     case 'mysql':
       return mysqlEngine(dsn, attempt, timeoutMs)
     case 'sqlite':
-      return sqliteEngine(dsn, attempt, timeoutMs)
+      return sqliteEngine(dsn, attempt, timeoutMs, env)
   }
 }
 

@@ -20,6 +20,7 @@ export interface SqliteWriteOptions {
   readonly timeoutMs: number
   /** Default: `python3`. */
   readonly python?: string
+  readonly env?: NodeJS.ProcessEnv | undefined
 }
 
 /** One transaction: rows are compared as bytes, then changed. */
@@ -68,7 +69,7 @@ export async function writeSqlite(
   shape: Shape,
   options: SqliteWriteOptions,
 ): Promise<void> {
-  const { path, attempt, timeoutMs, python = 'python3' } = options
+  const { path, attempt, timeoutMs, python = 'python3', env = process.env } = options
   const job = JSON.stringify({
     path,
     timeout: timeoutMs / 1000,
@@ -80,7 +81,7 @@ export async function writeSqlite(
     })),
   })
   const limit = timeoutMs + SLACK_MS
-  const { stdout } = await run(python, ['-I', '-c', PROGRAM], { env: process.env, input: job, timeoutMs: limit })
+  const { stdout } = await run(python, ['-I', '-c', PROGRAM], { env, input: job, timeoutMs: limit })
   const [, word, index] = /^\{"word": "([a-z]+)", "index": (?:null|(\d+))\}$/.exec(stdout) ?? []
   if (word === undefined) throw noPython(attempt)
   const changed = index === undefined ? undefined : changes[Number(index)]

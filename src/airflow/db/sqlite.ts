@@ -23,8 +23,8 @@ import { writeSqlite } from './sqlite-write.ts'
 import type { Shape } from './tables.ts'
 import type { Catalogue } from './catalogue.ts'
 
-export function sqliteEngine(dsn: SqliteDsn, attempt: Attempt, timeoutMs: number): Engine {
-  return new SqliteEngine(dsn, attempt, timeoutMs)
+export function sqliteEngine(dsn: SqliteDsn, attempt: Attempt, timeoutMs: number, env?: NodeJS.ProcessEnv): Engine {
+  return new SqliteEngine(dsn, attempt, timeoutMs, env)
 }
 
 interface Copy {
@@ -38,12 +38,14 @@ class SqliteEngine implements Engine {
   readonly #path: string
   readonly #attempt: Attempt
   readonly #timeoutMs: number
+  readonly #env: NodeJS.ProcessEnv | undefined
   #copy: Copy | undefined
 
-  constructor(dsn: SqliteDsn, attempt: Attempt, timeoutMs: number) {
+  constructor(dsn: SqliteDsn, attempt: Attempt, timeoutMs: number, env?: NodeJS.ProcessEnv) {
     this.#path = dsn.path
     this.#attempt = attempt
     this.#timeoutMs = timeoutMs
+    this.#env = env
   }
 
   async read<T>(work: (reader: DatabaseReader) => Promise<T>): Promise<T> {
@@ -66,7 +68,12 @@ class SqliteEngine implements Engine {
   }
 
   change(changes: readonly RowChange[], shape: Shape): Promise<void> {
-    return writeSqlite(changes, shape, { path: this.#path, attempt: this.#attempt, timeoutMs: this.#timeoutMs })
+    return writeSqlite(changes, shape, {
+      path: this.#path,
+      attempt: this.#attempt,
+      timeoutMs: this.#timeoutMs,
+      env: this.#env,
+    })
   }
 
   close(): Promise<void> {

@@ -45,8 +45,8 @@ export function withVariable(bytes: Buffer, name: string, value: string): Buffer
 }
 
 /** Whether the next `git add` of its folder would take the file. */
-export function isOpenToGit(path: string): boolean {
-  return askGit(path, 'check-ignore', '--quiet') === 1
+export function isOpenToGit(path: string, env: NodeJS.ProcessEnv): boolean {
+  return askGit(path, env, 'check-ignore', '--quiet') === 1
 }
 
 function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean): string {
@@ -60,7 +60,7 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
     )
   const at = readEnvLayers(hub.envFiles, env, files).files.findIndex(({ content }) => content?.values.has(name))
   const candidates = at === -1 ? hub.envFiles : hub.envFiles.slice(0, at + 1).toReversed()
-  const file = candidates.find((path) => !isSample(path) && !(isSecret && mayBeTracked(path)))
+  const file = candidates.find((path) => !isSample(path) && !(isSecret && mayBeTracked(path, env.all())))
   if (file !== undefined) return file
   const [first] = candidates
   const why =
@@ -76,17 +76,23 @@ function isSample(path: string): boolean {
   return [path, behindLinks(path)].some((one) => SAMPLE.test(basename(one).toLowerCase()))
 }
 
-export function mayBeTracked(path: string): boolean {
-  const status = askGit(path, 'ls-files', '--error-unmatch', ':(literal)')
+export function mayBeTracked(path: string, env: NodeJS.ProcessEnv): boolean {
+  const status = askGit(path, env, 'ls-files', '--error-unmatch', ':(literal)')
   return status !== undefined && status !== 1
 }
 
 /** The exit status of git, which is null if it does not run. Undefined outside of a repository. */
-function askGit(path: string, command: GitCommand, flag: string, magic = ''): number | null | undefined {
+function askGit(
+  path: string,
+  env: NodeJS.ProcessEnv,
+  command: GitCommand,
+  flag: string,
+  magic = '',
+): number | null | undefined {
   const real = behindLinks(path)
   for (let folder = dirname(real); !existsSync(join(folder, '.git')); folder = dirname(folder))
     if (dirname(folder) === folder) return undefined
-  return git(command, [flag, '--', magic + basename(real)], { cwd: dirname(real), env: process.env }).status
+  return git(command, [flag, '--', magic + basename(real)], { cwd: dirname(real), env }).status
 }
 
 function behindLinks(path: string): string {

@@ -133,7 +133,8 @@ function changeSource(
   const reference = declared.fields.get(field)
   if (value !== undefined && reference?.kind === 'env') {
     const file = assignVariable(open, edits, reference.name, textOf(value), !isPublic)
-    if (!isPublic && isOpenToGit(file)) notes.push(`git does not ignore ${shown(file)}: add it to .gitignore`)
+    if (!isPublic && isOpenToGit(file, open.env.all()))
+      notes.push(`git does not ignore ${shown(file)}: add it to .gitignore`)
     return `${reference.name} in ${shown(file)}`
   }
   if (value !== undefined && (reference?.kind === 'file' || reference?.kind === 'vault')) {

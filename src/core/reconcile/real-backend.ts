@@ -1,6 +1,6 @@
 /**
  * Makes look-ups with the real VaultBackend of Airflow, in a Python that has it installed. That Python gets the
- * environment variables of this process, like an Airflow that is started here. Its stderr is dropped, because libraries
+ * environment variables of the operation, like an Airflow that is started here. Its stderr is dropped, because libraries
  * may log anything there.
  */
 import {
@@ -16,6 +16,7 @@ import { run } from '../../base/system/run.ts'
 export interface RealBackendOptions extends RealBackendOrder {
   /** Path of the interpreter. */
   readonly python: string
+  readonly env: NodeJS.ProcessEnv
   readonly signal: AbortSignal
 }
 
@@ -34,8 +35,8 @@ export async function askRealBackend(options: RealBackendOptions): Promise<Extra
   )
 }
 
-async function runBackend({ python, signal, ...order }: RealBackendOptions): Promise<string> {
-  const options = { env: process.env, input: realBackendInput(order), signal }
+async function runBackend({ python, env, signal, ...order }: RealBackendOptions): Promise<string> {
+  const options = { env, input: realBackendInput(order), signal }
   const { stdout, startError: cause } = await run(python, ['-c', REAL_BACKEND_PROGRAM], options)
   if (cause === undefined) return stdout
   const why = cause.code === 'ENOENT' ? 'there is no such program' : cause.message

@@ -111,6 +111,7 @@ async function compareOneRole(
   const settings = airflowSettings(hub, role, endpoint)
   const { airflow, provider, asked, outcomes } = await askRealBackend({
     python,
+    env: hub.env.all(),
     settings,
     kwargs: expectedKwargs(hub, role, settings),
     lookups,

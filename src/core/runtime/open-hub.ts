@@ -33,6 +33,9 @@ export interface HubOptions extends ProcessEnvOptions {
   readonly environment: string
 }
 
+/** `HubOptions` for work that does not depend on where plenum.yaml is. */
+export type EnvironmentOptions = Omit<HubOptions, 'hub'>
+
 /** A hub with the environment that the command asked for, and the folders that go with it. */
 export interface OpenHub {
   readonly hub: Hub
@@ -76,7 +79,7 @@ export function referencesOf(project: string | undefined): ReferenceCheck {
 export function openHubText(
   { file, folder }: FoundHub,
   text: string | Pick<Declaration, 'parsed' | 'projectTexts'>,
-  options: Omit<HubOptions, 'hub'>,
+  options: EnvironmentOptions,
   observer: Observer,
   references: ReferenceCheck,
 ): OpenHub {

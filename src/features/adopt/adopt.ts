@@ -25,6 +25,7 @@ import { type AdoptionProof, loadBefore, prove } from './verify.ts'
 import { surveyProject } from './survey.ts'
 import { recordLabel } from './undo.ts'
 import { type Verdict, verdictOf } from './verdict.ts'
+import { envSourceOf } from '../../core/runtime/process-env.ts'
 
 /** What people are shown before they are asked. It holds no value. */
 export interface Proposal {
@@ -62,9 +63,9 @@ export interface Adoption extends Proposal, Verdict {
 
 /** @throws {CommandError | ImportError | FinishError | VaultError} */
 export async function adopt(given: string, options: AdoptOptions): Promise<Adoption> {
-  const path = projectFolder(given)
-  const deployments = locateAirflow(path, options.file)
-  const elsewhere = whereToRun(path, deployments, options.environment)
+  const path = projectFolder(given, options)
+  const deployments = locateAirflow(path, envSourceOf(options), options.file)
+  const elsewhere = whereToRun(path, deployments, options)
   if (elsewhere !== undefined) return { ...NOTHING, left: [elsewhere] }
   // A dry run starts no command of the project, and connects to no server that it names.
   const asking = options.dryRun === true ? { ...options, mayRun: no, mayConnect: no } : options
@@ -82,7 +83,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const isIdle = edits.length + vault.length === 0
   const proves = options.skip?.includes('proof') !== true
   // Where nothing changes nobody is asked, so the DAGs are loaded only if the call says so.
-  const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow())) : undefined
+  const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
   if (airflow !== undefined)
     project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which runs their files` })
   for (const { file, why, call } of planned.survey.sources.passedOver)

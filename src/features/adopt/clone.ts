@@ -10,7 +10,6 @@ import { someOf } from './model/step.ts'
 import type { AirflowProcess } from '../../sources/clean-up/index.ts'
 import { decodeText, type ImportedEntry, type Origin, type TextFile } from '../../sources/read/index.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
-import { isInShell } from '../import/index.ts'
 import { HUB_FILE } from '../../core/runtime/open-hub.ts'
 import { chooseEntries } from './entries.ts'
 import type { Project } from './project.ts'
@@ -39,7 +38,7 @@ export async function recoverInClone(
   if (valueless.length === 0 || old.size === 0) return NOTHING_RECOVERED
   const readings = sources
     .reread(old)
-    .map((one) => ({ ...one, found: one.found.filter(({ fromShell = [] }) => fromShell.every(isInShell)) }))
+    .map((one) => ({ ...one, found: one.found.filter(({ fromShell = [] }) => fromShell.every(project.env.get)) }))
   const code = survey.code.map(({ path, text }) => {
     const file = old.get(project.at(path))
     return { path, text: file === undefined ? text : decodeText(file).text }
@@ -76,7 +75,7 @@ const KEY = /^AIRFLOW__\w+_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
 /** A key that the adoption moved to `.env` is the one that this clone's database was encrypted with. Else it gets a new one. */
 function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFresh: boolean): void {
   const { draft, settings } = project
-  if (mayBeTracked(project.at(draft.dotenv))) return
+  if (mayBeTracked(project.at(draft.dotenv), project.env.all())) return
   for (const path of settings.filter((one) => ['compose', 'cfg'].includes(formatOf(one) ?? ''))) {
     draft.attempt(path, () => {
       const file = old.get(project.at(path))
@@ -86,7 +85,7 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
         const required = REQUIRED.exec(now.get(name) ?? '')?.[1]
         const key = (before.get(name) ?? '').replace(/^\$\{\w+:?-(.*)\}$/, '$1')
         const variable = required ?? (isFresh && key !== '' && !now.has(name) ? name : undefined)
-        if (variable === undefined || draft.variable(variable) !== '' || isInShell(variable)) continue
+        if (variable === undefined || draft.variable(variable) !== '' || project.env.get(variable)) continue
         // The project has always required it.
         if (key.includes('$') || (old.size > 0 && file === undefined)) continue
         draft.setVariable(variable, key === '' ? newKey() : key)
@@ -101,8 +100,8 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
 }
 
 /** By absolute path, the earlier form of the files that changed in the commit that added plenum.yaml. */
-function filesBeforeAdoption({ folder }: Project): Map<string, TextFile> {
-  const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: process.env }).stdout
+function filesBeforeAdoption({ folder, env }: Project): Map<string, TextFile> {
+  const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: env.all() }).stdout
   const commit = read('log', '-1', '--diff-filter=A', '--format=%H', '--', HUB_FILE)?.toString().trim() ?? ''
   const changed =
     commit && read('diff-tree', '-r', '-z', '--relative', '--name-only', '--diff-filter=M', `${commit}^`, commit)

@@ -82,7 +82,11 @@ export async function connect(
     }
     wire(draft, wiring)
     if (service !== undefined) draft.setVariable(KEYS, service.path)
-    if (service !== undefined && draft.isChanged(draft.dotenv) && mayBeTracked(project.at(draft.dotenv)))
+    if (
+      service !== undefined &&
+      draft.isChanged(draft.dotenv) &&
+      mayBeTracked(project.at(draft.dotenv), project.env.all())
+    )
       draft.remarks.push({
         where: draft.dotenv,
         text: `git tracks it: do not commit ${KEYS}, which is a path of this machine`,
@@ -216,7 +220,9 @@ function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<s
     files: [cfg = ''],
   } = project.deployment
   const isShared =
-    kind === 'cfg' && mayBeTracked(project.at(cfg)) && !/^dags_folder *= *\//m.test(project.draft.read(cfg))
+    kind === 'cfg' &&
+    mayBeTracked(project.at(cfg), project.env.all()) &&
+    !/^dags_folder *= *\//m.test(project.draft.read(cfg))
   if (!isShared || !settings.has(`${KWARGS}_CMD`)) return settings
   const file = relative(project.at(posix.dirname(cfg)), airflowCredentialFiles(hub, role).kwargs)
   const script = `cat "$(dirname "\${AIRFLOW_CONFIG:-\${AIRFLOW_HOME:-$HOME/airflow}/airflow.cfg}")/${file}"`

@@ -73,10 +73,10 @@ async function locateDatabase(
   const env: EnvSource = {
     get(name) {
       const value = name === 'AIRFLOW_CONFIG' && project.hasContainers ? undefined : environment?.get(name)?.reveal()
-      return project.hasContainers ? value : (process.env[name] ?? value)
+      return project.hasContainers ? value : (project.env.get(name) ?? value)
     },
   }
-  const source = await databaseOf({ airflowHome, mayRun }, env)
+  const source = await databaseOf({ airflowHome, mayRun, processEnv: project.env.all() }, env)
   const dsn = readDsn(source.target.dsn)
   if (dsn.kind === 'sqlite') {
     if (existsSync(dsn.path)) return source

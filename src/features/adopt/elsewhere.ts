@@ -4,14 +4,14 @@ import { dirname, join, relative, resolve } from 'node:path'
 import type { Deployment } from './model/deployment.ts'
 import type { Step } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'
-import { HUB_FILE, shown } from '../../core/runtime/open-hub.ts'
+import { HUB_FILE, shown, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { Project } from './project.ts'
 import { isInside } from '../../base/system/programs.ts'
 
 export function whereToRun(
   path: string,
   deployments: readonly [Deployment, ...Deployment[]],
-  environment: string,
+  options: EnvironmentOptions,
 ): Step | undefined {
   const from = (folder: string): string => shellQuote(relative('.', folder) || '.')
   const withFiles = (folder: string, { files }: Deployment): string =>
@@ -31,7 +31,7 @@ export function whereToRun(
   const [deployment] = deployments
   const root = repositoryOf(resolve(path))
   if (root === undefined || root === resolve(path) || existsSync(join(path, HUB_FILE))) return undefined
-  const project = new Project(path, deployment, environment)
+  const project = new Project(path, deployment, options)
   const mounted = project.airflow().flatMap(({ runsDags, mounts }) => (runsDags ? mounts : []))
   const above = mounted.find(({ source }) => !isInside(project.folder, source) && isInside(root, source))
   if (above === undefined) return undefined

@@ -16,24 +16,28 @@ import { NotEditable } from '../../hub/index.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
-import { HUB_FILE, nearestHub, openHubText } from '../../core/runtime/open-hub.ts'
+import { HUB_FILE, nearestHub, openHubText, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { type Adoption, type Asking, diffsOf } from './adopt.ts'
 import { locateAirflow } from './locate.ts'
 import { prepareFiles, Project } from './project.ts'
 import { draftSafeEdits } from './safe-edits.ts'
+import { envSourceOf } from '../../core/runtime/process-env.ts'
 
-export interface FixOptions extends Omit<Asking, 'dryRun'> {
-  readonly environment: string
+export interface FixOptions extends Omit<Asking, 'dryRun'>, EnvironmentOptions {
   readonly exclude?: readonly string[] | undefined
 }
 
 /** It edits only what doctor reports. @throws {CommandError} */
 export async function fixFindings(path: string, options: FixOptions): Promise<Pick<Adoption, 'status' | 'files'>> {
-  const { examination, facts } = await examineWithFacts({ folder: path, exclude: options.exclude })
+  const { examination, facts } = await examineWithFacts({
+    folder: path,
+    exclude: options.exclude,
+    processEnv: options.processEnv,
+  })
   const { findings, silenced, airflow } = examination
   const { uses } = facts.dags
-  const project = new Project(path, locateAirflow(path)[0], options.environment, airflow)
+  const project = new Project(path, locateAirflow(path, envSourceOf(options))[0], options, airflow)
   const { code } = project.code()
   await correctOptions(project, findings, options)
   // A fix may be meant to uncover a default, but must not make a read fail.
@@ -62,7 +66,8 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
 function requireWayBack(project: Project, edits: readonly FileEdit[]): void {
   project.requireClean(true)
   const lost = edits.filter(
-    ({ path, hunks }) => hunks.reveal().some(({ before, after }) => !after.startsWith(before)) && !mayBeTracked(path),
+    ({ path, hunks }) =>
+      hunks.reveal().some(({ before, after }) => !after.startsWith(before)) && !mayBeTracked(path, project.env.all()),
   )
   if (lost.length === 0) return
   throw new CommandError('adopt-tree-dirty', `git could not bring back ${lost.map(({ shown }) => shown).join(', ')}`, {
@@ -85,7 +90,7 @@ function faultAtStart(facts: Facts): string | undefined {
 
 /** Airflow has never read a misspelt option, so the rules first judge the project as it would be. */
 async function correctOptions(
-  { folder, draft }: Project,
+  { folder, draft, env }: Project,
   findings: readonly DoctorFinding[],
   { exclude }: FixOptions,
 ): Promise<void> {
@@ -94,7 +99,7 @@ async function correctOptions(
     return meant === undefined || at === undefined || formatOf(at.file) === undefined ? [] : { ...at, id, meant }
   })
   if (misspelt.length === 0) return
-  const files = projectFiles(folder, exclude)
+  const files = projectFiles(folder, env.all(), exclude)
   const texts = new Map<string, string>()
   const read = (path: string): string | undefined => texts.get(path) ?? files.read(path)
   for (const { file, line, id, meant } of misspelt)

@@ -14,7 +14,7 @@ import { type FoundEntry, readServices, type TextFile } from '../../sources/read
 import { addressOf } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { decodeText } from '../../base/text/index.ts'
-import { declaredEntries, filesNamed, type OpenedImport, PROCESS_ENV, variablesIn } from '../import/index.ts'
+import { declaredEntries, filesNamed, type OpenedImport, variablesIn } from '../import/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isFreshExport } from './database.ts'
 import type { ChosenEntries } from './entries.ts'
@@ -42,7 +42,7 @@ export function removeLeftovers(
     imported: opened.readings,
     key: fingerprintKey(),
     readers: {
-      services: readServices(composeFiles, { env: PROCESS_ENV, files: disk }),
+      services: readServices(composeFiles, { env: project.env, files: disk }),
       code: variablesIn(reading),
       moved,
     },

@@ -25,8 +25,8 @@ export interface LoadOptions {
 }
 
 /** The Python of the virtual environment that is active, if that has Airflow. */
-export function activeAirflow(): string | undefined {
-  const { VIRTUAL_ENV: folder = '' } = process.env
+export function activeAirflow({ env }: Project): string | undefined {
+  const folder = env.get('VIRTUAL_ENV') ?? ''
   return folder !== '' && existsSync(join(folder, 'bin/airflow')) ? join(folder, 'bin/python') : undefined
 }
 
@@ -53,7 +53,7 @@ export async function loadDags(project: Project, options: LoadOptions): Promise<
   const home = mkdtempSync(join(tmpdir(), 'plenum-dags-'))
   const env = {
     ...Object.fromEntries(
-      Object.entries(process.env).filter(([name]) => !/^AIRFLOW_(?:_|CONFIG$|CONN_|VAR_)/.test(name)),
+      Object.entries(project.env.all()).filter(([name]) => !/^AIRFLOW_(?:_|CONFIG$|CONN_|VAR_)/.test(name)),
     ),
     ...Object.fromEntries(given.flatMap(([name, value]) => (NOT_PASSED.test(name) ? [] : [[name, value.reveal()]]))),
     AIRFLOW_HOME: home,
@@ -62,7 +62,7 @@ export async function loadDags(project: Project, options: LoadOptions): Promise<
     AIRFLOW__CORE__LOAD_EXAMPLES: 'False',
     ...(kwargs && { AIRFLOW__SECRETS__BACKEND: BACKEND, AIRFLOW__SECRETS__BACKEND_KWARGS: JSON.stringify(kwargs) }),
     // Projects import `include`, `plugins` and `dags` from Airflow's home.
-    PYTHONPATH: [process.env['PYTHONPATH'] ?? [], join(dags, '..')].flat().join(delimiter),
+    PYTHONPATH: [project.env.get('PYTHONPATH') ?? [], join(dags, '..')].flat().join(delimiter),
     PYTHONDONTWRITEBYTECODE: '1',
   }
   const program = python.includes('/') ? resolve(python) : python

@@ -8,32 +8,40 @@ import { withoutComments } from '../../sources/clean-up/index.ts'
 import { chosenComposeFiles, readContainers } from '../../sources/read/index.ts'
 import { type FolderFiles, projectFiles } from '../doctor/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { filesNamed, PROCESS_ENV } from '../import/index.ts'
+import { filesNamed } from '../import/index.ts'
 import { nearestHub } from '../../core/runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
+import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
+import { type EnvSource } from '../../hub/index.ts'
 
 /** The best candidates. `named` are compose files that the user has chosen. @throws {CommandError} */
-export function locateAirflow(folder: string, named: readonly string[] = []): readonly [Deployment, ...Deployment[]] {
-  if (named.length > 0) return [namedDeployment(folder, named)]
-  const files = projectFiles(folder)
+export function locateAirflow(
+  folder: string,
+  env: ProcessEnvSource,
+  named: readonly string[] = [],
+): readonly [Deployment, ...Deployment[]] {
+  if (named.length > 0) return [namedDeployment(folder, named, env)]
+  const files = projectFiles(folder, env.all())
   const wired = (one: Deployment): Candidate => ({
     ...one,
     isWired: one.files.some((file) => leadsToHub(files.read(file) ?? '', undefined)),
   })
-  return chooseDeployment([...astroProjects(files), ...composeProjects(folder, files), ...others(files)].map(wired))
+  return chooseDeployment(
+    [...astroProjects(files), ...composeProjects(folder, files, env), ...others(files)].map(wired),
+  )
 }
 
 /** In the folder of an Airflow that was adopted from the root of its repository, that root is meant. */
-export function projectFolder(path: string): string {
+export function projectFolder(path: string, options: ProcessEnvOptions): string {
   const [folder, above] = [resolve(path), nearestHub(path)?.folder]
   if (above === undefined || above === folder || !existsSync(folder)) return path
-  return locateAirflow(above).some(({ home }) => resolve(above, home) === folder) ? above : path
+  return locateAirflow(above, envSourceOf(options)).some(({ home }) => resolve(above, home) === folder) ? above : path
 }
 
-function namedDeployment(folder: string, named: readonly string[]): Deployment {
+function namedDeployment(folder: string, named: readonly string[], env: EnvSource): Deployment {
   const wrong = named.find((file) => !existsSync(file) || !isInside(resolve(folder), resolve(file)))
   const files = named.map((file) => relative(folder, file))
-  if (wrong === undefined && startsAirflow(folder, files))
+  if (wrong === undefined && startsAirflow(folder, files, env))
     return { kind: 'compose', home: posix.dirname(files[0] ?? ''), files, isNamed: true }
   const message =
     wrong === undefined ? `${named.join(', ')} starts no Airflow` : `${wrong} is not a file in ${resolve(folder)}`
@@ -48,20 +56,20 @@ function astroProjects({ paths }: FolderFiles): Deployment[] {
     .map((home) => ({ kind: 'astro', home, files: [posix.join(home, ASTRO_OVERRIDE)] }))
 }
 
-function composeProjects(folder: string, tree: FolderFiles): Deployment[] {
+function composeProjects(folder: string, tree: FolderFiles, env: EnvSource): Deployment[] {
   const all = tree.paths.filter(
     (path) => /\.ya?ml$/.test(path) && /^(?:services|include):/m.test(tree.read(path) ?? ''),
   )
   const found = [...new Set(all.map((path) => posix.dirname(path)))].flatMap((home) => {
     const at = resolve(folder, home)
-    const usual = chosenComposeFiles(at, readdirSync(at), { env: PROCESS_ENV, files: filesNamed(new Map()) }).map(
-      (file) => relative(folder, resolve(at, file)),
+    const usual = chosenComposeFiles(at, readdirSync(at), { env, files: filesNamed(new Map()) }).map((file) =>
+      relative(folder, resolve(at, file)),
     )
     const rest = all.filter((path) => dirname(path) === home && !usual.includes(path))
     return [
       { kind: 'compose', home, files: usual } as const,
       ...rest.map((file) => ({ kind: 'compose', home, files: [file], isNamed: true }) as const),
-    ].filter(({ files }) => startsAirflow(folder, files))
+    ].filter(({ files }) => startsAirflow(folder, files, env))
   })
   const withParts = found.map((one: Deployment) => ({ ...one, included: includedBy(one, tree) }))
   // A file that the usual one includes is a part of that one.
@@ -78,10 +86,10 @@ function includedBy({ files }: Deployment, tree: FolderFiles): string[] {
 }
 
 /** A file that only adds to another one names no image. */
-function startsAirflow(folder: string, paths: readonly string[]): boolean {
+function startsAirflow(folder: string, paths: readonly string[], env: EnvSource): boolean {
   const files = filesNamed(new Map())
   const opened = paths.flatMap((path) => files.read(join(folder, path)) ?? [])
-  return readContainers(opened, { env: PROCESS_ENV, files }).some(
+  return readContainers(opened, { env, files }).some(
     ({ isAirflow, image, build }) => isAirflow && (image ?? build) !== undefined,
   )
 }

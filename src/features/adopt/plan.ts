@@ -13,7 +13,7 @@ import { caselessKey, type LookupChange, readingCode, storeOf } from '../../sour
 import { type NotEditable, setValue } from '../../hub/index.ts'
 import type { Container, FoundEntry, ImportedEntry } from '../../sources/read/index.ts'
 import { projectFiles } from '../doctor/index.ts'
-import { type Declared, isInShell, type OpenedImport } from '../import/index.ts'
+import { type Declared, type OpenedImport } from '../import/index.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { HUB_FILE, type OpenHub, openHubText } from '../../core/runtime/open-hub.ts'
 import { NOTHING_RECOVERED, recoverInClone } from './clone.ts'
@@ -146,7 +146,7 @@ async function attempt(
     ? removeLeftovers(project, opened, declared.hub, { ...chosen, moved: [...moved, ...recovered.moved] })
     : []
   const isContext = containers.some(({ build }) => build?.context === project.folder)
-  ignoreInBuilds(draft, projectFiles(project.folder).paths, isContext)
+  ignoreInBuilds(draft, projectFiles(project.folder, project.env.all()).paths, isContext)
 
   const after = processesOf(project, storesAfter)
   const { compared, changes } = compareLookups(survey, { entries, edits, before, after })
@@ -226,7 +226,7 @@ function declare(project: Project, { hub, teams }: Survey, options: Declaring): 
 }
 
 function choose(
-  { readings, facts, database, code }: Survey,
+  { readings, facts, database, code, early }: Survey,
   processes: readonly Process[],
   containers: readonly Container[],
   { kept }: Limits,
@@ -235,6 +235,7 @@ function choose(
   const scripts = [...readingCode(code), ...containers.map(({ name, command }) => ({ path: name, text: command }))]
   const isUnchecked = (one: FoundEntry): boolean =>
     database.state === 'unread' && one.origin.source === 'airflow-export'
+  const isInShell = (name: string): boolean => Boolean(early.env.get(name))
   const { movable, held } = movableOf(found, { processes, uses: facts.dags.uses, scripts, isInShell, isUnchecked })
   for (const { kind, id, text } of kept) {
     const own = found.filter((one) =>

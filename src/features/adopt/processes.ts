@@ -6,7 +6,6 @@ import type { AirflowProcess, Store } from '../../sources/clean-up/index.ts'
 import { parseDotenv } from '../../hub/index.ts'
 import { decodeText } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { PROCESS_ENV } from '../import/index.ts'
 import type { Project } from './project.ts'
 
 export interface Stores {
@@ -70,9 +69,9 @@ export function processesOf(project: Project, stores: Stores): Process[] {
 function plainEnvironment(project: Project): Environment {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()
   const inFiles = files.flatMap((path) => [
-    ...parseDotenv(decodeText(project.draftedFile(path)).text, PROCESS_ENV).values,
+    ...parseDotenv(decodeText(project.draftedFile(path)).text, project.env).values,
   ])
-  const inShell = Object.entries(process.env).filter(([name]) => /^AIRFLOW_(?:CONN|VAR)_/.test(name))
+  const inShell = Object.entries(project.env.all()).filter(([name]) => /^AIRFLOW_(?:CONN|VAR)_/.test(name))
   return new Map<string, Sensitive<string>>([
     ...inFiles.map(([name, { value }]) => [name, value] as const),
     ...inShell.map(([name, value = '']) => [name, sensitive(value)] as const),

@@ -16,11 +16,12 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeText, encodeLike } from '../../base/text/index.ts'
 import { projectFiles } from '../doctor/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { filesNamed, filesOfFolder, PROCESS_ENV } from '../import/index.ts'
-import { shown } from '../../core/runtime/open-hub.ts'
+import { filesNamed, filesOfFolder } from '../import/index.ts'
+import { shown, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { git } from '../../base/system/git.ts'
+import { envSourceOf, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
 
 /** In the undo record, the name of the hunk of a file that was not there. */
 export const NEW_FILE = 'the new file'
@@ -31,6 +32,7 @@ const CODE = /\.py$|\b(?:dags|plugins|include)(?:\/[^.]*)?$/
 export class Project {
   readonly folder: string
   readonly deployment: Deployment
+  readonly env: ProcessEnvSource
   readonly draft: Draft
   /** The files that may hold Airflow's settings. */
   readonly settings: readonly string[]
@@ -43,9 +45,10 @@ export class Project {
   readonly #names: string[] = []
 
   /** `airflowVersion` decides which services a project of the Astro CLI has. */
-  constructor(path: string, deployment: Deployment, environment: string, airflowVersion = '3') {
+  constructor(path: string, deployment: Deployment, options: EnvironmentOptions, airflowVersion = '3') {
     this.folder = resolve(path)
     this.deployment = deployment
+    this.env = envSourceOf(options)
     this.#airflowVersion = airflowVersion
     this.draft = new Draft(
       (one) => this.#textOf(one),
@@ -53,7 +56,7 @@ export class Project {
       deployment.home,
     )
     const home = this.at(deployment.home)
-    const { texts, airflowHome = home } = filesOfFolder(home, environment, this.composeFiles())
+    const { texts, airflowHome = home } = filesOfFolder(home, options, this.composeFiles())
     const sources = deployment.kind === 'helm' ? ['env-file', 'helm'] : ['env-file', 'compose']
     const given = this.airflow().flatMap(({ envFiles, mounts, dockerfile }) => [
       ...envFiles,
@@ -88,7 +91,7 @@ export class Project {
     const drafted = this.draft.changed().map((path) => [this.at(path), this.draftedFile(path)] as const)
     const files = filesNamed(new Map([...drafted, ...instead]))
     const own = this.deployment.files.flatMap((path) => files.read(this.at(path)) ?? [])
-    const env = { get: (name: string) => (name === 'PWD' ? this.at(home) : PROCESS_ENV.get(name)) }
+    const env = { get: (name: string) => (name === 'PWD' ? this.at(home) : this.env.get(name)) }
     if (kind === 'compose') return readContainers(own, { env, files, calledIn: this.at(home) })
     const bytes = Buffer.from(astroBase(this.#airflowVersion))
     const base = { path: join(this.at(home), 'compose.yaml'), shown: 'the Astro CLI', bytes }
@@ -113,7 +116,7 @@ export class Project {
 
   /** All text files but settings, documents and data, as they are on the disk. `unseen` is code that was not read. */
   code(): { code: CodeFile[]; unseen: string[] } {
-    const files = projectFiles(this.folder)
+    const files = projectFiles(this.folder, this.env.all())
     const code = files.paths.flatMap((path) => {
       const isSetting = this.settings.includes(path) && formatOf(path) !== undefined
       const text =
@@ -183,7 +186,7 @@ export class Project {
   /** Files that git does not track do not count. With `needsGit`, a folder outside of git is refused too. */
   requireClean(needsGit: boolean): void {
     const statusOf = (cwd: string) =>
-      git('status', ['--porcelain', '-uno', '--', '.'], { cwd, env: process.env }).stdout
+      git('status', ['--porcelain', '-uno', '--', '.'], { cwd, env: this.env.all() }).stdout
     const own = statusOf(this.folder)
     // An edited file may be in a submodule, which git enters only when it runs there.
     const edited = new Set(this.draft.changed().map((path) => dirname(this.at(path))))

@@ -48,7 +48,7 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
     settings,
     requirements,
     newFernetKey: newKey(),
-    isDotenvTracked: mayBeTracked(project.at(draft.dotenv)),
+    isDotenvTracked: mayBeTracked(project.at(draft.dotenv), project.env.all()),
     otherDotenvReader: project
       .containers()
       .find(({ isAirflow, envFiles }) => !isAirflow && envFiles.includes(project.at(draft.dotenv)))?.name,

@@ -32,7 +32,7 @@ export type AdoptStep = 'secrets' | 'database' | 'wiring' | 'code' | 'proof'
 
 export interface SurveyOptions
   extends DatabaseOptions,
-    Pick<ImportOptions, 'environment' | 'except' | 'prefer' | 'airflowVersion' | 'provider'> {
+    Pick<ImportOptions, 'environment' | 'processEnv' | 'except' | 'prefer' | 'airflowVersion' | 'provider'> {
   readonly skip?: readonly AdoptStep[] | undefined
   /** Airflow reads this hub's Vault already, by settings that adopt need not touch. */
   readonly wired?: boolean | undefined
@@ -69,9 +69,9 @@ export interface Survey {
 export const UNKNOWN: Sensitive<JsonObject> = sensitive({ unknown: true })
 
 export async function surveyProject(path: string, deployment: Deployment, options: SurveyOptions): Promise<Survey> {
-  const { environment, observer, signal, skip = [] } = options
-  const { examination, facts } = await examineWithFacts({ folder: path })
-  const first = new Project(path, deployment, environment)
+  const { observer, signal, skip = [] } = options
+  const { examination, facts } = await examineWithFacts({ folder: path, processEnv: options.processEnv })
+  const first = new Project(path, deployment, options)
   if (options.wired === true && !existsSync(first.at(HUB_FILE)))
     throw new CommandError('call-wrong', `there is no ${HUB_FILE} yet, so Airflow cannot be reading its Vault`, {
       hint: 'run `plenum adopt --skip wiring`, give Airflow what `plenum airflow config` prints, and then use --wired',
@@ -99,7 +99,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const early = hub.declaring([], 'trial').hub
   requireOwnVault(early)
   const open = (): Project =>
-    new Project(path, deployment, environment, options.airflowVersion ?? early.hub.airflow.version)
+    new Project(path, deployment, options, options.airflowVersion ?? early.hub.airflow.version)
   const project = open()
   const { code, unseen } = project.code()
   const readings = [...rows, ...sources.readings]

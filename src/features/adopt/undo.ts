@@ -7,7 +7,7 @@ import { readUndo } from '../../sources/clean-up/undo-store.ts'
 import { portsOf, removeRecord } from '../import/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
-import { HUB_FILE, openHub, shown as shownPath } from '../../core/runtime/open-hub.ts'
+import { HUB_FILE, openHub, shown as shownPath, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -15,8 +15,7 @@ import { projectFolder } from './locate.ts'
 import { NEW_FILE } from './project.ts'
 import { requireOwnVault } from './survey.ts'
 
-export interface UndoAdoptionOptions {
-  readonly environment: string
+export interface UndoAdoptionOptions extends EnvironmentOptions {
   readonly approve: (files: readonly string[]) => Promise<boolean>
   readonly observer: Observer
   readonly signal: AbortSignal
@@ -36,8 +35,8 @@ export function recordLabel(folder: string): string {
 
 /** @throws {CommandError | FinishError | VaultError} */
 export async function undoAdoption(given: string, options: UndoAdoptionOptions): Promise<UndoneAdoption> {
-  const path = projectFolder(given)
-  const { environment, observer, signal, approve } = options
+  const path = projectFolder(given, options)
+  const { observer, signal, approve } = options
   if (!existsSync(join(path, HUB_FILE)))
     throw new FinishError(
       'finish-undo-unknown',
@@ -46,7 +45,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         hint: 'run it in the folder that `plenum adopt` had',
       },
     )
-  const hub = openHub({ hub: path, environment }, observer, 'unchecked')
+  const hub = openHub({ ...options, hub: path }, observer, 'unchecked')
   requireOwnVault(hub)
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) !== undefined)
     throw new CommandError('call-wrong', `the embedded server runs, and may lose its ${HUB_FILE}`, {

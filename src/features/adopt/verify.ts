@@ -47,7 +47,7 @@ export async function prove(
 ): Promise<AdoptionProof> {
   const { project, hub, after } = planned
   const { observer, signal, airflow } = options
-  const { findings } = await examine({ folder: project.folder })
+  const { findings } = await examine({ folder: project.folder, processEnv: project.env.all() })
   return withVault({
     hub,
     port: 0,

@@ -42,8 +42,8 @@ export interface Fetched {
   readonly login: Credentials | undefined
 }
 
-export function placeOf({ place, s3Endpoint, signal }: BackupPlaceOptions): Destination {
-  if (place.startsWith('s3://')) return s3Place(place, { endpoint: s3Endpoint, env: process.env, signal })
+export function placeOf({ env }: OpenHub, { place, s3Endpoint, signal }: BackupPlaceOptions): Destination {
+  if (place.startsWith('s3://')) return s3Place(place, { endpoint: s3Endpoint, env: env.all(), signal })
   if (place !== '' && !/^\w+:\//.test(place) && s3Endpoint === undefined) return folderPlace(resolve(place))
   throw new CommandError('call-wrong', 'a place is a folder or s3://BUCKET/FOLDER', {
     hint: 'give the address of an S3-compatible server with --s3-endpoint, beside an s3:// place',
@@ -52,19 +52,20 @@ export function placeOf({ place, s3Endpoint, signal }: BackupPlaceOptions): Dest
 }
 
 /** The newest first. */
-export function listBackups({ hub, environment }: OpenHub, options: BackupPlaceOptions): Promise<Backup[]> {
-  return listStored(placeOf(options), { hub: hub.name, environment }, ({ message, code }) =>
+export function listBackups(open: OpenHub, options: BackupPlaceOptions): Promise<Backup[]> {
+  const { hub, environment } = open
+  return listStored(placeOf(open, options), { hub: hub.name, environment }, ({ message, code }) =>
     warn(options.observer, message, 'it is left as it is', code),
   )
 }
 
 export async function fetchBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Fetched> {
-  return openBackup(await findBackup(hub, options), options)
+  return openBackup(hub, await findBackup(hub, options), options)
 }
 
 export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
   const { name, at = Infinity } = options
-  const place = placeOf(options)
+  const place = placeOf(hub, options)
   const backup =
     name === undefined
       ? (await listBackups(hub, options)).find(({ takenAt, replaced }) => takenAt <= at && replaced === undefined)
@@ -80,9 +81,9 @@ export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Pr
   return backup
 }
 
-export async function openBackup(backup: Backup, options: StoredBackupOptions): Promise<Fetched> {
+export async function openBackup(hub: OpenHub, backup: Backup, options: StoredBackupOptions): Promise<Fetched> {
   const decrypt = decrypter(backup, options)
-  const snapshot = await decrypt(await readEncrypted(placeOf(options), backup))
+  const snapshot = await decrypt(await readEncrypted(placeOf(hub, options), backup))
   if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is cut off`)
   const login = backup.login === undefined ? undefined : decodeLogin(await decrypt(Buffer.from(backup.login, 'base64')))
   return { backup, snapshot, login }

@@ -136,7 +136,7 @@ async function replace(
   const { hub, endpoint, observer, signal } = cluster
   const { name } = fetched.backup
   const recipients = await recipientsOf(options)
-  const place = placeOf(options)
+  const place = placeOf(hub, options)
   const steps = [
     `back up what is there to ${place.address}`,
     `replace ALL of it, also what is not this hub's, by ${name}`,

@@ -23,14 +23,14 @@ const FAULTS_SHOWN = 10
 
 /** Returns the backup with its `proof`. */
 export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
-  const place = placeOf(options)
+  const place = placeOf(hub, options)
   const backup = await findBackup(hub, options)
   const { name, origin } = backup
   return asBackup(hub, options, async (session) => {
     const { clusterId = origin } = await sealStatus(session.client, session.signal)
     if (clusterId !== origin)
       throw new BackupError('backup-foreign', `${name} is of another cluster than the one of ${hub.environment}`)
-    const fetched = await openBackup(backup, options).catch(async (error: unknown) => {
+    const fetched = await openBackup(hub, backup, options).catch(async (error: unknown) => {
       if (isFaultOfBackup(error)) await recordFailure(session, place, backup, error)
       throw error
     })

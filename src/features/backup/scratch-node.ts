@@ -51,10 +51,10 @@ export async function withScratchNode<T>(
     const folder = join(outer, 'scratch')
     makePrivateFolder(folder)
     const { seal, env } = lendSeal(session, backup, keys, folder)
-    const program = await findOpenBao(session.observer)
+    const program = await findOpenBao(session.env.all(), session.observer)
     const port = await lastingPorts(2)
     writePrivateFile(join(folder, 'server.hcl'), scratchConfig(port, seal))
-    const node = await startNode({ program, folder, env })
+    const node = await startNode({ program, folder, env, processEnv: session.env.all() })
     try {
       const scratch = await scratchAt(session, port)
       const first = await initialiseFor(scratch, backup)

@@ -46,7 +46,7 @@ export interface BackupTaken {
 export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<BackupTaken> {
   const { keep = 30, proveEvery = 7 } = options
   const recipients = await recipientsOf(options)
-  const place = placeOf(options)
+  const place = placeOf(hub, options)
   if (hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR') && !existsSync(hub.run.vault))
     throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
       hint: `choose another environment with -e; \`${callFor('up', hub)}\` makes the store`,

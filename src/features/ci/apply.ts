@@ -18,7 +18,7 @@ export async function applyMerged(hub: OpenHub, options: JobOptions): Promise<Ap
       hint: "set each in the pipeline's environment in CI; write a value that is meant to be empty into plenum.yaml",
     })
   return signedIn(hub, 'apply', options, (enter) => {
-    requireNewest(hub.hub.folder, jobBranch())
+    requireNewest(hub, jobBranch(hub.env))
     return applyHub(hub, { project, observer, signal, enter, approve: () => Promise.resolve(true) })
   })
 }

@@ -49,21 +49,26 @@ export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<
 
 /** @throws {CommandError} */
 export async function commentOnRequest(
-  { hub, environment }: OpenHub,
+  { hub, env, environment }: OpenHub,
   plan: Plan,
   options: BranchOptions,
 ): Promise<void> {
   const { project, offline, observer, signal } = options
-  if ((process.env['PLENUM_COMMENT_TOKEN'] ?? '') === '') {
+  if ((env.get('PLENUM_COMMENT_TOKEN') ?? '') === '') {
     warn(observer, 'the plan is only in this log', 'PLENUM_COMMENT_TOKEN takes a token that may write comments')
     return
   }
   const text = previewText(plan, { all: false, offline, now: Date.now() })
-  await putComment(commentText(pipelineName(hub, { environment, project }), text), signal)
+  await putComment(env, commentText(pipelineName(hub, { environment, project }), text), signal)
 }
 
-function baseOf({ hub: { file, folder }, env, environment }: OpenHub, options: BranchOptions): Revision | undefined {
-  const files = filesAt(folder, options.base)
+function baseOf(open: OpenHub, options: BranchOptions): Revision | undefined {
+  const {
+    hub: { file },
+    env,
+    environment,
+  } = open
+  const files = filesAt(open, options.base)
   const bytes = files.read(file)
   if (bytes === undefined) return undefined
   const text = textWithGaps({ bytes: Buffer.from(bytes) })
@@ -106,7 +111,7 @@ async function readStored(
 function requireVariablesPassed(open: OpenHub, project: string | undefined): void {
   const { hub, environment } = open
   const file = pipelineFile('github', pipelineName(hub, { environment, project }))
-  const text = new FileEdits(open).text(join(placeInRepository(hub.folder).root, file))
+  const text = new FileEdits(open).text(join(placeInRepository(open).root, file))
   const words = new Set(text.match(/\w+/g))
   const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
   if (text === '' || lacking.length === 0) return

@@ -2,46 +2,47 @@
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import type { EnvSource } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 
-const isGithub = (): boolean => process.env['GITHUB_ACTIONS'] === 'true'
+const isGithub = (env: EnvSource): boolean => env.get('GITHUB_ACTIONS') === 'true'
 
 const IN_A_JOB = 'this is a step of the pipeline that `plenum ci github` or `plenum ci gitlab` writes'
 
 /** @throws {CommandError} */
-export function jobVariable(name: string, hint: string = IN_A_JOB): string {
-  const value = process.env[name] ?? ''
+export function jobVariable(env: EnvSource, name: string, hint: string = IN_A_JOB): string {
+  const value = env.get(name) ?? ''
   if (value === '') throw new CommandError('pipeline-variable', `${name} is empty or not set`, { hint })
   return value
 }
 
-export function jobBranch(): string {
-  return jobVariable(isGithub() ? 'GITHUB_REF_NAME' : 'CI_COMMIT_BRANCH')
+export function jobBranch(env: EnvSource): string {
+  return jobVariable(env, isGithub(env) ? 'GITHUB_REF_NAME' : 'CI_COMMIT_BRANCH')
 }
 
 const SIDE = z.object({ repo: z.object({ full_name: z.string() }).nullable() })
 const EVENT = z.object({ pull_request: z.object({ number: z.number(), head: SIDE, base: SIDE }).optional() })
 
-function pullRequest(): z.infer<typeof EVENT>['pull_request'] {
-  return EVENT.parse(JSON.parse(readFileSync(jobVariable('GITHUB_EVENT_PATH'), 'utf8'))).pull_request
+function pullRequest(env: EnvSource): z.infer<typeof EVENT>['pull_request'] {
+  return EVENT.parse(JSON.parse(readFileSync(jobVariable(env, 'GITHUB_EVENT_PATH'), 'utf8'))).pull_request
 }
 
 /** This only explains. A fork is kept out because it gets no token that a role admits. @throws {CommandError} */
-export function refuseFork(): void {
-  const request = isGithub() ? pullRequest() : undefined
-  const { CI_MERGE_REQUEST_SOURCE_PROJECT_ID: from, CI_MERGE_REQUEST_PROJECT_ID: to } = process.env
+export function refuseFork(env: EnvSource): void {
+  const request = isGithub(env) ? pullRequest(env) : undefined
+  const [from, to] = [env.get('CI_MERGE_REQUEST_SOURCE_PROJECT_ID'), env.get('CI_MERGE_REQUEST_PROJECT_ID')]
   if (from === to && request?.head.repo?.full_name === request?.base.repo?.full_name) return
   throw new CommandError('pipeline-fork', 'a pull request from a fork gets no credential', {
     hint: 'the log of the job `check` has its plan, which is made without Vault',
   })
 }
 
-export async function identityToken(audience: string, signal: AbortSignal): Promise<Sensitive<string>> {
+export async function identityToken(env: EnvSource, audience: string, signal: AbortSignal): Promise<Sensitive<string>> {
   const hint = `${IN_A_JOB}; write it with --approle where jobs get no OIDC token`
-  if (!isGithub()) return sensitive(jobVariable('PLENUM_ID_TOKEN', hint))
-  const url = new URL(jobVariable('ACTIONS_ID_TOKEN_REQUEST_URL', hint))
+  if (!isGithub(env)) return sensitive(jobVariable(env, 'PLENUM_ID_TOKEN', hint))
+  const url = new URL(jobVariable(env, 'ACTIONS_ID_TOKEN_REQUEST_URL', hint))
   url.searchParams.set('audience', audience)
-  const call = caller("get the job's token", jobVariable('ACTIONS_ID_TOKEN_REQUEST_TOKEN', hint), signal)
+  const call = caller("get the job's token", jobVariable(env, 'ACTIONS_ID_TOKEN_REQUEST_TOKEN', hint), signal)
   return sensitive((await call(z.object({ value: z.string() }), 'GET', url.href)).value)
 }
 
@@ -52,10 +53,10 @@ const COMMENTS = z.array(
 const PAGE = 100
 
 /** Replaces the pipeline's own comment with the same first line, or adds one. @throws {CommandError} */
-export async function putComment(body: string, signal: AbortSignal): Promise<void> {
-  const call = caller('write the comment', jobVariable('PLENUM_COMMENT_TOKEN'), signal)
-  const { all, each, replace } = commentUrls()
-  const self = isGithub() ? undefined : await call(WITH_ID, 'GET', `${jobVariable('CI_API_V4_URL')}/user`)
+export async function putComment(env: EnvSource, body: string, signal: AbortSignal): Promise<void> {
+  const call = caller('write the comment', jobVariable(env, 'PLENUM_COMMENT_TOKEN'), signal)
+  const { all, each, replace } = commentUrls(env)
+  const self = isGithub(env) ? undefined : await call(WITH_ID, 'GET', `${jobVariable(env, 'CI_API_V4_URL')}/user`)
   const heading = body.slice(0, body.indexOf('\n'))
   for (let page = 1; ; page += 1) {
     const comments = await call(COMMENTS, 'GET', `${all}?per_page=${PAGE}&page=${page}`)
@@ -68,16 +69,16 @@ export async function putComment(body: string, signal: AbortSignal): Promise<voi
   }
 }
 
-function commentUrls(): Record<'all' | 'each' | 'replace', string> {
-  if (isGithub()) {
-    const issues = `${jobVariable('GITHUB_API_URL')}/repos/${jobVariable('GITHUB_REPOSITORY')}/issues`
-    const request = pullRequest()
+function commentUrls(env: EnvSource): Record<'all' | 'each' | 'replace', string> {
+  if (isGithub(env)) {
+    const issues = `${jobVariable(env, 'GITHUB_API_URL')}/repos/${jobVariable(env, 'GITHUB_REPOSITORY')}/issues`
+    const request = pullRequest(env)
     if (request === undefined)
       throw new CommandError('pipeline-variable', 'this job has no pull request', { hint: IN_A_JOB })
     return { all: `${issues}/${request.number}/comments`, each: `${issues}/comments`, replace: 'PATCH' }
   }
-  const project = `${jobVariable('CI_API_V4_URL')}/projects/${jobVariable('CI_MERGE_REQUEST_PROJECT_ID')}`
-  const notes = `${project}/merge_requests/${jobVariable('CI_MERGE_REQUEST_IID')}/notes`
+  const project = `${jobVariable(env, 'CI_API_V4_URL')}/projects/${jobVariable(env, 'CI_MERGE_REQUEST_PROJECT_ID')}`
+  const notes = `${project}/merge_requests/${jobVariable(env, 'CI_MERGE_REQUEST_IID')}/notes`
   return { all: notes, each: notes, replace: 'PUT' }
 }
 

@@ -38,13 +38,13 @@ export async function signedIn<T>(
   options: JobOptions,
   work: (enter: () => VaultClient) => Promise<T>,
 ): Promise<T> {
-  refuseFork()
+  refuseFork(hub.env)
   const endpoint = await endpointOf(hub)
   await requireOwnServer(hub, endpoint)
   const door = openClient(endpoint, noToken)
   let token: Sensitive<string>
   try {
-    token = await (options.approle === true ? withAppRole(door) : withIdentity(door, hub, job, options))
+    token = await (options.approle === true ? withAppRole(door, hub) : withIdentity(door, hub, job, options))
   } finally {
     await door.close()
   }
@@ -57,8 +57,8 @@ export async function signedIn<T>(
   }
 }
 
-async function withAppRole(door: VaultClient): Promise<Sensitive<string>> {
-  const read = (name: string) => sensitive(jobVariable(name, "set it in the pipeline's environment in CI").trim())
+async function withAppRole(door: VaultClient, { env }: OpenHub): Promise<Sensitive<string>> {
+  const read = (name: string) => sensitive(jobVariable(env, name, "set it in the pipeline's environment in CI").trim())
   const [role, secret] = APPROLE_VARIABLES
   return (await loginAppRole(door, { mount: AUTH_MOUNT, roleId: read(role), secretId: read(secret) })).token
 }
@@ -80,7 +80,7 @@ async function withIdentity(
     )
   const { system, repository, branch, mount = system } = pipeline
   const role = pipelineRole(hub.hub, pipeline, job).name
-  const jwt = await identityToken(pipelineName(hub.hub, pipeline), signal)
+  const jwt = await identityToken(hub.env, pipelineName(hub.hub, pipeline), signal)
   try {
     return (await loginPlatform(door, { mount, role, jwt })).token
   } catch (cause) {

@@ -39,9 +39,9 @@ export async function writePipeline(open: OpenHub, options: WritePipelineOptions
   const { hub, environment } = open
   const { system, project, approle = false } = options
   requireFit(open, options)
-  const { root, below: folder } = placeInRepository(hub.folder)
+  const { root, below: folder } = placeInRepository(open)
   const declared = declaredPipeline(open, project)
-  const known = declared ?? originOf(root)
+  const known = declared ?? originOf(open)
   const { repository = known.repository, branch = known.branch ?? 'main' } = options
   for (const text of folder === '' ? [branch] : [branch, folder])
     if (!isPlainName(text))

@@ -23,11 +23,12 @@ import {
 } from '../../core/cluster/folder.ts'
 import { configFlag, startNode } from './node-process.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
+import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
 const FIRST_PORT = 8210
 const TIMEOUT_MS = 60_000
 
-export interface LocalClusterOptions extends ClusterOptions {
+export interface LocalClusterOptions extends ClusterOptions, ProcessEnvOptions {
   /** Names of nodes. Default: all. */
   readonly node?: readonly string[] | undefined
 }
@@ -51,12 +52,13 @@ export async function startRehearsal(options: LocalClusterOptions, observer: Obs
   const chosen = choose(folder, options)
   // Only a warning: the way back from a lost root token needs a setting that production must not keep.
   for (const { message, hint, code } of checkClusterFiles(options).problems) warn(observer, message, hint, code)
-  const program = await findOpenBao(observer)
+  const processEnv = processEnvOf(options)
+  const program = await findOpenBao(processEnv, observer)
   const results = await Promise.allSettled(
     chosen.map(async (node) => {
       const home = homeOf(folder, node)
       if (runningPid(folder, node) !== undefined) return { ...node, changed: false }
-      await startNode({ program, folder: home, detached: true, env: sealVariables(home) })
+      await startNode({ program, folder: home, detached: true, env: sealVariables(home), processEnv })
       return { ...node, changed: true }
     }),
   )

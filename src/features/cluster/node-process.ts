@@ -7,11 +7,12 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
+import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
 const TIMEOUT_MS = 90_000
 const STARTED = 'server started!'
 
-export interface NodeStart {
+export interface NodeStart extends ProcessEnvOptions {
   /** From `findOpenBao`. */
   readonly program: string
   /** Absolute. It holds `server.hcl`, is the working directory, and gets `data/`, `logs/` and `server.pid`. */
@@ -31,14 +32,15 @@ export interface NodeProcess {
 const TIED = 'exec 3<&0; (cat <&3; kill -9 0) & exec "$@"'
 
 /** @throws {CommandError} with the server's last words if it does not come up */
-export async function startNode({ program, folder, detached = false, env }: NodeStart): Promise<NodeProcess> {
+export async function startNode(options: NodeStart): Promise<NodeProcess> {
+  const { program, folder, detached = false, env } = options
   for (const name of ['data', 'logs']) makePrivateFolder(join(folder, name))
   const logFile = join(folder, 'logs', 'server.log')
   const log = openSync(logFile, 'a', 0o600)
   const start = fstatSync(log).size
   const child = spawn('/bin/sh', ['-c', detached ? 'exec "$@"' : TIED, 'sh', program, 'server', configFlag(folder)], {
     cwd: folder,
-    env: { PATH: process.env['PATH'], HOME: folder, ...env },
+    env: { PATH: processEnvOf(options)['PATH'], HOME: folder, ...env },
     stdio: [detached ? 'ignore' : 'pipe', log, log],
     detached: true,
   })

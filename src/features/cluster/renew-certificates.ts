@@ -15,6 +15,7 @@ import { runningPid } from './local-cluster.ts'
 import { servedCertificate } from '../../core/cluster/served-certificate.ts'
 import { run } from '../../base/system/run.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
+import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
 const DAY_MS = 86_400_000
 const RENEW_WITHIN_MS = 60 * DAY_MS
@@ -23,7 +24,7 @@ const COMPLAIN_WITHIN_MS = 14 * DAY_MS
 const TIMEOUT_MS = 60_000
 const DEPLOY_MS = 600_000
 
-export interface CertificateOptions {
+export interface CertificateOptions extends ProcessEnvOptions {
   readonly force?: boolean | undefined
   /** A shell command that brings one node's certificate to its machine. */
   readonly deploy?: string | undefined
@@ -56,9 +57,10 @@ export async function renewCertificates(
 async function renewNode(
   folder: ClusterFolder,
   node: ClusterNode,
-  { force = false, deploy, wait = TIMEOUT_MS, signal }: CertificateOptions,
+  options: CertificateOptions,
   { nodes, problems }: RenewedCertificates,
 ): Promise<void> {
+  const { force = false, deploy, wait = TIMEOUT_MS, signal } = options
   signal?.throwIfAborted()
   const { name, address } = node
   const home = join(folder.path, name)
@@ -72,7 +74,7 @@ async function renewNode(
   if (served !== wanted) {
     const pid = runningPid(folder, node)
     const message = `${name} does not serve ${shown(join(home, 'node.pem'))}`
-    if (deploy !== undefined) await runDeploy(deploy, node, home)
+    if (deploy !== undefined) await runDeploy(deploy, node, home, processEnvOf(options))
     else if (pid !== undefined) process.kill(pid, 'SIGHUP')
     else if (!isOnLoopback(node) && folder.platform !== 'compose') {
       problems.push({ code, message, hint: 'copy it to the node, or give --deploy a command that does' })
@@ -119,8 +121,13 @@ async function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Pr
   return typeof served === 'string' ? served : served.fingerprint256
 }
 
-async function runDeploy(command: string, { name, address }: ClusterNode, home: string): Promise<void> {
-  const env = { ...process.env, PLENUM_NODE: name, PLENUM_NODE_HOST: hostOf(address), PLENUM_NODE_FOLDER: home }
+async function runDeploy(
+  command: string,
+  { name, address }: ClusterNode,
+  home: string,
+  inherited: NodeJS.ProcessEnv,
+): Promise<void> {
+  const env = { ...inherited, PLENUM_NODE: name, PLENUM_NODE_HOST: hostOf(address), PLENUM_NODE_FOLDER: home }
   const options = { env, stdout: 'ignore', stderr: 'inherit', timeoutMs: DEPLOY_MS } as const
   const { failure, status, signal, startError } = await run('/bin/sh', ['-c', command], options)
   if (failure === undefined) return

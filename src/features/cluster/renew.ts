@@ -24,7 +24,10 @@ export async function renewCluster(hub: OpenHub, options: RenewOptions & Credent
     })
   const read = (only ?? dir ?? deploy ?? force) === undefined ? readClusterFolder : requireClusterFolder
   const folder = only === 'credentials' ? undefined : read({ hub: hub.hub.folder, environment: hub.environment, dir })
-  const done = folder === undefined ? { nodes: [], problems: [] } : await renewCertificates(folder, options)
+  const done =
+    folder === undefined
+      ? { nodes: [], problems: [] }
+      : await renewCertificates(folder, { processEnv: hub.env.all(), ...options })
   if (only === 'certificates') return done
   try {
     return { ...done, credentials: await renewCredentials(hub, options) }

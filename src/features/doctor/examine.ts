@@ -45,7 +45,7 @@ export async function examine(options: ExamineOptions): Promise<Examination> {
 export async function examineWithFacts(options: ExamineOptions): Promise<{ examination: Examination; facts: Facts }> {
   const { folder, exclude, tools = false, address, dsn } = options
   const env = processEnvOf(options)
-  const files = projectFiles(folder, exclude)
+  const files = projectFiles(folder, env, exclude)
   let facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.unread.length + files.unread.size === 0)
     throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, { status: 2 })
@@ -64,7 +64,9 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
     if (dsn !== undefined) facts = await withDatabaseFacts(facts, dsn).catch(failed('the database', 'error', facts))
   }
   const names = tools ? TOOL_NAMES : []
-  const answers = await Promise.all(names.map((name) => askTool(name, files, facts).catch(failed(name, 'warning', []))))
+  const answers = await Promise.all(
+    names.map((name) => askTool(name, files, facts, env).catch(failed(name, 'warning', []))),
+  )
 
   const own = checkRules(facts)
   const lineOf = ({ at }: DoctorFinding): string => `${at?.file}:${at?.line}`

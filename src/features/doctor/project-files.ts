@@ -39,7 +39,7 @@ const SKIPPED = [
 const MAX_MIB = 2
 
 /** `exclude` has paths or names, with `*` and `?`. @throws {CommandError} if this is no folder. */
-export function projectFiles(given: string, exclude: readonly string[] = []): FolderFiles {
+export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: readonly string[] = []): FolderFiles {
   if (!existsSync(given) || !statSync(given).isDirectory())
     throw new CommandError('doctor-no-airflow', `${given} is no folder`, { status: 2 })
   const folder = realpathSync(given)
@@ -92,22 +92,22 @@ export function projectFiles(given: string, exclude: readonly string[] = []): Fo
     skipped,
     unread,
     read,
-    isShared: sharedFiles(folder),
+    isShared: sharedFiles(folder, env),
     exists: (path) => existsSync(resolve(folder, path)),
-    isIgnored: (path) => isIgnored(folder, path),
+    isIgnored: (path) => isIgnored(folder, path, env),
   }
 }
 
-function isIgnored(folder: string, path: string): boolean {
-  const { status } = git('check-ignore', ['--quiet', '--', path], { cwd: folder, env: process.env })
+function isIgnored(folder: string, path: string, env: NodeJS.ProcessEnv): boolean {
+  const { status } = git('check-ignore', ['--quiet', '--', path], { cwd: folder, env })
   return status === 0 || (status !== 1 && /^(?!\.\.|\/)(?:.*\/)?\.env$/.test(path))
 }
 
 /** Where git does not know the folder, `.env` alone counts as private. */
-function sharedFiles(folder: string): (path: string) => boolean {
+function sharedFiles(folder: string, env: NodeJS.ProcessEnv): (path: string) => boolean {
   const excluded = SKIPPED.filter((name) => name !== 'logs').map((name) => `--exclude=${name}`)
   const args = ['-z', '--others', '--ignored', '--exclude-standard', '--directory', ...excluded]
-  const { stdout } = git('ls-files', args, { cwd: folder, env: process.env })
+  const { stdout } = git('ls-files', args, { cwd: folder, env })
   const ignored = new Set(stdout?.toString().split('\0') ?? ['./'])
   if (ignored.has('./')) return (path) => posix.basename(path) !== '.env'
   return (path) =>

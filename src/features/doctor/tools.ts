@@ -31,9 +31,10 @@ export async function askTool(
   name: (typeof TOOL_NAMES)[number],
   files: FolderFiles,
   facts: Facts,
+  env: NodeJS.ProcessEnv,
 ): Promise<DoctorFinding[] | undefined> {
   const { folder } = files
-  const program = installed(name, folder, process.env)
+  const program = installed(name, folder, env)
   if (program === undefined) return undefined
   const scratch = mkdtempSync(join(tmpdir(), 'plenum-doctor-'))
   try {
@@ -41,7 +42,7 @@ export async function askTool(
       files,
       facts,
       async run(words, item) {
-        const result = await runProgram(program, words, { cwd: folder, env: process.env, timeoutMs: 120_000 })
+        const result = await runProgram(program, words, { cwd: folder, env, timeoutMs: 120_000 })
         const report = z.array(item).safeParse(parseJsonText(result.stdout)?.value).data
         if (result.failure === undefined && report !== undefined) return report
         const ending = result.startError?.code ?? result.signal ?? result.status

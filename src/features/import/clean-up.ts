@@ -148,7 +148,7 @@ async function cleanUpNow(
   try {
     const readers = findReaders(opened, options)
     const first = await finishPlan(hub, opened, { equal, readers, database }, options)
-    const changes = await changesByFinish(opened, first, options.environment)
+    const changes = await changesByFinish(opened, first, options)
     const plan =
       changes.length === 0
         ? first

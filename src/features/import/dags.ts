@@ -4,15 +4,15 @@
  * environment. Only DAGs named with `--dags` also decide which project an object goes to.
  */
 import { readdirSync, statSync } from 'node:fs'
-import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { type DagFile, ImportError } from '../../sources/read/index.ts'
 import { readBytes, textWithGaps } from '../../base/text/index.ts'
 import { containersAround } from './readers.ts'
 import { reading } from './reading.ts'
 import type { ImportOptions } from './options.ts'
-import type { ReadSources } from './sources.ts'
+import { defaultAirflowHome, type ReadSources } from './sources.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 
 const DAG_FILE = /\.(?:py|ya?ml|json|sql)$/
 const CODE_FOLDERS = ['dags', 'plugins', 'include']
@@ -45,13 +45,14 @@ export function dagFiles(root: string, observer?: Observer): DagFile[] {
 
 /** The files are read when they are first needed, and only once. */
 export function dagsAtHand(
-  { dags, environment }: Pick<ImportOptions, 'dags' | 'environment'>,
+  options: Pick<ImportOptions, 'dags'> & EnvironmentOptions,
   sources: Pick<ReadSources, 'files' | 'airflowHome'>,
   observer: Observer,
 ): () => readonly DagFile[] {
+  const { dags } = options
   let files: readonly DagFile[] | undefined
   return () => {
-    files ??= dags === undefined ? filesNearby(sources, environment, observer) : dagFiles(dags, observer)
+    files ??= dags === undefined ? filesNearby(sources, options, observer) : dagFiles(dags, observer)
     return files
   }
 }
@@ -62,12 +63,12 @@ export function dagsAtHand(
  */
 function filesNearby(
   { files, airflowHome }: Pick<ReadSources, 'files' | 'airflowHome'>,
-  environment: string,
+  options: EnvironmentOptions,
   observer: Observer,
 ): DagFile[] {
   const beside = [...files.map(dirname), ...(airflowHome === undefined ? [] : [airflowHome])]
-  const usual = process.env['AIRFLOW_HOME'] ?? join(homedir(), 'airflow')
-  const mounted = containersAround(files, environment)()
+  const usual = defaultAirflowHome(options)
+  const mounted = containersAround(files, options)()
     .flatMap(({ isAirflow, mounts }) => (isAirflow ? mounts : []))
     .flatMap(({ source, target }) => (CODE_FOLDERS.some((name) => `${target}/`.includes(`/${name}/`)) ? source : []))
   const near = beside.flatMap((folder) => CODE_FOLDERS.map((name) => join(folder, name)))

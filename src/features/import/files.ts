@@ -1,17 +1,10 @@
-/** Gives the importers access to files on the disk and to the environment variables of this command. */
+/** Gives the importers access to files on the disk. */
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { EnvSource } from '../../hub/index.ts'
 import { ImportError, type TextFile, type TextFiles } from '../../sources/read/index.ts'
 import { MAX_FILE_SIZE, readBytes } from '../../base/text/index.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { reading } from './reading.ts'
-
-export const PROCESS_ENV: EnvSource = { get: (name) => process.env[name] }
-
-export function isInShell(name: string): boolean {
-  return (process.env[name] ?? '') !== ''
-}
 
 /** Reads files from the disk, except those in `instead` (by absolute path), which replace what is there. */
 export function filesNamed(instead: ReadonlyMap<string, TextFile>): TextFiles {

@@ -16,22 +16,23 @@ import {
 } from '../../sources/clean-up/index.ts'
 import { readDagCode } from '../../sources/dags/index.ts'
 import { isDevServer } from '../doctor/index.ts'
-import { parseDotenv } from '../../hub/index.ts'
+import { parseDotenv, type EnvSource } from '../../hub/index.ts'
 import { type Container, decodeText, type TextFile } from '../../sources/read/index.ts'
-import { shown } from '../../core/runtime/open-hub.ts'
-import { filesNamed, PROCESS_ENV } from './files.ts'
+import { shown, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
+import { filesNamed } from './files.ts'
 import { containersAround } from './readers.ts'
 import type { OpenedImport } from './opened-import.ts'
+import { envSourceOf } from '../../core/runtime/process-env.ts'
 
 export async function changesByFinish(
   opened: OpenedImport,
   plan: FinishPlan,
-  environment: string,
+  options: EnvironmentOptions,
 ): Promise<LookupChange[]> {
   const { readings, selection, files } = opened
   const code = readingCode(opened.dags().map(({ path, text }) => ({ path: shown(path), text })))
   const { uses } = await readDagCode(code)
-  const containers = containersAround(files, environment)
+  const containers = containersAround(files, options)
   const vault = storeOf(selection.entries)
   const rows = readings.flatMap(({ source, found }) => (source === 'airflow-db' ? found : []))
   const emptied = new Set(plan.rows.map(({ kind, id }) => `${kind}:${id}`))
@@ -41,7 +42,7 @@ export async function changesByFinish(
   const processes = (instead: ReadonlyMap<string, TextFile>, database: Store): AirflowProcess[] => {
     const all = containers(instead)
     const airflow = all.filter(({ isAirflow }) => isAirflow)
-    if (airflow.length === 0) return [{ ...plainProcess(opened, instead, vault), database }]
+    if (airflow.length === 0) return [{ ...plainProcess(opened, instead, vault, envSourceOf(options)), database }]
     // A service is listed again with the override beside the given file, and that later form is the one that runs.
     return airflow
       .filter((one, index) => airflow.findLastIndex(({ name }) => name === one.name) === index)
@@ -79,11 +80,12 @@ function plainProcess(
   { files, readings }: OpenedImport,
   instead: ReadonlyMap<string, TextFile>,
   vault: Store,
+  env: EnvSource,
 ): Omit<AirflowProcess, 'database'> {
   const envFiles = readings.flatMap(({ source, found }) =>
     source === 'env-file' ? found.flatMap(({ origin: { place } }) => ('file' in place ? place.file : [])) : [],
   )
-  const values = [...new Set(envFiles)].flatMap((path) => [...parseDotenv(textOf(path, instead), PROCESS_ENV).values])
+  const values = [...new Set(envFiles)].flatMap((path) => [...parseDotenv(textOf(path, instead), env).values])
   const astro = files
     .map((file) => dirname(resolve(file)))
     .find((folder) => existsSync(join(folder, '.astro/config.yaml')))

@@ -8,10 +8,12 @@ import { isAbsolute, join, resolve } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
 import { chosenComposeFiles } from '../../sources/read/index.ts'
 import { ofOtherEnvironments } from './environment-files.ts'
-import { filesNamed, PROCESS_ENV } from './files.ts'
+import { filesNamed } from './files.ts'
 import { reading } from './reading.ts'
 import { sourceByContent, type TextSource } from './source-by-content.ts'
 import { SAMPLE } from '../../core/entries/env-files.ts'
+import { envSourceOf } from '../../core/runtime/process-env.ts'
+import { type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 
 export type { TextSource }
 
@@ -58,8 +60,12 @@ const ALIKE: readonly (readonly [TextSource, RegExp])[] = [
   ['env-file', /^\.?env(?:rc|[-_.].*)?$|\.env$/i],
 ]
 
-/** `environment` is the chosen one. `composeFiles` replace those that docker compose would take. */
-export function filesOfFolder(folder: string, environment: string, composeFiles?: readonly string[]): FolderFiles {
+/** `composeFiles` replace those that docker compose would take. */
+export function filesOfFolder(
+  folder: string,
+  options: EnvironmentOptions,
+  composeFiles?: readonly string[],
+): FolderFiles {
   const names = reading(folder, () => readdirSync(folder, { withFileTypes: true }))
     .flatMap((entry) => (entry.isDirectory() ? [] : [entry.name]))
     .sort()
@@ -68,9 +74,10 @@ export function filesOfFolder(folder: string, environment: string, composeFiles?
   )
   const pick = (pattern: RegExp, except?: RegExp): string[] =>
     names.filter((name) => pattern.test(name) && except?.test(name) !== true)
+  const { environment } = options
   const calledIn = resolve(folder)
   const compose =
-    composeFiles ?? chosenComposeFiles(calledIn, names, { env: PROCESS_ENV, files: filesNamed(new Map()) })
+    composeFiles ?? chosenComposeFiles(calledIn, names, { env: envSourceOf(options), files: filesNamed(new Map()) })
   const env = pick(ENV, SAMPLE)
   // Helm lets the later file win, so the file that the others add to comes first.
   const values = [...pick(BASE_VALUES), ...pick(VALUES, BASE_VALUES)]

@@ -1,7 +1,7 @@
 /** What other features use of `import`. */
 export { portsOf } from './clean-up-places.ts'
 export { declaredEntries } from './declared-entries.ts'
-export { filesNamed, isInShell, PROCESS_ENV } from './files.ts'
+export { filesNamed } from './files.ts'
 export { filesOfFolder } from './folder.ts'
 export { type Declared, type ImportHub, openImportHub } from './import-hub.ts'
 export { importEntries } from './import.ts'

@@ -15,12 +15,13 @@ import {
   type ServiceReader,
   type TextFile,
 } from '../../sources/read/index.ts'
-import { shown } from '../../core/runtime/open-hub.ts'
-import { filesNamed, openText, PROCESS_ENV } from './files.ts'
+import { shown, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
+import { filesNamed, openText } from './files.ts'
 import { filesOfFolder, type FolderFiles } from './folder.ts'
 import type { ImportOptions } from './options.ts'
 import { reading } from './reading.ts'
 import type { OpenedImport } from './opened-import.ts'
+import { envSourceOf } from '../../core/runtime/process-env.ts'
 
 export interface FoundReaders extends Readers {
   /** Files that may use a variable as `${NAME}`. */
@@ -37,12 +38,13 @@ interface ComposeProject {
 
 export function findReaders(
   { files, dags }: Pick<OpenedImport, 'files' | 'dags'>,
-  { moved = [], environment }: Pick<ImportOptions, 'moved' | 'environment'>,
+  options: Pick<ImportOptions, 'moved'> & EnvironmentOptions,
 ): FoundReaders {
-  const { projects, beside } = projectsAround(files, environment)
+  const { moved = [] } = options
+  const { projects, beside } = projectsAround(files, options)
   const texts = opened([...projects, ...beside.flatMap((one) => one.texts)].flatMap((one) => one.files))
   const code = readingCode(dags().map(({ path, text }) => ({ path: shown(path), text })))
-  return { services: projects.flatMap(servicesOf), code: variablesIn(code), moved, texts }
+  return { services: projects.flatMap((one) => servicesOf(one, options)), code: variablesIn(code), moved, texts }
 }
 
 /**
@@ -50,9 +52,9 @@ export function findReaders(
  */
 export function containersAround(
   files: readonly string[],
-  environment: string,
+  options: EnvironmentOptions,
 ): (instead?: ReadonlyMap<string, TextFile>) => Container[] {
-  const { projects } = projectsAround(files, environment)
+  const { projects } = projectsAround(files, options)
   return (instead = new Map()) =>
     projects.flatMap(({ files: paths, calledIn, isAside }) => {
       const all = filesNamed(instead)
@@ -60,24 +62,24 @@ export function containersAround(
       // A file that only adds to another one names no image.
       return readContainers(
         own.filter(({ path }) => kindOf(path) === 'compose'),
-        { env: PROCESS_ENV, files: all, calledIn },
+        { env: envSourceOf(options), files: all, calledIn },
       ).filter(({ image, build }) => (image ?? build) !== undefined)
     })
 }
 
 function projectsAround(
   files: readonly string[],
-  environment: string,
+  options: EnvironmentOptions,
 ): { projects: ComposeProject[]; beside: FolderFiles[] } {
   const folders = [...new Set(files.map((file) => dirname(resolve(file))))]
-  const beside = folders.map((folder) => filesOfFolder(folder, environment))
+  const beside = folders.map((folder) => filesOfFolder(folder, options))
   const edited = new Set(files.map((file) => resolve(file)))
   // A project in another folder counts only if a service gets one of the files: else it has nothing to do with them.
   const getsFile = (project: ComposeProject): boolean =>
-    orNone(() => servicesOf(project)).some(({ variables }) =>
+    orNone(() => servicesOf(project, options)).some(({ variables }) =>
       variables.some(({ places }) => places.some(({ file }) => edited.has(file))),
     )
-  const nearby = foldersNear(folders).flatMap((folder) => orNone(() => projectsOf(filesOfFolder(folder, environment))))
+  const nearby = foldersNear(folders).flatMap((folder) => orNone(() => projectsOf(filesOfFolder(folder, options))))
   const projects = [{ files, calledIn: undefined }, ...beside.flatMap(projectsOf), ...nearby.filter(getsFile)]
   return { projects, beside }
 }
@@ -95,9 +97,9 @@ function projectsOf({ texts, calledIn, passedOver }: FolderFiles): ComposeProjec
   ]
 }
 
-function servicesOf({ files, calledIn }: ComposeProject): readonly ServiceReader[] {
+function servicesOf({ files, calledIn }: ComposeProject, options: EnvironmentOptions): readonly ServiceReader[] {
   const texts = opened(files.filter(isTree))
-  return readServices(texts, { env: PROCESS_ENV, files: filesNamed(new Map()), calledIn })
+  return readServices(texts, { env: envSourceOf(options), files: filesNamed(new Map()), calledIn })
 }
 
 /** Leaves out files that do not exist, which COMPOSE_FILE may name. */

@@ -2,7 +2,6 @@
  * Opens the files and databases that an import is about, and reads them. Only another Vault is read elsewhere, in
  * `selection.ts`, because that needs a client.
  */
-import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { type EnvSource, parseDotenv } from '../../hub/index.ts'
 import {
@@ -30,13 +29,14 @@ import {
 } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { textWithGaps } from '../../base/text/index.ts'
-import { bytesOf, filesNamed, openText, PROCESS_ENV } from './files.ts'
+import { bytesOf, filesNamed, openText } from './files.ts'
 import { filesOfFolder, type FolderFiles, type TextSource } from './folder.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import { Missing } from './missing.ts'
 import { reading } from './reading.ts'
 import { shellWords } from './shell-words.ts'
 import { run } from '../../base/system/run.ts'
+import { envSourceOf, homeOf, processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
 /** Airflow's database, with the keys that decrypt its rows. */
 export interface DatabaseSource {
@@ -70,9 +70,7 @@ export async function readLocalSources(
   signal: AbortSignal,
 ): Promise<ReadSources> {
   const found =
-    source === 'folder'
-      ? filesOfFolder(paths[0] ?? '.', options.environment, options.composeFiles)
-      : filesGiven(source, paths)
+    source === 'folder' ? filesOfFolder(paths[0] ?? '.', options, options.composeFiles) : filesGiven(source, paths)
   const { airflowHome } = found
   // Before a clean-up every source has to be readable: it might remove what an unread one still needs.
   const missing = new Missing(source === 'folder' && options.finish === undefined)
@@ -86,7 +84,7 @@ export async function readLocalSources(
       : airflowHome === undefined || options.withoutDatabase === true
         ? undefined
         : await missing.unless('airflow-db', "Airflow's database", async () =>
-            readDatabase(await databaseOf({ ...options, airflowHome }, withDotenv(dotenvOf(texts))), signal),
+            readDatabase(await databaseOf({ ...options, airflowHome }, withDotenv(dotenvOf(texts), options)), signal),
           )
   signal.throwIfAborted()
   const opened = new Set<string>()
@@ -153,8 +151,9 @@ interface Surroundings {
 
 /** The function that reads each kind of file. */
 const READERS: Readonly<Record<TextSource, (files: readonly TextFile[], around: Surroundings) => Reading>> = {
-  'env-file': (files) => readEnvFiles(files, { env: PROCESS_ENV }),
-  compose: (files, { named, calledIn }) => readCompose(files, { env: PROCESS_ENV, files: named, calledIn }),
+  'env-file': (files, { options }) => readEnvFiles(files, { env: envSourceOf(options) }),
+  compose: (files, { named, calledIn, options }) =>
+    readCompose(files, { env: envSourceOf(options), files: named, calledIn }),
   'airflow-export': (files, { options: { what } }) => readAirflowExport(files, { what }),
   'airflow-settings': (files) => readAirflowSettings(files),
   helm: (files) => readHelm(files),
@@ -163,19 +162,22 @@ const READERS: Readonly<Record<TextSource, (files: readonly TextFile[], around: 
 /** The options that say where the database is. */
 export type DatabaseOptions = Pick<
   ImportOptions,
-  'airflowHome' | 'dsn' | 'fernetKeyFile' | 'schema' | 'writeDsn' | 'mayRun'
+  'airflowHome' | 'dsn' | 'fernetKeyFile' | 'schema' | 'writeDsn' | 'mayRun' | 'processEnv'
 >
 
 /** Finds the database and the keys that decrypt its rows. @throws {ImportError | CommandError} */
-export async function databaseOf(options: DatabaseOptions, env: EnvSource = PROCESS_ENV): Promise<DatabaseSource> {
+export async function databaseOf(
+  options: DatabaseOptions,
+  env: EnvSource = envSourceOf(options),
+): Promise<DatabaseSource> {
   const { dsn, fernetKeyFile, schema, airflowHome, mayRun } = options
   if (dsn !== undefined) {
     const target = parseDsn(sensitive(dsn), schema === undefined ? {} : { schema })
     return { target, fernetKeys: fernetKeyFile === undefined ? undefined : keysIn(fernetKeyFile), facts: [] }
   }
-  const home = resolve(airflowHome ?? process.env['AIRFLOW_HOME'] ?? join(homedir(), 'airflow'))
+  const home = resolve(airflowHome ?? defaultAirflowHome(options))
   const run = async (command: string, where: string): Promise<Sensitive<string>> => {
-    if (mayRun === undefined || (await mayRun(where))) return runCommand(command)
+    if (mayRun === undefined || (await mayRun(where))) return runCommand(command, processEnvOf(options))
     throw new ImportError('import-command', `the command of ${where} was not run, so the rows were not read`, {
       hint: 'look at that command; without --dry-run, answer yes or add --yes',
     })
@@ -185,11 +187,17 @@ export async function databaseOf(options: DatabaseOptions, env: EnvSource = PROC
   return { target: settings.target, fernetKeys, facts: settings.facts }
 }
 
-/** A hub that runs in containers has Airflow's settings in its `.env`. Variables of this process count before those. */
-function withDotenv(files: readonly TextFile[]): EnvSource {
-  const layers = files.map((file) => parseDotenv(decodeText(file).text, PROCESS_ENV).values)
+export function defaultAirflowHome(options: ProcessEnvOptions): string {
+  const env = processEnvOf(options)
+  return env['AIRFLOW_HOME'] ?? join(homeOf(env), 'airflow')
+}
+
+/** A hub that runs in containers has Airflow's settings in its `.env`. The operation's own variables count before those. */
+function withDotenv(files: readonly TextFile[], options: ProcessEnvOptions): EnvSource {
+  const env = envSourceOf(options)
+  const layers = files.map((file) => parseDotenv(decodeText(file).text, env).values)
   return {
-    get: (name) => process.env[name] ?? layers.map((values) => values.get(name)?.value.reveal()).find(isThere),
+    get: (name) => env.get(name) ?? layers.map((values) => values.get(name)?.value.reveal()).find(isThere),
   }
 }
 
@@ -234,8 +242,11 @@ export async function databaseOfSource(
   options: ImportOptions,
 ): Promise<DatabaseSource> {
   if (source !== 'folder' || options.dsn !== undefined) return databaseOf(options)
-  const { airflowHome, texts } = filesOfFolder(paths[0] ?? '.', options.environment)
-  return databaseOf({ ...options, ...(airflowHome === undefined ? {} : { airflowHome }) }, withDotenv(dotenvOf(texts)))
+  const { airflowHome, texts } = filesOfFolder(paths[0] ?? '.', options)
+  return databaseOf(
+    { ...options, ...(airflowHome === undefined ? {} : { airflowHome }) },
+    withDotenv(dotenvOf(texts), options),
+  )
 }
 
 /** Opens the database with the right to change rows: with `--write-dsn`, else in the same way as for reading. */
@@ -244,17 +255,17 @@ export async function openForWriting(options: DatabaseOptions, source: DatabaseS
   const { schema } = source.target
   const target =
     writeDsn === undefined ? source.target : parseDsn(sensitive(writeDsn), schema === undefined ? {} : { schema })
-  return openAirflowDatabase({ target, access: 'write' })
+  return openAirflowDatabase({ target, access: 'write', env: options.processEnv })
 }
 
 /** How long a command of a `_CMD` setting may run, in ms. */
 const COMMAND_TIMEOUT = 30_000
 
 /** Runs the command of a `_CMD` setting as Airflow does: without a shell. What it prints is the setting's value. */
-async function runCommand(command: string): Promise<Sensitive<string>> {
+async function runCommand(command: string, env: NodeJS.ProcessEnv): Promise<Sensitive<string>> {
   const [program, ...args] = shellWords(command) ?? []
   if (program === undefined) throw commandFailed()
-  const { failure, stdout } = await run(program, args, { env: process.env, timeoutMs: COMMAND_TIMEOUT })
+  const { failure, stdout } = await run(program, args, { env, timeoutMs: COMMAND_TIMEOUT })
   if (failure !== undefined) throw commandFailed()
   return sensitive(stdout.trimEnd())
 }

@@ -48,6 +48,7 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
   if (by === 'generate' || by === 'hand') return {}
   if (by === 'command')
     return commandRotator(command, session.hub.folder, {
+      ...session.env.all(),
       PLENUM_ROTATE_ID: entry.id,
       PLENUM_ROTATE_ENV: session.environment,
     })

@@ -12,6 +12,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { findService, type ServiceChoice } from './find-service.ts'
 import { type HandOver, handOver, type HandOverOptions } from './hand-over.ts'
+import { processEnvOf } from '../../core/runtime/process-env.ts'
 
 export interface ExecOptions extends ServiceChoice, HandOverOptions {
   readonly restart?: boolean | undefined
@@ -37,7 +38,7 @@ export async function execService(
   const service = await findService(options, observer)
   const { withheld } = readServiceFile(service.credentials)
   const inherited = Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !LOGIN.test(name) && !withheld.includes(name)),
+    Object.entries(processEnvOf(options)).filter(([name]) => !LOGIN.test(name) && !withheld.includes(name)),
   )
   let child: ChildProcess | undefined
   let next: HandOver | undefined

@@ -15,6 +15,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
 import { type Defined, joinUses, type Needed } from './join.ts'
+import { processEnvOf } from '../../core/runtime/process-env.ts'
 
 export interface UsesOptions extends HubOptions {
   readonly id?: string | undefined
@@ -38,7 +39,7 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
   const file = options.hub ?? (nearestHub(options.dags) ?? nearestHub())?.file
   const hub =
     file === undefined && !options.duplicates ? undefined : openHub({ ...options, hub: file }, observer, 'unchecked')
-  const files = projectFiles(options.dags ?? hub?.hub.folder ?? '.')
+  const files = projectFiles(options.dags ?? hub?.hub.folder ?? '.', processEnvOf(options))
   const facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.dags.uses.length === 0)
     throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, {

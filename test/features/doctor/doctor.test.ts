@@ -183,7 +183,7 @@ describe('bad input', () => {
       'old/a.env': '',
       'dags/logs/clean.py': '',
     })
-    expect(projectFiles(folder, ['./ol*/'])).toMatchObject({
+    expect(projectFiles(folder, process.env, ['./ol*/'])).toMatchObject({
       paths: ['.env', 'dags/logs/clean.py'],
       skipped: ['node_modules', 'old', 'py', 'x/logs'],
     })
@@ -197,7 +197,7 @@ describe('bad input', () => {
     const isRoot = process.geteuid?.() === 0
     if (isRoot) process.seteuid?.(65_534)
     try {
-      expect(projectFiles(folder)).toMatchObject({
+      expect(projectFiles(folder, process.env)).toMatchObject({
         paths: ['.env'],
         unread: new Map([['closed', 'it cannot be read (EACCES)']]),
       })

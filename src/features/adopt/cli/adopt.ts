@@ -80,12 +80,18 @@ function results({ status, files, compared: { lookups, services }, proof }: Adop
   return lines
 }
 
-async function undo(path: string, { environment, dryRun, yes }: AdoptFlags, screen: Screen): Promise<number> {
+async function undo(
+  path: string,
+  { environment, processEnv, dryRun, yes }: AdoptFlags,
+  screen: Screen,
+): Promise<number> {
   const approve = async (files: readonly string[]): Promise<boolean> => {
     for (const file of files) screen.print(visible(file))
     return dryRun !== true && ask('Put these files back as they were before adopt?', yes, screen)
   }
-  const undone = await interruptible((signal) => undoAdoption(path, { environment, approve, observer: screen, signal }))
+  const undone = await interruptible((signal) =>
+    undoAdoption(path, { environment, processEnv, approve, observer: screen, signal }),
+  )
   screen.document(undone)
   if (!undone.isApproved) {
     screen.say('nothing was changed')

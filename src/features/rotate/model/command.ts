@@ -10,10 +10,9 @@ const TIMEOUT_MS = 120_000
 export function commandRotator(
   [program = '', ...args]: readonly string[],
   cwd: string,
-  told: NodeJS.ProcessEnv,
+  variables: NodeJS.ProcessEnv,
 ): Rotator {
-  const inherited = Object.entries(process.env).filter(([name]) => !/^(?:VAULT|BAO)_/.test(name))
-  const env = { ...Object.fromEntries(inherited), ...told }
+  const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !/^(?:VAULT|BAO)_/.test(name)))
   const runStage = async (stage: string, { value }: Credential): Promise<void> => {
     const options = { cwd, env, input: value.reveal(), stdout: 'ignore', timeoutMs: TIMEOUT_MS } as const
     const { failure } = await run(program, [...args, stage], options)
