@@ -4,7 +4,7 @@
  */
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'
-import { VaultError } from './errors.ts'
+import { VaultError, type VaultErrorCode } from './errors.ts'
 import { sealStatus } from './seal.ts'
 import { noToken } from './token-providers.ts'
 
@@ -12,6 +12,15 @@ type Connection = Omit<VaultClientOptions, 'tokens'>
 
 /** Short, because the usual reason to use another address is that a firewall drops packets to the usual one. */
 const PROBE_TIMEOUT_MS = 3000
+
+/** What a gateway that does not forward `sys/seal-status` causes. */
+const HIDDEN: ReadonlySet<VaultErrorCode> = new Set([
+  'vault-denied',
+  'vault-not-found',
+  'vault-bad-request',
+  'vault-unsupported',
+  'vault-malformed-answer',
+])
 
 /** Undefined if the server has no ID, or a proxy hides it. @throws {VaultError} if the server is sealed or unavailable */
 export async function readClusterId(connection: Connection): Promise<string | undefined> {
@@ -23,7 +32,7 @@ export async function readClusterId(connection: Connection): Promise<string | un
     const call = { method: 'GET', path: 'sys/seal-status', address: client.address } as const
     throw new VaultError('vault-sealed', `Vault at ${client.address} is sealed`, call)
   } catch (error) {
-    if (error instanceof VaultError && ['vault-denied', 'vault-not-found'].includes(error.code)) return undefined
+    if (error instanceof VaultError && HIDDEN.has(error.code)) return undefined
     throw error
   } finally {
     await client.close()
