@@ -135,7 +135,7 @@ const config: ViteUserConfig = defineConfig({
         'openbao',
         [
           'test/openbao/**/*.test.ts',
-          'test/core/{store,history}.test.ts',
+          'test/core/{connect,store,history}.test.ts',
           'test/airflow/added.test.ts',
           'test/airflow/credentials.test.ts',
           'test/airflow/team-tasks.test.ts',

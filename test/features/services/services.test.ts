@@ -102,6 +102,9 @@ it("neither uses nor passes on an operator's login", async () => {
   const other = join(work, 'other')
   cpSync(join(place.run, 'credentials/dev/project-analytics'), other, { recursive: true })
   cpSync(join(root, 'test/older-hubs/service-folder'), other, { recursive: true })
+  // Plenum asks the folder's own address for its cluster ID, so that has to be a server of this test.
+  const written = readFileSync(join(other, 'service.json'), 'utf8')
+  writeFileSync(join(other, 'service.json'), written.replace('http://127.0.0.1:8200', target.address))
   await expect(
     openSecrets({ credentials: other, env: { ...operator.env, VAULT_ADDR: target.address } }),
   ).rejects.toMatchObject({ code: 'vault-denied' })

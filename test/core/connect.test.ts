@@ -1,0 +1,464 @@
+/**
+ * The contract of `connect`, for every operation that logs in with stored credentials: an unrelated server in VAULT_ADDR
+ * gets none of them, and another address of the hub's own Vault works.
+ */
+import { once } from 'node:events'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { connect as dial, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { inspect } from 'node:util'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
+import { connect } from '../../src/core/runtime/connect.ts'
+import { endpointOf } from '../../src/core/runtime/endpoint.ts'
+import { saveSession } from '../../src/core/runtime/saved-session.ts'
+import { asBackup } from '../../src/features/backup/snapshot.ts'
+import { signedIn } from '../../src/features/ci/sign-in.ts'
+import { handOver } from '../../src/features/ui/hand-over.ts'
+import { accessOf, roleOf } from '../../src/hub/index.ts'
+import * as plenum from '../../src/index.ts'
+import { startTestServer } from '../../src/testing/index.ts'
+import { lookupSelf, openSecrets, sensitive } from '../../src/vault/index.ts'
+import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
+import { field, openTarget } from '../support/target.helper.ts'
+
+const work = mkdtempSync(join(tmpdir(), 'plenum-connect-'))
+const HOW = { observer: plenum.silent, signal: new AbortController().signal, approve: async () => true }
+const OTHER_VAULT = /VAULT_ADDR leads to another Vault/
+const UNKNOWN_VAULT = /cannot tell whether VAULT_ADDR/
+
+/** A TCP forwarder on loopback that records what its clients send. */
+async function forward(to) {
+  const sockets = new Set()
+  const server = createServer((client) => {
+    if (forwarder.isDown) return void client.destroy()
+    const upstream = dial(Number(new URL(to).port), '127.0.0.1')
+    for (const socket of [client, upstream]) {
+      sockets.add(socket.setNoDelay())
+      socket.on('error', () => [client, upstream].map((end) => end.destroy()))
+    }
+    client.on('data', (bytes) => (forwarder.received += bytes.toString('latin1')))
+    client.pipe(upstream).pipe(client)
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const forwarder = {
+    address: `http://127.0.0.1:${server.address().port}`,
+    received: '',
+    isDown: false,
+    /** Drops every connection, and forwards new ones to this address. */
+    redirect(address) {
+      to = address
+      for (const socket of sockets) socket.destroy()
+    },
+    close() {
+      forwarder.redirect(to)
+      server.close()
+    },
+  }
+  return forwarder
+}
+
+let target, stranger, declared, second, unrelated, database
+/** The hub whose credentials `plenum up` has issued. Each test gets a copy in `folder`. */
+let original, folder, name
+/** The variables of the login that plenum.yaml declares. */
+let login
+
+const open = (variables = {}, environment = 'prod') =>
+  plenum.openHub(
+    {
+      hub: folder,
+      environment,
+      processEnv: { HOME: join(folder, 'home'), VAULT_MAX_RETRIES: '0', ...login, ...variables },
+    },
+    plenum.silent,
+  )
+const credentials = (role = '', file = '') => join(folder, '.plenum/credentials/prod', role, file)
+const secretIdOf = (role) =>
+  role === 'declared' ? login.HUB_SECRET_ID : readFileSync(credentials(role, 'secret_id'), 'utf8')
+
+async function issue(role) {
+  const path = `auth/approle/role/${role}`
+  return {
+    role_id: field(await target.request('GET', `${path}/role-id`), 'data', 'role_id'),
+    secret_id: field(await target.request('POST', `${path}/secret-id`, { body: {} }), 'data', 'secret_id'),
+  }
+}
+
+async function up(hub) {
+  const report = await plenum.bringUpThere(hub, await endpointOf(hub), HOW)
+  expect(plenum.isAllWell(report)).toBe(true)
+}
+
+/** Turns the credential folders into those of a release that recorded no cluster ID. */
+function forgetClusterIds() {
+  for (const file of readdirSync(credentials(), { recursive: true })) {
+    if (!/(?:issued|service)\.json$/.test(file)) continue
+    const { clusterId: _, ...rest } = JSON.parse(readFileSync(credentials(file), 'utf8'))
+    writeFileSync(credentials(file), JSON.stringify(rest))
+  }
+}
+
+/** The IDs and secret IDs of every role. */
+function storedSecrets() {
+  const files = readdirSync(credentials(), { recursive: true }).filter((file) => /(?:role|secret)_id$/.test(file))
+  expect(files.length).toBeGreaterThan(0)
+  return [...files.map((file) => readFileSync(credentials(file), 'utf8')), ...Object.values(login)]
+}
+
+function expectNothingSent({ received }, secrets = storedSecrets()) {
+  expect(secrets.filter((secret) => received.includes(secret))).toHaveLength(0)
+  expect(/x-vault-token|authorization|\/login/i.test(received)).toBe(false)
+}
+
+beforeAll(async () => {
+  ;[target, stranger, database] = await Promise.all([
+    openTarget(),
+    startTestServer({ mount: null, audit: false }),
+    sqliteTables(work),
+  ])
+  ;[declared, second, unrelated] = await Promise.all([target, target, stranger].map(({ address }) => forward(address)))
+  name = target.unique('connect')
+  folder = original = join(work, 'original')
+  mkdirSync(join(folder, 'home'), { recursive: true })
+  writeFileSync(
+    join(folder, 'plenum.yaml'),
+    `version: 1
+hub: ${name}
+airflow: { version: "3.3", provider: "4.8" }
+vault: { mount: ${name} }
+environments:
+  dev: { vault: embedded }
+  prod:
+    vault:
+      address: ${declared.address}
+      auth: { approle: { role_id: { env: HUB_ROLE_ID }, secret_id: { env: HUB_SECRET_ID } } }
+projects:
+  shop:
+    variables: { tier: gold }
+    secrets: { till: { pin: { generate: {} } } }
+`,
+  )
+  const hub = open({ VAULT_TOKEN: target.token })
+  await up(hub)
+  const operator = await issue(roleOf(accessOf(hub.hub, hub.target), { kind: 'operator' }).name)
+  login = { HUB_ROLE_ID: operator.role_id, HUB_SECRET_ID: operator.secret_id }
+  for (const role of timerRoles(hub)) {
+    await target.request('PUT', `sys/policies/acl/${role.name}`, { body: { policy: role.policy } })
+    await target.request('POST', `auth/approle/role/${role.name}`, { body: role.settings })
+    mkdirSync(credentials(role.short))
+    for (const [file, text] of Object.entries(await issue(role.name)))
+      writeFileSync(credentials(role.short, file), text)
+  }
+  await plenum.renewCredentials(hub, HOW)
+})
+
+beforeEach(() => {
+  folder = mkdtempSync(join(work, 'hub-'))
+  cpSync(original, folder, { recursive: true })
+  for (const one of [declared, second, unrelated]) Object.assign(one, { received: '', isDown: false })
+})
+
+afterAll(async () => {
+  endWriters()
+  for (const one of [declared, second, unrelated]) one.close()
+  await Promise.all([target.close(), stranger.close()])
+  rmSync(work, { recursive: true, force: true })
+})
+
+const syncCall = (hub) => ({
+  ...HOW,
+  options: {
+    hub: folder,
+    environment: 'prod',
+    processEnv: hub.env.all(),
+    airflowHome: database.options[1],
+    onConflict: 'report',
+  },
+  onOutcome: () => undefined,
+  onEvent: () => undefined,
+})
+
+async function using(client, use) {
+  try {
+    return await use(client)
+  } finally {
+    await client.close()
+  }
+}
+
+function throwIf(problems) {
+  if (problems.length > 0) throw new Error(JSON.stringify(problems))
+}
+
+/** Each operation, the role that it logs in as, and a call that rejects unless the operation succeeds. */
+const OPERATIONS = [
+  ['verify', 'airflow', async (hub) => expect(plenum.isVerified(await plenum.verifyOpenHub(hub, HOW))).toBe(true)],
+  ['sync --once', 'sync', (hub) => plenum.syncOnce(hub, syncCall(hub))],
+  [
+    'sync',
+    'sync',
+    (hub) => {
+      const stop = new AbortController()
+      const onStart = async () => async () => undefined
+      const call = { ...syncCall(hub), intervalMs: 1000, signal: stop.signal, onStart, onEvent: () => stop.abort() }
+      return plenum.followDatabase(hub, call)
+    },
+  ],
+  ['sync undelete', 'declared', (hub) => plenum.undeleteSynced(hub, { ...HOW, pass: 'last', isDryRun: false })],
+  [
+    'why',
+    'airflow',
+    async (hub) => {
+      const explained = await plenum.explainLookUp(hub, 'variable:tier', HOW)
+      throwIf(explained.steps.some(({ status }) => status === 'failed') ? [explained] : [])
+    },
+  ],
+  [
+    'import',
+    'airflow',
+    async (hub) => {
+      writeFileSync(join(folder, 'old.env'), 'AIRFLOW_VAR_IMPORTED_TOKEN=planted-by-import\n')
+      const options = { hub: folder, environment: 'prod', processEnv: hub.env.all(), project: ['shop'] }
+      const { outcome } = await plenum.importSource({
+        ...HOW,
+        source: 'env-file',
+        paths: [join(folder, 'old.env')],
+        options,
+      })
+      onTestFinished(
+        async () => void (await target.request('DELETE', `${name}/metadata/airflow/variables/imported_token`)),
+      )
+      expect(plenum.isImported(outcome)).toBe(true)
+    },
+  ],
+  ['backup', 'backup', (hub) => asBackup(hub, HOW, ({ client }) => lookupSelf(client))],
+  ['credentials', 'renew', (hub) => plenum.listCredentials(hub, HOW)],
+  ['credentials renew', 'renew', (hub) => plenum.renewCredentials(hub, HOW)],
+  ['credentials retire', 'declared', (hub) => plenum.retireCredentials(hub, [], HOW)],
+  [
+    'cluster status',
+    'renew',
+    async (hub) => throwIf((await plenum.clusterStatus(hub, HOW)).errors.filter(({ code }) => code === 'call-wrong')),
+  ],
+  [
+    'monitor',
+    'monitor',
+    async (hub) => {
+      const skip = ['seal', 'audit', 'drift', 'rotations', 'backup', 'review', 'members']
+      const monitor = new plenum.Monitor(hub, { ...HOW, interval: 1000, fullEvery: 1000, window: 1000, skip })
+      const firing = await monitor.once()
+      throwIf(/^plenum_check_ok\S* 0$/m.test(monitor.metrics()) ? firing : [])
+    },
+  ],
+  ['plan', 'declared', (hub) => plenum.planHub(hub, HOW)],
+  ['up', 'declared', up],
+  ['ui', 'declared', async (hub) => (await handOver(hub, 'http://127.0.0.1:1', HOW.signal)).removeFile()],
+  [
+    'ci --approle',
+    'declared',
+    (hub) => {
+      const job = open({ ...hub.env.all(), PLENUM_ROLE_ID: login.HUB_ROLE_ID, PLENUM_SECRET_ID: login.HUB_SECRET_ID })
+      return signedIn(job, 'apply', { ...HOW, approle: true }, (enter) => using(enter(), lookupSelf))
+    },
+  ],
+  [
+    'exec --credentials',
+    'project-shop',
+    async (hub) => (await openSecrets({ credentials: credentials('project-shop'), env: hub.env.all() })).close(),
+  ],
+]
+
+describe.each(OPERATIONS)('%s', (_, role, run) => {
+  it.each([
+    ['a recorded cluster ID', () => undefined],
+    ['folders of an older release', forgetClusterIds],
+  ])('sends an unrelated server nothing, with %s', async (_kind, prepare) => {
+    prepare()
+    const failure = await run(open({ VAULT_ADDR: unrelated.address })).catch((error) => error)
+    expectNothingSent(unrelated)
+    expect(failure?.message).toMatch(OTHER_VAULT)
+  })
+
+  it('works at another address of the same Vault while the declared one is unreachable', async () => {
+    declared.isDown = true
+    await run(open({ VAULT_ADDR: second.address }))
+    expect(second.received.includes(secretIdOf(role))).toBe(true)
+  })
+
+  it('works at another address of the same Vault with folders of an older release', async () => {
+    forgetClusterIds()
+    await run(open({ VAULT_ADDR: second.address }))
+    expect(second.received.includes(secretIdOf(role))).toBe(true)
+  })
+})
+
+const verify = async (variables, environment) =>
+  plenum.isVerified(await plenum.verifyOpenHub(open(variables, environment), HOW))
+
+describe('with no recorded cluster ID and an unreachable declared address', () => {
+  beforeEach(() => {
+    forgetClusterIds()
+    declared.isDown = true
+  })
+
+  it('refuses even the right server, and says how to confirm it', async () => {
+    const failure = await verify({ VAULT_ADDR: second.address }).catch((error) => error)
+    expect(failure.message).toMatch(UNKNOWN_VAULT)
+    expectNothingSent(second)
+    const [, id] = /PLENUM_VAULT_CLUSTER_ID=(\S+)/.exec(failure.hint)
+    expect(await verify({ VAULT_ADDR: second.address, PLENUM_VAULT_CLUSTER_ID: id })).toBe(true)
+    await expect(verify({ VAULT_ADDR: unrelated.address, PLENUM_VAULT_CLUSTER_ID: id })).rejects.toThrow(OTHER_VAULT)
+    expectNothingSent(unrelated)
+  })
+
+  it('accepts a server that shows VAULT_TOKEN the same role ID, and no other', async () => {
+    expect(await verify({ VAULT_ADDR: second.address, VAULT_TOKEN: target.token })).toBe(true)
+    const elsewhere = { VAULT_ADDR: unrelated.address, VAULT_TOKEN: stranger.rootToken.reveal() }
+    await expect(verify(elsewhere)).rejects.toThrow(UNKNOWN_VAULT)
+    expect(storedSecrets().filter((secret) => unrelated.received.includes(secret))).toHaveLength(0)
+  })
+
+  it('records the cluster ID with the next `up`, which keeps the secret IDs', async () => {
+    const before = secretIdOf('airflow')
+    await up(open({ VAULT_ADDR: second.address, VAULT_TOKEN: target.token }))
+    expect(secretIdOf('airflow') === before).toBe(true)
+    expect(await verify({ VAULT_ADDR: second.address })).toBe(true)
+  })
+
+  it('lets a service start, because VAULT_ADDR is how a container reaches Vault', async () => {
+    const secrets = await openSecrets({ credentials: credentials('project-shop'), env: { VAULT_ADDR: second.address } })
+    await secrets.close()
+    expect(second.received.includes(secretIdOf('project-shop'))).toBe(true)
+  })
+})
+
+describe('the check of the server', () => {
+  const asSync = async (variables) => {
+    const hub = open(variables)
+    const client = connect(hub, { as: 'sync', endpoint: await endpointOf(hub) })
+    onTestFinished(() => client.close())
+    return client
+  }
+
+  it('makes no request at a declared address', async () => {
+    await lookupSelf(await asSync({ VAULT_ADDR: `${declared.address}/` }))
+    expect(declared.received).not.toContain('sys/seal-status')
+  })
+
+  it('asks outside the namespace, where the cluster ID is', async () => {
+    declared.isDown = true
+    await expect(
+      lookupSelf(await asSync({ VAULT_ADDR: second.address, VAULT_NAMESPACE: 'none' })),
+    ).rejects.toMatchObject({
+      path: 'auth/approle/login',
+    })
+    const [check, signIn] = second.received.split('POST ')
+    expect([check, signIn].map((text) => /x-vault-namespace: none/i.test(text))).toEqual([false, true])
+  })
+
+  it('is repeated before a new login, so a port that now leads elsewhere gets no secret ID', async () => {
+    const port = await forward(target.address)
+    onTestFinished(() => port.close())
+    const client = await asSync({ VAULT_ADDR: port.address, VAULT_MAX_RETRIES: '2' })
+    await lookupSelf(client)
+    port.redirect(stranger.address)
+    port.received = ''
+    await expect(lookupSelf(client)).rejects.toThrow(OTHER_VAULT)
+    expect(port.received.includes(secretIdOf('sync'))).toBe(false)
+  })
+
+  it('reports a sealed server as sealed, and sends it nothing', async () => {
+    const sealed = await startTestServer({ mount: null, audit: false })
+    const port = await forward(sealed.address)
+    onTestFinished(() => Promise.all([port.close(), sealed.close()]).then(() => undefined))
+    await sealed.client.request('POST', 'sys/seal')
+    await expect(lookupSelf(await asSync({ VAULT_ADDR: port.address }))).rejects.toMatchObject({ code: 'vault-sealed' })
+    expectNothingSent(port)
+  })
+
+  it("keeps the hub's secret IDs from another Vault that `up` is told to set up", async () => {
+    const other = await startTestServer({ mount: null, audit: false })
+    const port = await forward(other.address)
+    onTestFinished(() => Promise.all([port.close(), other.close()]).then(() => undefined))
+    const before = storedSecrets()
+    await up(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }))
+    // `up` has replaced the readers' credentials, but not those of the timers.
+    await expect(
+      plenum.listCredentials(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }), HOW),
+    ).rejects.toThrow(OTHER_VAULT)
+    expect(before.filter((secret) => port.received.includes(secret))).toHaveLength(0)
+  })
+
+  it("keeps the address of a port-forward out of Airflow's renewed files", async () => {
+    await plenum.renewCredentials(open({ VAULT_ADDR: second.address, VAULT_TOKEN: target.token }), {
+      ...HOW,
+      roles: ['airflow'],
+    })
+    const { url, secret_id: secretId } = JSON.parse(readFileSync(credentials('airflow', 'backend_kwargs.json'), 'utf8'))
+    expect([url, secretId === secretIdOf('airflow')]).toEqual([declared.address, true])
+    expect(readFileSync(join(original, '.plenum/credentials/prod/airflow/secret_id'), 'utf8') === secretId).toBe(false)
+  })
+
+  it('keeps a saved session from every address but its own', async () => {
+    saveSession(open(), await endpointOf(open()), sensitive(target.token), Date.now() + 60_000)
+    await expect(plenum.planHub(open({ VAULT_ADDR: unrelated.address }), HOW)).rejects.toThrow(OTHER_VAULT)
+    expectNothingSent(unrelated)
+  })
+
+  it('knows the embedded server at another address, and sends no other its credentials', async () => {
+    const started = await plenum.bringUpHere(open({}, 'dev'), 0, HOW)
+    onTestFinished(() => started.close())
+    const port = await forward((await endpointOf(open({}, 'dev'))).address)
+    onTestFinished(() => port.close())
+    expect(await verify({ VAULT_ADDR: port.address }, 'dev')).toBe(true)
+    await expect(verify({ VAULT_ADDR: unrelated.address }, 'dev')).rejects.toThrow(OTHER_VAULT)
+    await expect(plenum.planHub(open({ VAULT_ADDR: unrelated.address }, 'dev'), HOW)).rejects.toMatchObject({
+      code: 'token-missing',
+    })
+    expectNothingSent(unrelated)
+  })
+})
+
+describe('the order of logins', () => {
+  const ORDER = {
+    operator: ['VAULT_TOKEN', 'session', 'declared'],
+    sync: ['VAULT_TOKEN', 'own', 'session', 'declared'],
+    backup: ['VAULT_TOKEN', 'own', 'session', 'declared'],
+    renew: ['VAULT_TOKEN', 'session', 'own', 'declared'],
+    monitor: ['own', 'VAULT_TOKEN', 'session', 'declared'],
+  }
+
+  async function firstLogin(as, available) {
+    const token = async () =>
+      field(await target.request('POST', 'auth/token/create', { body: { ttl: '5m' } }), 'auth', 'client_token')
+    const secrets = { VAULT_TOKEN: await token(), session: await token(), declared: login.HUB_SECRET_ID }
+    const hub = open(available.includes('VAULT_TOKEN') ? { VAULT_TOKEN: secrets.VAULT_TOKEN } : {})
+    const endpoint = await endpointOf(hub)
+    saveSession(hub, endpoint, sensitive(secrets.session), available.includes('session') ? Date.now() + 60_000 : 0)
+    const role = as.purpose?.kind ?? as
+    if (available.includes('own')) secrets.own = secretIdOf(role)
+    else rmSync(credentials(role), { recursive: true, force: true })
+    declared.received = ''
+    await using(connect(hub, { as, endpoint }), lookupSelf)
+    return Object.keys(secrets).filter((source) => declared.received.includes(secrets[source]))
+  }
+
+  it.each(Object.entries(ORDER))('as %s is %j', async (as, order) => {
+    for (const [index, first] of order.entries()) expect(await firstLogin(as, order.slice(index))).toEqual([first])
+  })
+
+  it('has no substitute for a role whose access is being checked', async () => {
+    const { hub, target: vault } = open()
+    const airflow = roleOf(accessOf(hub, vault), { kind: 'airflow' })
+    expect(await firstLogin(airflow, ['VAULT_TOKEN', 'session', 'own'])).toEqual(['own'])
+    await expect(firstLogin(airflow, ['VAULT_TOKEN', 'session'])).rejects.toMatchObject({ code: 'credentials-missing' })
+  })
+})
+
+it('shows no environment variable when a hub is printed or serialised', () => {
+  const hub = open({ VAULT_TOKEN: 'planted-token' })
+  expect(hub.env.get('VAULT_TOKEN')).toBe('planted-token')
+  expect(JSON.stringify(hub) + inspect(hub, { depth: null, showHidden: true })).not.toContain('planted-token')
+})
