@@ -176,8 +176,9 @@ describe('on the embedded server', () => {
     const place = newHub('team_day: monday')
     await withEmbedded(place, async () => {
       const elsewhere = { env: { VAULT_ADDR: address, VAULT_TOKEN: 'root' } }
-      const { stdout } = await plenum(place, ['verify'], elsewhere)
-      expect(stdout).toMatch(/cannot log in.*\n +.*not good: VAULT_ADDR leads to another Vault.*: unset it/)
+      const { stdout, stderr, status } = await plenum(place, ['verify'], elsewhere)
+      expect([status, stdout]).toEqual([2, ''])
+      expect(stderr).toMatch(/VAULT_ADDR leads to another Vault than that of environment dev.*\n +unset it/)
       expect((await plenum(place, ['verify'])).status).toBe(0)
     })
   })

@@ -18,7 +18,7 @@ import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
 import { beginStep, type Observer } from '../runtime/observer.ts'
 import { isRoleRevoked } from '../credentials/revocation-guards.ts'
-import { roleFiles, requireCredentials, newCredentialsHint, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
+import { roleFiles, requireCredentials, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
 import { connect } from '../runtime/connect.ts'
 
 export interface VerificationOptions {
@@ -66,7 +66,6 @@ export async function verifyWithCredentials(
         (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, endpoint })) ??
         connect(hub, { as: role, endpoint, issued: borrowed.get(role) }),
       factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, endpoint }, signal)),
-      newCredentialsHint: newCredentialsHint(hub, endpoint.storeId),
       ...(key === undefined ? {} : { key }),
       onProgress: (done, total) => progress.update(done, total),
       signal,

@@ -26,19 +26,13 @@ export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string 
     'credentials-missing',
     `no credentials of ${shortRoleName(role)} for environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
     {
-      hint: newCredentialsHint(hub, storeId),
+      // `up` issues credentials only for an embedded environment's own server.
+      hint:
+        hub.target.kind === 'embedded' && storeId === undefined
+          ? 'VAULT_ADDR leads to another Vault than the one of this environment: unset it, or declare that Vault as an environment'
+          : '`plenum up` issues new ones',
     },
   )
-}
-
-/**
- * Says how a role gets new credentials. That is `plenum up`, except if VAULT_ADDR is set in an embedded environment:
- * `up` issues credentials only for the environment's own server.
- */
-export function newCredentialsHint({ target }: Pick<OpenHub, 'target'>, storeId: string | undefined): string {
-  return target.kind === 'embedded' && storeId === undefined
-    ? 'VAULT_ADDR leads to another Vault than the one of this environment: unset it, or declare that Vault as an environment'
-    : '`plenum up` issues new ones'
 }
 
 export function whereAirflowIs({ environment }: OpenHub, login: PlatformLogin): string {

@@ -35,7 +35,6 @@ import {
   type Session,
 } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
-import { newCredentialsHint } from '../../core/runtime/role-files.ts'
 
 interface LookupStep {
   readonly step: string
@@ -134,10 +133,7 @@ async function replay(session: Session, asker: Asker, asked: Asked, steps: Looku
   } catch (error) {
     if (!(error instanceof VaultError) || !isOfLogin(error)) throw error
     steps.splice(0, 1, { step: 'sign in', status: 'failed', text: error.message })
-    return fails(
-      `the credentials of ${role.name} on this machine do not sign in`,
-      newCredentialsHint(session, session.endpoint.storeId),
-    )
+    return fails(`the credentials of ${role.name} on this machine do not sign in`, '`plenum up` issues new ones')
   }
 }
 

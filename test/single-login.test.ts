@@ -1,0 +1,66 @@
+/**
+ * Only `connect` logs in with stored credentials, and only `processEnvOf` reads the variables of the process. Each rule
+ * lists its exceptions with their reasons, and an exception that is no longer needed fails too.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { expect, it } from 'vitest'
+
+const src = resolve(import.meta.dirname, '../src')
+const withoutComments = (text) => text.replaceAll(/^\s*(?:\/\*[\s\S]*?\*\/|\/\/.*)/gm, '')
+const CODE = readdirSync(src, { recursive: true })
+  .filter((file) => file.endsWith('.ts') && !/\.(?:test|case|helper)\.ts$/.test(file))
+  .map((file) => [file, withoutComments(readFileSync(join(src, file), 'utf8'))])
+
+const filesUsing = (pattern, where) =>
+  CODE.flatMap(([file, code]) => (where.test(file) && pattern.test(code) ? file : [])).sort()
+
+/** A login function, a login path, or a client that gets a secret ID as an option. */
+const LOGS_IN =
+  /\b(?:appRoleToken|platformToken|loginAppRole|loginPlatform|serviceClient)\b|\.login\(\s*[`']auth\/|new VaultClient\(\{[^)]*\bsecretId\b/
+
+const LOGINS = {
+  'core/runtime/connect.ts': 'is `connect`',
+  'features/agent/model/login.ts': 'has a credential folder and no hub, and ignores VAULT_ADDR',
+  'features/ci/sign-in.ts': "logs in once with the job's own variables, after `requireOwnServer`",
+  'testing/roles.ts': 'logs in to the test server that has just issued the credentials',
+  'vault/credentials.ts': 'is the published client, whose caller supplies address and credentials',
+  'vault/index.ts': 'exports the login functions',
+  'vault/login.ts': 'defines the login requests',
+  'vault/service-folder.ts': 'has a credential folder and no hub, and compares cluster IDs itself',
+  'vault/service.ts': 'calls service-folder.ts',
+  'vault/token-providers.ts': 'defines the token providers',
+}
+
+/** A lookup sends the secret ID too. */
+const LOOKUPS = {
+  'core/credentials/credentials.ts': 'only at a declared address, or where the role ID matches',
+  'core/reconcile/verify-roles.ts': 'only after `connect` has tried to log in there',
+  'core/runtime/other-credentials.ts': 'asks a copy of the embedded store in this process',
+  'features/credentials/list.ts': 'after `requireOwnServer`',
+}
+
+it('only connect and the listed exceptions log in as a role', () => {
+  expect(filesUsing(LOGS_IN, /^(?!server\/)/)).toEqual(Object.keys(LOGINS))
+})
+
+it('only the listed files look up a stored secret ID', () => {
+  expect(filesUsing(/\blookupSecretId\b/, /^(?!vault\/|server\/)/)).toEqual(Object.keys(LOOKUPS))
+})
+
+const READS_PROCESS = /\bprocess\s*(?:\.env\b|\[)|\benv\b[^=\n]*\} = process\b(?!\.)|'(?:node:)?process'|\bhomedir\b/
+
+it('only process-env.ts reads the environment of the process in core and features', () => {
+  expect(filesUsing(READS_PROCESS, /^(?:core|features)\/(?!.*\bcli\/)/)).toEqual(['core/runtime/process-env.ts'])
+})
+
+it.each([
+  [LOGS_IN, "import { appRoleToken as logIn } from '../../vault/index.ts'"],
+  [LOGS_IN, "client.login('auth/approle/login', body)"],
+  [LOGS_IN, 'new VaultClient({\n  address,\n  roleId,\n  secretId,\n})'],
+  [READS_PROCESS, "process.env['HOME']"],
+  [READS_PROCESS, 'const { env } = process'],
+  [READS_PROCESS, "import { env } from 'node:process'"],
+])('%s finds %j', (pattern, code) => {
+  expect(code).toMatch(pattern)
+})
