@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { connect as dial, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,6 +13,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
 import { connect } from '../../src/core/runtime/connect.ts'
 import { endpointOf } from '../../src/core/runtime/endpoint.ts'
+import { reopenHub } from '../../src/core/runtime/open-hub.ts'
 import { saveSession } from '../../src/core/runtime/saved-session.ts'
 import { asBackup } from '../../src/features/backup/snapshot.ts'
 import { signedIn } from '../../src/features/ci/sign-in.ts'
@@ -401,6 +403,34 @@ describe('the check of the server', () => {
     expect(readFileSync(join(original, '.plenum/credentials/prod/airflow/secret_id'), 'utf8') === secretId).toBe(false)
   })
 
+  it('refuses a server whose gateway hides the cluster ID', async () => {
+    const gateway = createHttpServer((_, response) => response.writeHead(403).end('{"errors":["not forwarded"]}'))
+    await once(gateway.listen(0, '127.0.0.1'), 'listening')
+    const port = await forward(`http://127.0.0.1:${gateway.address().port}`)
+    onTestFinished(() => void [port, gateway].map((one) => one.close()))
+    await expect(lookupSelf(await asSync({ VAULT_ADDR: port.address }))).rejects.toThrow(UNKNOWN_VAULT)
+    expectNothingSent(port)
+  })
+
+  it('covers a token that plenum.yaml declares', async () => {
+    const file = join(folder, 'plenum.yaml')
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/auth: .*/, 'auth: { token: { env: HUB_TOKEN } }'))
+    const plan = (address) => plenum.planHub(open({ VAULT_ADDR: address, HUB_TOKEN: target.token }), HOW)
+    await expect(plan(unrelated.address)).rejects.toThrow(OTHER_VAULT)
+    expectNothingSent(unrelated)
+    await plan(second.address)
+    expect(second.received.includes(target.token)).toBe(true)
+  })
+
+  it("covers a platform's token", async () => {
+    const hub = open({ VAULT_ADDR: unrelated.address })
+    const tokenFile = join(folder, 'jwt')
+    writeFileSync(tokenFile, 'planted-jwt')
+    const as = { name: 'airflow', login: { kind: 'jwt', mount: 'jwt', tokenFile } }
+    await expect(using(connect(hub, { as, endpoint: await endpointOf(hub) }), lookupSelf)).rejects.toThrow(OTHER_VAULT)
+    expectNothingSent(unrelated, ['planted-jwt'])
+  })
+
   it('keeps a saved session from every address but its own', async () => {
     saveSession(open(), await endpointOf(open()), sensitive(target.token), Date.now() + 60_000)
     await expect(plenum.planHub(open({ VAULT_ADDR: unrelated.address }), HOW)).rejects.toThrow(OTHER_VAULT)
@@ -455,6 +485,15 @@ describe('the order of logins', () => {
     expect(await firstLogin(airflow, ['VAULT_TOKEN', 'session', 'own'])).toEqual(['own'])
     await expect(firstLogin(airflow, ['VAULT_TOKEN', 'session'])).rejects.toMatchObject({ code: 'credentials-missing' })
   })
+})
+
+it('takes ~/.vault-token from the HOME that the hub was opened with, also after it is opened again', async () => {
+  const file = join(folder, 'plenum.yaml')
+  const hub = open()
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/auth: .*/, ''))
+  writeFileSync(join(folder, 'home/.vault-token'), target.token)
+  await plenum.planHub(reopenHub(hub, 'required'), HOW)
+  expect(declared.received.includes(target.token)).toBe(true)
 })
 
 it('shows no environment variable when a hub is printed or serialised', () => {

@@ -43,7 +43,7 @@ it.for([
   const { status, out, errors } = await run(compose.command, [...compose.args, folder], { env: { HOME: work } })
   expect(status, errors).toBe(0)
 
-  const { texts, calledIn } = filesOfFolder(folder, 'dev')
+  const { texts, calledIn } = filesOfFolder(folder, { environment: 'dev' })
   const chosen = texts.find(({ source }) => source === 'compose')?.files ?? []
   const env = { get: () => undefined }
   const { found } = readCompose(chosen.map(openText), { env, files: filesNamed(new Map()), calledIn })

@@ -4,11 +4,10 @@ import { join } from 'node:path'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 import { readBackupState } from '../../src/features/backup/model/index.ts'
 import { fetchBackup } from '../../src/features/backup/find.ts'
-import { tokensOf } from '../../src/core/runtime/role-login.ts'
+import { connect } from '../../src/core/runtime/connect.ts'
 import { findCluster, openNode, using } from '../../src/features/cluster/keys/nodes.ts'
 import { putIntoService } from '../../src/features/cluster/keys/unseal.ts'
 import { writeCredentials } from '../../src/core/runtime/credential-files.ts'
-import { openClient } from '../../src/core/runtime/endpoint.ts'
 import { applyHub, proveBackup, restoreBackup, takeBackup } from '../../src/features/index.ts'
 import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
@@ -88,8 +87,10 @@ it(
 
     // The login in the backup is worthless here, and the role can neither write, nor restore, nor multiply.
     const { login = timer, snapshot } = await fetchBackup(hub, how)
-    await expect(vault.lookupSelf(openClient(endpoint, tokensOf(login)))).rejects.toThrow('invalid role or secret')
-    const role = openClient(endpoint, tokensOf(timer))
+    await expect(vault.lookupSelf(connect(hub, { as: 'backup', endpoint, issued: login }))).rejects.toThrow(
+      'invalid role or secret',
+    )
+    const role = connect(hub, { as: 'backup', endpoint, issued: timer })
     await expect(writeValues(role, REPORT, 4, 4)).rejects.toMatchObject({ status: 403 })
     await expect(vault.restoreSnapshot(role, snapshot, false)).rejects.toMatchObject({ status: 403 })
     await expect(vault.generateSecretId(role, 'approle', ROLE)).rejects.toMatchObject({ status: 403 })

@@ -2,7 +2,7 @@
  * Issues the credentials of each AppRole role and writes them to files. The role-id comes from Vault; a new secret-id
  * is made only if the one in the file is unknown to Vault, has expired or is about to expire.
  *
- * A replaced secret-id is not destroyed here, because running readers keep theirs. See renewal/retire.ts.
+ * A replaced secret-id is not destroyed here, because running readers keep theirs. See features/credentials/retire.ts.
  */
 import { randomBytes } from 'node:crypto'
 import { type Bound, mapBounded } from '../../base/concurrency/index.ts'

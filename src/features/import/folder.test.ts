@@ -19,14 +19,14 @@ function folderWith(files: Readonly<Record<string, string>> | readonly string[])
 }
 
 function composeIn(folder: string): string[] {
-  const { texts } = filesOfFolder(folder, 'dev')
+  const { texts } = filesOfFolder(folder, { environment: 'dev' })
   return texts.flatMap(({ source, files }) => (source === 'compose' ? files.map((one) => relative(folder, one)) : []))
 }
 
 describe('files of several environments', () => {
   const takenFor = (files: readonly string[], environment: string): unknown => {
     const folder = folderWith(files)
-    const { texts, passedOver } = filesOfFolder(folder, environment)
+    const { texts, passedOver } = filesOfFolder(folder, { environment })
     const taken = texts.flatMap((text) => text.files.map((file) => relative(folder, file)))
     return [taken, passedOver.map(({ call }) => call.replace(folder, '.'))]
   }
@@ -49,7 +49,7 @@ describe('files of several environments', () => {
 
 describe('files with unusual names', () => {
   const callsIn = (folder: string): string[] =>
-    filesOfFolder(folder, 'dev').passedOver.map(({ call }) => call.replaceAll(`${folder}/`, ''))
+    filesOfFolder(folder, { environment: 'dev' }).passedOver.map(({ call }) => call.replaceAll(`${folder}/`, ''))
 
   it('are listed with the command that reads each of them', () => {
     const folder = folderWith([
@@ -66,7 +66,7 @@ describe('files with unusual names', () => {
       'environment.yml',
       'package.json',
     ])
-    expect(filesOfFolder(folder, 'dev').texts).toEqual([])
+    expect(filesOfFolder(folder, { environment: 'dev' }).texts).toEqual([])
     expect(callsIn(folder)).toEqual([
       'plenum import env-file .env_prod',
       'plenum import helm airflow-values.yaml',
@@ -140,7 +140,7 @@ describe('the compose files of a folder are those that docker compose takes', ()
       'docker-compose.prod.yml': '',
     })
     expect(composeIn(folder)).toEqual(['deploy/base.yml', 'docker-compose.prod.yml'])
-    expect(filesOfFolder(folder, 'dev').passedOver.map(({ file }) => relative(folder, file))).toEqual([
+    expect(filesOfFolder(folder, { environment: 'dev' }).passedOver.map(({ file }) => relative(folder, file))).toEqual([
       'docker-compose.yml',
     ])
     vi.stubEnv('COMPOSE_FILE', 'docker-compose.yml')
