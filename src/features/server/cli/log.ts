@@ -1,12 +1,11 @@
 /**
- * The log of `plenum server`: one line for each event, either as JSON with Vault's keys (through pino), or as the text
+ * The log of `plenum server`: one line for each event, either as JSON with Vault's keys, or as the text
  * that Vault writes to a terminal.
  *
  * It only accepts events, so that nobody can log anything that is not in one (`terminal/server-events.ts`). The server itself does not
  * know this log. Control characters in names that clients chose (of mounts, of audit files) are escaped, so that they
  * can neither control the terminal nor begin a line.
  */
-import { pino } from 'pino'
 import { visible } from '../../../base/sensitive/index.ts'
 import type { LogFormat, LoggersPort, LogLevel } from '../../../server/index.ts'
 import {
@@ -38,37 +37,20 @@ export interface LogOptions {
   readonly exit: () => void
 }
 
+const SEVERITY: Readonly<Record<LogLevel, number>> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 }
+
 export function openLog({ level, format, stream, now, exit }: LogOptions): ServerLog {
-  const time = (): string => new Date(now()).toISOString()
-  const lines = writeUnread(stream, {
-    lost: (count) => {
-      const news = logEventOf({ kind: 'lines-lost', count })
-      return format === 'json' ? `${JSON.stringify(recordOf(news, time()))}\n` : textLine(news, time())
-    },
-    exit,
-  })
-  const logger = pino(
-    {
-      // pino lets everything through. `tell` decides what is logged, because each part has its own level.
-      level: 'trace',
-      base: null,
-      messageKey: '@message',
-      timestamp: () => `,"@timestamp":"${time()}"`,
-      formatters: { level: (label) => ({ '@level': label }) },
-    },
-    { write: (line: string) => lines.write(line) },
-  )
+  const lineOf = (news: LogEvent): string =>
+    (format === 'json' ? jsonLine : textLine)(news, new Date(now()).toISOString())
+  const lines = writeUnread(stream, { lost: (count) => lineOf(logEventOf({ kind: 'lines-lost', count })), exit })
   const isNew = onceAMinute(now)
   const levels = new Map<string, LogLevel>()
   let configured = level
   const levelOf = (part: string): LogLevel => levels.get(part) ?? configured
-  const loudness = (of: LogLevel): number => logger.levels.values[of] ?? 0
   return {
     tell(event) {
       const news = logEventOf(event)
-      if (loudness(news.level) < loudness(levelOf(news.module)) || !isNew(news)) return
-      if (format === 'json') logger[news.level]({ '@module': news.module, ...news.facts }, news.text)
-      else lines.write(textLine(news, time()))
+      if (SEVERITY[news.level] >= SEVERITY[levelOf(news.module)] && isNew(news)) lines.write(lineOf(news))
     },
     setLevel(wanted) {
       configured = wanted
@@ -87,9 +69,8 @@ export function openLog({ level, format, stream, now, exit }: LogOptions): Serve
   }
 }
 
-/** The same record that pino would write. */
-function recordOf({ level, module, text, facts }: LogEvent, time: string): Readonly<Record<string, unknown>> {
-  return { '@level': level, '@timestamp': time, '@module': module, ...facts, '@message': text }
+function jsonLine({ level, module, text, facts }: LogEvent, time: string): string {
+  return `${JSON.stringify({ '@level': level, '@timestamp': time, '@module': module, ...facts, '@message': text })}\n`
 }
 
 const LEVEL_WIDTH = '[ERROR]'.length
