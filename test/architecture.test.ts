@@ -30,7 +30,7 @@ const TABLE = parseTable({
   'base/sensitive': 'base/json node:crypto',
   'base/system':
     'base/findings node:child_process node:crypto node:fs node:fs/promises node:net node:path node:stream node:timers/promises @peculiar/x509 reflect-metadata',
-  'base/text': 'node:fs',
+  'base/text': 'base/sensitive node:fs',
   airflow: 'node:crypto',
   'airflow/db': 'base/system node:crypto node:fs node:os node:path node:tls mysql2 node-sqlite3-wasm pg',
   'airflow/detect': 'airflow',
@@ -120,7 +120,7 @@ function defaultsOf(part) {
   if (top === 'server') return [...BASE, ...(STANDALONE.has(name) ? [] : ['server/logical', 'server/storage'])]
   if (top !== 'features' || kind === 'model') return BASE
   const operation = [...BELOW_TERMINAL, 'node:*', 'zod', `features/${name}`, `features/${name}/model`]
-  return kind === 'cli' ? [...operation, 'terminal', 'pino', ...TERMINAL_PACKAGES] : operation
+  return kind === 'cli' ? [...operation, 'terminal', ...TERMINAL_PACKAGES] : operation
 }
 
 const TERMINAL_PACKAGES = ['commander', '@clack/prompts', 'picocolors']

@@ -1,6 +1,8 @@
 /** Describes in words what applying a plan has done: a summary, and a line for each change that was not made. Pure. */
 import type { Action, ApplyResult, NotDone } from '../core/apply/result.ts'
 import type { Paint } from '../core/plan/index.ts'
+import { table } from '../base/text/table.ts'
+import { plural } from '../base/text/plural.ts'
 
 const DONE_LABELS: Readonly<Record<Action, string>> = {
   create: 'created',
@@ -55,19 +57,18 @@ export interface AddressProblem {
   readonly hint: string | undefined
 }
 
-const KIND_WIDTH = 'connection'.length
-
 /**
  * `x connection  project_trading_ibkr  text`, and the hint below the text. A hint that several lines in a row share is
  * shown once, below the last of them.
  */
 export function problemLines(problems: readonly AddressProblem[], mark: string, paint: Paint): string[] {
   return problems.flatMap(({ address, text, hint }, index) => {
-    const name = nameOf(address)
-    const line = `${mark} ${kindOf(address).padEnd(KIND_WIDTH)}  ${name}  ${text}`
-    if (hint === undefined || hint === problems[index + 1]?.hint) return [line]
-    const indent = ' '.repeat(2 + KIND_WIDTH + 2 + name.length + 2)
-    return [line, ...hint.split('\n').map((part) => `${indent}${paint.dim(part)}`)]
+    const hints = hint === undefined || hint === problems[index + 1]?.hint ? [] : hint.split('\n')
+    const rows = [
+      [`${mark} ${kindOf(address)}`, nameOf(address), text],
+      ...hints.map((line) => ['', '', paint.dim(line)]),
+    ]
+    return table(rows, { minWidths: ['x connection'.length], colored: true })
   })
 }
 
@@ -82,6 +83,6 @@ function nameOf(address: string): string {
 function countKinds(addresses: readonly string[]): string {
   return KINDS.flatMap(([kind, one, many]) => {
     const count = addresses.filter((address) => kindOf(address) === kind).length
-    return count === 0 ? [] : [`${count} ${count === 1 ? one : many}`]
+    return count === 0 ? [] : [plural(count, one, many)]
   }).join(', ')
 }

@@ -1,13 +1,14 @@
 /** Asks for approval of a plan and reports its result, for every command that applies one. */
 import type { ApplyResult } from '../core/apply/result.ts'
-import { CommandError } from '../base/findings/failure.ts'
-import type { OpenHub } from '../core/runtime/open-hub.ts'
 import { type Applied, isApplied, leavesAlone } from '../core/reconcile/plan-and-apply.ts'
 import type { Endpoint } from '../core/runtime/endpoint.ts'
 import { type Plan, planDocument } from '../core/plan/index.ts'
 import { applySummary, notDoneLines } from './apply-output.ts'
-import { confirmed } from './question.ts'
+import type { Flags } from './globals.ts'
 import type { Screen } from './screen.ts'
+import type { YES } from './shared-options.ts'
+import { plural } from '../base/text/plural.ts'
+import { confirmOrFail } from './confirm.ts'
 
 /** Returns the exit status. */
 export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
@@ -19,22 +20,13 @@ export function reportApplied({ plan, applied }: Applied, screen: Screen): numbe
 
 /** Asks the person at the terminal. @throws {CommandError} if there is nobody to ask and `--yes` was not given. */
 export async function mayApply(
-  { environment }: Pick<OpenHub, 'environment'>,
   { address }: Pick<Endpoint, 'address'>,
   plan: Plan,
-  yes: boolean,
+  options: Pick<Flags<typeof YES>, 'yes' | 'environment'>,
   screen: Screen,
 ): Promise<boolean> {
-  if (yes) return true
-  const { length } = plan.changes
-  const what = `${length} ${length === 1 ? 'change' : 'changes'} to environment ${environment} at ${address}`
-  if (!screen.interactive) {
-    throw new CommandError('apply-unconfirmed', `${what} need a yes, and there is nobody to ask`, {
-      hint: 'add --yes',
-      status: 2,
-    })
-  }
-  return confirmed(`Make ${what}?`, screen.io)
+  const what = `${plural(plan.changes.length, 'change')} to environment ${options.environment} at ${address}`
+  return confirmOrFail({ question: `Make ${what}?`, refusal: `${what} need` }, options, screen)
 }
 
 function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {

@@ -1,38 +1,32 @@
-/**
- * What `--finish` and `--undo` share: the question before they change something, and texts that say how much they
- * change.
- */
+/** Asks before a command changes something, or requires `--yes` where nobody can be asked. */
 import { CommandError } from '../base/findings/failure.ts'
 import { confirmed } from './question.ts'
 import type { Screen } from './screen.ts'
 
-/** Asks the person at the terminal. @throws {CommandError} if there is nobody to ask and `--yes` was not given. */
+export interface Confirmation {
+  readonly question: string
+  /** How the error begins. Default: `this needs`, which continues with `a yes`. */
+  readonly refusal?: string
+}
+
+/**
+ * A string is an action such as `remove variable region`, from which both texts are made.
+ * @throws {CommandError} if there is no terminal and `--yes` was not given.
+ */
 export async function confirmOrFail(
-  what: string,
+  what: string | Confirmation,
   { yes = false }: { readonly yes?: boolean | undefined },
   screen: Screen,
 ): Promise<boolean> {
   if (yes) return true
-  if (screen.interactive) return confirmed(`${what.charAt(0).toUpperCase()}${what.slice(1)}?`, screen.io)
-  throw new CommandError('apply-unconfirmed', `to ${what} needs a yes, and there is nobody to ask`, {
+  const { question, refusal = 'this needs' } = typeof what === 'string' ? confirmationOf(what) : what
+  if (screen.interactive) return confirmed(question, screen.io)
+  throw new CommandError('apply-unconfirmed', `${refusal} a yes, and there is nobody to ask`, {
     hint: 'add --yes',
     status: 2,
   })
 }
 
-/** `3 rows` */
-export function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`
-}
-
-export interface Extent {
-  readonly files: readonly string[]
-  readonly rows: number
-  readonly database?: { readonly label: string } | undefined
-}
-
-/** `.env, 3 rows of PostgreSQL at db.example.com:5432/airflow` */
-export function extentOf({ files, rows, database }: Extent): string {
-  const whose = database === undefined ? '' : ` of ${database.label}`
-  return [...files, ...(rows > 0 ? [`${count(rows, 'row')}${whose}`] : [])].join(', ')
+function confirmationOf(action: string): Confirmation {
+  return { question: `${action.charAt(0).toUpperCase()}${action.slice(1)}?`, refusal: `to ${action} needs` }
 }

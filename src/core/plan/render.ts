@@ -9,6 +9,7 @@ import { isEmptyPlan } from './make.ts'
 import type { Change, Plan } from './plan.ts'
 import { summaryOf } from './summary.ts'
 import { blockedRow, changeRow, driftRow, hiddenRow, missingRow, type Row, shadowRow, unmanagedRow } from './wording.ts'
+import { table } from '../../base/text/table.ts'
 
 /** Colours, or functions that return their text as it is. */
 export interface Paint {
@@ -30,7 +31,7 @@ export interface RenderPlanOptions {
 /** The most lines of one group. */
 const MAX_LINES = 40
 const WIDEST_ID = 48
-const KIND_WIDTH = 'connection'.length
+const KIND_WIDTH = '  + connection'.length
 
 /** Without a line break at the end. */
 export function renderPlan(plan: Plan, options: RenderPlanOptions): string {
@@ -47,13 +48,13 @@ export function renderRows(
 ): string {
   const groups = rowGroups.filter(({ length }) => length > 0)
   const shown = groups.map((rows) => (all ? rows : rows.slice(0, MAX_LINES)))
-  const width = shown.flat().reduce((most, { id }) => Math.min(WIDEST_ID, Math.max(most, visible(id).length)), 0)
-  const blocks = shown.map((rows, index) => {
+  const cells = shown.flatMap((rows, index) => {
     const hidden = (groups[index]?.length ?? 0) - rows.length
-    const lines = rows.map((row, at) => rowText(row, width, paint, row.hint !== rows[at + 1]?.hint))
-    return hidden === 0 ? lines : [...lines, paint.dim(`    … and ${hidden} more (--all shows them)`)]
+    const listed = rows.flatMap((row, at) => cellsOf(row, paint, row.hint !== rows[at + 1]?.hint))
+    return hidden === 0 ? listed : [...listed, [paint.dim(`    … and ${hidden} more (--all shows them)`)]]
   })
-  return [...(blocks.length === 0 ? [] : [blocks.flat().join('\n'), '']), last].join('\n')
+  const lines = table(cells, { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, WIDEST_ID], colored: true })
+  return [...(shown.length === 0 ? [] : [lines.join('\n'), '']), last].join('\n')
 }
 
 function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
@@ -73,15 +74,12 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
   ]
 }
 
-/** One row as text. A hint that helps several rows in a row is given once, below the last. */
-function rowText(row: Row, width: number, paint: Paint, hasHint: boolean): string {
+/** One row, and its hint below it. A hint that helps several rows in a row is given once, below the last. */
+function cellsOf(row: Row, paint: Paint, hasHint: boolean): string[][] {
   const { sign, tone, kind, id, text, note, hint } = row
   const rest = [text, note === '' ? '' : paint.dim(note)].filter((part) => part !== '').join('   ')
-  const name = rest === '' ? visible(id) : visible(id).padEnd(width)
-  const line = `  ${paint[tone](sign)} ${kind.padEnd(KIND_WIDTH)}  ${name}${rest === '' ? '' : `  ${rest}`}`
-  if (hint === '' || !hasHint) return line
-  const below = hint.split('\n').map((part) => `${' '.repeat(KIND_WIDTH + width + 8)}${paint.dim(part)}`)
-  return [line, ...below].join('\n')
+  const hints = hint === '' || !hasHint ? [] : hint.split('\n')
+  return [[`  ${paint[tone](sign)} ${kind}`, visible(id), rest], ...hints.map((line) => ['', '', paint.dim(line)])]
 }
 
 function nothingToDo(plan: Plan, paint: Paint): string {

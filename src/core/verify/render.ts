@@ -2,6 +2,7 @@
 import type { Json } from '../../base/sensitive/index.ts'
 import type { LookupFinding, LookupOutcome, VerifyReport } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
+import { table } from '../../base/text/table.ts'
 
 /** What the command line paints with; no other colour is used. */
 export interface VerifyPaint {
@@ -79,16 +80,13 @@ export function problemsOf(report: VerifyReport): Line[] {
 
 /** Lines for what is wrong, and nothing else. */
 export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
-  const lines = problemsOf(report)
-  const kindWidth = Math.max(10, ...lines.map(({ kind }) => kind.length))
-  const nameWidth = Math.max(0, ...lines.map(({ name }) => name.length))
-  const indent = ' '.repeat(2 + kindWidth + 2 + nameWidth + 2)
-  return lines.flatMap(({ mark, kind, name, text, hint }, index) => {
-    const line = `${mark === 'x' ? paint.bad(mark) : paint.warn(mark)} ${kind.padEnd(kindWidth)}  ${name.padEnd(nameWidth)}  ${text}`
+  const rows = problemsOf(report).flatMap(({ mark, kind, name, text, hint }, index, lines) => {
     // A hint that helps several lines in a row is given once, below the last.
-    if (hint === undefined || hint === lines[index + 1]?.hint) return [line]
-    return [line, ...hint.split('\n').map((part) => `${indent}${paint.dim(part)}`)]
+    const hints = hint === undefined || hint === lines[index + 1]?.hint ? [] : hint.split('\n')
+    const sign = mark === 'x' ? paint.bad(mark) : paint.warn(mark)
+    return [[`${sign} ${kind}`, name, text], ...hints.map((line) => ['', '', paint.dim(line)])]
   })
+  return table(rows, { minWidths: ['x connection'.length], colored: true })
 }
 
 export function verifyDocument({ provider, role, lookups, isolation, ok }: VerifyReport): Json {

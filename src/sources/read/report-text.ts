@@ -6,8 +6,9 @@
  * the terminal. Each long group is cut by itself, so that a thousand new entries never push an error out of sight.
  */
 import { visible } from '../../base/sensitive/index.ts'
-import { countsText, digits, reportGroups, type ReportGroup, type ReportRow } from './report-rows.ts'
+import { countsText, digits, reportGroups, type ReportGroup } from './report-rows.ts'
 import type { ImportReport } from './report.ts'
+import { table } from '../../base/text/table.ts'
 
 /** Colours, or functions that return their text as it is. */
 export interface ReportPaint {
@@ -29,7 +30,7 @@ export interface RenderReportOptions {
 const MAX_ROWS = 40
 const WIDEST_ID = 48
 const WIDEST_TEXT = 32
-const KIND_WIDTH = 'connection'.length
+const KIND_WIDTH = '  + connection'.length
 
 /** Without a line break at the end. */
 export function renderReport(report: ImportReport, options: RenderReportOptions): string {
@@ -44,22 +45,21 @@ export function renderReport(report: ImportReport, options: RenderReportOptions)
 function groupText({ sign, tone, title, rows }: ReportGroup, most: number, paint: ReportPaint): string {
   const shown = rows.slice(0, most)
   const hidden = rows.length - shown.length
-  const columns = {
-    kind: shown.some(({ kind }) => kind !== '') ? KIND_WIDTH + 2 : 0,
-    id: widest(shown, 'id', WIDEST_ID),
-    text: widest(shown, 'text', WIDEST_TEXT),
-  }
-  const lines = shown.map((row) => {
-    const front = row.kind.padEnd(columns.kind) + visible(row.id).padEnd(columns.id)
-    const text = columns.text === 0 ? '' : `  ${visible(row.text).padEnd(columns.text)}`
-    const note = row.note === '' ? '' : `  ${paint.dim(visible(row.note))}`
-    const below = row.below.map((line) => `\n      ${paint.dim(visible(line))}`)
-    return `  ${paint[tone](sign)} ${(front + text + note).trimEnd()}${below.join('')}`
-  })
+  const hasKind = shown.some(({ kind }) => kind !== '')
+  const hasText = shown.some(({ text }) => text !== '')
+  const cells = shown.flatMap(({ kind, id, text, note, below }) => [
+    [
+      `  ${paint[tone](sign)} ${hasKind ? kind : visible(id)}`,
+      ...(hasKind ? [visible(id)] : []),
+      ...(hasText ? [visible(text)] : []),
+      note === '' ? '' : paint.dim(visible(note)),
+    ],
+    ...below.map((line) => [`      ${paint.dim(visible(line))}`]),
+  ])
+  const widths = hasKind
+    ? { minWidths: [KIND_WIDTH], maxWidths: [KIND_WIDTH, WIDEST_ID, WIDEST_TEXT] }
+    : { maxWidths: [WIDEST_ID, WIDEST_TEXT] }
+  const lines = table(cells, { ...widths, colored: true })
   const rest = hidden === 0 ? [] : [paint.dim(`    … and ${digits(hidden)} more (--all shows them)`)]
   return ['', title, ...lines, ...rest].join('\n')
-}
-
-function widest(rows: readonly ReportRow[], column: 'id' | 'text', most: number): number {
-  return rows.reduce((width, row) => Math.max(width, Math.min(visible(row[column]).length, most)), 0)
 }

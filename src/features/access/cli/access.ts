@@ -10,7 +10,7 @@ import { keepHeapSmall } from '../../../terminal/heap.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { table } from '../../../terminal/table.ts'
+import { table } from '../../../base/text/table.ts'
 import type { ReviewFlags } from './options.ts'
 
 export async function access(options: GlobalOptions, screen: Screen, wanted: string | undefined): Promise<number> {

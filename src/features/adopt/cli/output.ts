@@ -4,6 +4,7 @@ import type { Adoption, Proposal } from '../adopt.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { table } from '../../../base/text/table.ts'
 
 /** How many files, remarks, or commands of one step are shown without `--all`. */
 const MAX_LINES = 12
@@ -24,19 +25,18 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
   })
   if (vault.some((address) => /^(?:role|policy):/.test(address))) lines.push('  + roles and policies')
   if (lines.length > 0) screen.print(visibleLines(['Vault:', ...lines]))
-  const width = Math.max(0, ...files.map(({ path }) => path.length))
-  const changes = files.map(({ path, diff }) => {
+  const rows = files.map(({ path, diff }) => {
     const count = (sign: string): number =>
       diff
         .split('\n')
         .slice(2)
         .filter((line) => line.startsWith(sign)).length
-    return `${path.padEnd(width)}  +${count('+')} -${count('-')}`
+    return [path, `+${count('+')} -${count('-')}`]
   })
   if (files.length + vault.length === 0) return
   if (files.length > 0)
     screen.print(
-      visibleLines(['Files (--dry-run shows the diff):', ...capped(changes, false).map((line) => `  ${line}`)]),
+      visibleLines(['Files (--dry-run shows the diff):', ...capped(table(rows), false).map((line) => `  ${line}`)]),
     )
   const places = new Map<string, string[]>()
   for (const { where, text, isDetail } of remarks)

@@ -1,9 +1,8 @@
 /** Shows the edits of `plenum adopt` and `plenum doctor --fix`, and asks for them. */
 import type { Proposal } from '../adopt.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
 
 /** With `isData` the diff goes to stdout. */
 export function showProposal({ files, remarks, findings }: Proposal, screen: Screen, isData: boolean): void {
@@ -17,11 +16,6 @@ export function showProposal({ files, remarks, findings }: Proposal, screen: Scr
   for (const line of new Set(remarks.map(({ where, text }) => `! ${where}: ${text}`))) screen.say(visible(line))
 }
 
-export async function ask(question: string, yes: boolean | undefined, screen: Screen): Promise<boolean> {
-  if (yes === true) return true
-  if (screen.interactive) return confirmed(question, screen.io)
-  throw new CommandError('apply-unconfirmed', 'changing these files needs a yes, and there is nobody to ask', {
-    hint: 'add --yes',
-    status: 2,
-  })
+export function ask(question: string, yes: boolean | undefined, screen: Screen): Promise<boolean> {
+  return confirmOrFail({ question, refusal: 'changing these files needs' }, { yes }, screen)
 }

@@ -3,11 +3,11 @@ import { checkClusterFiles } from '../check-files.ts'
 import { planClusterFiles, writeClusterFiles } from '../configure.ts'
 import { environmentText, requireClusterFolder } from '../../../core/cluster/folder.ts'
 import { startRehearsal, stopRehearsal } from '../local-cluster.ts'
-import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
+import { ProblemsError } from '../../../base/findings/failure.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
-import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { CheckFlags, ConfigFlags, LocalFlags } from './options.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
 
 export async function config(options: ConfigFlags, screen: Screen): Promise<number> {
   const planned = await planClusterFiles(options)
@@ -17,7 +17,7 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   const replaced = files.filter(({ change }) => change === 'replaced').map(({ name }) => name)
   if (replaced.length > 0) {
     screen.insist([`in ${where}, this replaces, and keeps as NAME.before:`, ...replaced].join('\n  '))
-    if (options.yes !== true && !(await agrees(screen))) return 1
+    if (!(await confirmOrFail({ question: 'Replace them?' }, options, screen))) return 1
   }
   writeClusterFiles(planned)
   screen.say(written.length === 0 ? `${where} is up to date` : `wrote ${written.length} of the files in ${where}`)
@@ -63,12 +63,4 @@ export async function down(options: LocalFlags, screen: Screen): Promise<number>
   for (const { name, changed } of nodes) screen.say(`${name} ${changed ? 'stopped; its data stays' : 'is not running'}`)
   screen.document({ nodes })
   return 0
-}
-
-function agrees(screen: Screen): Promise<boolean> {
-  if (screen.interactive) return confirmed('Replace them?', screen.io)
-  throw new CommandError('apply-unconfirmed', 'this needs a yes, and there is nobody to ask', {
-    hint: 'add --yes',
-    status: 2,
-  })
 }

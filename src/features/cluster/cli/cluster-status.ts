@@ -3,15 +3,17 @@ import { type ClusterStatus, clusterStatus } from '../keys/status.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { atNodes } from './cluster-keys.ts'
 import type { StatusFlags } from './options.ts'
+import { table } from '../../../base/text/table.ts'
 
 type Row = readonly [label: string, ...parts: (string | false | undefined)[]]
 
 export async function status(flags: StatusFlags, screen: Screen): Promise<number> {
   const found = await atNodes(flags, screen, clusterStatus)
-  for (const [label, ...parts] of [...nodeRows(found), ...insideRows(found)]) {
+  const rows = [...nodeRows(found), ...insideRows(found)].flatMap(([label, ...parts]) => {
     const text = parts.filter((part) => typeof part === 'string').join(', ')
-    if (text !== '') screen.print(`${label.padEnd('credentials'.length)}  ${text}`)
-  }
+    return text === '' ? [] : [[label, text]]
+  })
+  for (const line of table(rows, { minWidths: ['credentials'.length] })) screen.print(line)
   for (const { message, hint, code } of found.warnings) screen.warn(message, hint, code)
   for (const { message, hint, code } of found.errors) screen.fail(message, hint, code)
   screen.document(found)

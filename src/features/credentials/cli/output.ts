@@ -5,7 +5,7 @@ import type { RenewedCredentials } from '../renew.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { ageOf } from '../../../terminal/age.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { table } from '../../../terminal/table.ts'
+import { table } from '../../../base/text/table.ts'
 
 export const isoOf = (time: number | undefined): string | null =>
   time === undefined ? null : new Date(time).toISOString()

@@ -5,7 +5,7 @@ import type { EntryVersion, ShownEntry } from '../show.ts'
 import type { ExplainedLookUp } from '../why.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { table } from '../../../terminal/table.ts'
+import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
 
 export function listText(entries: readonly EntrySummary[], now: number, paint: Paint): string {

@@ -5,7 +5,20 @@
 import type { ByHand, FinishOutcome, FinishPlan, LeftPlace } from '../../../sources/clean-up/index.ts'
 import type { ServiceReader } from '../../../sources/read/index.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { count, extentOf } from '../../../terminal/confirm.ts'
+import { table } from '../../../base/text/table.ts'
+import { plural } from '../../../base/text/plural.ts'
+
+interface Extent {
+  readonly files: readonly string[]
+  readonly rows: number
+  readonly database?: { readonly label: string } | undefined
+}
+
+/** `.env, 3 rows of PostgreSQL at db.example.com:5432/airflow` */
+export function extentOf({ files, rows, database }: Extent): string {
+  const whose = database === undefined ? '' : ` of ${database.label}`
+  return [...files, ...(rows > 0 ? [`${plural(rows, 'row')}${whose}`] : [])].join(', ')
+}
 
 export function tellFinishPlan({ files, rows, byHand, left }: FinishPlan, screen: Screen): void {
   for (const { diff, notes } of files) {
@@ -13,12 +26,15 @@ export function tellFinishPlan({ files, rows, byHand, left }: FinishPlan, screen
     for (const note of notes) screen.warn(note)
   }
   if (rows.length > 0) {
-    screen.print(`${count(rows.length, 'row')} of the database:`)
-    for (const { kind, id } of rows.slice(0, MAX_ROWS)) screen.print(`  - ${kind.padEnd(10)}  ${id}`)
+    screen.print(`${plural(rows.length, 'row')} of the database:`)
+    const listed = rows.slice(0, MAX_ROWS).map(({ kind, id }) => [`  - ${kind}`, id])
+    screen.print(table(listed, { minWidths: ['  - connection'.length] }).join('\n'))
     if (rows.length > MAX_ROWS) screen.print(`  and ${rows.length - MAX_ROWS} more`)
   }
-  for (const { kind, id, where, reason, text } of left)
-    if (reason !== 'still-read') screen.insist(`! ${kind.padEnd(10)}  ${id}  left in ${where}: ${text}`)
+  const stuck = left
+    .filter(({ reason }) => reason !== 'still-read')
+    .map(({ kind, id, where, text }) => [`! ${kind}`, `${id}  left in ${where}: ${text}`])
+  for (const line of table(stuck, { minWidths: ['! connection'.length] })) screen.insist(line)
   tellStillRead(
     left.filter(({ reason }) => reason === 'still-read'),
     screen,
@@ -31,9 +47,8 @@ const MAX_ROWS = 40
 function tellStillRead(places: readonly LeftPlace[], screen: Screen): void {
   if (places.length === 0) return
   screen.print('left where it is, because the program that reads it does not read Vault:')
-  const width = Math.max(...places.slice(0, MAX_ROWS).map(({ name = '' }) => name.length))
-  for (const { name = '', where, text } of places.slice(0, MAX_ROWS))
-    screen.print(`  = ${name.padEnd(width)}  ${where}: ${text}`)
+  const rows = places.slice(0, MAX_ROWS).map(({ name = '', where, text }) => [`  = ${name}`, `${where}: ${text}`])
+  screen.print(table(rows).join('\n'))
   if (places.length > MAX_ROWS) screen.print(`  and ${places.length - MAX_ROWS} more`)
   screen.print('  once its program reads Vault, --moved NAME removes it as well')
 }

@@ -7,11 +7,12 @@ import { cleanUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from '.
 import type { ImportOptions, ImportSource } from '../options.ts'
 import { openImport } from '../selection.ts'
 import { requireImported } from '../import-hub.ts'
-import { count, extentOf, confirmOrFail } from '../../../terminal/confirm.ts'
-import { finishDocument, tellFinishPlan, tellOutcome, warnOfAirflow } from './finish-output.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { extentOf, finishDocument, tellFinishPlan, tellOutcome, warnOfAirflow } from './finish-output.ts'
 import { tellSelection } from './report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export async function finishCommand(
   source: ImportSource,
@@ -68,7 +69,7 @@ function whatIsAsked(question: CleanUpQuestion): string {
   const { rows, files } = question.plan
   return [
     ...(files.length > 0 ? [`edit ${files.map((file) => file.shown).join(', ')}`] : []),
-    ...(rows.length > 0 ? [`change ${count(rows.length, 'row')} of the database`] : []),
+    ...(rows.length > 0 ? [`change ${plural(rows.length, 'row')} of the database`] : []),
   ].join(' and ')
 }
 

@@ -7,9 +7,12 @@ import { openImportHub, requireImported } from '../import-hub.ts'
 import type { ImportOptions, ImportSource } from '../options.ts'
 import { forgetCleanUp, listCleanUps, undoCleanUp } from '../undo.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
-import { count, extentOf, confirmOrFail } from '../../../terminal/confirm.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { extentOf } from './finish-output.ts'
+import { table } from '../../../base/text/table.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export async function undoCommand(
   source: ImportSource,
@@ -48,8 +51,7 @@ function tellRecords(listed: readonly UndoListed[], screen: Screen): number {
       ? [one.id, '', '', 'nothing was changed', 'incomplete']
       : [one.index.id, dateOf(one.index.createdAt), one.index.source, extentOf(one.index), STATES[one.index.state]],
   )
-  const widths = [0, 1, 2, 3].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)))
-  for (const row of rows) screen.print(row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '))
+  for (const line of table(rows)) screen.print(line)
   screen.document({
     records: listed.map((one) => {
       if (one.kind === 'incomplete') return { id: one.id, state: one.kind }
@@ -81,7 +83,7 @@ async function undo({ hub, source, paths, options, screen, signal }: Run): Promi
   })
   if (outcome === undefined) return options.dryRun === true ? 0 : 1
   for (const { shown: file, names } of outcome.files) screen.say(`put back in ${file}: ${names.join(', ')}`)
-  if (outcome.rows.length > 0) screen.say(`put back ${count(outcome.rows.length, 'row')} of the database`)
+  if (outcome.rows.length > 0) screen.say(`put back ${plural(outcome.rows.length, 'row')} of the database`)
   for (const { where, text } of outcome.left) screen.insist(`x ${where}: ${text}`)
   screen.document(outcome)
   return outcome.left.length === 0 ? 0 : 1

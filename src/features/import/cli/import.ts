@@ -21,6 +21,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { mayApply } from '../../../terminal/apply-report.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export async function importCommand(
   source: ImportSource,
@@ -72,7 +73,7 @@ async function runImport(run: Run): Promise<number> {
     port,
     dryRun,
     out,
-    approve: (plan, where) => mayApply(options, where, plan, options.yes === true, screen),
+    approve: (plan, where) => mayApply(where, plan, options, screen),
     observer: {
       person: screen.person,
       tell: (event) => tell(event, showingPlans(screen, options.all === true), screen),
@@ -106,7 +107,7 @@ function conclude({ report, options, screen }: Run, outcome: ImportOutcome | und
   const { errors } = report.counts
   if (errors > 0)
     screen.fail(
-      `${errors} ${errors === 1 ? 'object' : 'objects'} of the source could not be read or were refused`,
+      `${plural(errors, 'object')} of the source could not be read or were refused`,
       'the report says which and why; everything else went on',
     )
   return errors === 0 && (outcome === undefined ? isWanted : isImported(outcome)) ? 0 : 1

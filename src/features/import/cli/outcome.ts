@@ -2,11 +2,12 @@
 import type { Paint } from '../../../core/plan/index.ts'
 import type { ArrivalFinding, ArrivalOutcome } from '../../../core/verify/index.ts'
 import { type AddressProblem, problemLines } from '../../../terminal/apply-output.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 /** `1012 of 1012 objects arrive as the source has them, field by field`. */
 export function proofSummary(proof: readonly ArrivalFinding[]): string {
   const equal = proof.filter(({ outcome }) => outcome.kind === 'equal').length
-  return `${equal} of ${proof.length} ${proof.length === 1 ? 'object arrives' : 'objects arrive'} as the source has ${proof.length === 1 ? 'it' : 'them'}, field by field`
+  return `${equal} of ${plural(proof.length, 'object arrives', 'objects arrive')} as the source has ${proof.length === 1 ? 'it' : 'them'}, field by field`
 }
 
 const MAX_NAMED = 5

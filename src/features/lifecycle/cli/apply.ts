@@ -8,14 +8,14 @@ import { reportApplied, mayApply } from '../../../terminal/apply-report.ts'
 import type { ApplyFlags } from './options.ts'
 
 export async function apply(options: ApplyFlags, screen: Screen): Promise<number> {
-  const { all = false, overwrite, atOnce, project, yes = false } = options
+  const { all = false, overwrite, atOnce, project } = options
   const hub = openHub(options, screen, referencesOf(project))
   const result = await interruptible((signal) =>
     applyHub(hub, {
       overwrite,
       atOnce,
       project,
-      approve: (plan, where) => mayApply(hub, where, plan, yes, screen),
+      approve: (plan, where) => mayApply(where, plan, options, screen),
       observer: showingPlans(screen, all),
       signal,
     }),

@@ -3,6 +3,7 @@ import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { findingLines, verifyDocument, verifySums } from '../../../core/verify/index.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
+import { table } from '../../../base/text/table.ts'
 
 /** Only the problems, for `-q`. */
 export function upProblems(report: UpReport, paint: Paint): string[] {
@@ -28,10 +29,11 @@ export const DEV_WARNING =
   'dev mode: NOT SAFE for production (the server unseals itself with a key in your configuration folder).'
 
 const MARGIN = '  '
-const COLUMN = 9
+const LABEL_WIDTH = 7
 
 function block(label: string, [first = '', ...rest]: readonly string[]): string[] {
-  return [`${MARGIN}${label.padEnd(COLUMN)}${first}`, ...rest.map((line) => `${MARGIN}${' '.repeat(COLUMN)}${line}`)]
+  const rows = [[label, first], ...rest.map((line) => ['', line])]
+  return table(rows, { minWidths: [LABEL_WIDTH], colored: true }).map((line) => `${MARGIN}${line}`)
 }
 
 function vaultLines({ vault: { kind, address, containers, data } }: UpReport): string[] {
@@ -65,7 +67,6 @@ function airflowLines({ airflow: { file, lines, example } }: UpReport): string[]
 }
 
 function teamLines({ state, settings }: NonNullable<UpReport['teams']>): string[] {
-  const width = Math.max(...settings.map(({ role }) => role.length))
   const advice =
     state === 'apart'
       ? [
@@ -75,6 +76,6 @@ function teamLines({ state, settings }: NonNullable<UpReport['teams']>): string[
           'The walls do not stand while the hub moves. Switch the workers of each team, then DAG processors and triggerers,',
           'last the API server (airflow-shared), and write  teams: apart . Or give airflow to all, and write  teams: together .',
         ]
-  const files = settings.map(({ role, file }) => `${MARGIN}${role.padEnd(width)}  ${file}`)
+  const files = table(settings.map(({ role, file }) => [`${MARGIN}${role}`, file]))
   return ["Airflow's settings, by role:", ...files, ...advice].map((line) => `${MARGIN}${line}`)
 }

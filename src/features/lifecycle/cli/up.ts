@@ -90,7 +90,7 @@ async function upDetached(
 
 /** On a Vault that runs elsewhere, in another process or on another machine. */
 async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: Screen): Promise<number> {
-  const { overwrite, atOnce, yes = false } = options
+  const { overwrite, atOnce } = options
   const report = await interruptible((signal) =>
     bringUpThere(hub, endpoint, {
       overwrite,
@@ -99,7 +99,7 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
       signal,
       async approve(plan) {
         screen.say(`${renderPlan(plan, { paint: screen.newsPaint, all: false, now: Date.now() })}\n`)
-        return mayApply(hub, endpoint, plan, yes, screen)
+        return mayApply(endpoint, plan, options, screen)
       },
     }),
   )

@@ -10,6 +10,7 @@ import { reportingToCi } from '../../../terminal/ci-report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { VerifyFlags } from './options.ts'
+import { table } from '../../../base/text/table.ts'
 
 export async function verify(options: VerifyFlags, screen: Screen): Promise<number> {
   return reportingToCi(options.sarif, screen, async (observer) => {
@@ -26,12 +27,9 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
 
 function renderReal({ airflow, provider, findings, causes }: RealReport, paint: Paint): string {
   const different = findings.filter(({ difference }) => difference !== undefined)
-  const width = Math.max(0, ...different.map(({ id }) => id.length))
+  const rows = different.map(({ kind, id, difference }) => [kind, id, `the real VaultBackend: ${difference ?? ''}`])
   return [
-    ...different.map(
-      ({ kind, id, difference }) =>
-        `${paint.bad('x')} ${kind.padEnd(10)}  ${id.padEnd(width)}  the real VaultBackend: ${difference ?? ''}`,
-    ),
+    ...table(rows, { minWidths: ['connection'.length] }).map((line) => `${paint.bad('x')} ${line}`),
     ...causes.flatMap(({ text, hint }) => [`${paint.bad('x')} ${text}`, `  ${paint.dim(hint)}`]),
     `${findings.length - different.length} of ${findings.length} look-ups give the same result in the real VaultBackend (Airflow ${airflow}, provider ${provider})`,
   ].join('\n')

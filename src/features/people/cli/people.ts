@@ -10,17 +10,18 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { AddFlags, LinkFlags, RemoveFlags } from './options.ts'
+import { table } from '../../../base/text/table.ts'
 
 type Changed = AccessChanged & Partial<PersonChanged>
 
 export async function people(options: GlobalOptions, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const { holders, hidden } = await interruptible((signal) => listPeople(hub, { observer: screen, signal }))
-  const width = Math.max(...holders.map(({ name }) => name.length))
-  for (const { kind, name, grants, otherPolicies } of holders) {
+  const rows = holders.map(({ kind, name, grants, otherPolicies }) => {
     const rights = [...grants.map(describeGrant), ...otherPolicies.map((policy) => `policy ${policy}`)]
-    screen.print(`${kind.padEnd('person'.length)}  ${name.padEnd(width)}  ${rights.join(', ') || 'no rights'}`)
-  }
+    return [kind, name, rights.join(', ') || 'no rights']
+  })
+  for (const line of table(rows, { minWidths: ['person'.length] })) screen.print(line)
   if (holders.length + hidden.length === 0)
     screen.say('nobody has been given access yet: `plenum people add NAME --right edit --project PROJECT`')
   for (const mount of hidden)

@@ -1,30 +1,25 @@
 /** `plenum promote` and `plenum compare`: the commands that work on several environments at once. */
 import { compareEnvironments } from '../compare.ts'
 import { promote, type Promotion, type PromotionPlan } from '../promote.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { comparisonText, promotionText } from './output.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { CompareFlags, PromoteFlags } from './options.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
 
 export async function promoteCommand(ids: readonly string[], options: PromoteFlags, screen: Screen): Promise<number> {
-  const { all = false, yes = false } = options
+  const { all = false } = options
   const from = openHub({ ...options, environment: options.from }, silent, 'unchecked')
   const to = openHub({ ...options, environment: options.to }, screen, 'unchecked')
   const show = (plan: PromotionPlan): void => screen.print(promotionText(plan, screen.paint, all))
   const approve = async (plan: PromotionPlan): Promise<boolean> => {
     show(plan)
-    if (yes) return true
-    if (screen.interactive) return confirmed(`Write this to environment ${plan.to} at ${plan.address}?`, screen.io)
-    throw new CommandError('apply-unconfirmed', `writing to ${plan.to} needs a yes, and there is nobody to ask`, {
-      hint: 'add --yes',
-      status: 2,
-    })
+    const question = `Write this to environment ${plan.to} at ${plan.address}?`
+    return confirmOrFail({ question, refusal: `writing to ${plan.to} needs` }, options, screen)
   }
   const promotion = await interruptible((signal) =>
     promote(from, to, { ...options, ids, approve, observer: screen, signal }),

@@ -4,7 +4,7 @@ import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'
 import { changeRow, type Paint, renderRows, type Row } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { table } from '../../../terminal/table.ts'
+import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
 
 const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['tone'], counted: string])[] = [

@@ -3,7 +3,7 @@ import type { RotationRule } from '../../../hub/index.ts'
 import { titleOf } from '../../../core/entries/entry.ts'
 import type { Rotated, Rotation } from '../outcome.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { table } from '../../../terminal/table.ts'
+import { table } from '../../../base/text/table.ts'
 
 export function listText(rotations: readonly Rotation[]): string {
   const rows = rotations.map(({ id, project, by, rotatedAt, dueAt, isDue, stage }) => [

@@ -6,6 +6,7 @@
 import type { Paint } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import type { AuditDeviceHealth, SealStatus, ServerStatus } from '../../../vault/index.ts'
+import { table } from '../../../base/text/table.ts'
 
 /** The details that need a token, or why they are missing. */
 export type Details =
@@ -36,12 +37,8 @@ export function statusText({ address, source, seal, details }: StatusReport, pai
       ? knownRows(details.status, seal, paint)
       : [['API', `Vault ${seal.version}`] as const, ['more', paint.dim(WHY_NO_MORE[details.kind])] as const]),
   ]
-  const width = Math.max(...rows.map(([name]) => name.length))
-  return [
-    `plenum server status: ${visible(address)} (${source})`,
-    '',
-    ...rows.map(([name, value]) => `  ${name.padEnd(width)}  ${value}`),
-  ].join('\n')
+  const lines = table(rows, { colored: true }).map((line) => `  ${line}`)
+  return [`plenum server status: ${visible(address)} (${source})`, '', ...lines].join('\n')
 }
 
 function stateText({ initialized, sealed, progress, threshold }: SealStatus, paint: Paint): string {

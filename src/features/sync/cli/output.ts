@@ -1,6 +1,8 @@
 /** Describes what sync did: a line for each event, in words or as JSON. Pure. */
 import type { Paint } from '../../../core/plan/index.ts'
 import type { ConflictWhat, Health, LeftWhy, Outcome, OutcomeKind, SyncEvent } from '../model/index.ts'
+import { table } from '../../../base/text/table.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 const CONFLICTS: Readonly<Record<ConflictWhat, string>> = {
   'both-changed': 'changed in Airflow and in Vault since they were last in step',
@@ -65,7 +67,8 @@ export function objectLine(address: string, outcome: Outcome, paint: Paint): str
 
 function lineOf(address: string, [sign, color]: Sign, words: string, paint: Paint): string {
   const at = address.indexOf(':')
-  return `  ${paint[color](sign)} ${address.slice(0, at).padEnd(11)} ${address.slice(at + 1)}  ${words}`
+  const row = [`  ${paint[color](sign)} ${address.slice(0, at)}`, address.slice(at + 1), words]
+  return table([row], { minWidths: ['  + connection'.length], colored: true }).join('')
 }
 
 /** A line for a deleted object that can be restored. */
@@ -88,7 +91,7 @@ export function countText(outcomes: Iterable<readonly [string, Outcome]>): strin
     all += 1
   }
   const parts = [...counts].map(([kind, count]) => `${count} ${COUNTED[kind]}`)
-  return `${all} ${all === 1 ? 'object' : 'objects'}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
+  return `${plural(all, 'object')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
 }
 
 const COUNTED: Readonly<Record<OutcomeKind, string>> = {

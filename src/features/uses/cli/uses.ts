@@ -4,7 +4,7 @@ import { listUses, type UsesOptions } from '../list.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { table } from '../../../terminal/table.ts'
+import { table } from '../../../base/text/table.ts'
 
 const STORES = { hub: 'plenum.yaml', vault: 'Vault', environment: 'environment', database: 'database' }
 
