@@ -1,6 +1,7 @@
 /**
- * Installs Plenum in each of the ways of docs/install.md, with an empty npm cache each time: from a clone or a git URL
- * to a value that a project reads from its hub. Folders have a space in their names.
+ * Installs Plenum in each of the ways of docs/install.md, from a clone or a git URL to a value that a project reads
+ * from its hub. Folders have a space in their names. The ways share an npm cache that starts empty, so each package is
+ * downloaded once.
  */
 import { execFile, execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -36,7 +37,6 @@ const WAYS: readonly { readonly way: string; readonly install: (machine: Machine
     way: 'the tarball that npm pack makes in a clone, installed globally',
     install: async ({ folder, clone, npm }) => {
       await npm(clone(), 'pack', '--pack-destination', folder)
-      rmSync(join(folder, 'cache'), { recursive: true })
       await npm(folder, 'install', '--global', './plenum-0.1.0.tgz')
       return join(folder, 'global/bin/plenum')
     },
@@ -65,7 +65,7 @@ function newMachine(name: string): Machine {
   const folder = join(work, name)
   mkdirSync(folder)
   // npm keeps the registry's settings of this machine, but writes into folders of the test.
-  const env = { ...process.env, npm_config_cache: join(folder, 'cache'), npm_config_prefix: join(folder, 'global') }
+  const env = { ...process.env, npm_config_cache: join(work, 'cache'), npm_config_prefix: join(folder, 'global') }
   return {
     folder,
     clone: () => {
@@ -73,7 +73,8 @@ function newMachine(name: string): Machine {
       execFileSync('git', ['clone', '--quiet', repository, path])
       return path
     },
-    npm: (cwd, ...args) => promisify(execFile)('npm', [...args, '--no-audit', '--no-fund'], { cwd, env }),
+    npm: (cwd, ...args) =>
+      promisify(execFile)('npm', [...args, '--prefer-offline', '--no-audit', '--no-fund'], { cwd, env }),
   }
 }
 
