@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cache, root } from './setup.mjs'
 
@@ -29,31 +29,32 @@ export async function makePythonEnvironments() {
   const problem = installUv(python)
   if (problem !== undefined) return problem
   for (const line of AIRFLOW_LINES) {
-    const requirements = join(root, 'test/airflow', `requirements-${line}.txt`)
-    const digest = createHash('sha256').update(readFileSync(requirements)).digest('hex')
-    const folder = join(cache, `airflow-${line}`)
-    const stamp = join(folder, 'plenum.stamp')
-    if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) continue
-    process.stderr.write(`making a Python environment with Airflow ${line} ...\n`)
-    rmSync(folder, { recursive: true, force: true })
-    const made = attempt(uv, ['venv', '--quiet', '--python', python, folder])
-    if (made !== undefined) return `uv venv failed: ${made}`
-    // `--no-deps`, because the requirements list every package. Without compiling here, each start of Airflow would
-    // take twice as long.
-    const installed = attempt(uv, [
-      'pip',
-      'install',
-      '--quiet',
-      '--no-deps',
-      '--compile-bytecode',
-      '--python',
-      join(folder, 'bin', 'python'),
-      '-r',
-      requirements,
-    ])
-    if (installed !== undefined) return `Airflow ${line} cannot be installed from PyPI: ${installed}`
-    writeFileSync(stamp, digest)
+    const failed = installAirflow(line, python)
+    if (failed !== undefined) return failed
+    const lib = join(cache, `airflow-${line}`, 'lib')
+    const packages = join(lib, readdirSync(lib)[0], 'site-packages')
+    copyFileSync(join(root, 'test/airflow/quick_start.py'), join(packages, 'quick_start.py'))
+    writeFileSync(join(packages, 'quick_start.pth'), 'import quick_start\n')
   }
+  return undefined
+}
+
+function installAirflow(line, python) {
+  const requirements = join(root, 'test/airflow', `requirements-${line}.txt`)
+  const digest = createHash('sha256').update(readFileSync(requirements)).digest('hex')
+  const folder = join(cache, `airflow-${line}`)
+  const stamp = join(folder, 'plenum.stamp')
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return undefined
+  process.stderr.write(`making a Python environment with Airflow ${line} ...\n`)
+  rmSync(folder, { recursive: true, force: true })
+  const made = attempt(uv, ['venv', '--quiet', '--python', python, folder])
+  if (made !== undefined) return `uv venv failed: ${made}`
+  // `--no-deps`, because the requirements list every package. Without compiling here, each start of Airflow would
+  // take twice as long.
+  const flags = ['--quiet', '--no-deps', '--compile-bytecode']
+  const installed = attempt(uv, ['pip', 'install', ...flags, '--python', pythonOf(line), '-r', requirements])
+  if (installed !== undefined) return `Airflow ${line} cannot be installed from PyPI: ${installed}`
+  writeFileSync(stamp, digest)
   return undefined
 }
 

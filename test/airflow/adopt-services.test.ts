@@ -9,7 +9,7 @@ import { bringUpHere } from '../../src/features/lifecycle/up.ts'
 import { ASTRO } from '../features/adopt/projects.helper.ts'
 import { commit, dagWith, filesOf, project, SMALL, useProjects, whileUp, YES } from '../support/adopt.helper.ts'
 import { freePort } from '../ports.helper.ts'
-import { AIRFLOW_LINES, pythonOf, run } from './airflow.helper.ts'
+import { AIRFLOW_LINES, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
 import { airflowInService, composeServices, NO_COMPOSE } from './compose.helper.ts'
 
 useProjects()
@@ -63,11 +63,17 @@ it.each(AIRFLOW_LINES)(
     const { left } = await adopt(folder, YES)
     const home = project({})
     const env = { AIRFLOW_HOME: home, HOME: home, PATH: `${dirname(pythonOf(line))}:${process.env['PATH']}` }
-    const fill =
-      "airflow db migrate && airflow variables set version 1.10 && airflow connections add harbour --conn-uri 'ftp://me:kanary@h'"
+    const fill = inTurn(
+      MIGRATE,
+      ['variables', 'set', 'version', '1.10'],
+      ['connections', 'add', 'harbour', '--conn-uri', 'ftp://me:kanary@h'],
+    )
     const exports =
       left[0]?.commands.slice(0, 2).map((command) => command.replace('docker compose exec -T scheduler ', '')) ?? []
-    const { status, errors } = await run('sh', ['-c', [fill, ...exports].join(' && ')], { cwd: folder, env })
+    const { status, errors } = await run('sh', ['-c', ['python "$@"', ...exports].join(' && '), 'sh', ...fill], {
+      cwd: folder,
+      env,
+    })
     expect(status, errors).toBe(0)
     expect((await adopt(folder, YES)).adopted).toBe(true)
     expect(await whileUp(folder, 'show version --reveal value', 'show harbour --reveal password')).toMatch(

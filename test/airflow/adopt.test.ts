@@ -9,7 +9,7 @@ import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { bringUpHere } from '../../src/features/lifecycle/up.ts'
 import { project, useProjects, work, YES } from '../support/adopt.helper.ts'
-import { AIRFLOW_LINES, pythonOf, run } from './airflow.helper.ts'
+import { AIRFLOW_LINES, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
 
 useProjects()
 
@@ -17,15 +17,6 @@ useProjects()
 const SIGNATURE = createHmac('sha256', 'bns-example-8be4f19c03')
   .update('bnk-example-61d0c7e2aa&broker-example-31c4&osk-example-b7c2f04e91&stt-example-2c7a90d4')
   .digest('hex')
-
-/** Both in one process, because each start of Airflow takes seconds. */
-const COMMANDS = `
-import sys
-from airflow.__main__ import main
-for words in ("db migrate", "dags test trading_statement"):
-    sys.argv = ["airflow", *words.split()]
-    main()
-`
 
 const cache = join(import.meta.dirname, '../../.cache')
 /** Without the second, dag-factory reports runs to its makers. */
@@ -51,7 +42,8 @@ it.each(AIRFLOW_LINES)(
 
     const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
     onTestFinished(() => started.close())
-    const script = 'set -ae; . .plenum/airflow.env; "$0" -c "$1"'
+    const script = 'set -ae; . .plenum/airflow.env; exec "$0" "$@"'
+    const commands = inTurn(MIGRATE, ['dags', 'test', 'trading_statement'])
     const env = {
       ...FACTORY,
       HOME: work,
@@ -59,7 +51,7 @@ it.each(AIRFLOW_LINES)(
       AIRFLOW__CORE__DAGS_FOLDER: join(folder, 'dags'),
       AIRFLOW__CORE__LOAD_EXAMPLES: 'False',
     }
-    const { status, out, errors } = await run('bash', ['-c', script, pythonOf(line), COMMANDS], { cwd: folder, env })
+    const { status, out, errors } = await run('bash', ['-c', script, pythonOf(line), ...commands], { cwd: folder, env })
     expect([status, (out + errors).includes(`signed ${SIGNATURE}`)], (out + errors).slice(-3000)).toEqual([0, true])
   },
 )

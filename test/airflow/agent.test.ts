@@ -1,5 +1,5 @@
 /**
- * Both Airflows run DAGs through one agent while Vault is killed for a minute. A listener takes Vault's port meanwhile,
+ * Both Airflows run DAGs through one agent while Vault is dead. A listener takes Vault's port meanwhile,
  * and counts who knocks. `npm run soak -- agent` makes the outage longer.
  */
 import { once } from 'node:events'
@@ -8,14 +8,14 @@ import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { freePort } from '../ports.helper.ts'
 import { AIRFLOW_LINES, type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
 import { startChild, until } from './child.helper.ts'
-import { migrate } from './database.helper.ts'
 import { hubFolder } from './hub.helper.ts'
 
-const OUTAGE_MS = Number(process.env['PLENUM_TEST_OUTAGE_MINUTES'] ?? 1) * 60_000
+/** The outage lasts at least this long, and until the agent has knocked three times and each Airflow has run twice. */
+const OUTAGE_MS = Number(process.env['PLENUM_TEST_OUTAGE_MINUTES'] ?? 0) * 60_000
 
 const hubText = (port: number, symbols: string) => `version: 1
 hub: night
@@ -31,7 +31,6 @@ projects:
 async function startDags(line: AirflowLine, home: string, settings: Record<string, string>) {
   const file = join(home, 'dags/outage.py')
   cpSync(join(import.meta.dirname, 'outage_dag.py'), file)
-  await migrate(line, home)
   const fallback = { AIRFLOW_CONN_BROKER: 'http://wrong', AIRFLOW_VAR_SYMBOLS: 'wrong' }
   const env = { ...environmentOf(home), ...settings, ...fallback, AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200' }
   const child = startChild(pythonOf(line), [file], { cwd: home, env })
@@ -75,10 +74,11 @@ it('fails no task and serves no wrong value while Vault is dead', { timeout: 600
     socket.destroy()
   }).listen(Number(vaultPort), '127.0.0.1')
   await outage
-  await once(counter.close(), 'close')
+  const patient = { timeout: 120_000, interval: 200 }
+  await expect.poll(() => knocks.length, patient).toBeGreaterThan(2)
   for (const [index, { got, child }] of airflows.entries())
-    expect(got().length - Number(before[index]), child.said()).toBeGreaterThan(1)
-  expect(knocks.length).toBeGreaterThan(2)
+    await vi.waitFor(() => expect(got().length - Number(before[index]), child.said()).toBeGreaterThan(1), patient)
+  await once(counter.close(), 'close')
   for (const [step, time] of knocks.slice(1).entries())
     expect(time - Number(knocks[step])).toBeGreaterThan(Math.min(30_000, 2000 * 2 ** step) - 100)
 

@@ -25,6 +25,14 @@ export const environmentOf = (home: string): Readonly<Record<string, string>> =>
   PYTHONDONTWRITEBYTECODE: '1',
 })
 
+/** The arguments of Python that run these `airflow` commands in one process. */
+export const inTurn = (...commands: readonly (readonly string[])[]): string[] => [
+  join(import.meta.dirname, 'in_turn.py'),
+  ...commands.map((words) => JSON.stringify(words)),
+]
+
+export const MIGRATE = ['db', 'migrate'] as const
+
 export interface Ran {
   readonly status: number | null
   readonly out: string

@@ -14,7 +14,7 @@ import { startChild, until } from './child.helper.ts'
 import type { Editor, Entered } from './entered.helper.ts'
 
 interface Program {
-  readonly arguments: (port: number) => readonly string[]
+  readonly arguments: (port: number, apps: string) => readonly string[]
   readonly env: Readonly<Record<string, string>>
   /** The path of the API. */
   readonly api: string
@@ -25,7 +25,17 @@ interface Program {
 
 const PROGRAMS: Readonly<Record<AirflowLine, Program>> = {
   '3.3': {
-    arguments: (port) => ['api-server', '--host', '127.0.0.1', '--port', String(port), '--workers', '1'],
+    arguments: (port, apps) => [
+      'api-server',
+      '--apps',
+      apps,
+      '--host',
+      '127.0.0.1',
+      '--port',
+      String(port),
+      '--workers',
+      '1',
+    ],
     env: { AIRFLOW__CORE__SIMPLE_AUTH_MANAGER_ALL_ADMINS: 'True' },
     api: '/api/v2',
     prepare: () => undefined,
@@ -43,7 +53,7 @@ const PROGRAMS: Readonly<Record<AirflowLine, Program>> = {
   },
 }
 
-const PATIENCE_MS = 90_000
+const PATIENCE_MS = 180_000
 const COLLECTIONS: Readonly<Record<Entered['kind'], string>> = { connection: 'connections', variable: 'variables' }
 
 interface ApiServer extends Editor {
@@ -51,15 +61,21 @@ interface ApiServer extends Editor {
   request(method: string, path: string, body?: Json): Promise<void>
 }
 
+interface ApiServerOptions {
+  readonly env?: Readonly<Record<string, string>>
+  /** `core` leaves out the API that tasks of Airflow 3 use, which takes seconds to build. */
+  readonly apps?: 'all' | 'core'
+}
+
 export async function startApiServer(
   line: AirflowLine,
   home: string,
-  env: Readonly<Record<string, string>> = {},
+  { env = {}, apps = 'all' }: ApiServerOptions = {},
 ): Promise<ApiServer> {
   const program = PROGRAMS[line]
   const [port, python] = [await freePort(), pythonOf(line)]
   program.prepare(home)
-  const child = startChild(python, ['-m', 'airflow', ...program.arguments(port)], {
+  const child = startChild(python, ['-m', 'airflow', ...program.arguments(port, apps)], {
     cwd: home,
     env: {
       ...environmentOf(home),
@@ -81,7 +97,7 @@ export async function startApiServer(
   }
   let headers: Readonly<Record<string, string>>
   try {
-    if ((await until(answers, { everyMs: 100, timeoutMs: PATIENCE_MS })) === undefined) throw new Error('no answer')
+    if ((await until(answers, { everyMs: 250, timeoutMs: PATIENCE_MS })) === undefined) throw new Error('no answer')
     headers = await program.logIn(address)
   } catch (cause) {
     await child.stop()

@@ -11,8 +11,13 @@ import { type AirflowLine, environmentOf, pythonOf } from './airflow.helper.ts'
 import { startChild } from './child.helper.ts'
 import type { Editor, EnteredConnection, EnteredVariable } from './entered.helper.ts'
 
+export interface Commands extends Editor {
+  /** Runs any other command, such as `db migrate`. */
+  run(...words: readonly string[]): Promise<void>
+}
+
 /** Run one command at a time. */
-export async function startCommands(line: AirflowLine, home: string): Promise<Editor> {
+export async function startCommands(line: AirflowLine, home: string): Promise<Commands> {
   const child = startChild(pythonOf(line), [join(import.meta.dirname, 'run_commands.py')], {
     cwd: home,
     reads: true,
@@ -38,6 +43,7 @@ export async function startCommands(line: AirflowLine, home: string): Promise<Ed
   }
   await next()
   return {
+    run: command,
     create: (entered) =>
       entered.kind === 'variable'
         ? setVariable(entered)

@@ -1,17 +1,14 @@
 /**
- * Makes folders (AIRFLOW_HOME) for a real Airflow on SQLite, PostgreSQL or MariaDB, and fills its database. As in a
- * real installation, `airflow.cfg` names the database and the Fernet keys: Airflow and Plenum find both there.
+ * Makes folders (AIRFLOW_HOME) for a real Airflow on SQLite, PostgreSQL or MariaDB. As in a real installation,
+ * `airflow.cfg` names the database and the Fernet keys: Airflow and Plenum find both there.
  */
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startMariadb } from '../support/mariadb.helper.ts'
 import { type RunningDatabase, startPostgres } from '../support/postgres.helper.ts'
-import { type AirflowLine, environmentOf, pythonOf, run } from './airflow.helper.ts'
-import { runProgram } from './program.helper.ts'
-import { FERNET_KEY, LOTS } from './rows.helper.ts'
+import { FERNET_KEY } from './fernet-keys.helper.ts'
 
-export const DATABASE_KINDS = ['sqlite', 'postgres', 'mariadb'] as const
-export type DatabaseKind = (typeof DATABASE_KINDS)[number]
+export type DatabaseKind = 'sqlite' | 'postgres' | 'mariadb'
 
 /** Makes AIRFLOW_HOME, with a database of this name that has no tables yet. Returns the database's address. */
 export type MakeHome = (folder: string, name: string) => Promise<string>
@@ -66,32 +63,4 @@ function writeHome(folder: string, dsn: string): string {
     copyFileSync(join(import.meta.dirname, settings), join(folder, 'config', settings))
   }
   return dsn
-}
-
-export interface Populated {
-  /** Connection types that the installed providers know. */
-  readonly types: readonly string[]
-  /** Ids of Airflow's own default connections, which are there too. */
-  readonly defaults: readonly string[]
-}
-
-/** Writes every row of `rows.helper.ts`, through Airflow's models, and Airflow's default connections. */
-export function populate(line: AirflowLine, home: string): Promise<Populated> {
-  return fill(line, home, { lots: LOTS, defaults: true })
-}
-
-/** Makes the tables and leaves them empty. */
-export async function migrate(line: AirflowLine, home: string): Promise<void> {
-  await fill(line, home, { lots: [], defaults: false })
-}
-
-/** `airflow db reset`: every table is dropped and made anew. */
-export async function reset(line: AirflowLine, home: string): Promise<void> {
-  const words = ['-m', 'airflow', 'db', 'reset', '--yes']
-  const { status, errors } = await run(pythonOf(line), words, { cwd: home, env: environmentOf(home) })
-  if (status !== 0) throw new Error(`airflow db reset: ${errors.slice(-2000)}`)
-}
-
-async function fill(line: AirflowLine, home: string, order: unknown): Promise<Populated> {
-  return JSON.parse(await runProgram(line, 'populate.py', order, { home })) as Populated
 }

@@ -3,17 +3,17 @@
  * Airflow's own commands read every connection and variable, every DAG runs to success, and the audit log shows that
  * Airflow's role read exactly those paths, and no value in clear.
  */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.helper.ts'
+import { AIRFLOW_LINES, type AirflowLine, inTurn, pythonOf, type Ran, run } from './airflow.helper.ts'
+import { hubFolder } from './hub.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-example-'))
 const hub = join(work, 'hub')
-const main = join(root, 'dist/cli/main.js')
-const home = { HOME: join(work, 'home'), XDG_CONFIG_HOME: join(work, 'home/.config') }
+const { plenum } = hubFolder(hub)
 const auditLog = join(hub, '.plenum/audit.log')
 
 const CONNECTIONS = [
@@ -33,33 +33,29 @@ const VARIABLES = [
 ]
 const DAGS = ['trading_orders', 'analytics_report', 'market_watch']
 
-const plenum = (...args: string[]): Promise<Ran> => run(process.execPath, [main, ...args, '--hub', hub], { env: home })
-
 beforeAll(async () => {
   cpSync(join(root, 'examples/hub'), hub, {
     recursive: true,
     filter: (source) => !source.includes('.plenum') && !source.endsWith('.env'),
   })
-  mkdirSync(home.XDG_CONFIG_HOME, { recursive: true })
-  const up = await plenum('up', '--detach', '--port', '0')
+  const up = await plenum(['up', '--detach', '--port', '0'])
   expect(up.status, up.errors).toBe(0)
 })
 afterAll(async () => {
-  const down = await plenum('down')
+  const down = await plenum(['down'])
   rmSync(work, { recursive: true, force: true })
   expect(down.status, down.errors).toBe(0)
 })
 
-/** Runs Airflow's own command line, in a shell that has read the settings that `plenum up` wrote. */
-function airflow(line: AirflowLine, args: readonly string[], code?: string): Promise<Ran> {
-  const program = code === undefined ? ['-m', 'airflow', ...args] : ['-c', code, ...args]
+/** Runs Airflow's Python, in a shell that has read the settings that `plenum up` wrote. */
+function python(line: AirflowLine, program: readonly string[]): Promise<Ran> {
   return run(
     'bash',
     ['-c', 'set -a; . "$0"; set +a; exec "$@"', join(hub, '.plenum/airflow.env'), pythonOf(line), ...program],
     {
       cwd: work,
       env: {
-        HOME: home.HOME,
+        HOME: work,
         AIRFLOW_HOME: join(work, `airflow-${line}`),
         AIRFLOW__CORE__DAGS_FOLDER: join(hub, 'dags'),
         AIRFLOW__CORE__LOAD_EXAMPLES: 'False',
@@ -68,29 +64,21 @@ function airflow(line: AirflowLine, args: readonly string[], code?: string): Pro
   )
 }
 
-/** Calls the same command functions as `airflow …`, many in one process: starting Airflow takes seconds each time. */
-const MANY = `
-import contextlib, io, json, sys
-from airflow.cli import cli_parser
-results = {}
-for command in json.loads(sys.argv[1]):
-    out = io.StringIO()
-    try:
-        with contextlib.redirect_stdout(out):
-            args = cli_parser.get_parser().parse_args(command)
-            args.func(args)
-        results[" ".join(command)] = out.getvalue()
-    except BaseException as error:
-        results[" ".join(command)] = f"FAILED {type(error).__name__}"
-print("RESULTS" + json.dumps(results))
-`
-
-async function many(line: AirflowLine, commands: readonly (readonly string[])[]): Promise<Map<string, string>> {
-  const ran = await airflow(line, [JSON.stringify(commands)], MANY)
-  const found = /RESULTS(\{.*\})/.exec(ran.out)?.[1]
-  if (found === undefined) throw new Error(`Airflow ${line} ended with ${ran.status}: ${ran.errors.slice(-2000)}`)
-  return new Map(Object.entries(JSON.parse(found) as Record<string, string>))
+/** Runs commands in one process. Returns the output of each that has succeeded, by its words. */
+async function many(line: AirflowLine, commands: readonly (readonly string[])[]) {
+  const ran = await python(line, inTurn(...commands))
+  const [outs = [], errors = []] = [ran.out, ran.errors].map((text) => text.split('in_turn: done\n'))
+  const done = commands.slice(0, outs.length - 1)
+  return {
+    results: new Map(done.map((words, index) => [words.join(' '), { out: outs[index], errors: errors[index] }])),
+    lastWords: `${outs.at(-1)?.slice(-3000)}\n${errors.at(-1)?.slice(-2000)}`,
+  }
 }
+
+const GETS = [
+  ...CONNECTIONS.map((id) => ['connections', 'get', id, '-o', 'json']),
+  ...VARIABLES.map((key) => ['variables', 'get', key]),
+]
 
 interface AuditEntry {
   readonly type: string
@@ -121,21 +109,23 @@ const declaredPaths = [
 
 describe.each(AIRFLOW_LINES)('Airflow %s with the settings of plenum up', (line) => {
   let readBefore: Set<string>
+  let results: Awaited<ReturnType<typeof many>>['results']
+  let lastWords: string
 
   beforeAll(async () => {
-    const migrated = await airflow(line, ['db', 'migrate'])
-    expect(migrated.status, migrated.errors.slice(-2000)).toBe(0)
     readBefore = readBy('plenum-example-hub-airflow')
+    // Alone, because in Airflow 2.11 it turns off the log that says how a run has ended.
+    const migrated = await python(line, ['-m', 'airflow', 'db', 'migrate'])
+    expect(migrated.status, migrated.errors.slice(-2000)).toBe(0)
+    ;({ results, lastWords } = await many(line, [...GETS, ...DAGS.map((dag) => ['dags', 'test', dag])]))
   })
 
-  it('finds every connection and variable of the example', async () => {
-    const results = await many(line, [
-      ...CONNECTIONS.map((id) => ['connections', 'get', id, '-o', 'json']),
-      ...VARIABLES.map((key) => ['variables', 'get', key]),
-    ])
-    expect(results.size).toBe(CONNECTIONS.length + VARIABLES.length)
-    expect([...results.entries()].filter(([, out]) => out.startsWith('FAILED'))).toEqual([])
-    const [broker] = JSON.parse(results.get('connections get project_trading_broker -o json') ?? '[]') as Record<
+  it('finds every connection and variable of the example', () => {
+    expect(
+      GETS.filter((words) => !results.has(words.join(' '))),
+      lastWords,
+    ).toEqual([])
+    const [broker] = JSON.parse(results.get('connections get project_trading_broker -o json')?.out ?? '[]') as Record<
       string,
       unknown
     >[]
@@ -145,26 +135,26 @@ describe.each(AIRFLOW_LINES)('Airflow %s with the settings of plenum up', (line)
       login: 'DU0000000',
       password: 'not-a-real-broker-password',
     })
-    expect(results.get('variables get project_market_feed_token')?.trim()).toBe('not-a-real-feed-token')
-    expect(JSON.parse(results.get('variables get project_analytics_thresholds') ?? '')).toEqual({
+    expect(results.get('variables get project_market_feed_token')?.out?.trim()).toBe('not-a-real-feed-token')
+    expect(JSON.parse(results.get('variables get project_analytics_thresholds')?.out ?? '')).toEqual({
       warn: 0.8,
       fail: 0.95,
     })
   })
 
   it('answers through the airflow command itself', async () => {
-    const one = await airflow(line, ['connections', 'get', 'project_analytics_warehouse', '-o', 'json'])
+    const one = await python(line, ['-m', 'airflow', 'connections', 'get', 'project_analytics_warehouse', '-o', 'json'])
     expect(one.status, one.errors.slice(-2000)).toBe(0)
     expect(one.out).toContain('not-a-real-warehouse-password')
-    const missing = await airflow(line, ['variables', 'get', 'nobody_declared_this'])
+    const missing = await python(line, ['-m', 'airflow', 'variables', 'get', 'nobody_declared_this'])
     expect(missing.status).not.toBe(0)
   })
 
-  it.each(DAGS)('runs the DAG %s to success', async (dag) => {
-    const ran = await airflow(line, ['dags', 'test', dag])
-    expect(ran.status, `${ran.out}\n${ran.errors}`.slice(-4000)).toBe(0)
-    expect(ran.out + ran.errors).toMatch(/state=success|DagRun Finished|Marking run .* success/i)
-    expect(ran.out + ran.errors).not.toMatch(/Marking run .* failed/i)
+  it.each(DAGS)('runs the DAG %s to success', (dag) => {
+    const ran = results.get(`dags test ${dag}`)
+    expect(ran, lastWords).toBeDefined()
+    expect(`${ran?.out}${ran?.errors}`).toMatch(/state=success|DagRun Finished|Marking run .* success/i)
+    expect(`${ran?.out}${ran?.errors}`).not.toMatch(/Marking run .* failed/i)
   })
 
   it('has read exactly the declared paths, and the one that is missing, according to the audit log', () => {

@@ -12,9 +12,10 @@ import { readLocatedJson } from '../../src/sources/read/located-json.ts'
 import type { YamlNode } from '../../src/sources/read/located-tree.ts'
 import type { Json } from '../../src/base/sensitive/index.ts'
 import { AIRFLOW_LINES } from './airflow.helper.ts'
+import { FERNET_KEY } from './fernet-keys.helper.ts'
 import { SEED, sample } from './generators.helper.ts'
 import { runProgram } from './program.helper.ts'
-import { type ConnectionRow, FERNET_KEY, LOTS, type VariableRow } from './rows.helper.ts'
+import { type ConnectionRow, LOTS, type VariableRow } from './rows.helper.ts'
 
 interface Exported {
   readonly files: Readonly<Record<string, string>>

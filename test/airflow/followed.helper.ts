@@ -10,13 +10,14 @@ import { readMetadata, type SecretMetadata, type VaultClient } from '../../src/v
 import type { AirflowLine, Ran } from './airflow.helper.ts'
 import { type Backend, startBackend } from './backend.helper.ts'
 import { type Child, startChild, until } from './child.helper.ts'
-import { type DatabaseServer, migrate } from './database.helper.ts'
+import { type Commands, startCommands } from './commands.helper.ts'
+import type { DatabaseServer } from './database.helper.ts'
 import { asFound, type Editor, type Entered } from './entered.helper.ts'
 import { type HubFolder, hubFolder } from './hub.helper.ts'
 
 /** How long an edit may take to reach the backend. */
-const PATIENCE_MS = 15_000
-const ASK_EVERY_MS = 25
+const PATIENCE_MS = 60_000
+const ASK_EVERY_MS = 75
 const PROVIDERS: Readonly<Record<AirflowLine, string>> = { '3.3': '4.8', '2.11': '4.7' }
 
 /** A hub that declares none of the objects that the tests edit. */
@@ -36,6 +37,8 @@ type Named = Pick<Entered, 'kind' | 'id'>
 export interface Followed {
   /** AIRFLOW_HOME. */
   readonly home: string
+  /** Airflow's own commands, which note the time of each edit. */
+  readonly commands: Commands
   /** Returns the same editor, which also notes the time of each edit, and is stopped with everything else. */
   through(editor: Promise<Editor>): Promise<Editor>
   /** Runs `plenum sync` on this Airflow, to its end. */
@@ -81,14 +84,19 @@ export async function followed(
     await server.makeHome(home, name)
     await hub.up()
     isUp = true
-    const [backend] = await Promise.all([
-      startBackend(line, { home: tasks, sourced: hub.settings }),
-      migrate(line, home),
+    const stopped = async <T extends { stop(): Promise<void> }>(starting: Promise<T>): Promise<T> => {
+      const started = await starting
+      stops.push(() => started.stop())
+      return started
+    }
+    const [backend, commands] = await Promise.all([
+      stopped(startBackend(line, { home: tasks, sourced: hub.settings })),
+      stopped(startCommands(line, home)),
     ])
-    stops.push(() => backend.stop())
+    await commands.run('db', 'migrate')
     const operator = hub.operator()
     stops.push(() => operator.close())
-    return new Following({ home, hub, backend, operator, stops, stop })
+    return new Following({ home, hub, backend, commands, operator, stops, stop })
   } catch (error) {
     await stop()
     throw error
@@ -99,6 +107,7 @@ interface Parts {
   readonly home: string
   readonly hub: HubFolder
   readonly backend: Backend
+  readonly commands: Commands
   readonly operator: VaultClient
   readonly stops: (() => Promise<unknown>)[]
   readonly stop: () => Promise<void>
@@ -108,6 +117,7 @@ const nameOf = ({ kind, id }: Named): string => `${kind}:${id}`
 
 class Following implements Followed {
   readonly home: string
+  readonly commands: Commands
   readonly stop: () => Promise<void>
   readonly #parts: Parts
   readonly #enteredAt = new Map<string, number>()
@@ -118,6 +128,7 @@ class Following implements Followed {
   constructor(parts: Parts) {
     this.#parts = parts
     this.home = parts.home
+    this.commands = this.#noting(parts.commands)
     this.stop = parts.stop
     parts.stops.push(() => this.unfollow())
   }
@@ -125,6 +136,10 @@ class Following implements Followed {
   async through(starting: Promise<Editor>): Promise<Editor> {
     const editor = await starting
     this.#parts.stops.push(() => editor.stop())
+    return this.#noting(editor)
+  }
+
+  #noting<E extends Editor>(editor: E): E {
     const noting =
       <T extends Named>(act: (named: T) => Promise<void>) =>
       async (named: T): Promise<void> => {

@@ -1,12 +1,13 @@
 /**
- * Runs the command `plenum` as a process, for a hub in a folder of its own and with a home folder of its own: no
+ * Runs the command `plenum` for a hub in a folder of its own and with a home folder of its own: no
  * settings or credentials of the person who runs the tests are used.
  */
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
-import { type Ran, run } from './airflow.helper.ts'
+import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
+import type { Ran } from './airflow.helper.ts'
 
 export interface HubFolder {
   readonly folder: string
@@ -23,15 +24,15 @@ export interface HubFolder {
   operator(): VaultClient
 }
 
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
-
 export function hubFolder(folder: string): HubFolder {
   const home = join(folder, 'home')
   const env = { HOME: home, XDG_CONFIG_HOME: join(home, '.config') }
   mkdirSync(env.XDG_CONFIG_HOME, { recursive: true })
-  const command = (args: readonly string[]): readonly string[] => [main, ...args, '--hub', folder]
-  const plenum: HubFolder['plenum'] = (args, more = {}) =>
-    run(process.execPath, command(args), { env: { ...env, ...more } })
+  const command = (args: readonly string[]): readonly string[] => [PLENUM_MAIN, ...args, '--hub', folder]
+  const plenum: HubFolder['plenum'] = async (args, more = {}) => {
+    const { status, stdout, stderr } = await runPlenum([...args, '--hub', folder], { env: { ...env, ...more } })
+    return { status, out: stdout, errors: stderr }
+  }
   const succeed = async (...args: string[]): Promise<void> => {
     const { status, out, errors } = await plenum(args)
     if (status !== 0)

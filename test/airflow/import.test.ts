@@ -1,5 +1,5 @@
 /**
- * Proves `plenum import airflow-db` with real Airflows. Each line of Airflow fills a database of each kind through its
+ * Proves `plenum import airflow-db` with real Airflows. An Airflow fills a database of each kind through its
  * own models, and one command moves everything to Vault. Then the same Airflow reads every object from its database
  * and, with the settings that Plenum wrote, through its VaultBackend: both must be the same. PLENUM_SEED repeats a run.
  */
@@ -7,12 +7,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { AIRFLOW_LINES, type AirflowLine, type Ran } from './airflow.helper.ts'
-import { DATABASE_KINDS, type DatabaseKind, type DatabaseServer, populate, STARTERS } from './database.helper.ts'
+import type { AirflowLine, Ran } from './airflow.helper.ts'
+import { type DatabaseKind, type DatabaseServer, STARTERS } from './database.helper.ts'
+import { FERNET_KEY } from './fernet-keys.helper.ts'
 import { SEED } from './generators.helper.ts'
 import { hubFolder } from './hub.helper.ts'
-import { CONNECTION_IDS, FERNET_KEY, VARIABLE_KEYS } from './rows.helper.ts'
+import { runProgram } from './program.helper.ts'
+import { CONNECTION_IDS, LOTS, VARIABLE_KEYS } from './rows.helper.ts'
 import { type Comparison, compareObjects, type LookUp, lookUpBoth } from './same-objects.helper.ts'
 
 /**
@@ -27,18 +28,21 @@ interface Case {
   readonly way: Way
 }
 
-const CASES: readonly Case[] = AIRFLOW_LINES.flatMap((line) =>
-  DATABASE_KINDS.map((kind) => ({ line, kind, way: line === '3.3' && kind === 'postgres' ? 'dsn' : 'home' }) as const),
-)
+/** With the cases of the `sync` tests, which use the same reader, each line of Airflow is read from each database. */
+const CASES: readonly Case[] = [
+  { line: '3.3', kind: 'postgres', way: 'dsn' },
+  { line: '3.3', kind: 'sqlite', way: 'home' },
+  { line: '2.11', kind: 'mariadb', way: 'home' },
+]
 
-/** How many cases run at the same time: each waits for its own Airflow most of the time. */
-const AT_ONCE = 2
-
-interface Moved {
+interface Populated {
   /** Connection types that the installed providers know. */
   readonly types: readonly string[]
   /** Ids of Airflow's own default connections. */
   readonly defaults: readonly string[]
+}
+
+interface Moved extends Populated {
   readonly imported: Ran
   readonly lookUps: readonly LookUp[]
   /** What `--check` printed afterwards, and the same import a second time. */
@@ -48,43 +52,12 @@ interface Moved {
   readonly declared: readonly [string, string]
 }
 
-type Outcome =
-  | { readonly kind: 'moved'; readonly moved: Moved }
-  | { readonly kind: 'absent' }
-  | { readonly kind: 'failed'; readonly error: unknown }
-
 const work = mkdtempSync(join(tmpdir(), 'plenum-import-'))
-const servers = new Map<DatabaseKind, DatabaseServer>()
-const outcomes = new Map<Case, Outcome>()
 
 const say = (message: string): boolean => process.stderr.write(`import (PLENUM_SEED=${SEED}): ${message}\n`)
 const seconds = (begin: number): string => `${((performance.now() - begin) / 1000).toFixed(1)} s`
 
-beforeAll(async () => {
-  for (const kind of DATABASE_KINDS) {
-    const server = await STARTERS[kind]()
-    if (server === undefined) say(`no ${kind} on this machine: its tests are skipped`)
-    else servers.set(kind, server)
-  }
-  await mapBounded(CASES, AT_ONCE, async (one) => {
-    outcomes.set(one, await outcomeOf(one))
-  })
-})
-afterAll(async () => {
-  for (const server of servers.values()) await server.stop()
-  rmSync(work, { recursive: true, force: true })
-})
-
-/** Runs one case. One that fails does not stop the others. */
-async function outcomeOf(one: Case): Promise<Outcome> {
-  const server = servers.get(one.kind)
-  if (server === undefined) return { kind: 'absent' }
-  try {
-    return { kind: 'moved', moved: await move(one, server) }
-  } catch (error) {
-    return { kind: 'failed', error }
-  }
-}
+afterAll(() => rmSync(work, { recursive: true, force: true }))
 
 async function move({ line, kind, way }: Case, server: DatabaseServer): Promise<Moved> {
   const folder = join(work, `${line}-${kind}`)
@@ -92,7 +65,7 @@ async function move({ line, kind, way }: Case, server: DatabaseServer): Promise<
   const hub = hubFolder(join(folder, 'hub'))
   writeFileSync(keys, `${FERNET_KEY}\n`, { mode: 0o600 })
   const dsn = await server.makeHome(home, `airflow_${line.replace('.', '_')}`)
-  const { types, defaults } = await populate(line, home)
+  const { types, defaults } = JSON.parse(await runProgram(line, 'populate.py', { lots: LOTS }, { home })) as Populated
   const source: Readonly<Record<Way, readonly string[]>> = {
     home: ['--airflow-home', home],
     dsn: ['--fernet-key-file', keys],
@@ -123,12 +96,15 @@ async function move({ line, kind, way }: Case, server: DatabaseServer): Promise<
 describe.each(CASES)('Airflow $line on $kind, by its $way', (one) => {
   const { line, kind } = one
 
-  function movedOr(skip: (note: string) => never): Moved {
-    const outcome = outcomes.get(one) ?? { kind: 'failed', error: new Error('it was not reached') }
-    if (outcome.kind === 'absent') skip(`no ${kind} on this machine`)
-    if (outcome.kind === 'failed') throw outcome.error
-    return outcome.moved
-  }
+  let moved: Moved | undefined
+
+  beforeAll(async () => {
+    const server = await STARTERS[kind]()
+    if (server === undefined) say(`no ${kind} on this machine: its tests are skipped`)
+    else moved = await move(one, server).finally(() => server.stop())
+  })
+
+  const movedOr = (skip: (note: string) => never): Moved => moved ?? skip(`no ${kind} on this machine`)
 
   it('is moved by one command', ({ skip }) => {
     const { imported, types, declared } = movedOr(skip)

@@ -4,6 +4,7 @@ retry, and adds what it got to the file `got`. The environment has other values,
 """
 
 import os
+import sys
 import time
 from pathlib import Path
 
@@ -28,6 +29,10 @@ with DAG("outage", schedule=None) as dag:
     task(read)()
 
 if __name__ == "__main__":
+    from airflow.__main__ import main
+
+    sys.argv = ["airflow", "db", "migrate"]
+    main()
     while not (HOME / "stop").exists():
         assert dag.test().state == "success"
         time.sleep(2)

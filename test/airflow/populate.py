@@ -4,8 +4,8 @@ Makes a real Airflow's database and fills it through Airflow's own models.
     populate.py INPUT OUTPUT
 
 The database is the one of this Airflow's settings. INPUT is JSON: {"lots": [{"fernetKey", "connections", "variables"},
-...], "defaults": bool}: each lot is written with its own `[core] fernet_key`, as an Airflow of that time would have; a
-connection without type gets the next of all that the installed providers know. With "defaults", Airflow's own default
+...]}: each lot is written with its own `[core] fernet_key`, as an Airflow of that time would have; a
+connection without type gets the next of all that the installed providers know. Airflow's own default
 connections come first. OUTPUT must exist; it gets JSON: {"types": [...], "defaults": [id, ...]}.
 """
 
@@ -45,11 +45,9 @@ def main(source, target):
     airflow("db", "migrate")
     types = sorted(ProvidersManager().hooks)
     next_type = itertools.cycle(types)
-    defaults = []
-    if order["defaults"]:
-        create_default_connections()
-        with create_session() as session:
-            defaults = [conn_id for (conn_id,) in session.query(Connection.conn_id)]
+    create_default_connections()
+    with create_session() as session:
+        defaults = [conn_id for (conn_id,) in session.query(Connection.conn_id)]
     for lot in order["lots"]:
         use_fernet_key(lot["fernetKey"])
         with create_session() as session:

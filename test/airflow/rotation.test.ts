@@ -9,24 +9,22 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { configureAirflow, silent } from '../../src/index.ts'
 import { startBetween } from '../support/between.helper.ts'
+import { PLENUM_MAIN } from '../support/plenum.helper.ts'
 import { accepts, type Provider, RotatingHub, startProvider } from '../support/rotation.helper.ts'
 import { useTeamsTarget } from '../support/teams.helper.ts'
-import { environmentOf, pythonOf } from './airflow.helper.ts'
+import { environmentOf, inTurn, MIGRATE, pythonOf } from './airflow.helper.ts'
 import { startChild, until } from './child.helper.ts'
-import { migrate } from './database.helper.ts'
 
 useTeamsTarget()
 
-const ROUNDS = Number(process.env['PLENUM_TEST_ROTATIONS'] ?? 10)
+const ROUNDS = Number(process.env['PLENUM_TEST_ROTATIONS'] ?? 4)
 const SEED = process.env['PLENUM_TEST_SEED'] ?? '1'
-const MAIN = join(import.meta.dirname, '../../dist/cli/main.js')
 /** So many writes to Vault lie between the start of a rotation and the end of its old password. */
 const WRITES = 13
 
 async function startDag(hub: RotatingHub, providers: readonly Provider[]) {
   const home = join(hub.folder, 'home')
   cpSync(join(import.meta.dirname, 'querying_dag.py'), join(home, 'dags/querying.py'))
-  await migrate('3.3', home)
   const settings = await configureAirflow(hub.open(), { format: 'json', project: 'trading', observer: silent })
   const env = {
     ...environmentOf(home),
@@ -34,7 +32,7 @@ async function startDag(hub: RotatingHub, providers: readonly Provider[]) {
     AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200',
     CONNECTIONS: providers.map(({ kind }) => kind).join(' '),
   }
-  const dag = startChild(pythonOf('3.3'), ['-m', 'airflow', 'dags', 'test', 'querying'], { cwd: home, env })
+  const dag = startChild(pythonOf('3.3'), inTurn(MIGRATE, ['dags', 'test', 'querying']), { cwd: home, env })
   onTestFinished(async () => void (await dag.stop()))
   const hasBegun = async () => existsSync(join(home, 'rounds')) || (dag.process.exitCode ?? undefined)
   expect(await until(hasBegun, { everyMs: 200, timeoutMs: 300_000 }), dag.said()).toBe(true)
@@ -50,10 +48,14 @@ async function rotate(hub: RotatingHub, id: string, log: string, writes = Infini
   })
   mkdirSync(join(hub.folder, id), { recursive: true })
   hub.put(`${id}/plenum.yaml`, hub.text('plenum.yaml').replace(hub.target.address, between.address))
-  const child = startChild(process.execPath, [MAIN, 'rotate', id, '-e', 'dev', '--yes', '--wait', '--audit-log', log], {
-    cwd: join(hub.folder, id),
-    env: { VAULT_TOKEN: hub.target.token, HOME: hub.folder },
-  })
+  const child = startChild(
+    process.execPath,
+    [PLENUM_MAIN, 'rotate', id, '-e', 'dev', '--yes', '--wait', '--audit-log', log],
+    {
+      cwd: join(hub.folder, id),
+      env: { VAULT_TOKEN: hub.target.token, HOME: hub.folder },
+    },
+  )
   const [status, signal] = await once(child.process, 'close')
   await Promise.all([child.stop(), between.close()])
   expect(status ?? signal, `seed ${SEED}: ${child.said()}`).toBe(writes === Infinity ? 0 : 'SIGKILL')

@@ -7,6 +7,7 @@
  * have these.
  */
 import * as fc from 'fast-check'
+import { FERNET_KEY, OLD_KEY } from './fernet-keys.helper.ts'
 import { connection, id, sample, text } from './generators.helper.ts'
 
 export interface ConnectionRow {
@@ -39,13 +40,6 @@ export interface Lot {
 const CONNECTIONS = 520
 const VARIABLES = 520
 
-const key = (byte: number): string => `${Buffer.alloc(32, byte).toString('base64url')}=`
-const OLD_KEY = key(0x5a)
-/**
- * The list of keys that Airflow has in the end: new rows are encrypted with the first, old ones readable with the
- * second.
- */
-export const FERNET_KEY: string = `${key(0xa5)},${OLD_KEY}`
 const KEYS = ['', OLD_KEY, FERNET_KEY]
 
 /** Texts that JSON.stringify never makes. Airflow stores them unchanged. */

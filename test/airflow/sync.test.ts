@@ -11,113 +11,44 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { AirflowLine } from './airflow.helper.ts'
 import { startApiServer } from './api-server.helper.ts'
-import { startCommands } from './commands.helper.ts'
-import { type DatabaseKind, type DatabaseServer, reset, STARTERS } from './database.helper.ts'
-import type { Editor, Entered, EnteredConnection, EnteredVariable } from './entered.helper.ts'
+import { type DatabaseKind, type DatabaseServer, STARTERS } from './database.helper.ts'
+import type { Editor, Entered } from './entered.helper.ts'
 import { type Followed, followed } from './followed.helper.ts'
+import {
+  archive,
+  broker,
+  broker2,
+  connection,
+  DATABASE,
+  desk,
+  desk2,
+  desk2Described,
+  feed,
+  feed2,
+  followByTrigger,
+  hasTrigger,
+  limits,
+  limits2,
+  notes,
+  notes2,
+  OFTEN,
+  sayTimes,
+  variable,
+} from './sync-story.helper.ts'
 
 interface Case {
   readonly line: AirflowLine
   readonly kind: DatabaseKind
 }
 
+/** Each line and each kind of database once. sync-databases.test.ts has other pairs. */
 const CASES: readonly Case[] = [
   { line: '3.3', kind: 'postgres' },
-  { line: '3.3', kind: 'sqlite' },
-  { line: '2.11', kind: 'postgres' },
   { line: '2.11', kind: 'sqlite' },
 ]
-const EVERY_SECOND = ['--interval', '1s'] as const
-/** With so long an interval no regular pass brings anything. */
-const EVERY_HOUR = ['--interval', '1h'] as const
-
-const BURST = 40
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-sync-'))
-const servers = new Map<DatabaseKind, DatabaseServer>()
-
-afterAll(async () => {
-  for (const server of servers.values()) await server.stop()
-  rmSync(work, { recursive: true, force: true })
-})
-
-/** Starts each server once, for all tests. `undefined` where this machine has none. */
-async function serverOf(kind: DatabaseKind): Promise<DatabaseServer | undefined> {
-  const server = servers.get(kind) ?? (await STARTERS[kind]())
-  if (server !== undefined) servers.set(kind, server)
-  return server
-}
-
-const databaseOf = (line: AirflowLine): string => `airflow_${line.replace('.', '_')}`
-
-function sayTimes(what: string, times: readonly number[]): void {
-  if (times.length === 0) return
-  const sorted = [...times].sort((a, b) => a - b)
-  const at = (share: number): string => `${Math.round(sorted[Math.ceil(sorted.length * share) - 1] ?? 0)} ms`
-  process.stderr.write(`sync: ${what}: ${times.length} arrived, p50 ${at(0.5)}, p95 ${at(0.95)}, max ${at(1)}\n`)
-}
-
-const connection = (id: string, fields: Partial<EnteredConnection> = {}): EnteredConnection => ({
-  kind: 'connection',
-  id,
-  connType: 'http',
-  description: null,
-  host: 'https://api.example.com',
-  login: 'DU0000000',
-  password: null,
-  schema: null,
-  port: null,
-  extra: null,
-  ...fields,
-})
-
-const variable = (id: string, value: string, description: string | null = null): EnteredVariable => ({
-  kind: 'variable',
-  id,
-  value,
-  description,
-})
-
-const broker = connection('project_trading_broker', {
-  description: 'Orders, "live"',
-  password: String.raw`it's "quoted", 100%, %41 %(x)s, ключ 密钥 🔑, C:\new $HOME`,
-  schema: 'https',
-  port: 443,
-})
-const feed = connection('market.feed-1', {
-  password: 'first-feed-password',
-  extra: {
-    text: '{"client": 12345678901234567890, "ratio": 1.50, "limit": 1e3, "live": true, "none": null, "deep": {"list": [1, 2.5, "ü%"]}}',
-    found: {
-      dict: {
-        client: { int: '12345678901234567890' },
-        ratio: { float: '1.5' },
-        limit: { float: '1000.0' },
-        live: { bool: true },
-        none: null,
-        deep: { dict: { list: { list: [{ int: '1' }, { float: '2.5' }, { str: 'ü%' }] } } },
-      },
-    },
-  },
-})
-const archive = connection('project_market_archive', { connType: 'postgres', password: 'archive-password', port: 5432 })
-const desk = connection('desk', { login: null, password: 'desk-password' })
-const limits = variable('project_trading_limits', `{"max": 1.0, "name": "Ünï % 'q' \\"d\\""}`, 'of the desk')
-const notes = variable('notes', 'two lines\n  100% ключ 🔑 "quoted"\n')
-
-const broker2 = { ...broker, password: `other "one" 'now' %%`, login: null, port: 8443 }
-const feed2 = {
-  ...feed,
-  host: 'https://feed.example.com',
-  extra: {
-    text: '{"ratio": 0.1, "token": "ab%cd"}',
-    found: { dict: { ratio: { float: '0.1' }, token: { str: 'ab%cd' } } },
-  },
-}
-const desk2 = { ...desk, password: 'other-desk-password' }
-const desk2Described = { ...desk2, description: 'of "the desk", 100%' }
-const limits2 = { ...limits, value: '{"max": 2}' }
-const notes2 = { ...notes, value: 'one line' }
+afterAll(() => rmSync(work, { recursive: true, force: true }))
 
 describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
   let airflow: Followed
@@ -126,16 +57,17 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
   let server: DatabaseServer
 
   beforeAll(async () => {
-    const started = await serverOf(kind)
+    const started = await STARTERS[kind]()
     if (started === undefined) throw new Error(`no ${kind} on this machine`)
     server = started
-    airflow = await followed(line, server, { folder: join(work, `${line}-${kind}`), name: databaseOf(line) })
-    const ways = [startApiServer(line, airflow.home), startCommands(line, airflow.home)] as const
-    ;[rest, commands] = await Promise.all([airflow.through(ways[0]), airflow.through(ways[1])])
-    airflow.follow(...EVERY_SECOND)
+    airflow = await followed(line, server, { folder: join(work, `${line}-${kind}`), name: DATABASE })
+    commands = airflow.commands
+    rest = await airflow.through(startApiServer(line, airflow.home, { apps: 'core' }))
+    airflow.follow(...OFTEN)
   })
   afterAll(async () => {
     await airflow?.stop()
+    await server?.stop()
   })
 
   /** Resolves when a whole pass, begun after this call, has done all that it found to do. */
@@ -213,7 +145,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
   })
 
   it('ends with status 0 at SIGTERM, and has printed no secret', async () => {
-    sayTimes(`Airflow ${line} on ${kind}, every second`, airflow.takeTimes())
+    sayTimes(`Airflow ${line} on ${kind}, by polling`, airflow.takeTimes())
     expect(await airflow.unfollow()).toBe(0)
     const secrets = [broker, broker2, feed, archive, desk, desk2, limits, limits2, notes].map(secretOf)
     expect(secrets.filter((secret) => airflow.said().includes(secret)).length).toBe(0)
@@ -236,45 +168,21 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     }
   })
 
-  it.runIf(kind === 'postgres')('brings changes at once by the trigger, an hour before the next pass', async () => {
-    const printed = await airflow.sync('--print-trigger')
-    expect(printed.status, printed.errors).toBe(0)
-    await server.query?.(databaseOf(line), printed.out)
-    const first = variable('first', 'of the pass at the start')
-    await commands.create(first)
-    airflow.follow(...EVERY_HOUR)
-    await airflow.arrive(first)
-    airflow.takeTimes()
-    for (const [index, way] of [rest, commands, rest, commands, rest, commands].entries()) {
-      const one = connection(`by_trigger_${index}`, { password: `password-${index}-%` })
-      const value = variable(`by_trigger_${index}`, 'a')
-      await way.create(one)
-      await airflow.arrive(one)
-      await way.create(value)
-      await airflow.arrive(value)
-      await way.edit({ ...one, password: `edited-${index}` })
-      await airflow.arrive({ ...one, password: `edited-${index}` })
-      await way.edit({ ...value, value: 'b' })
-      await airflow.arrive({ ...value, value: 'b' })
-      await way.remove(one)
-      await way.remove(value)
-      await airflow.leave(one, value)
-      expect(await airflow.versions(one, value)).toEqual([2, 2])
-    }
-    // Edits as fast as Airflow accepts them: the last may come during the pass for the one before.
-    const burst = (n: number): EnteredVariable => variable('burst', `edit ${n}`)
-    for (let n = 0; n < BURST; n += 1) await (n % 2 === 0 ? commands : rest).edit(burst(n))
-    await airflow.arrive(burst(BURST - 1))
-    sayTimes(`Airflow ${line} on ${kind}, by the trigger`, airflow.takeTimes())
-    expect(await airflow.unfollow()).toBe(0)
-  })
+  it.each([kind].filter(hasTrigger))(
+    'brings changes at once by the trigger in %s, an hour before the next pass',
+    async () => {
+      await followByTrigger(airflow, server, [rest, commands])
+      sayTimes(`Airflow ${line} on ${kind}, by the trigger`, airflow.takeTimes())
+      expect(await airflow.unfollow()).toBe(0)
+    },
+  )
 
   it('deletes nothing after a reset until --delete-gone confirms it, and --undelete brings it back', async () => {
     const one = connection('before_reset', { password: 'password-before-reset' })
     await commands.create(one)
-    airflow.follow(...EVERY_SECOND)
+    airflow.follow(...OFTEN)
     await airflow.arrive(one, broker, desk2Described, feed2)
-    await reset(line, airflow.home)
+    await airflow.commands.run('db', 'reset', '--yes')
     expect(await airflow.says('objects are gone; nothing was written to Vault')).toBe(true)
     await airflow.arrive(one, broker, desk2Described, feed2)
     expect(await airflow.unfollow()).toBe(0)
@@ -288,36 +196,6 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     expect(back.status, back.errors).toBe(0)
     expect((await airflow.sync('--once')).status).toBe(0)
     await airflow.arrive(one, broker, desk2Described, feed2)
-  })
-})
-
-describe('Airflow 3.3 on mariadb', () => {
-  let airflow: Followed | undefined
-  let commands: Editor
-
-  beforeAll(async () => {
-    const server = await serverOf('mariadb')
-    if (server === undefined) return
-    airflow = await followed('3.3', server, { folder: join(work, '3.3-mariadb'), name: databaseOf('3.3') })
-    commands = await airflow.through(startCommands('3.3', airflow.home))
-    airflow.follow(...EVERY_SECOND)
-  })
-  afterAll(async () => {
-    await airflow?.stop()
-  })
-
-  it('brings what is created, edited and deleted', async ({ skip }) => {
-    if (airflow === undefined) return skip('no mariadb on this machine')
-    for (const one of [broker, feed, notes]) await commands.create(one)
-    await airflow.arrive(broker, feed, notes)
-    for (const one of [broker2, feed2, notes2]) await commands.edit(one)
-    await airflow.arrive(broker2, feed2, notes2)
-    for (const one of [broker, notes]) await commands.remove(one)
-    await airflow.leave(broker, notes)
-    await airflow.arrive(feed2)
-    expect(await airflow.versions(broker, feed, notes)).toEqual([2, 2, 2])
-    expect(await airflow.unfollow()).toBe(0)
-    sayTimes('Airflow 3.3 on mariadb', airflow.takeTimes())
   })
 })
 

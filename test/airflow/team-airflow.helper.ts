@@ -1,0 +1,55 @@
+/** A real Airflow with a DAG for each team, and what each team's DAG must get. */
+import { copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished } from 'vitest'
+import { parse } from 'yaml'
+import { type AirflowConfigOptions, configureAirflow, silent } from '../../src/index.ts'
+import type { TeamsHub } from '../support/teams.helper.ts'
+import { type AirflowLine, environmentOf, inTurn, pythonOf, run } from './airflow.helper.ts'
+import { STARTERS } from './database.helper.ts'
+
+export const TEAMS = ['trading', 'analytics'] as const
+export const NO_CONNECTION = expect.stringContaining("isn't defined")
+const NO_VARIABLE = expect.stringMatching(/not found|does not exist/)
+const SHARED = { prices: 'prices', logs: 'logs', region: 'north' }
+export const GETS = {
+  trading: { ...SHARED, broker: 'broker', symbols: 'AAPL', warehouse: NO_CONNECTION, day: NO_VARIABLE },
+  analytics: { ...SHARED, broker: NO_CONNECTION, symbols: NO_VARIABLE, warehouse: 'warehouse', day: 'monday' },
+}
+
+type Commands = readonly (readonly string[])[]
+
+/** An Airflow on PostgreSQL that has no tables yet, with `team_dag.py` in a folder for each team. */
+export async function makeAirflow(line: AirflowLine, hub: TeamsHub) {
+  const home = join(hub.folder, 'home')
+  const database = await STARTERS.postgres()
+  onTestFinished(() => database?.stop())
+  await database?.makeHome(home, 'teams')
+  for (const team of TEAMS) {
+    mkdirSync(join(home, 'dags', team), { recursive: true })
+    copyFileSync(join(import.meta.dirname, 'team_dag.py'), join(home, 'dags', team, `${team}.py`))
+  }
+  const { _AIRFLOW_PROCESS_CONTEXT: _, ...base } = environmentOf(home)
+  const config = async (options: Omit<AirflowConfigOptions, 'observer'>) =>
+    parse((await configureAirflow(hub.open(), { ...options, observer: silent })).text)
+  const airflow = async (commands: Commands, env: Record<string, string>) => {
+    const { status, out, errors } = await run(pythonOf(line), inTurn(...commands), {
+      cwd: home,
+      env: { ...base, ...env },
+    })
+    expect(status, out + errors).toBe(0)
+  }
+  const got = (name: string): unknown =>
+    existsSync(join(home, name)) ? JSON.parse(readFileSync(join(home, name), 'utf8')) : undefined
+  /** Runs the team's DAG processor once, after the commands of `first`. */
+  const parseDags = async (project: (typeof TEAMS)[number], env: Record<string, string>, first: Commands = []) => {
+    const { command, environment } = await config({ format: 'compose', project, process: 'dag-processor' })
+    const words = [...command.map((word: string) => word.replace('/opt/airflow', home)), '--num-runs', '1']
+    await airflow([...first, words], {
+      ...env,
+      ...environment,
+    })
+    expect(got(`${project}.parsed`)).toMatchObject(GETS[project])
+  }
+  return { home, base, config, airflow, got, parseDags }
+}

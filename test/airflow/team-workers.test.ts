@@ -1,0 +1,63 @@
+/**
+ * Airflow 3.3 with an API server for all, and a DAG processor and a worker for each team. What Vault answers to a team's
+ * role is tested on both servers in team-tasks.test.ts.
+ */
+import { join } from 'node:path'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
+import { MIGRATE, pythonOf } from './airflow.helper.ts'
+import { startApiServer } from './api-server.helper.ts'
+import { startChild, until } from './child.helper.ts'
+import { GETS, makeAirflow, TEAMS } from './team-airflow.helper.ts'
+
+useTeamsTarget()
+vi.setConfig({ testTimeout: 600_000 })
+
+// A DAG asks for the objects of all teams, so one team shows whether Airflow's own teams change the answers.
+it.each([
+  [false, TEAMS],
+  [true, ['trading']],
+] as const)(
+  'keeps the tasks of Airflow 3.3 apart, also by way of the API server (multi_team: %s)',
+  async (isMultiTeam, running) => {
+    const hub = await new TeamsHub().declare().up()
+    const { home, base, config, got, parseDags } = await makeAirflow('3.3', hub)
+    const bundles = TEAMS.map((name) => ({
+      name,
+      classpath: 'airflow.dag_processing.bundles.local.LocalDagBundle',
+      kwargs: { path: join(home, 'dags', name) },
+      ...(isMultiTeam ? { team_name: name } : {}),
+    }))
+    const common = {
+      AIRFLOW__CORE__MULTI_TEAM: String(isMultiTeam),
+      AIRFLOW__CORE__PARALLELISM: '1',
+      AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200',
+      AIRFLOW__DAG_PROCESSOR__DAG_FILE_PROCESSOR_TIMEOUT: '200',
+      AIRFLOW__API_AUTH__JWT_SECRET: 'for this test alone '.repeat(4),
+      AIRFLOW__DAG_PROCESSOR__DAG_BUNDLE_CONFIG_LIST: JSON.stringify(bundles),
+    }
+    const setUp = isMultiTeam ? [MIGRATE, ['teams', 'sync']] : [MIGRATE]
+    for (const [index, team] of running.entries()) await parseDags(team, common, index === 0 ? setUp : [])
+    // Only the API server has this connection. A task that gets it has asked the API server for the others too.
+    const central = { ...common, ...(await config({ format: 'json' })), AIRFLOW_CONN_CENTRAL: 'http://central' }
+    const server = await startApiServer('3.3', home, { env: central })
+    onTestFinished(() => server.stop())
+    for (const project of running) {
+      await server.request('POST', `dags/${project}/dagRuns`, { logical_date: null })
+      // The LocalExecutor of this scheduler is the team's worker.
+      const env = {
+        ...base,
+        ...common,
+        ...(await config({ format: 'json', project })),
+        AIRFLOW__CORE__EXECUTION_API_SERVER_URL: `${server.address}/execution/`,
+      }
+      const worker = startChild(pythonOf('3.3'), ['-m', 'airflow', 'scheduler', '--skip-serve-logs'], {
+        cwd: home,
+        env,
+      })
+      const answers = await until(async () => got(`${project}.ran`), { everyMs: 200, timeoutMs: 180_000 })
+      await worker.stop()
+      expect(answers, worker.said()).toEqual({ ...GETS[project], central: 'central' })
+    }
+  },
+)
