@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { run } from '../airflow/airflow.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
 import { prepareCompose, type Prepared } from './programs.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -30,12 +31,12 @@ async function servicesOf(folder: string): Promise<Services> {
 }
 
 async function plenum(folder: string, ...args: readonly string[]): Promise<string> {
-  const { status, out, errors } = await run(process.execPath, [join(root, 'dist/cli/main.js'), ...args], {
+  const { status, stdout, stderr } = await runPlenum(args, {
     cwd: folder,
     env: { HOME: join(work, 'home') },
   })
-  expect(status, `${out}${errors}`).toBe(0)
-  return out
+  expect(status, `${stdout}${stderr}`).toBe(0)
+  return stdout
 }
 
 /** A DAG of the example reads AIRFLOW_CONN_QUOTES from its environment, so that one stays. */

@@ -3,7 +3,8 @@
  * (Python with hvac, a Go that is new enough, Go's modules), the reason names it with its version, and the client's
  * cases are skipped. A program that does not build is a failure.
  */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { type Ran, run, type RunOptions } from '../airflow/airflow.helper.ts'
 import type { ClientName } from './cases.helper.ts'
@@ -93,9 +94,15 @@ async function prepareGo(mod: string, tag: string, source = '.', sources = CLIEN
   }
   mkdirSync(CACHE, { recursive: true })
   const program = join(CACHE, source === '.' ? `${tag}-cases` : `${tag}-${basename(source, '.go')}`)
-  const flags = ['-trimpath', '-buildvcs=false', '-tags', tag, modfile]
-  const built = await go(['build', ...flags, '-o', program, source], 240_000)
+  // Another test file may be running the program. Go leaves a copy that is up to date as it is.
+  const draft = `${program}.${randomUUID()}`
+  if (existsSync(program)) copyFileSync(program, draft)
+  // Optimising and debugging information take longer to compile than these programs run.
+  const quick = ['-gcflags=all=-N -l -dwarf=false', '-ldflags=-s -w']
+  const flags = ['-trimpath', '-buildvcs=false', ...quick, '-tags', tag, modfile]
+  const built = await go(['build', ...flags, '-o', draft, source], 380_000)
   if (built.status !== 0) throw new Error(`the program for ${tag} does not build:\n${built.errors}`)
+  renameSync(draft, program)
   return ready(program)
 }
 

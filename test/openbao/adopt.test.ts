@@ -3,18 +3,17 @@ import { chmodSync, existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { adopt } from '../../src/features/adopt/adopt.ts'
-import { pythonOf, run } from '../airflow/airflow.helper.ts'
+import { pythonOf } from '../airflow/airflow.helper.ts'
 import { airflowInService, composeServices, NO_COMPOSE, runInService, startService } from '../airflow/compose.helper.ts'
 import { IS_ROOT } from '../airflow/container.helper.ts'
 import { HUB } from '../features/adopt/projects.helper.ts'
 import { project, useProjects, work, YES } from '../support/adopt.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
 
 useProjects()
 
 const problem = NO_COMPOSE ?? (existsSync(pythonOf('3.3')) ? undefined : 'Airflow 3.3 is not installed')
-
-const main = join(import.meta.dirname, '../../dist/cli/main.js')
 
 /** Adopts the project, and runs the commands that adopt prints. Returns a way to run more. */
 async function adoptAndStart(folder: string): Promise<(line: string, input?: string) => Promise<void>> {
@@ -22,10 +21,10 @@ async function adoptAndStart(folder: string): Promise<(line: string, input?: str
   const { next } = await adopt(folder, { ...YES, listen, skip: ['proof'] })
   await startService(await composeServices(folder), 'openbao')
   const plenum = (line: string, input = '') =>
-    run(process.execPath, [main, ...line.split(' ').slice(1)], { cwd: folder, env: { HOME: work }, input })
+    runPlenum(line.split(' ').slice(1), { cwd: folder, env: { HOME: work }, input })
   const succeed = async (line: string, input?: string): Promise<void> => {
-    const { status, out, errors } = await plenum(line, input)
-    expect(status, `${line}\n${out}${errors}`).toBe(0)
+    const { status, stdout, stderr } = await plenum(line, input)
+    expect(status, `${line}\n${stdout}${stderr}`).toBe(0)
   }
   const [login = '', ...others] = next.filter((line) => line.startsWith('plenum '))
   await expect.poll(() => plenum(login), { timeout: 90_000, interval: 500 }).toMatchObject({ status: 0 })

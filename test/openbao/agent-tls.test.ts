@@ -7,12 +7,12 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { stringify } from 'yaml'
 import { startChild } from '../airflow/child.helper.ts'
+import { PLENUM_MAIN } from '../support/plenum.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { hubFolder } from '../airflow/hub.helper.ts'
 import { certify } from '../support/certificate.helper.ts'
 import { startOpenBao } from './node.helper.ts'
 
-const MAIN = join(import.meta.dirname, '../../dist/cli/main.js')
 const CANARY = 'planted-behind-tls'
 const PATIENT = { timeout: 60_000, interval: 100 }
 
@@ -53,7 +53,7 @@ it('needs its folder alone, and takes a server with another certificate for an o
   cpSync(join(hub.folder, '.plenum/credentials/dev/airflow'), worker, { recursive: true })
   rmSync(hub.folder, { recursive: true })
 
-  const agent = startChild(process.execPath, [MAIN, 'agent', '--credentials', worker], { env: { HOME: work } })
+  const agent = startChild(process.execPath, [PLENUM_MAIN, 'agent', '--credentials', worker], { env: { HOME: work } })
   onTestFinished(async () => void (await agent.stop()))
   await expect.poll(() => agent.said(), PATIENT).toContain('serves plenum-tls-airflow')
   const url = `http://127.0.0.1:${port}/v1/secret/data/airflow/variables/key`

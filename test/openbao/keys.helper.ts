@@ -1,8 +1,7 @@
 /** A hub on new nodes, with three holders of keys: `a` and `b` have age, `c` has PGP. */
-import { execFile } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { generateKey } from 'openpgp'
 import { vi } from 'vitest'
@@ -18,11 +17,11 @@ import type { Identities } from '../../src/base/encryption/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import type { TokenProvider, VaultClient } from '../../src/vault/index.ts'
 import { agreeing } from '../support/people.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
 import { type Nodes, startNodes } from './nodes.helper.ts'
 import { tokensFor } from '../../src/core/runtime/connect.ts'
 
 export const PASSWORD = 'canary-password-of-admin'
-const MAIN = resolve(import.meta.dirname, '../../dist/cli/main.js')
 
 export interface KeyedCluster {
   readonly hub: OpenHub
@@ -82,15 +81,15 @@ export async function keyedCluster(count: 1 | 3, options: Partial<ConfigOptions>
       const endpoint = await endpointOf(hub)
       return using(openClient(endpoint, tokens ?? tokensFor(hub, { as: 'operator', endpoint })), work)
     },
-    run: (words: string, input = '') =>
-      new Promise((done) => {
-        const call = [MAIN, 'cluster', ...words.split(' '), '-e', 'prod']
-        const child = execFile(process.execPath, call, { cwd: home }, (_, stdout, stderr) => {
-          printed.push(stdout, stderr)
-          done({ status: child.exitCode, stdout, stderr })
-        })
-        child.stdin?.end(input)
-      }),
+    async run(words: string, input = '') {
+      const ran = await runPlenum(['cluster', ...words.split(' '), '-e', 'prod'], {
+        cwd: home,
+        env: process.env,
+        input,
+      })
+      printed.push(ran.stdout, ran.stderr)
+      return ran
+    },
     async restart(name: string, change = (old: string) => old, file = 'server.hcl'): Promise<void> {
       const path = join(nodes.folder.path, name, file)
       await nodes.kill(name)

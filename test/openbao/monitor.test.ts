@@ -4,7 +4,6 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { ALERTS, type Firing } from '../../src/features/monitor/model/alerts.ts'
 import { CHECKS } from '../../src/features/monitor/model/checks.ts'
@@ -16,13 +15,13 @@ import { sensitive } from '../../src/base/sensitive/index.ts'
 import { startTestServer } from '../../src/testing/index.ts'
 import * as vault from '../../src/vault/index.ts'
 import { startChild } from '../airflow/child.helper.ts'
+import { PLENUM_MAIN } from '../support/plenum.helper.ts'
 import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { endAll, SyncHub } from '../support/sync-place.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { type KeyedCluster, keyedCluster } from './keys.helper.ts'
 import { program } from './node.helper.ts'
 
-const MAIN = join(import.meta.dirname, '../../dist/cli/main.js')
 const DAY = 86_400_000
 const CANARY = 'planted-in-a-watched-hub'
 const KEY = 'airflow/variables/shop_key'
@@ -205,7 +204,18 @@ it('is scraped by Prometheus, which fires an alert, fills every panel, and misse
   }
   writeFileSync(c.at('prometheus.yml'), JSON.stringify(config))
   launch('prometheus', '--config.file=prometheus.yml', '--storage.tsdb.path=tsdb', `--web.listen-address=${prometheus}`)
-  const call = [MAIN, 'monitor', '-e', 'prod', '--listen', target, '--sync', String(syncPort), '--interval', '2s']
+  const call = [
+    PLENUM_MAIN,
+    'monitor',
+    '-e',
+    'prod',
+    '--listen',
+    target,
+    '--sync',
+    String(syncPort),
+    '--interval',
+    '2s',
+  ]
   const monitor = launch(process.execPath, ...call)
   await expect.poll(() => monitor.said(), PATIENT).toContain('PlenumLookupsFailing')
   const second = launch(process.execPath, ...call)

@@ -15,9 +15,9 @@ import { pythonOf } from '../airflow/airflow.helper.ts'
 import { type Backend, startBackend } from '../airflow/backend.helper.ts'
 import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { work } from '../support/hub-place.helper.ts'
+import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
 import { program } from './node.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
-import { PLENUM_MAIN } from '../support/plenum.helper.ts'
 
 vi.setConfig({ testTimeout: 400_000 })
 const PATIENT = { timeout: 120_000, interval: 200 }
@@ -47,7 +47,7 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   endWriters()
-  await Promise.all([airflow?.stop(), agent?.destroy(), shell('plenum down')])
+  await Promise.all([airflow?.stop(), agent?.destroy(), plenum('down')])
   if (existsSync(join(hub, 'haproxy.pid'))) process.kill(Number(read('haproxy.pid')))
   if (existsSync(join(hub, 'cluster'))) await stopRehearsal({ hub, environment: 'prod' })
   rmSync(work, { recursive: true })
@@ -61,6 +61,13 @@ async function shell(script = 'false'): Promise<string> {
   const { stdout, stderr } = await promisify(execFile)('sh', ['-ec', head + script], { cwd: hub, env })
   expect(stdout + stderr).not.toContain('canary')
   return stdout
+}
+
+/** For the commands that are not from the page. */
+async function plenum(words: string): Promise<void> {
+  const { status, stdout, stderr } = await runPlenum(words.split(' '), { cwd: hub, env })
+  expect(stdout + stderr).not.toContain('canary')
+  expect(status, `plenum ${words}: ${stdout}${stderr}`).toBe(0)
 }
 
 function declare(path: string[], value: unknown): void {
@@ -90,9 +97,10 @@ const ask = async () => airflow?.ask('variable', 'project_market_feed_token')
 
 it('takes the example hub from config to a hardened cluster, with all its versions', async () => {
   expect(others).toEqual([])
-  await shell(`
-    echo FEED_TOKEN=canary-1 >.env; plenum up --detach --port 0
-    for n in 2 3; do echo FEED_TOKEN=canary-$n >.env; plenum apply --yes; done`)
+  for (const n of [1, 2, 3]) {
+    writeFileSync(join(hub, '.env'), `FEED_TOKEN=canary-${n}\n`)
+    await plenum(n === 1 ? 'up --detach --port 0' : 'apply --yes')
+  }
   await shell(keys)
   const printed = /^environments:\n(?: .*\n)+/m.exec(await shell(nodes))?.[0] ?? ''
   declare(['environments', 'prod'], parse(printed).environments.prod)
@@ -120,7 +128,7 @@ const COMMANDS = {
   apply: async () => (declareFresh(), 'apply -e prod --yes'),
   async promote() {
     declareFresh()
-    await shell('plenum apply --yes')
+    await plenum('apply --yes')
     return `promote --from dev --to prod --yes ${[...acknowledged.keys()].slice(-40).join(' ')}`
   },
   async import() {
@@ -133,7 +141,7 @@ const COMMANDS = {
     return `sync -e prod --once ${tables.options.join(' ')}`
   },
   verify: async () => 'verify -e prod',
-  backup: async () => 'backup -e prod --to "$BACKUPS" --recipient backup.pub --prove',
+  backup: async () => 'backup -e prod --to ../plenum-backups --recipient backup.pub --prove',
 }
 
 /** A request in an audit log. */
@@ -169,16 +177,17 @@ it.each([
     for (; state.isRunning; await sleep(200))
       expect(await ask()).toBeOneOf([{ str: 'canary-3' }, { error: expect.any(String) }])
   }
-  const running = shell(`plenum ${command}`).finally(() => (state.isRunning = false))
+  const running = plenum(command).finally(() => (state.isRunning = false))
   const results = await Promise.allSettled([running, kill(), reading()])
   await expect.poll(ask, PATIENT).toEqual({ str: 'canary-3' })
-  await shell('plenum cluster up -e prod; plenum cluster status -e prod --wait 2m')
+  await plenum('cluster up -e prod')
+  await plenum('cluster status -e prod --wait 2m')
   for (const result of results) if (result.status === 'rejected') throw result.reason
   await expectEverything()
 })
 
 it('restores a proven backup after all nodes are lost, and Airflow goes on', async () => {
-  await shell('plenum plan -e prod --exit-code')
+  await plenum('plan -e prod --exit-code')
   await shell(backups)
   expect(read('schedule/plenum-backup-example-hub-prod.service')).toMatch(
     /^ExecStart=.* backup -e prod .*backup\.pub$/m,
