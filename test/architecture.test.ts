@@ -80,7 +80,7 @@ const TABLE = parseTable({
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
   'core/verify': 'airflow hub vault',
   testing:
-    'airflow core/apply core/plan core/verify hub server server/logical vault node:crypto node:fs node:path node:url',
+    'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url',
   'features/access/model': 'core/access core/audit-log server/policy',
   'features/adopt': 'features/cluster features/doctor features/import features/uses',
   'features/adopt/model':
@@ -92,7 +92,7 @@ const TABLE = parseTable({
   'features/ci/model': 'core/plan hub yaml',
   'features/cluster': 'features/credentials features/people',
   'features/cluster/cli': 'features/credentials/cli',
-  'features/cluster/model': 'core/cluster server/hcl server/logical',
+  'features/cluster/model': 'core/cluster server/hcl',
   'features/doctor/cli': 'features/adopt features/adopt/cli',
   'features/doctor/model': 'airflow airflow/db airflow/detect sources/dags sources/read node:path zod',
   'features/import': 'features/doctor',

@@ -9,11 +9,14 @@ describe('parseDuration', () => {
     ['1m', 60_000],
     ['1h', 3_600_000],
     ['024s', 24_000],
+    ['0.5s', 500],
+    ['1h30m', 5_400_000],
+    ['1234567s', 1_234_567_000],
   ])('%s is %d ms', (text, ms) => {
     expect(parseDuration(text)).toBe(ms)
   })
 
-  it.each(['', '2', 's', '0s', '99ms', '0.5s', '-1s', '2 s', ' 2s', '2S', '1w', '1e3s', '2s5', '1234567s', '٢s'])(
+  it.each(['', '2', 's', '0s', '99ms', '-1s', '2 s', ' 2s', '2S', '1w', '1e3s', '2s5', '1000001d', '٢s'])(
     '%s is none',
     (text) => {
       expect(() => parseDuration(text)).toThrow(

@@ -7,8 +7,8 @@
  *
  * Time limits of connections and requests, and those of Airflow, use the clock of the machine instead.
  */
-import { parseDurationSeconds } from '../server/logical/duration.ts'
 import { TestServerError } from './errors.ts'
+import { parseDurationSeconds } from '../base/text/duration.ts'
 
 export interface TestClock {
   /** Unix milliseconds. */

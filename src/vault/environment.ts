@@ -7,6 +7,7 @@
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
+import { sumUnits } from '../base/text/duration.ts'
 
 export interface VaultEnvironment {
   readonly address: string | undefined
@@ -57,16 +58,12 @@ function parseBool(name: string, text: string | undefined): boolean | undefined 
   return value
 }
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
-
 /** Seconds as a number, or a Go duration such as `90s` or `1m30s`; in ms. */
 function parseSeconds(name: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined
-  if (/^\d{1,9}$/.test(text)) return Number(text) * 1000
-  if (!/^(?:\d{1,9}(?:\.\d{1,9})?(?:ms|[smhd]))+$/.test(text))
-    throw unparsable(name, 'seconds or a duration such as 90s')
-  const parts = [...text.matchAll(/([\d.]+)(ms|[smhd])/g)]
-  return parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * (UNIT_MS[unit ?? ''] ?? 0), 0)
+  const ms = /^\d{1,9}$/.test(text) ? Number(text) * 1000 : sumUnits(text)
+  if (ms === undefined) throw unparsable(name, 'seconds or a duration such as 90s')
+  return ms
 }
 
 function parseCount(name: string, text: string | undefined): number | undefined {

@@ -1,8 +1,45 @@
-/** Reads a length of time as people write it. */
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
+/** Parses durations in Vault's grammar: numbers with units, as in `500ms`, `1.5h`, `1h30m` or `90d`. Pure. */
 
-/** `500ms`, `2s`, `1m`, `1h`, `90d` -> milliseconds. Undefined for any other text. */
+const MILLISECONDS: ReadonlyMap<string, number> = new Map([
+  ['ns', 1e-6],
+  ['us', 1e-3],
+  ['µs', 1e-3],
+  ['μs', 1e-3],
+  ['ms', 1],
+  ['s', 1000],
+  ['m', 60_000],
+  ['h', 3_600_000],
+  ['d', 86_400_000],
+])
+
+/** Vault holds durations as 64-bit nanoseconds. */
+const MAX_VAULT_SECONDS = 9_223_372_036
+/** A million days. Added to today, this is still a valid date. */
+const MAX_MS = 86_400_000_000_000
+
+/** For options and plenum.yaml: whole milliseconds. A number needs its unit. Undefined if the text is no duration. */
 export function durationMs(text: string): number | undefined {
-  const [, digits, unit = ''] = /^(\d{1,6})(ms|s|m|h|d)$/.exec(text) ?? []
-  return digits === undefined ? undefined : Number(digits) * (UNITS[unit] ?? 0)
+  const ms = sumUnits(text)
+  return ms !== undefined && ms <= MAX_MS ? Math.round(ms) : undefined
+}
+
+/** As the Vault server reads a duration: in seconds, which is also the unit of a bare number. */
+export function parseDurationSeconds(text: string): number | undefined {
+  if (text.length > 100) return undefined
+  const ms = /^\d{1,10}$/.test(text) ? Number(text) * 1000 : sumUnits(text)
+  return ms !== undefined && ms / 1000 <= MAX_VAULT_SECONDS ? ms / 1000 : undefined
+}
+
+/** The grammar alone: milliseconds, neither rounded nor limited. */
+export function sumUnits(text: string): number | undefined {
+  let total = 0
+  let rest = text
+  do {
+    const part = /^(\d+(?:\.\d+)?)(ns|us|µs|μs|ms|s|m|h|d)/.exec(rest)
+    const unit = MILLISECONDS.get(part?.[2] ?? '')
+    if (part === null || unit === undefined) return undefined
+    total += Number(part[1]) * unit
+    rest = rest.slice(part[0].length)
+  } while (rest !== '')
+  return total
 }

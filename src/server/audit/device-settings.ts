@@ -2,12 +2,12 @@
  * The options of an audit device, as `sys/audit` takes them, read once into settings that cannot be wrong. Pure:
  * whether a path or a prefix is allowed here is decided by whoever knows how the server was started.
  */
-import { parseDurationSeconds } from '../logical/duration.ts'
 import { boolField } from '../logical/fields.ts'
 import { invalidRequest } from '../logical/index.ts'
 import type { EntryOptions } from './entry.ts'
 import type { SocketAddress } from './socket-device.ts'
 import { SYSLOG_FACILITIES, type SyslogFacility } from './syslog-device.ts'
+import { parseDurationSeconds } from '../../base/text/duration.ts'
 
 export type DeviceTarget =
   | { readonly kind: 'file'; readonly path: string; readonly mode: number | undefined }

@@ -4,7 +4,7 @@
  * Values are as lenient as Vault's: a number or a switch may be written as a string, a duration as a number of seconds.
  */
 import type { Position, SyntaxEntry, SyntaxNode, SyntaxObject } from '../hcl/index.ts'
-import { parseDurationSeconds } from '../logical/duration.ts'
+import { parseDurationSeconds } from '../../base/text/duration.ts'
 
 export interface ConfigProblem {
   readonly line: number

@@ -4,12 +4,12 @@
  * Invariant: nothing that would have gone out in clear does when wrapping was asked for. An answer that says nothing (204,
  * an empty 404) and an error go out as they are. What is inside has been carried out and registered before it is wrapped.
  */
-import { parseDurationSeconds } from '../logical/duration.ts'
 import { stringField } from '../logical/fields.ts'
 import { badWrappingToken, invalidRequest } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'
 import { isEmptyReply, type Outcome, replyTo } from './reply.ts'
 import type { Session } from './session.ts'
+import { parseDurationSeconds } from '../../base/text/duration.ts'
 
 /** The header in whole seconds, rounded up; 0 when it is empty. @throws {LogicalError} 400, without the header's text */
 export function parseWrapTtl(header: string): number {

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatInstant, goDuration, parseDurationSeconds, shortDuration } from './duration.ts'
+import { formatInstant, goDuration, shortDuration } from './duration.ts'
+import { parseDurationSeconds } from '../../base/text/duration.ts'
 
 describe('durations', () => {
   it.each([

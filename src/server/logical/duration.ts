@@ -1,42 +1,4 @@
-/**
- * Durations and points in time as Vault reads and prints them. Pure; seconds in and out, instants are unix
- * milliseconds.
- */
-
-const MILLISECONDS: ReadonlyMap<string, number> = new Map([
-  ['ns', 1e-6],
-  ['us', 1e-3],
-  ['µs', 1e-3],
-  ['μs', 1e-3],
-  ['ms', 1],
-  ['s', 1000],
-  ['m', 60_000],
-  ['h', 3_600_000],
-  ['d', 86_400_000],
-])
-
-/** Vault holds durations as 64-bit nanoseconds. */
-const MAX_SECONDS = 9_223_372_036
-
-/** `300`, `5m`, `1h30m`, `7d`: seconds, never negative; `undefined` when the text is no duration. */
-export function parseDurationSeconds(text: string): number | undefined {
-  const seconds = /^\d{1,10}$/.test(text) ? Number(text) : sumUnits(text)
-  return seconds !== undefined && seconds <= MAX_SECONDS ? seconds : undefined
-}
-
-function sumUnits(text: string): number | undefined {
-  let total = 0
-  let rest = text
-  if (text.length > 100) return undefined
-  do {
-    const part = /^(\d+(?:\.\d+)?)(ns|us|µs|μs|ms|s|m|h|d)/.exec(rest)
-    const unit = MILLISECONDS.get(part?.[2] ?? '')
-    if (part === null || unit === undefined) return undefined
-    total += Number(part[1]) * unit
-    rest = rest.slice(part[0].length)
-  } while (rest !== '')
-  return total / 1000
-}
+/** Durations and points in time as Vault prints them. Pure; durations are seconds, instants are Unix milliseconds. */
 
 /** As warnings print them, without empty parts: `768h`, `1h30m`, `0s`. Whole seconds. */
 export function shortDuration(seconds: number): string {

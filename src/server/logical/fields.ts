@@ -5,8 +5,8 @@
  * and `null` are `undefined`, so an endpoint can tell "not given" from "given as empty".
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
-import { parseDurationSeconds } from './duration.ts'
 import { invalidRequest, type LogicalError } from './errors.ts'
+import { parseDurationSeconds } from '../../base/text/duration.ts'
 
 /** A string; a number or boolean as its text. */
 export function stringField(data: JsonObject, name: string): string | undefined {

@@ -3,11 +3,11 @@
  * is an error.
  */
 import { ExactNumber, type JsonObject, type JsonValue } from '../../base/json/json.ts'
-import { parseDurationSeconds } from '../logical/duration.ts'
 import { parseInstant } from './instant.ts'
 import { CAPABILITIES, type Capability, NO_PARAMETERS, type PathRule } from './policy.ts'
 import type { SyntaxEntry, SyntaxNode, SyntaxObject } from '../hcl/index.ts'
 import { PolicySyntaxError } from './syntax-error.ts'
+import { parseDurationSeconds } from '../../base/text/duration.ts'
 
 interface RuleBody {
   readonly rule: Omit<PathRule, 'path'>

@@ -5,11 +5,11 @@
  */
 import type { FindingCode } from '../../../base/findings/index.ts'
 import type { Position } from '../../../server/hcl/index.ts'
-import { parseDurationSeconds } from '../../../server/logical/duration.ts'
 import { isLoopbackHost } from '../../../base/text/index.ts'
 import { type Block, blocks, flagOf, placeOf, textOf } from '../../../core/cluster/block.ts'
 import type { ClusterDescription } from '../../../core/cluster/description.ts'
 import { MAX_HOURS } from '../../../core/cluster/server-config.ts'
+import { parseDurationSeconds } from '../../../base/text/duration.ts'
 
 export interface Fault {
   readonly code: FindingCode
