@@ -10,6 +10,7 @@ import type { Change, Plan } from './plan.ts'
 import { summaryOf } from './summary.ts'
 import { blockedRow, changeRow, driftRow, hiddenRow, missingRow, type Row, shadowRow, unmanagedRow } from './wording.ts'
 import { table } from '../../base/text/table.ts'
+import { plural } from '../../base/text/plural.ts'
 
 /** Colours, or functions that return their text as it is. */
 export interface Paint {
@@ -83,8 +84,7 @@ function cellsOf(row: Row, paint: Paint, hasHint: boolean): string[][] {
 }
 
 function nothingToDo(plan: Plan, paint: Paint): string {
-  const objects = plan.unchanged === 1 ? '1 object' : `${plan.unchanged} objects`
-  return `${paint.good('no changes:')} Vault is what plenum.yaml says (${objects})`
+  return `${paint.good('no changes:')} Vault is what plenum.yaml says (${plural(plan.unchanged, 'object')})`
 }
 
 /** `1 to add, 1 to change, 1 to delete, 1 drifted, 24 unchanged`; what there is none of is left out. */

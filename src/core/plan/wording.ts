@@ -10,6 +10,7 @@ import {
   type FieldChange,
   type Shadow,
 } from './plan.ts'
+import { plural } from '../../base/text/plural.ts'
 
 export interface Row {
   readonly sign: string
@@ -140,7 +141,5 @@ function ageText(ms: number): string {
     [60_000, 'minute'],
   ]
   const unit = units.find(([size]) => ms >= size)
-  if (unit === undefined) return 'just now'
-  const count = Math.floor(ms / unit[0])
-  return `${count} ${unit[1]}${count === 1 ? '' : 's'} ago`
+  return unit === undefined ? 'just now' : `${plural(Math.floor(ms / unit[0]), unit[1])} ago`
 }

@@ -6,6 +6,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
 import type { Session } from '../../core/entries/find.ts'
 import type { RotateOptions } from './outcome.ts'
+import { plural } from '../../base/text/plural.ts'
 
 interface Waiting {
   readonly open: OpenRotation
@@ -26,7 +27,7 @@ export async function reasonsToWait(
   if (waited < graceMs)
     return [`its time of grace lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
   const count = await sessions()
-  if (count > 0) return [`the old user has ${count} open ${count === 1 ? 'session' : 'sessions'}`]
+  if (count > 0) return [`the old user has ${plural(count, 'open session')}`]
   const { logs, nodes } = findAuditLogs(session, auditLog)
   const policies = accessOf(session.hub, session.target).roles.flatMap((role) =>
     ['airflow', 'shared', 'team', 'project'].includes(role.purpose.kind) ? role.policies : [],

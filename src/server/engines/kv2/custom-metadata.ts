@@ -2,6 +2,7 @@
 import type { JsonObject, JsonValue } from '../../../base/json/index.ts'
 import { invalidRequest } from '../../logical/index.ts'
 import { ExactNumber } from '../../../base/json/index.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 const MAX_KEYS = 64
 const MAX_KEY_BYTES = 128
@@ -64,6 +65,5 @@ function problemsOf(key: string, value: string): string[] {
 /** As a list of Go's: one line each, under a count. */
 function refused(problems: readonly string[]) {
   const lines = problems.map((problem) => `\t* custom_metadata validation failed: ${problem}\n`)
-  const count = problems.length === 1 ? '1 error' : `${problems.length} errors`
-  return invalidRequest(`${count} occurred:\n${lines.join('')}\n`)
+  return invalidRequest(`${plural(problems.length, 'error')} occurred:\n${lines.join('')}\n`)
 }

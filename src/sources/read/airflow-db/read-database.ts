@@ -2,6 +2,7 @@
 import type { AirflowDatabase } from '../../../airflow/db/index.ts'
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { RowReader } from './row-reader.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 /** Rows that cannot be read are findings. @throws {ImportError} when the database cannot be read at all. */
 export async function readAirflowDatabase(
@@ -33,5 +34,5 @@ export async function readAirflowDatabase(
 
 function blankedFact(blanked: number): string[] {
   if (blanked === 0) return []
-  return [`${blanked === 1 ? '1 row was' : `${blanked} rows were`} moved to Vault before`]
+  return [`${plural(blanked, 'row was', 'rows were')} moved to Vault before`]
 }

@@ -11,6 +11,7 @@ import { DEEPEST } from '../../../base/text/index.ts'
 import { type Finding, type FoundEntry, ImportError, type Note, type Origin } from '../found.ts'
 import { keptTypeNotes } from '../kept-type.ts'
 import { type ExtraReading, readExtra } from '../extra-text.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export type RowReading =
   | { readonly kind: 'found'; readonly found: FoundEntry }
@@ -196,7 +197,7 @@ function cipherOf(keys: Sensitive<string> | undefined): Cipher {
   }
   const fernet = fernetOf(keys)
   return {
-    fact: count === 1 ? '1 Fernet key' : `${count} Fernet keys`,
+    fact: plural(count, 'Fernet key'),
     decrypt(token, column) {
       try {
         return fernet.decrypt(token).reveal()

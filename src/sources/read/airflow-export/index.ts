@@ -14,6 +14,7 @@ import { type ExportKind, kindOf } from './contents.ts'
 import { type Entries, type Entry, type ExportFormat, entryFinding, type Problem } from './entry.ts'
 import { readEntries } from './read-entries.ts'
 import { type VariableFile, variableEntry, variableFile } from './variable-entry.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export interface AirflowExportOptions {
   /** What the files hold, where they do not show it themselves. */
@@ -64,8 +65,7 @@ function readEntry(entry: Entry, kind: ExportKind, file: Entries, variables: Var
 }
 
 function factsOf({ shown }: TextFile, all: Entries, kind: ExportKind, { wrapped }: VariableFile): string[] {
-  const { length: count } = all.entries
-  const facts = [`${shown}: ${count} ${count === 1 ? kind.replace(/s$/, '') : kind} as ${SPELLED[all.format]}`]
+  const facts = [`${shown}: ${plural(all.entries.length, kind.replace(/s$/, ''))} as ${SPELLED[all.format]}`]
   if (kind === 'variables' && wrapped > 0) {
     facts.push(`${shown}: ${wrapped} with value and description, which Airflow 2 would store as one value`)
   }

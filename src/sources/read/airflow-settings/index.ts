@@ -12,6 +12,7 @@ import { isBroken, readYamlFile, type YamlFile } from '../yaml-file.ts'
 import { readConnection } from './connection.ts'
 import { type Entry, fieldOf, fieldText, isFilled, problem } from './entry.ts'
 import { readVariable } from './variable.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 interface Content {
   readonly found: readonly FoundEntry[]
@@ -40,8 +41,7 @@ function readFile(written: TextFile): Content {
     ...readList(file, airflow, { name: 'variables', id: 'variable_name', read: readVariable }, findings),
   ]
   const pools = itemsOf(file, airflow, 'pools', findings).filter(({ node }) => isFilled(node)).length
-  const left = `${pools} ${pools === 1 ? 'pool' : 'pools'} of ${file.shown}, left out`
-  return { found, findings, facts: pools === 0 ? [] : [left] }
+  return { found, findings, facts: pools === 0 ? [] : [`${plural(pools, 'pool')} of ${file.shown}, left out`] }
 }
 
 function airflowOf(file: YamlFile, findings: Finding[]): YamlMap | undefined {

@@ -22,6 +22,7 @@ import { type KvVersion, listSource } from './listing.ts'
 import { type RawSecret, readRawSecret } from './read-secret.ts'
 import { recognise, type Recognised, type SourceLayout, trimSlashes } from './recognise.ts'
 import { storedForm } from './stored-form.ts'
+import { plural } from '../../../base/text/plural.ts'
 
 export type { KvVersion } from './listing.ts'
 export type { SourceFolders, SourceLayout } from './recognise.ts'
@@ -165,7 +166,7 @@ function objectOf(mount: string, { path, raw, recognised }: Secret): Result {
 const UNDELETE = 'undelete the version in the source if you want to import it'
 
 function deletedText({ version, destroyed, standing }: Extract<RawSecret, { kind: 'deleted' }>): string {
-  const older = standing === 0 ? '' : `; ${standing} older ${standing === 1 ? 'one still exists' : 'ones still exist'}`
+  const older = standing === 0 ? '' : `; ${plural(standing, 'older one still exists', 'older ones still exist')}`
   return `its newest version (${version}) is ${destroyed ? 'destroyed' : 'deleted'}, so there is no value${older}`
 }
 
