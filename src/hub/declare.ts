@@ -5,12 +5,12 @@
  * Invariant: the new texts declare what the old ones did, the additions, and nothing else. This is checked by parsing
  * them before they are returned. Entries that cannot stand beside existing ones are left out and listed in `left`.
  */
-import { canonicalJson, type Json } from '../base/sensitive/index.ts'
+import { isSameJson, type Json } from '../base/sensitive/index.ts'
 import { type ParsedText, parseText, readDocument } from './document.ts'
 import type { DeclaredEntry } from './hub.ts'
 import { isMapping, type Mapping } from './value.ts'
 import { type Branch, insertKeys, NotEditable } from './yaml-insert.ts'
-import { quotedText } from './yaml-words.ts'
+import { quotedText } from './yaml-quote.ts'
 
 /** `id` of a secret: `<project>/<name>`. Ids and projects are ones that a hub takes. */
 export type DeclaredAddition = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
@@ -100,7 +100,7 @@ function ownOf(project: string, { file, text }: ProjectText): OwnFile {
 /** `plain` is the data of the text. `project` is given for the project's own file. */
 function edit(text: string, plain: Mapping, branch: Branch, file: string, project?: string): ParsedText {
   const parsed = parseText(inserted(text, branch, file))
-  if (canonicalJson(readPlain(parsed, file, project)) === canonicalJson(grafted(plain, branch))) return parsed
+  if (isSameJson(readPlain(parsed, file, project), grafted(plain, branch))) return parsed
   throw new HubEditError(file, 'its layout is one that additions do not fit into')
 }
 

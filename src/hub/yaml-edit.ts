@@ -5,12 +5,13 @@
  * repeats elsewhere is refused, and not changed in two places.
  */
 import { isCollection, isMap, isPair, isScalar, type Node, type Pair, type YAMLMap } from 'yaml'
-import { canonicalJson, type Json } from '../base/sensitive/index.ts'
+import { isSameJson, type Json } from '../base/sensitive/index.ts'
 import { type ParsedText, parseText, readDocument } from './document.ts'
 import { keyText } from './node-index.ts'
 import { isMapping, valueAt } from './value.ts'
-import { type Branch, insertKeys, NotEditable } from './yaml-insert.ts'
-import { quotedKey, quotedText } from './yaml-words.ts'
+import { type Branch, insertKeys, NotEditable, startOf } from './yaml-insert.ts'
+import { quotedKey, quotedText } from './yaml-quote.ts'
+import { splice } from '../base/text/edit.ts'
 
 type Keys = readonly string[]
 type Item = Pair<Node, Node | null>
@@ -119,7 +120,7 @@ function changed(plain: Json | undefined, [key = '', ...rest]: Keys, value: Json
 }
 
 function checked(text: string, expected: Json): string {
-  if (canonicalJson(plainOf(parseText(text))) !== canonicalJson(expected)) throw new NotEditable(ALIASED)
+  if (!isSameJson(plainOf(parseText(text)), expected)) throw new NotEditable(ALIASED)
   return text
 }
 
@@ -127,10 +128,6 @@ function plainOf(parsed: ParsedText): Json {
   const { plain } = readDocument('', parsed)
   if (plain === undefined) throw new NotEditable(ALIASED)
   return plain
-}
-
-export function startOf(node: Node): number {
-  return node.range?.[0] ?? 0
 }
 
 /** Behind the last character that is no blank. Comments below a block do not belong to it. */
@@ -151,8 +148,4 @@ export function lineEndBefore(text: string, offset: number): number {
 
 export function lineEndAfter(text: string, offset: number): number {
   return offset + text.slice(offset).search(/\r?\n|$/)
-}
-
-export function splice(text: string, from: number, to: number, added: string): string {
-  return text.slice(0, from) + added + text.slice(to)
 }

@@ -9,9 +9,11 @@
  * What cannot be edited in this way (an alias, odd layouts) is either refused here, or noticed by the caller, who
  * parses the text again: see `declare.ts`.
  */
-import { isAlias, isMap, isScalar, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from 'yaml'
+import { isAlias, isMap, isScalar, type LineCounter, type Node, type Pair, type YAMLMap } from 'yaml'
 import { keyText } from './node-index.ts'
-import { quotedKey } from './yaml-words.ts'
+import { quotedKey } from './yaml-quote.ts'
+import { parseText } from './document.ts'
+import { lineEndOf, splice } from '../base/text/edit.ts'
 
 /** The keys to add. A text is the value exactly as it is to be written. */
 export type Branch = ReadonlyMap<string, Branch | string>
@@ -39,15 +41,16 @@ class Inserter {
   readonly #text: string
   readonly #eol: string
   readonly #root: Node | null
-  readonly #lines = new LineCounter()
+  readonly #lines: LineCounter
   readonly #splices: Splice[] = []
   /** Columns from one level to the next. */
   #step = 2
 
   constructor(text: string) {
     this.#text = text
-    this.#eol = /\r?\n/.exec(text)?.[0] ?? '\n'
-    const document = parseDocument(text, { lineCounter: this.#lines, uniqueKeys: false, prettyErrors: false })
+    this.#eol = lineEndOf(text)
+    const { document, lines } = parseText(text)
+    this.#lines = lines
     if (document.errors.length > 0) throw new NotEditable('it is not YAML that can be read')
     this.#root = document.contents
   }
@@ -58,9 +61,9 @@ class Inserter {
     this.#step = this.#stepOf(this.#root)
     this.#edit(this.#root, branch)
     // Splices are made from the end, so that earlier positions stay right. At one place they keep their order.
-    const ordered = this.#splices.map((splice, index) => ({ ...splice, index }))
+    const ordered = this.#splices.map((one, index) => ({ ...one, index }))
     ordered.sort((a, b) => b.from - a.from || b.index - a.index)
-    return ordered.reduce((text, { from, to, text: added }) => text.slice(0, from) + added + text.slice(to), this.#text)
+    return ordered.reduce((text, { from, to, text: added }) => splice(text, from, to, added), this.#text)
   }
 
   /** For a text without anything but comments: the keys come below them. */
@@ -243,6 +246,6 @@ function isNull(node: Node | null | undefined): boolean {
   return node === null || node === undefined || (isScalar(node) && node.value === null)
 }
 
-function startOf(node: Node): number {
+export function startOf(node: Node): number {
   return node.range?.[0] ?? 0
 }

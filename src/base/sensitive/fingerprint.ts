@@ -23,6 +23,11 @@ export function fingerprint(value: Sensitive<Json>, key: FingerprintKey): Finger
   return createHmac('sha256', key.reveal()).update(canonicalJson(value.reveal())).digest('hex') as Fingerprint
 }
 
+/** Compares by content, whatever the order of keys. Not in constant time. */
+export function isSameJson(a: Json | undefined, b: Json | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b)
+}
+
 /** JSON text with object keys in code-unit order, so that equal values have equal text. */
 export function canonicalJson(value: Json): string {
   const number = exactNumberText(value)

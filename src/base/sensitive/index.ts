@@ -3,7 +3,14 @@
  * them from text.
  */
 export { exactJsonText, exactNumberText, parseExactJson } from './exact-json.ts'
-export { canonicalJson, type Fingerprint, type FingerprintKey, fingerprint, fingerprintKey } from './fingerprint.ts'
+export {
+  canonicalJson,
+  isSameJson,
+  type Fingerprint,
+  type FingerprintKey,
+  fingerprint,
+  fingerprintKey,
+} from './fingerprint.ts'
 export type { Json } from './exact-json.ts'
 export { redactor } from './redact.ts'
 export { Sensitive, sensitive } from './sensitive.ts'

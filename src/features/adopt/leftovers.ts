@@ -4,7 +4,6 @@
  */
 import { basename } from 'node:path'
 import { textOf } from './model/compose.ts'
-import { lineEndOf } from './model/draft.ts'
 import { formatOf } from './model/settings.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import { filesToEdit, planFinish, readingCode } from '../../sources/clean-up/index.ts'
@@ -19,6 +18,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isFreshExport } from './database.ts'
 import type { ChosenEntries } from './entries.ts'
 import type { Project } from './project.ts'
+import { lineEndOf } from '../../base/text/edit.ts'
 
 /** Returns the ids of the connections and variables that stay in a file too. Remarks say why. */
 export function removeLeftovers(

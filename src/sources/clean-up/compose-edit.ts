@@ -11,7 +11,7 @@
 import { isAlias, isMap, isScalar, isSeq } from 'yaml'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { type ComposeItems, composeItems, type Item } from './compose-items.ts'
-import { edited, type FileEdits, type Kept, type Target } from './dotenv-edit.ts'
+import { edited, type TextRemovals, type Kept, type Target } from './dotenv-edit.ts'
 import { flowEdits } from './flow-edit.ts'
 import { lastAtMost, movedComment, onOneLine, type TextEdit, type TextMode } from './text-edit.ts'
 
@@ -27,7 +27,7 @@ export function editCompose(
   targets: readonly PlacedTarget[],
   mode: TextMode,
   hasComments: boolean = true,
-): FileEdits {
+): TextRemovals {
   const found = composeItems(text)
   if (found === undefined) return keepAll(targets, 'the file is no YAML')
   const lineOf = lineCounter(text)
@@ -58,7 +58,7 @@ export function editCompose(
   return { edits: [], kept: [...kept, ...rest], notes: [], values: new Map() }
 }
 
-function keepAll(targets: readonly Target[], why: string): FileEdits {
+function keepAll(targets: readonly Target[], why: string): TextRemovals {
   return { edits: [], kept: targets.map(({ name }) => ({ name, text: why })), notes: [], values: new Map() }
 }
 

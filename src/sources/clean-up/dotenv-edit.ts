@@ -24,7 +24,7 @@ export interface Kept {
   readonly text: string
 }
 
-export interface FileEdits {
+export interface TextRemovals {
   readonly edits: readonly TextEdit[]
   readonly kept: readonly Kept[]
   /** Remarks about what was taken out. */
@@ -39,7 +39,7 @@ export function editDotenv(
   targets: readonly Target[],
   mode: TextMode,
   needed: ReadonlyMap<string, string> = new Map(),
-): FileEdits {
+): TextRemovals {
   const statements = statementsOf(text)
   const paths = new Map(targets.map(({ name, path }) => [name, path]))
   const kept: Kept[] = []

@@ -10,6 +10,7 @@ import type { CST } from 'yaml'
 import type { Item } from './compose-items.ts'
 import type { Target } from './dotenv-edit.ts'
 import { movedComment, onOneLine, type TextEdit } from './text-edit.ts'
+import { lineEndOf } from '../../base/text/edit.ts'
 
 /** `going`: the entries to remove, all of the same collection. */
 export function flowEdits(
@@ -62,9 +63,8 @@ function removal(text: string, item: Item, isLeading: boolean, starts: readonly 
 function commentAbove(text: string, { name, flowStart = 0 }: Item, { path }: Target): TextEdit {
   const start = text.lastIndexOf('\n', flowStart - 1) + 1
   const indent = /^[ \t]*/.exec(text.slice(start))?.[0] ?? ''
-  const newline = /\r?\n/.exec(text)?.[0] ?? '\n'
   const line = `${indent}${movedComment(name, path)}`
-  return { name, start, end: start, text: `${line}${newline}`, minus: [], plus: [line] }
+  return { name, start, end: start, text: line + lineEndOf(text), minus: [], plus: [line] }
 }
 
 function shown(text: string, { name, form, start, value }: Item): string {

@@ -8,7 +8,7 @@
  */
 import type { AirflowDatabase, Columns, RawRow, RowChange } from '../../airflow/db/index.ts'
 import type { FoundEntry } from '../read/found.ts'
-import { canonicalJson, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { isSameJson, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 
 /** What a clean-up needs of the database. */
 export type RowStore = Pick<AirflowDatabase, 'identity' | 'readRows' | 'changeRows'>
@@ -58,8 +58,8 @@ export class RowIndex {
   /** `key`: the conn_id or key of the row that the change is about. */
   fateOf(change: RowChange, key: string): RowFate {
     const now = this.find(change)?.columns
-    if (isSame(now, change.after)) return { kind: 'done' }
-    if (!isSame(now, change.before)) {
+    if (isSameJson(now, change.after)) return { kind: 'done' }
+    if (!isSameJson(now, change.before)) {
       return { kind: 'other', text: now === undefined ? 'the row is gone' : 'the row was changed since' }
     }
     const other = change.before === undefined ? this.#byKey.get(`${change.table}:${key}`) : undefined
@@ -76,9 +76,4 @@ export function reversed({ before, after, ...row }: RowChange): RowChange {
 export function rowEdit(row: RawRow, id: string, where: string, after: Columns | undefined): RowEdit {
   const { table, rowId, columns } = row
   return { kind: table, id, where, change: sensitive({ table, rowId, before: columns, after }) }
-}
-
-function isSame(a: Columns | undefined, b: Columns | undefined): boolean {
-  if (a === undefined || b === undefined) return a === b
-  return canonicalJson(a) === canonicalJson(b)
 }

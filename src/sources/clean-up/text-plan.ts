@@ -13,7 +13,7 @@ import { editCompose, lineCounter, type PlacedTarget } from './compose-edit.ts'
 import { hiddenDiff } from './diff.ts'
 import { namesTaken } from './compose-names.ts'
 import { statementsOf } from './dotenv-statements.ts'
-import { editDotenv, type FileEdits, mentions } from './dotenv-edit.ts'
+import { editDotenv, type TextRemovals, mentions } from './dotenv-edit.ts'
 import {
   type ByHand,
   type FileEdit,
@@ -92,7 +92,7 @@ function isSamePlace({ origin }: FoundEntry, place: ProvenPlace): boolean {
 }
 
 interface Planned {
-  readonly result: FileEdits
+  readonly result: TextRemovals
   readonly hunks: readonly Hunk[]
   readonly after: TextFile
 }
@@ -176,7 +176,7 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
   const planned = new Map<TextFile, Planned>()
   const inFile = (path: string, editor: Goal['editor']): Goal[] =>
     goals.filter((goal) => goal.file === path && goal.editor === editor)
-  const plan = (file: TextFile, result: FileEdits): void => {
+  const plan = (file: TextFile, result: TextRemovals): void => {
     const hunks = hunksOf(file, result.edits)
     planned.set(file, { result, hunks, after: { ...file, bytes: withHunks(file.bytes, hunks) } })
   }
@@ -230,7 +230,7 @@ function keptGoals(planned: PlannedFiles, goals: readonly Goal[]): Goal[] {
   )
 }
 
-function keptPlaces(file: string, { kept }: FileEdits, goals: readonly Goal[]): LeftPlace[] {
+function keptPlaces(file: string, { kept }: TextRemovals, goals: readonly Goal[]): LeftPlace[] {
   return kept.flatMap(({ name, text }) => {
     const goal = goals.find((one) => one.file === file && one.name === name)
     return goal === undefined ? [] : [leftPlace(goal.place, 'kept', text)]

@@ -11,7 +11,7 @@
  * Invariant: an error names the line and never quotes it. Somebody may have named the wrong file, such as `.env`.
  */
 import { basename } from 'node:path'
-import { isMap, isScalar, LineCounter, parseDocument, type Pair } from 'yaml'
+import { isMap, isScalar, type Pair } from 'yaml'
 import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import type { ProjectRule } from './assign.ts'
 import { ImportError } from './found.ts'
@@ -19,6 +19,7 @@ import { isTable, mapRows } from './map-table.ts'
 import { savedWrongly } from './encoding-errors.ts'
 import { noBreakSpace } from '../../base/text/index.ts'
 import { decodeText, type TextFile } from './text-files.ts'
+import { parseText } from '../../hub/document.ts'
 
 interface Line {
   readonly pattern: string
@@ -54,9 +55,7 @@ function tableLines(file: TextFile, text: string): Line[] {
 function yamlLines(file: TextFile, text: string): Line[] {
   const wrong = savedWrongly(file.shown, text)
   if (wrong !== undefined) throw refused(file, 1, wrong.text, wrong.hint)
-  const counter = new LineCounter()
-  // `parseProjectMap` finds duplicates itself, because the library compares each key with all others.
-  const document = parseDocument(text, { lineCounter: counter, uniqueKeys: false, prettyErrors: false })
+  const { document, lines: counter } = parseText(text)
   const lineAt = (offset: number): number => Math.max(counter.linePos(offset).line, 1)
   const [broken] = [...document.errors, ...document.warnings]
   const star = text.split('\n').findIndex((line) => /^\s*\*/.test(line))

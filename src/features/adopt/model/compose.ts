@@ -5,8 +5,8 @@
  */
 import { NotEditable } from '../../../hub/index.ts'
 import { isMapping } from '../../../hub/value.ts'
-import type { Json } from '../../../base/sensitive/index.ts'
-import { isSame, SharedYaml } from './shared-yaml.ts'
+import { isSameJson, type Json } from '../../../base/sensitive/index.ts'
+import { SharedYaml } from './shared-yaml.ts'
 import { NotWirable } from './step.ts'
 
 export interface ComposeWiring {
@@ -77,7 +77,7 @@ function wired(given: readonly ComposeFile[], addsToBase: boolean): string[] {
   for (const [index, yaml] of files.entries()) {
     const before = new SharedYaml(given[index]?.text ?? '')
     for (const name of before.keysAt(['services']))
-      if (!airflow.includes(name) && !isSame(before.at(['services', name]), yaml.at(['services', name])))
+      if (!airflow.includes(name) && !isSameJson(before.at(['services', name]), yaml.at(['services', name])))
         throw new NotEditable(`the service ${name} shares an anchor with Airflow, and would change with it`)
   }
   for (const name of devServers)

@@ -2,6 +2,7 @@
 import { posix } from 'node:path'
 import { setVariable } from '../../../sources/clean-up/index.ts'
 import { NotEditable, parseDotenv } from '../../../hub/index.ts'
+import { appendLine } from '../../../base/text/edit.ts'
 
 /** Something that a person has to know or do. It holds no value. */
 export interface Remark {
@@ -65,9 +66,7 @@ export class Draft {
   }
 
   addLine(path: string, line: string): void {
-    const text = this.read(path)
-    const end = lineEndOf(text)
-    this.write(path, `${text}${text === '' || text.endsWith('\n') ? '' : end}${line}${end}`)
+    this.write(path, appendLine(this.read(path), line))
   }
 
   /** A variable of `.env`. One that is not set is empty. */
@@ -85,8 +84,4 @@ export class Draft {
     const isIgnored = /^[/*]*\.env\*?\s*$/m.test(this.read(beside)) || /^\**\.env\*?\s*$/m.test(this.read('.gitignore'))
     if (!isIgnored) this.addLine(beside, '.env')
   }
-}
-
-export function lineEndOf(text: string): string {
-  return /\r?\n/.exec(text)?.[0] ?? '\n'
 }

@@ -4,10 +4,10 @@ import { statementsOf } from '../../../sources/clean-up/dotenv-statements.ts'
 import { setVariable } from '../../../sources/clean-up/index.ts'
 import { NotEditable, parseDotenv } from '../../../hub/index.ts'
 import { valueAt } from '../../../hub/value.ts'
-import { splice } from '../../../hub/yaml-edit.ts'
 import { environmentOf, setEnvironment, textOf } from './compose.ts'
-import { type Draft, lineEndOf } from './draft.ts'
+import type { Draft } from './draft.ts'
 import { SharedYaml } from './shared-yaml.ts'
+import { lineEndOf, splice } from '../../../base/text/edit.ts'
 
 type Setting = readonly [name: string, value: string]
 

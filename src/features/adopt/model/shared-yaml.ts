@@ -5,10 +5,10 @@
 import { isAlias, isMap, isNode, isPair, isScalar, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import { type ParsedText, parseText } from '../../../hub/document.ts'
 import { isMapping, valueAt } from '../../../hub/value.ts'
-import { endOf, inOneLine, lineEndAfter, lineEndBefore, setUnchecked, splice, startOf } from '../../../hub/yaml-edit.ts'
-import { type Branch, insertKeys, NotEditable } from '../../../hub/yaml-insert.ts'
-import { canonicalJson, type Json } from '../../../base/sensitive/index.ts'
-import { lineEndOf } from './draft.ts'
+import { endOf, inOneLine, lineEndAfter, lineEndBefore, setUnchecked } from '../../../hub/yaml-edit.ts'
+import { type Branch, insertKeys, NotEditable, startOf } from '../../../hub/yaml-insert.ts'
+import { isSameJson, type Json } from '../../../base/sensitive/index.ts'
+import { lineEndOf, splice } from '../../../base/text/edit.ts'
 
 type Keys = readonly string[]
 
@@ -51,12 +51,12 @@ export class SharedYaml {
   }
 
   set(keys: Keys, value: Json): void {
-    if (isSame(this.at(keys), value)) return
+    if (isSameJson(this.at(keys), value)) return
     const place = this.#placeOf(keys)
     const branch = branchOf(place.reduceRight<Json>((below, key) => ({ [key]: below }), value))
     const isNew = this.at(keys) === undefined && typeof branch !== 'string'
     this.#become(isNew ? insertKeys(this.text, branch) : setUnchecked(this.#parsed, place, value))
-    if (!isSame(this.at(keys), value)) throw new NotEditable(LAYOUT)
+    if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
   /** Also removes what the value had hidden in a merged mapping. */
@@ -67,7 +67,7 @@ export class SharedYaml {
   /** Adds an item to a list, unless it is there. */
   add(keys: Keys, item: Json): void {
     const items = this.listAt(keys)
-    if (items.some((one) => isSame(one, item))) return
+    if (items.some((one) => isSameJson(one, item))) return
     if (items.length === 0) return this.set(keys, [item])
     const { text } = this
     const list = this.#listOf(keys)
@@ -75,7 +75,7 @@ export class SharedYaml {
     const indent = ' '.repeat(this.#parsed.lines.linePos(startOf(list)).col - 1)
     const [at, lead] = list.flow === true ? [end, ', '] : [lineEndAfter(text, end), `${lineEndOf(text)}${indent}- `]
     this.#become(splice(text, at, at, lead + inOneLine(item)))
-    if (!isSame(this.at(keys), [...items, item])) throw new NotEditable(LAYOUT)
+    if (!isSameJson(this.at(keys), [...items, item])) throw new NotEditable(LAYOUT)
   }
 
   /** Takes items out of a list. */
@@ -92,7 +92,7 @@ export class SharedYaml {
         this.text,
       ),
     )
-    if (!isSame(this.at(keys), rest)) throw new NotEditable(LAYOUT)
+    if (!isSameJson(this.at(keys), rest)) throw new NotEditable(LAYOUT)
   }
 
   /**
@@ -110,7 +110,7 @@ export class SharedYaml {
     const branch = keys.reduceRight<Branch | string>((below, key) => new Map([[key, below]]), written)
     if (isAlias(own)) this.#become(splice(this.text, startOf(own), endOf(this.text, own), written))
     else if (typeof branch !== 'string') this.#become(insertKeys(this.text, branch))
-    if (!isSame(this.at(keys), value)) throw new NotEditable(LAYOUT)
+    if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
   /** Lets the mapping `key` merge the one that it hides. */
@@ -173,10 +173,6 @@ export class SharedYaml {
     })
     return keys
   }
-}
-
-export function isSame(one: Json | undefined, other: Json | undefined): boolean {
-  return one === undefined || other === undefined ? one === other : canonicalJson(one) === canonicalJson(other)
 }
 
 function branchOf(value: Json): Branch | string {

@@ -4,6 +4,7 @@ import { isBound, mentionsOf, type Module } from './module.ts'
 import type { TaskSite } from './moves.ts'
 import { jinjaOf } from './templates.ts'
 import { type LineStart, linesOf, type Splice, topOf } from './tree.ts'
+import { lineEndOf } from '../../../base/text/edit.ts'
 
 export interface Edit extends Candidate {
   /** Undefined: the value stays where it lies. */
@@ -20,7 +21,7 @@ export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3
   const airflow = module.imports.some(({ dotted }) => /^airflow\.(?:models|hooks|decorators)\b/.test(dotted))
     ? 2
     : version
-  const lineEnd = /\r?\n/.exec(module.text)?.[0] ?? '\n'
+  const lineEnd = lineEndOf(module.text)
   const line = ({ at, indent }: LineStart, code: string): Splice => ({
     start: at,
     end: at,
