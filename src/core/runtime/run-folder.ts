@@ -19,7 +19,7 @@
  */
 import { appendFileSync, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { ignoreFilesOf, ignoresRunFolder } from './docker-ignore.ts'
+import { ignoreFilesOf, withRunFolderIgnored } from './docker-ignore.ts'
 import { type CredentialFiles, credentialFiles } from './credential-files.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 
@@ -66,13 +66,13 @@ export function prepareRunFolder(folder: RunFolder): void {
 /** Docker does not read `.gitignore`, so `COPY . .` would put the store and all credentials into the image. */
 function keepOutOfImages(hubFolder: string): void {
   const names = existsSync(hubFolder) ? readdirSync(hubFolder) : []
-  for (const name of ignoreFilesOf(names, names.includes('.dockerignore'))) {
+  for (const name of ignoreFilesOf(names)) {
     const path = join(hubFolder, name)
     // A link may lead out of the project.
     if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) continue
     const text = existsSync(path) ? readFileSync(path, 'utf8') : ''
-    const end = text.includes('\r\n') ? '\r\n' : '\n'
-    if (!ignoresRunFolder(text)) appendFileSync(path, `${/[^\n]$/.test(text) ? end : ''}.plenum${end}`)
+    const added = withRunFolderIgnored(text).slice(text.length)
+    if (added !== '') appendFileSync(path, added)
   }
 }
 

@@ -14,13 +14,12 @@ import { writeReaderCredentials } from '../../core/credentials/issue-reader-file
 import { CommandError } from '../../base/findings/failure.ts'
 import { importEntries, isImported, portsOf } from '../import/index.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
-import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { whereToRun } from './elsewhere.ts'
 import { activeAirflow } from './load-dags.ts'
 import { locateAirflow, projectFolder } from './locate.ts'
 import { planAdoption, type Planned, type PlanOptions } from './plan.ts'
-import { prepareFiles } from './project.ts'
+import { prepareFiles, writeFiles } from './project.ts'
 import { type AdoptionProof, loadBefore, prove } from './verify.ts'
 import { surveyProject } from './survey.ts'
 import { recordLabel } from './undo.ts'
@@ -97,8 +96,8 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   if (!isIdle && !(await options.approve())) return { ...result, adopted: false, status: 'declined' }
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })
   if (!isIdle) {
-    // Created here so that .dockerignore changes with the other files, where undo restores it.
-    makePrivateFolder(planned.hub.run.path)
+    // Before .plenum exists, so that no failure leaves it unlisted. The undo record still gets these edits.
+    writeFiles(edits.filter(isIgnoreFile))
     await importValues(planned, vault, options)
     await changeFiles(planned, edits, options)
   }
@@ -120,6 +119,8 @@ const NOTHING: Omit<Adoption, 'left'> = {
   compared: { lookups: 0, services: [] },
   proof: undefined,
 }
+
+const isIgnoreFile = ({ path }: FileEdit): boolean => path.endsWith('.dockerignore')
 
 const no = async (): Promise<boolean> => false
 
@@ -172,7 +173,7 @@ async function changeFiles(
     observer,
     async work(endpoint, client) {
       await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
-      prepareFiles(edits)
+      prepareFiles(edits.filter((edit) => !isIgnoreFile(edit)))
       connection?.write()
       // plenum.yaml has a record of its own, which is undone last: without that file nobody finds the other record.
       const now = Date.now()

@@ -17,10 +17,9 @@ import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { HUB_FILE, nearestHub, openHubText, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
-import { writePublicFile } from '../../base/system/public-files.ts'
 import { type Adoption, type Asking, diffsOf } from './adopt.ts'
 import { locateAirflow } from './locate.ts'
-import { prepareFiles, Project } from './project.ts'
+import { writeFiles, Project } from './project.ts'
 import { draftSafeEdits } from './safe-edits.ts'
 import { envSourceOf } from '../../core/runtime/process-env.ts'
 
@@ -57,8 +56,7 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   options.show({ files, remarks: project.draft.remarks, findings: [], vault: [] })
   if (edits.length === 0) return { status: 'unchanged', files }
   if (!(await options.approve())) return { status: 'declined', files }
-  prepareFiles(edits)
-  for (const edit of edits) writePublicFile(edit.path, edit.after.reveal())
+  writeFiles(edits)
   return { status: 'done', files }
 }
 

@@ -185,8 +185,9 @@ export class Project {
 
   /** Files that git does not track do not count. With `needsGit`, a folder outside of git is refused too. */
   requireClean(needsGit: boolean): void {
-    const statusOf = (cwd: string) =>
-      git('status', ['--porcelain', '-uno', '--', '.'], { cwd, env: this.env.all() }).stdout
+    // An adopt that failed may have added its line to .dockerignore, which must not block the next attempt.
+    const args = ['--porcelain', '-uno', '--', '.', ':!*.dockerignore']
+    const statusOf = (cwd: string) => git('status', args, { cwd, env: this.env.all() }).stdout
     const own = statusOf(this.folder)
     // An edited file may be in a submodule, which git enters only when it runs there.
     const edited = new Set(this.draft.changed().map((path) => dirname(this.at(path))))
@@ -230,4 +231,10 @@ export function prepareFiles(edits: readonly FileEdit[]): void {
       })
   }
   for (const { path } of edits) if (!existsSync(path)) writePublicFile(path, '', path.endsWith('.env') ? 0o600 : 0o666)
+}
+
+/** Writes edits that get no undo record, or get theirs later. @throws {CommandError} */
+export function writeFiles(edits: readonly FileEdit[]): void {
+  prepareFiles(edits)
+  for (const { path, after } of edits) writePublicFile(path, after.reveal())
 }

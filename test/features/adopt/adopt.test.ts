@@ -194,6 +194,45 @@ it("wires a chart to one's own Vault, but not while that has another value", asy
   expect((await adopt(folder, YES)).status).toBe('unchanged')
 })
 
+it('lists .plenum in .dockerignore even if it fails before it writes the other files', async () => {
+  const files = { ...SMALL, Dockerfile: 'FROM scratch\n', '.dockerignore': 'logs\n' }
+  const folder = project(files)
+  commit(folder)
+  const controller = new AbortController()
+  const approve = async () => {
+    controller.abort(new Error('interrupted'))
+    return true
+  }
+  const quick = { ...YES, skip: ['proof'] }
+  await expect(adopt(folder, { ...quick, approve, signal: controller.signal })).rejects.toThrow('interrupted')
+  expect(existsSync(join(folder, '.plenum'))).toBe(true)
+  expect(filesOf(folder)).toEqual({ ...files, '.dockerignore': 'logs\n.plenum\n' })
+
+  expect((await adopt(folder, quick)).status).toBe('done')
+  expect(filesOf(folder)['.dockerignore']).toBe('logs\n.plenum\n')
+})
+
+it.each([{ Dockerfile: 'FROM scratch\n' }, { '.dockerignore': 'logs' }])(
+  'undoes its line in .dockerignore with the other edits: %j',
+  async (docker) => {
+    const folder = project({ ...SMALL, ...docker })
+    await adopt(folder, { ...YES, skip: ['proof'] })
+    expect(filesOf(folder)['.dockerignore']).toMatch(/^(?:logs\n)?\.plenum\n$/)
+    await undoAdoption(folder, YES)
+    expect(filesOf(folder)).toEqual({ ...SMALL, ...docker })
+  },
+)
+
+it('refuses to edit a submodule that has uncommitted changes', async () => {
+  const folder = project({ ...SMALL, 'dags/notes.txt': '' })
+  commit(join(folder, 'dags'))
+  commit(folder)
+  const declining = { ...YES, approve: async () => false }
+  expect((await adopt(folder, declining)).status).toBe('declined')
+  appendFileSync(join(folder, 'dags/notes.txt'), 'uncommitted')
+  await expect(adopt(folder, declining)).rejects.toMatchObject({ code: 'adopt-tree-dirty' })
+})
+
 it('refuses a wrong address, changes that are not committed, and a Vault that only VAULT_ADDR names', async () => {
   const folder = project(SMALL)
   await expect(adopt(folder, { ...YES, listen: 'no address' })).rejects.toThrow('listen')

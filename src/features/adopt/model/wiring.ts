@@ -9,7 +9,7 @@ import { BACKEND, shellQuote } from '../../../airflow/settings.ts'
 import { NotEditable } from '../../../hub/index.ts'
 import { BACKEND_SETTING, type ComposeWiring, OLD_FOLDER_VARIABLE, wireCompose } from './compose.ts'
 import type { Deployment } from './deployment.ts'
-import { ignoreFilesOf, ignoresRunFolder } from '../../../core/runtime/docker-ignore.ts'
+import { ignoreFilesOf, withRunFolderIgnored } from '../../../core/runtime/docker-ignore.ts'
 import type { Draft } from './draft.ts'
 import { formatOf, setSetting, settingsIn } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
@@ -128,7 +128,5 @@ export function requireNoOtherStore(draft: Draft, { files, devServers, importVau
 /** Keeps `.plenum`, which has the store and all credentials, out of the images that are built from the project's folder. */
 export function ignoreInBuilds(draft: Draft, paths: readonly string[], isContext: boolean): void {
   for (const file of ignoreFilesOf(paths, isContext))
-    draft.attempt(file, () => {
-      if (!ignoresRunFolder(draft.read(file))) draft.addLine(file, '.plenum')
-    })
+    draft.attempt(file, () => draft.write(file, withRunFolderIgnored(draft.read(file))))
 }
