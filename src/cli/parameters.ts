@@ -6,7 +6,7 @@ export function optionsOf(table: ParameterTable = {}): Option[] {
   return entriesOf(table).map(([flags, parameter]) => {
     const { help, repeat, required = false, hidden = false, preset, env, conflicts = [], implies } = parameter
     const option = new Option(flags, repeat ? `${help}; may be given more than once` : help)
-    if (repeat) option.argParser((value, earlier: readonly string[] = []) => [...earlier, value])
+    if (repeat) option.argParser((value, earlier?: readonly string[]) => [...(earlier ?? []), value])
     if (preset !== undefined) option.preset(preset)
     if (env !== undefined) option.env(env)
     if (implies !== undefined) option.implies(implies)
