@@ -4,6 +4,7 @@
  * bug, and its message says so, unless it comes from the operating system.
  */
 import { explain, type FilePlace, type FindingCode } from './index.ts'
+import { CodedError, type CodedErrorOptions } from './coded-error.ts'
 
 export interface Problem {
   readonly code: string
@@ -20,18 +21,10 @@ export interface Failure {
 }
 
 /** An error that an operation or a command raises itself, with a code from docs/errors.md. */
-export class CommandError extends Error {
-  readonly code: FindingCode
-  readonly hint: string | undefined
+export class CommandError extends CodedError<FindingCode> {
   readonly status: 1 | 2
-  constructor(
-    code: FindingCode,
-    message: string,
-    options: { readonly hint?: string; readonly status?: 1 | 2; readonly cause?: unknown } = {},
-  ) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause })
-    this.code = code
-    this.hint = options.hint
+  constructor(code: FindingCode, message: string, options: CodedErrorOptions & { readonly status?: 1 | 2 } = {}) {
+    super(code, message, options)
     this.status = options.status ?? 1
   }
 }

@@ -1,6 +1,7 @@
 /**
  * What the barrier refuses. Texts name paths, never values or keys.
  */
+import { CodedError } from '../../base/findings/coded-error.ts'
 export type BarrierErrorCode =
   /** There are no keys in memory: unseal first. */
   | 'barrier-sealed'
@@ -13,14 +14,7 @@ export type BarrierErrorCode =
   /** The active key has no encryptions left, and no new term could be stored. */
   | 'barrier-exhausted'
 
-export class BarrierError extends Error {
-  readonly code: BarrierErrorCode
-
-  constructor(code: BarrierErrorCode, text: string, options?: { readonly cause?: unknown }) {
-    super(text, options)
-    this.code = code
-  }
-}
+export class BarrierError extends CodedError<BarrierErrorCode> {}
 
 /** A stored entry that cannot be trusted. `why` says what is wrong with it. */
 export function corrupt(path: string, why: string): BarrierError {

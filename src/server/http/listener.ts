@@ -1,5 +1,6 @@
 /** Where the server listens, and what each place asks of a connection. */
 import type { ForwardedFor } from './forwarded.ts'
+import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
 
@@ -56,13 +57,7 @@ export interface UnixListener extends Limits {
 export type Listener = TcpListener | UnixListener
 
 /** A listener cannot be opened. Its messages hold no piece of a key. */
-export class ListenError extends Error {
-  readonly code: 'listen-port-taken' | 'listen-refused' | 'listen-tls'
-  constructor(code: ListenError['code'], message: string, options?: ErrorOptions) {
-    super(message, options)
-    this.code = code
-  }
-}
+export class ListenError extends CodedError<'listen-port-taken' | 'listen-refused' | 'listen-tls'> {}
 
 /** `127.0.0.1:8200`, `[::1]:8200` or the path of a socket. */
 export function placeOf(listener: Listener): string {

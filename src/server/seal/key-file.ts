@@ -25,6 +25,7 @@ import {
 import { dirname } from 'node:path'
 import { keySpace } from '../barrier/index.ts'
 import { parseRecord } from '../../base/json/index.ts'
+import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type KeyFileErrorCode =
   | 'key-file-missing'
@@ -36,13 +37,7 @@ export type KeyFileErrorCode =
   | 'key-file-unreadable'
   | 'key-file-unwritable'
 
-export class KeyFileError extends Error {
-  readonly code: KeyFileErrorCode
-  constructor(code: KeyFileErrorCode, text: string, options?: { readonly cause?: unknown }) {
-    super(text, options)
-    this.code = code
-  }
-}
+export class KeyFileError extends CodedError<KeyFileErrorCode> {}
 
 const FORMAT = 'plenum-unseal-key'
 const VERSION = 1

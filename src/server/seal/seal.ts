@@ -28,6 +28,7 @@ import {
 import { Quorum } from './quorum.ts'
 import { decodeShare, splitKey } from './shares.ts'
 import { uuid } from './uuid.ts'
+import { CodedError } from '../../base/findings/coded-error.ts'
 
 export interface SealStatus {
   readonly initialized: boolean
@@ -93,13 +94,7 @@ export type SealErrorCode =
   /** A later Plenum wrote it. */
   | 'seal-version'
 
-export class SealError extends Error {
-  readonly code: SealErrorCode
-  constructor(code: SealErrorCode, text: string) {
-    super(text)
-    this.code = code
-  }
-}
+export class SealError extends CodedError<SealErrorCode> {}
 
 const ROOT_KEY_KEY = 'core/hsm/barrier-unseal-keys'
 /** The record lies outside the terms of the keyring. */

@@ -1,4 +1,5 @@
 /** What a snapshot is refused for. Every text says what to do. */
+import { CodedError } from '../../base/findings/coded-error.ts'
 export type SnapshotErrorCode =
   /** Cut off, altered, or no snapshot at all. */
   | 'snapshot-damaged'
@@ -10,14 +11,7 @@ export type SnapshotErrorCode =
   /** Other unseal keys open it, or somebody made it without them. */
   | 'snapshot-other-seal'
 
-export class SnapshotError extends Error {
-  readonly code: SnapshotErrorCode
-
-  constructor(code: SnapshotErrorCode, text: string, options?: { readonly cause?: unknown }) {
-    super(text, options)
-    this.code = code
-  }
-}
+export class SnapshotError extends CodedError<SnapshotErrorCode> {}
 
 export function damaged(what: string, cause?: unknown): SnapshotError {
   const text = `the snapshot is damaged or none: ${what}; nothing was changed; take another copy of the file`

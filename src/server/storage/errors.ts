@@ -1,6 +1,7 @@
 /**
  * What can be wrong with a store on disk. Every text names the folder and says what to do.
  */
+import { CodedError } from '../../base/findings/coded-error.ts'
 export type StoreErrorCode =
   /** The folder holds something else than a store. */
   | 'store-foreign'
@@ -16,14 +17,7 @@ export type StoreErrorCode =
   /** A snapshot took its place while something was under way. */
   | 'store-replaced'
 
-export class StoreError extends Error {
-  readonly code: StoreErrorCode
-
-  constructor(code: StoreErrorCode, text: string, options?: { readonly cause?: unknown }) {
-    super(text, options)
-    this.code = code
-  }
-}
+export class StoreError extends CodedError<StoreErrorCode> {}
 
 /** Used after `close`: a bug of the caller. */
 export class StorageClosedError extends Error {

@@ -2,6 +2,7 @@
  * The errors that stop a clean-up, or the undoing of one, as a whole. Their codes are stable. No message holds a secret
  * value.
  */
+import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type FinishErrorCode =
   /** A file is no longer what the plan saw. Thrown by `FileAccess.replace`. */
@@ -19,18 +20,6 @@ export type FinishErrorCode =
   /** Another run carries out or undoes the same record at this moment. */
   | 'finish-busy'
 
-export class FinishError extends Error {
+export class FinishError extends CodedError<FinishErrorCode> {
   override readonly name = 'FinishError'
-  readonly code: FinishErrorCode
-  readonly hint: string | undefined
-
-  constructor(
-    code: FinishErrorCode,
-    message: string,
-    options: { readonly hint?: string | undefined; readonly cause?: unknown } = {},
-  ) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause })
-    this.code = code
-    this.hint = options.hint
-  }
 }

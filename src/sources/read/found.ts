@@ -9,6 +9,7 @@ import type { JsonObject } from '../../airflow/index.ts'
 import type { Finding, FindingCode } from '../../base/findings/index.ts'
 import type { CustomMetadata } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
+import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type { Finding }
 
@@ -106,16 +107,8 @@ export interface Reading {
  * Ends an import that cannot be carried out at all: a wrong DSN, a missing file, an invalid Fernet key or map file. Its
  * codes begin with `import-`.
  */
-export class ImportError extends Error {
+export class ImportError extends CodedError<FindingCode> {
   override readonly name = 'ImportError'
-  readonly code: FindingCode
-  readonly hint: string | undefined
-
-  constructor(code: FindingCode, message: string, options: { readonly hint?: string; readonly cause?: unknown } = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause })
-    this.code = code
-    this.hint = options.hint
-  }
 }
 
 export interface DetectedVersion {

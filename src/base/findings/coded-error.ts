@@ -1,0 +1,17 @@
+/** The base of errors that have a stable code. `describeFailure` shows the hint, or else the catalogue's advice. */
+
+export interface CodedErrorOptions {
+  readonly hint?: string | undefined
+  readonly cause?: unknown
+}
+
+export class CodedError<Code extends string> extends Error {
+  readonly code: Code
+  readonly hint: string | undefined
+
+  constructor(code: Code, message: string, { hint, cause }: CodedErrorOptions = {}) {
+    super(message, cause === undefined ? undefined : { cause })
+    this.code = code
+    this.hint = hint
+  }
+}
