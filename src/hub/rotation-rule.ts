@@ -36,10 +36,10 @@ export function isRotationRule(raw: Json | undefined): boolean {
   return typeof raw === 'object' && raw !== null && ('by' in raw || 'every' in raw)
 }
 
-/** `usualField` counts where the rule names none. */
+/** `defaultField` counts where the rule names none. */
 export function readRotationRule(
   raw: Json,
-  usualField: string,
+  defaultField: string,
   path: DocPath,
   findings: Findings,
 ): RotationRule | undefined {
@@ -52,7 +52,7 @@ export function readRotationRule(
     findings.error({ path, on: 'key' }, { code: 'hub-rotate', text, hint })
   }
   if (data === undefined) return undefined
-  const { by, every, grace = '1h', field = usualField, admin, users = [], command = [] } = data
+  const { by, every, grace = '1h', field = defaultField, admin, users = [], command = [] } = data
   const everyMs = every === undefined ? undefined : durationMs(every)
   return { by, everyMs, graceMs: durationMs(grace) ?? 0, field, admin, users, command }
 }

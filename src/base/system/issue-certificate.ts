@@ -56,7 +56,7 @@ export type Authority = Pick<DevPair, 'certificate' | 'key'>
  */
 export async function issueDevPair(options: DevPairOptions): Promise<DevPair> {
   const order = { ...options, days: 365, key: newKey() }
-  const authority = await issueAuthority({ ...order, commonName: 'Plenum dev CA', key: newKey() })
+  const authority = await issueCa({ ...order, commonName: 'Plenum dev CA', key: newKey() })
   return { authority: authority.certificate, certificate: await issueCertificate(authority, order), key: order.key }
 }
 
@@ -66,7 +66,7 @@ export function newKey(): string {
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
 }
 
-export async function issueAuthority(order: Omit<CertificateOrder, 'names'>): Promise<Authority> {
+export async function issueCa(order: Omit<CertificateOrder, 'names'>): Promise<Authority> {
   const fields = await fieldsOf(order, order.key)
   const extensions = [
     new BasicConstraintsExtension(true, 0, true),

@@ -46,7 +46,7 @@ export function withVariable(bytes: Buffer, name: string, value: string): Buffer
 
 /** Whether the next `git add` of its folder would take the file. */
 export function isOpenToGit(path: string, env: NodeJS.ProcessEnv): boolean {
-  return askGit(path, env, 'check-ignore', '--quiet') === 1
+  return gitExitStatus(path, env, 'check-ignore', '--quiet') === 1
 }
 
 function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean): string {
@@ -77,12 +77,12 @@ function isSample(path: string): boolean {
 }
 
 export function mayBeTracked(path: string, env: NodeJS.ProcessEnv): boolean {
-  const status = askGit(path, env, 'ls-files', '--error-unmatch', ':(literal)')
+  const status = gitExitStatus(path, env, 'ls-files', '--error-unmatch', ':(literal)')
   return status !== undefined && status !== 1
 }
 
 /** The exit status of git, which is null if it does not run. Undefined outside of a repository. */
-function askGit(
+function gitExitStatus(
   path: string,
   env: NodeJS.ProcessEnv,
   command: GitCommand,

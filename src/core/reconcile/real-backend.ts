@@ -21,7 +21,7 @@ export interface RealBackendOptions extends RealBackendOrder {
 }
 
 /** @throws {CommandError} if the interpreter cannot be started or its backend cannot be built. */
-export async function askRealBackend(options: RealBackendOptions): Promise<Extract<RealAnswer, { kind: 'answers' }>> {
+export async function queryRealBackend(options: RealBackendOptions): Promise<Extract<RealAnswer, { kind: 'answers' }>> {
   const answer = parseRealAnswer(await runBackend(options))
   if (answer.kind === 'answers') return answer
   const { reason, kwargsFrom } = answer

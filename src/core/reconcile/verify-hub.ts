@@ -107,9 +107,9 @@ async function compareOneRole(
   { endpoint, python, report, key, signal }: RealOptions,
 ): Promise<RealReport> {
   const lookups = report.lookups.filter((one) => (one.role ?? role.name) === role.name)
-  const { askRealBackend } = await import('./real-backend.ts')
+  const { queryRealBackend } = await import('./real-backend.ts')
   const settings = airflowSettings(hub, role, endpoint)
-  const { airflow, provider, asked, outcomes } = await askRealBackend({
+  const { airflow, provider, asked, outcomes } = await queryRealBackend({
     python,
     env: hub.env.all(),
     settings,

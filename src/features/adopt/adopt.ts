@@ -76,7 +76,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const { project, opened, connection, after } = planned
   const edits = await project.edits()
   if (edits.length > 0 && options.dryRun !== true && options.allowDirty !== true) project.requireClean(false)
-  const vault = (await lookAtVault(planned, options)).map(({ address }) => address)
+  const vault = (await planVaultChanges(planned, options)).map(({ address }) => address)
   // Airflow's own settings are doctor's matter, and the wiring may be about to remove them.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
@@ -128,7 +128,7 @@ export function diffsOf(edits: readonly FileEdit[]): Proposal['files'] {
   return edits.map(({ shown, diff }) => ({ path: shown, diff }))
 }
 
-async function lookAtVault(
+async function planVaultChanges(
   { opened }: Planned,
   { observer, signal, overwrite }: AdoptOptions,
 ): Promise<Plan['changes']> {

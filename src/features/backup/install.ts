@@ -17,7 +17,7 @@ import {
   type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
-import { type FoundCluster, lookAtNodes, type NodeState, openNode, putIntoService, using } from '../cluster/index.ts'
+import { type FoundCluster, readNodeStates, type NodeState, openNode, putIntoService, using } from '../cluster/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Fetched } from './find.ts'
 import { wrongShares } from './keys.ts'
@@ -41,7 +41,7 @@ export async function install(
   tokens: TokenProvider,
   markedAt = 0,
 ): Promise<void> {
-  const active = (await lookAtNodes(cluster)).find(({ state }) => state === 'active')
+  const active = (await readNodeStates(cluster)).find(({ state }) => state === 'active')
   await using(openNode(cluster, active?.address ?? cluster.endpoint.address, tokens), async (client) => {
     try {
       await restoreSnapshot(client, snapshot, backup.seal.type === 'shamir')
@@ -70,7 +70,7 @@ async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: nu
 
 export async function serveInstalled(cluster: FoundCluster, backup: Backup, shares: Shares): Promise<void> {
   const hasArrived = async () =>
-    (await lookAtNodes(cluster)).every(({ state, seal }) => state === 'sealed' || seal?.clusterId === backup.origin)
+    (await readNodeStates(cluster)).every(({ state, seal }) => state === 'sealed' || seal?.clusterId === backup.origin)
   await waitUntil(cluster, hasArrived)
   try {
     await putIntoService(cluster, async () => shares)
@@ -84,7 +84,7 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
 /** Where some nodes may be unknown, the leader can be one of those. An election's time has to do then. */
 async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)
-  const nodes = await waitUntil({ ...cluster, waitMs }, () => lookAtNodes(cluster), haveOwnLeader)
+  const nodes = await waitUntil({ ...cluster, waitMs }, () => readNodeStates(cluster), haveOwnLeader)
   if (cluster.hasAllNodes && !haveOwnLeader(nodes))
     throw new BackupError('backup-not-opened', `the nodes that took ${name} have elected no leader of their own`)
 }

@@ -11,7 +11,7 @@ import {
   findCluster,
   type FoundCluster,
   give,
-  lookAtNodes,
+  readNodeStates,
   openNode,
   problemsOfNodes,
   putIntoService,
@@ -81,7 +81,7 @@ export async function restoreCluster(
 
 /** Returns whether no node is initialised. Every node has to answer, because a silent one may hold a cluster. */
 async function requireFit(cluster: FoundCluster, { backup }: Fetched): Promise<boolean> {
-  const nodes = await lookAtNodes(cluster)
+  const nodes = await readNodeStates(cluster)
   refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
   for (const { address, seal } of nodes) {
     if ((seal?.storageType === 'raft') !== (backup.server === 'raft'))
@@ -107,7 +107,7 @@ async function whoHasIt(
   { keys }: InitialKeys,
 ): Promise<'nobody' | 'few' | 'most'> {
   const empty: string[] = []
-  for (const { address, state, seal } of await lookAtNodes(cluster)) {
+  for (const { address, state, seal } of await readNodeStates(cluster)) {
     try {
       if (state === 'sealed' && seal?.type === 'shamir')
         await using(openNode(cluster, address), (client) => give(client, keys, cluster.signal))
@@ -120,7 +120,7 @@ async function whoHasIt(
   await putIntoService({ ...cluster, addresses: empty }, async () => keys)
   const seen = await waitUntil(
     cluster,
-    () => lookAtNodes(cluster),
+    () => readNodeStates(cluster),
     (nodes) => nodes.some(({ state }) => state === 'active'),
   )
   const holders = seen.filter(({ address, seal }) => !empty.includes(address) || seal?.clusterId === backup.origin)

@@ -7,7 +7,7 @@ export { openKeyFiles } from './keys/key-files.ts'
 export {
   findCluster,
   type FoundCluster,
-  lookAtNodes,
+  readNodeStates,
   type NodeState,
   openNode,
   problemsOfNodes,

@@ -36,10 +36,10 @@ export async function keyFiles(
   }
   let authority: Authority | undefined
   if (cluster.tls === 'own') {
-    const { issueAuthority, newKey } = await import('../../base/system/issue-certificate.ts')
+    const { issueCa, newKey } = await import('../../base/system/issue-certificate.ts')
     const key = keep('ca.key', newKey())
     const order = { commonName: 'Plenum cluster CA', key, days: 3650, now: Date.now(), random: randomBytes }
-    authority = { key, certificate: keep(cluster.caFile, (await issueAuthority(order)).certificate) }
+    authority = { key, certificate: keep(cluster.caFile, (await issueCa(order)).certificate) }
   }
   const { seal } = cluster
   const onAll = seal.kind === 'transit' ? transitFiles(path, cluster, given, seal.hasCa) : new Map<string, string>()

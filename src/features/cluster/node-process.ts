@@ -64,8 +64,8 @@ export async function startNode(options: NodeStart): Promise<NodeProcess> {
       (state) => state.hasExited || state.said.includes(STARTED),
     )
     if (hasExited || !said.includes(STARTED)) {
-      const lastWords = said.match(/^error.*/gim)?.join(' ') ?? said.split('\n').at(-1)
-      const why = said === '' ? 'it logged nothing, so its disk may be full' : lastWords
+      const lastError = said.match(/^error.*/gim)?.join(' ') ?? said.split('\n').at(-1)
+      const why = said === '' ? 'it logged nothing, so its disk may be full' : lastError
       throw new CommandError('cluster-node-not-started', `${basename(folder)} did not come up: ${why}`, {
         hint: `see ${shown(logFile)}, and run the command again`,
       })

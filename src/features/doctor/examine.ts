@@ -13,7 +13,7 @@ import {
 import type { Facts } from './model/facts.ts'
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { projectFiles } from './project-files.ts'
-import { askTool, TOOL_NAMES } from './tools.ts'
+import { runTool, TOOL_NAMES } from './tools.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
 export interface ExamineOptions extends ProcessEnvOptions {
@@ -65,7 +65,7 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
   }
   const names = tools ? TOOL_NAMES : []
   const answers = await Promise.all(
-    names.map((name) => askTool(name, files, facts, env).catch(failed(name, 'warning', []))),
+    names.map((name) => runTool(name, files, facts, env).catch(failed(name, 'warning', []))),
   )
 
   const own = checkRules(facts)

@@ -17,7 +17,7 @@ import { run as runProgram } from '../../base/system/run.ts'
 
 export const TOOL_NAMES = ['ruff', 'gitleaks', 'hadolint'] as const
 
-interface Asking {
+interface ToolContext {
   readonly files: FolderFiles
   readonly facts: Facts
   readonly run: <T>(words: readonly string[], item: z.ZodType<T>) => Promise<T[]>
@@ -27,7 +27,7 @@ interface Asking {
 }
 
 /** Undefined if the tool is not installed. @throws {CommandError} if it gives no report. */
-export async function askTool(
+export async function runTool(
   name: (typeof TOOL_NAMES)[number],
   files: FolderFiles,
   facts: Facts,
@@ -67,7 +67,7 @@ export async function askTool(
 const FILES_AT_ONCE = 300
 
 /** What Airflow 3 has removed is a warning there, and a note while the project runs Airflow 2. */
-async function ruff({ facts, run, place }: Asking): Promise<DoctorFinding[]> {
+async function ruff({ facts, run, place }: ToolContext): Promise<DoctorFinding[]> {
   const item = z.object({
     code: z.string().nullable(),
     message: z.string(),
@@ -103,7 +103,7 @@ async function ruff({ facts, run, place }: Asking): Promise<DoctorFinding[]> {
   return found
 }
 
-async function gitleaks({ files, run, settings, place }: Asking): Promise<DoctorFinding[]> {
+async function gitleaks({ files, run, settings, place }: ToolContext): Promise<DoctorFinding[]> {
   const item = z.object({ RuleID: z.string(), Description: z.string(), File: z.string(), StartLine: z.number() })
   const skipped = [...files.skipped, '.git'].map((path) => `^${path.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')}(?:/|$)`)
   const config = settings(
@@ -132,7 +132,7 @@ async function gitleaks({ files, run, settings, place }: Asking): Promise<Doctor
   })
 }
 
-async function hadolint({ files, run, settings, place }: Asking): Promise<DoctorFinding[]> {
+async function hadolint({ files, run, settings, place }: ToolContext): Promise<DoctorFinding[]> {
   const item = z.object({
     code: z.string(),
     message: z.string(),

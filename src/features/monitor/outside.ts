@@ -1,6 +1,6 @@
 /** The checks that need no login: the seal of each node, and the state of a running sync. */
 import { sample } from './model/metrics.ts'
-import { findCluster, lookAtNodes, type NodeState, problemsOfNodes } from '../cluster/index.ts'
+import { findCluster, readNodeStates, type NodeState, problemsOfNodes } from '../cluster/index.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -10,10 +10,10 @@ import type { Checked } from './checked.ts'
 
 /** Empty if the embedded server does not run. */
 export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeState[]> {
-  if (hub.target.kind !== 'embedded') return lookAtNodes(await findCluster(hub, { observer: silent, signal }))
+  if (hub.target.kind !== 'embedded') return readNodeStates(await findCluster(hub, { observer: silent, signal }))
   if ((await findRunning(hub.run)) === undefined) return []
   const endpoint = await endpointOf(hub)
-  return lookAtNodes({ endpoint, addresses: [endpoint.address], signal })
+  return readNodeStates({ endpoint, addresses: [endpoint.address], signal })
 }
 
 export const isRaft = (nodes: readonly NodeState[]): boolean => nodes.some(({ seal }) => seal?.storageType === 'raft')

@@ -41,7 +41,7 @@ export interface DiskReserve {
 }
 
 /** Between two looks: what a server writes meanwhile is far less than a reserve. */
-const LOOK_EVERY_MS = 1000
+const CHECK_INTERVAL_MS = 1000
 
 type Room = 'enough' | 'short' | 'unknown'
 
@@ -114,7 +114,7 @@ export function createDiskReserve(
     look() {
       const time = now()
       // A clock that was set back must not stop the looking.
-      if (time >= looked && time - looked < LOOK_EVERY_MS) return
+      if (time >= looked && time - looked < CHECK_INTERVAL_MS) return
       looked = time
       const { room, notice, left } = look()
       if (room !== last) report(notice)

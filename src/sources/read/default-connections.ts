@@ -89,8 +89,8 @@ export function isUntouchedDefault({ kind, id, data, description, team, origin }
   if (kind !== 'connection' || !HOLDERS.has(origin.source) || !Object.hasOwn(DEFAULT_CONNECTIONS, id)) return false
   if ((description ?? '') !== '' || team !== undefined) return false
   const { host, ...rest } = data.reveal()
-  const { host: usual, ...usualRest } = DEFAULT_CONNECTIONS[id] ?? {}
-  return isDefaultHost(id, host, usual) && canonicalJson(rest) === canonicalJson(usualRest)
+  const { host: usual, ...defaultRest } = DEFAULT_CONNECTIONS[id] ?? {}
+  return isDefaultHost(id, host, usual) && canonicalJson(rest) === canonicalJson(defaultRest)
 }
 
 function isDefaultHost(id: string, host: Json | undefined, usual: Json | undefined): boolean {

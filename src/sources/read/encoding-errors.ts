@@ -2,7 +2,7 @@
 import { savingFault } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 
-export function savedWrongly(shown: string, text: string): Finding | undefined {
+export function encodingErrorOf(shown: string, text: string): Finding | undefined {
   const fault = savingFault(text)
   return fault && { severity: 'error', code: 'import-not-text', where: `${shown}:1`, id: undefined, ...fault }
 }

@@ -24,7 +24,7 @@ import {
 import { DEEPEST, noBreakSpace } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
 import type { Span, YamlItem, YamlMap, YamlNode } from './located-tree.ts'
-import { savedWrongly } from './encoding-errors.ts'
+import { encodingErrorOf } from './encoding-errors.ts'
 
 export interface LocatedYamlOptions {
   /** The file's name as people know it, for findings. */
@@ -48,7 +48,7 @@ export function readLocatedYaml({
   findings,
   hasNamesAlone = false,
 }: LocatedYamlOptions): readonly YamlNode[] {
-  const wrong = savedWrongly(shown, text) ?? tooLong(shown, text)
+  const wrong = encodingErrorOf(shown, text) ?? tooLong(shown, text)
   if (wrong !== undefined) {
     findings.push(wrong)
     return []

@@ -16,7 +16,7 @@ import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import type { ProjectRule } from './assign.ts'
 import { ImportError } from './found.ts'
 import { isTable, mapRows } from './map-table.ts'
-import { savedWrongly } from './encoding-errors.ts'
+import { encodingErrorOf } from './encoding-errors.ts'
 import { noBreakSpace } from '../../base/text/index.ts'
 import { decodeText, type TextFile } from './text-files.ts'
 import { parseText } from '../../hub/document.ts'
@@ -53,7 +53,7 @@ function tableLines(file: TextFile, text: string): Line[] {
 }
 
 function yamlLines(file: TextFile, text: string): Line[] {
-  const wrong = savedWrongly(file.shown, text)
+  const wrong = encodingErrorOf(file.shown, text)
   if (wrong !== undefined) throw refused(file, 1, wrong.text, wrong.hint)
   const { document, lines: counter } = parseText(text)
   const lineAt = (offset: number): number => Math.max(counter.linePos(offset).line, 1)

@@ -99,12 +99,12 @@ export class Keeper {
     }
     if (this.#trouble === 'shut-out') return 'shut-out'
     if (held === undefined || time - held.confirmedAt > outageMs) {
-      this.#tellOnce({ kind: 'lacking', key })
+      this.#reportOnce({ kind: 'lacking', key })
       return 'away'
     }
     const ageMs = time - held.confirmedAt
     const isStale = this.#trouble !== undefined || ageMs >= refreshMs
-    if (isStale) this.#tellOnce({ kind: 'stale', key, ageMs })
+    if (isStale) this.#reportOnce({ kind: 'stale', key, ageMs })
     return { said: held, ageMs, isStale }
   }
 
@@ -191,7 +191,7 @@ export class Keeper {
     tell({ kind: trouble, why })
   }
 
-  #tellOnce(event: Extract<KeeperEvent, { key: string }>): void {
+  #reportOnce(event: Extract<KeeperEvent, { key: string }>): void {
     const line = `${event.kind} ${event.key}`
     if (this.#told.has(line) || this.#told.size >= MAX_KEPT) return
     this.#told.add(line)

@@ -31,7 +31,7 @@ import {
 } from './harden-steps.ts'
 import { recoveryProblems, rootProblems } from './health.ts'
 import { openKeyFiles } from './key-files.ts'
-import { findOwnCluster, type FoundCluster, lookAtNodes, problemsOfNodes, refuseAny, using } from './nodes.ts'
+import { findOwnCluster, type FoundCluster, readNodeStates, problemsOfNodes, refuseAny, using } from './nodes.ts'
 import { lookUp, tokensAtHand } from './root-token.ts'
 import { administrator, type SignInOptions, startSession } from './sign-in.ts'
 
@@ -91,7 +91,7 @@ async function requireReady(cluster: FoundCluster): Promise<void> {
       hint: 'in a namespace, `plenum up` makes what the hub needs',
       status: 2,
     })
-  const nodes = await lookAtNodes(cluster)
+  const nodes = await readNodeStates(cluster)
   if (nodes.every(({ seal }) => seal?.sealed !== false)) refuseAny(problemsOfNodes(nodes))
   refuseAny(recoveryProblems(nodes))
 }

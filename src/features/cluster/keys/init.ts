@@ -27,7 +27,7 @@ import {
   type FoundCluster,
   hasBadCertificate,
   isHalfInitialised,
-  lookAtNodes,
+  readNodeStates,
   type NodeState,
   openNode,
   problemsOfNodes,
@@ -110,7 +110,7 @@ async function findFirst(cluster: FoundCluster): Promise<NodeState> {
   const hasShares = ({ seal }: NodeState): boolean => seal?.initialized === true && seal.shares > 0
   const nodes = await watchNodes(
     cluster,
-    () => lookAtNodes(cluster),
+    () => readNodeStates(cluster),
     (seen) =>
       seen.some((node) => hasShares(node) || hasBadCertificate(node) || isHalfInitialised(node)) ||
       seen.every(({ seal }) => seal !== undefined),
@@ -132,7 +132,7 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
       )
     const tokens = tokensFor(cluster.hub, { as: 'operator', endpoint: cluster.endpoint })
     await putIntoService(cluster, () => Promise.resolve([]))
-    const active = (await lookAtNodes(cluster)).find(({ state }) => state === 'active')
+    const active = (await readNodeStates(cluster)).find(({ state }) => state === 'active')
     return {
       keys: await using(openNode(cluster, active?.address ?? address, tokens), (client) =>
         makeRecoveryKeys(client, split),

@@ -58,7 +58,7 @@ export interface NodeState {
 }
 
 /** A frozen node accepts a connection and never answers. */
-export const LOOK_MS = 10_000
+export const NODE_TIMEOUT_MS = 10_000
 
 /** plenum.yaml may name only a balancer, so the nodes of the folder count where it describes this very cluster. */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
@@ -118,10 +118,10 @@ export function openNode(
   return new VaultClient({ ...endpoint.connection, ...alone, tokens, timeoutMs })
 }
 
-export function lookAtNodes(cluster: Pick<FoundCluster, 'endpoint' | 'addresses' | 'signal'>): Promise<NodeState[]> {
+export function readNodeStates(cluster: Pick<FoundCluster, 'endpoint' | 'addresses' | 'signal'>): Promise<NodeState[]> {
   return Promise.all(
     cluster.addresses.map((one) =>
-      using(openNode(cluster, one, noToken, LOOK_MS), (client) => lookAt(client, cluster.signal)),
+      using(openNode(cluster, one, noToken, NODE_TIMEOUT_MS), (client) => lookAt(client, cluster.signal)),
     ),
   )
 }
@@ -151,7 +151,7 @@ export function watchNodes(
   look: () => Promise<NodeState[]>,
   isDone: (seen: readonly NodeState[]) => boolean,
 ): Promise<NodeState[]> {
-  let tellAt = Date.now() + LOOK_MS
+  let tellAt = Date.now() + NODE_TIMEOUT_MS
   return waitUntil(cluster, look, (seen) => {
     if (isDone(seen)) return true
     const silent = seen.filter(({ state }) => state === 'unreachable').map(({ address }) => address)

@@ -19,7 +19,7 @@ import {
   type NodesOptions,
   findOwnCluster,
   type FoundCluster,
-  lookAtNodes,
+  readNodeStates,
   openNode,
   problemsOfNodes,
   using,
@@ -43,7 +43,7 @@ export async function firstRootToken(
 /** @throws {CommandError | ProblemsError | VaultError} */
 export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise<Sensitive<string>> {
   const cluster = await findOwnCluster(hub, options)
-  const nodes = await lookAtNodes(cluster)
+  const nodes = await readNodeStates(cluster)
   const node = nodes.find(({ state }) => state === 'active') ?? nodes.find(({ state }) => state === 'standby')
   if (node?.seal === undefined) throw new ProblemsError(problemsOfNodes(nodes))
   const { threshold } = node.seal

@@ -22,7 +22,7 @@ import {
   type NodesOptions,
   findCluster,
   type FoundCluster,
-  lookAtNodes,
+  readNodeStates,
   type NodeState,
   problemsOfNodes,
   using,
@@ -55,7 +55,7 @@ export async function clusterStatus(hub: OpenHub, options: NodesOptions): Promis
 
 async function look(cluster: FoundCluster): Promise<ClusterStatus> {
   const { endpoint } = cluster
-  const states = await lookAtNodes(cluster)
+  const states = await readNodeStates(cluster)
   const nodes = await Promise.all(
     states.map(async (node) => ({ ...node, certificateEnds: await certificateEnd(cluster, node) })),
   )
@@ -88,7 +88,7 @@ async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Pro
   if (stalledProblems(states, states).length === 0) return []
   return waitUntil(
     { ...cluster, waitMs: CATCH_UP_MS },
-    async () => stalledProblems(states, await lookAtNodes(cluster)),
+    async () => stalledProblems(states, await readNodeStates(cluster)),
     (problems) => problems.length === 0,
   )
 }

@@ -14,7 +14,7 @@ import {
   findOwnCluster,
   type FoundCluster,
   hasBadCertificate,
-  lookAtNodes,
+  readNodeStates,
   type NodeState,
   openNode,
   problemsOfNodes,
@@ -51,7 +51,7 @@ export function sharesFrom({ keys }: FoundCluster, { shares }: ShareOptions): Gi
 }
 
 export async function putIntoService(cluster: FoundCluster, giveShares: GiveShares): Promise<Unsealed> {
-  const before = await lookAtNodes(cluster)
+  const before = await readNodeStates(cluster)
   const given = new Set<string>()
   const told = new Set<string>()
   let ledSince: number | undefined
@@ -60,7 +60,7 @@ export async function putIntoService(cluster: FoundCluster, giveShares: GiveShar
   let shares = needed > 0 ? await giveShares(needed) : undefined
 
   async function advance(): Promise<NodeState[]> {
-    const nodes = await lookAtNodes(cluster)
+    const nodes = await readNodeStates(cluster)
     const leader = leaderOf(nodes)
     if (leader !== undefined) ledSince ??= Date.now()
     const isLate = ledSince !== undefined && Date.now() - ledSince > OWN_JOIN_MS
@@ -79,7 +79,7 @@ export async function putIntoService(cluster: FoundCluster, giveShares: GiveShar
       given.add(address)
       await tryAt(cluster, address, (client) => give(client, all, cluster.signal))
     }
-    return given.size === steps ? nodes : lookAtNodes(cluster)
+    return given.size === steps ? nodes : readNodeStates(cluster)
   }
 
   const isStuck = (node: NodeState): boolean =>

@@ -7,7 +7,7 @@
  */
 import { sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding } from '../found.ts'
-import { savedWrongly } from '../encoding-errors.ts'
+import { encodingErrorOf } from '../encoding-errors.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
 import { notText } from './documents.ts'
 import { type Instruction, instructionsOf } from './dockerfile-lines.ts'
@@ -31,7 +31,7 @@ export function dockerSettings(file: TextFile): DockerSettings {
   const { text, badLines } = decodeText(file)
   const [bad] = badLines
   if (bad !== undefined) return { stages: [], findings: [notText(file, bad)] }
-  const wrong = savedWrongly(file.shown, text)
+  const wrong = encodingErrorOf(file.shown, text)
   if (wrong !== undefined) return { stages: [], findings: [wrong] }
   const { escape, instructions } = instructionsOf(text)
   return new DockerReader(file, escape).read(instructions)
