@@ -78,6 +78,7 @@ const TABLE = parseTable({
   'core/runtime':
     'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
+  'core/store': 'hub vault',
   'core/verify': 'airflow hub vault',
   testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url',
   'features/access/model': 'core/access core/audit-log server/policy',

@@ -77,8 +77,8 @@ export {
   type SecretVersions,
   undeleteSecretVersion,
   writeCustomMetadata,
-  writeSecret,
 } from './kv2.ts'
+export { writeSecret } from './kv2-mount.ts'
 export { readVersions, writeSecretSettings } from './kv2-history.ts'
 export { listSecretVersions, patchSecret, readSubkeys } from './kv2-unread.ts'
 export { againAfterLostAnswer, isLostAnswer } from './lost-answer.ts'

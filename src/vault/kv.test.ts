@@ -12,7 +12,8 @@ import {
   startFakeVault,
 } from './fake-vault.helper.ts'
 import { listPlainSecrets, readPlainSecret } from './kv1.ts'
-import { listSecrets, readSecretVersions, writeSecret } from './kv2.ts'
+import { listSecrets, readSecretVersions } from './kv2.ts'
+import { writeSecret } from './kv2-mount.ts'
 import { noToken } from './token-providers.ts'
 
 let fake: FakeVault

@@ -38,3 +38,9 @@ export async function writeSecretSettings(
   }
   await ask(client, 'POST', inMount(mount, 'metadata', path), { body })
 }
+
+export function stateOf({ destroyed, deletedAt }: SecretVersion): 'kept' | 'deleted' | 'destroyed' {
+  if (destroyed) return 'destroyed'
+  // Vault's clock may be a little ahead of this one.
+  return deletedAt !== undefined && deletedAt <= Date.now() + 60_000 ? 'deleted' : 'kept'
+}

@@ -2,21 +2,17 @@
  * Reads and writes secrets of KV version 2. Callers give mount and path separately; this file puts `data/` or
  * `metadata/` between them.
  *
- * Invariant: the data of a secret are wrapped in `Sensitive` as soon as they are decoded, and a write names the version
- * that it follows (check-and-set).
+ * Invariant: the data of a secret are wrapped in `Sensitive` as soon as they are decoded.
  *
- * When the answer to such a write is lost, it is not simply sent again: it could meet its own version and report a
- * conflict that never was. The secret is read first, to see whether the write was done.
- *
- * `kv2-unread.ts` has what needs no right to read values. Left out: destroying versions and mount settings.
+ * `kv2-mount.ts` writes data, and `kv2-unread.ts` has what needs no right to read values. Left out:
+ * destroying versions and mount settings.
  */
 import { type Bound, mapBounded } from '../base/concurrency/index.ts'
-import { fingerprint, fingerprintKey, type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask, askForChildren } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field, JsonRecord } from './decode.ts'
 import { VaultError } from './errors.ts'
-import { isLostAnswer, MAX_ATTEMPTS } from './lost-answer.ts'
 import { encodeFolder, encodePath } from './path.ts'
 
 export type SecretData = Sensitive<JsonRecord>
@@ -130,65 +126,6 @@ export async function readFields<const Name extends string>(
     )
   })
   return Object.fromEntries(fields)
-}
-
-/**
- * Writes the version after `cas` (0: no version may exist). Throws 'vault-cas-mismatch' when the secret is at another
- * version. For any other VaultError, `effect` tells whether the write may have been done.
- *
- * After a lost answer it reads the secret. If the next version has exactly these data, the write has succeeded. If
- * nothing has changed, a client with a `cluster` writes again.
- */
-export async function writeSecret(
-  client: VaultClient,
-  mount: string,
-  path: string,
-  data: SecretData,
-  cas: number,
-  signal?: AbortSignal,
-): Promise<{ version: number }> {
-  const body = data.map((clear): Json => ({ data: clear, options: { cas } }))
-  let lost: VaultError | undefined
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      const reply = await ask(client, 'POST', inMount(mount, 'data', path), { body, signal, retry: 'checked' })
-      return { version: reply.body.at('data').at('version').count() }
-    } catch (error) {
-      if (isLostAnswer(error)) lost = error
-      // A mismatch after a lost answer may be our own version.
-      else if (lost === undefined || !(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
-      const { version, isOurs } = await lookForOurs(client, mount, path, data, lost, signal)
-      if (version === cas + 1 && isOurs) return { version }
-      if (version !== cas) throw mismatch(client, mount, path)
-      if (attempt === MAX_ATTEMPTS || !client.repeatsCheckedWrites) throw lost
-    }
-  }
-}
-
-/** Reads the secret to see whether our write was done. @throws `lost`, the first failure, when this read fails too */
-async function lookForOurs(
-  client: VaultClient,
-  mount: string,
-  path: string,
-  data: SecretData,
-  lost: VaultError,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly version: number; readonly isOurs: boolean }> {
-  try {
-    const read = await readSecret(client, mount, path, { exactNumbers: true, signal })
-    if (read.kind === 'absent') return { version: 0, isOurs: false }
-    const key = fingerprintKey()
-    const isOurs = read.kind === 'found' && fingerprint(read.data, key) === fingerprint(data, key)
-    return { version: read.version, isOurs }
-  } catch (error) {
-    if (error instanceof VaultError) throw lost
-    throw error
-  }
-}
-
-function mismatch(client: VaultClient, mount: string, path: string): VaultError {
-  const call = { method: 'POST', path: inMount(mount, 'data', path), address: client.address } as const
-  return new VaultError('vault-cas-mismatch', `${mount}/${path}: someone wrote it meanwhile: read it again`, call)
 }
 
 /** Soft-deletes whatever version is the newest by then. Does nothing when there is none. */

@@ -11,8 +11,9 @@ import {
   writtenVersion,
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
+import type { SecretVersions } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { stateOf } from '../../vault/kv2-history.ts'
 
 export type Kind = DeclaredEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
@@ -39,12 +40,6 @@ export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions):
   if (kind === 'secret') return [{ ...entry, id: id.replace(/^[^/]+/, project) }]
   const usual = pathsOfObject(hub, kind, { id, project })
   return [usual.path === path ? { ...entry, ...usual } : entry]
-}
-
-export function stateOf({ destroyed, deletedAt }: SecretVersion): 'kept' | 'deleted' | 'destroyed' {
-  if (destroyed) return 'destroyed'
-  // Vault's clock may be a little ahead of this one.
-  return deletedAt !== undefined && deletedAt <= Date.now() + 60_000 ? 'deleted' : 'kept'
 }
 
 export function isLive(stored: SecretVersions | undefined): boolean {

@@ -1,0 +1,116 @@
+/**
+ * Keeps the copies that teams read equal to their original. A copy gets values only: older versions and settings stay
+ * with the original.
+ *
+ * Invariant: a copy that somebody else has written is left alone. A path is marked as a copy before it gets data, so
+ * that an interruption leaves no second original. A person's token cannot mark an empty path; there the data come
+ * first, and the next apply recognises the copy by its value.
+ */
+import { copyMarks, type CustomMetadata, isCopy, isMarked, isMarkedFor, writtenVersion } from '../../hub/marks.ts'
+import { isSameData, type KvMount, type KvVersion } from '../../vault/kv-mount.ts'
+import { type DataChange, remove, undelete, writeMarks, writeVersion } from './versions.ts'
+
+export interface Original {
+  /** The name of the hub. */
+  readonly hub: string
+  readonly path: string
+}
+
+export type CopyChange = DataChange | { readonly kind: 'delete' | 'undelete' }
+
+/**
+ * Makes the copies equal to the original as it is now, which needs permission to read values. Returns the paths that
+ * were left alone, because somebody else has written them.
+ */
+export async function syncCopies(
+  kv: KvMount,
+  hub: string,
+  { path, copies = [] }: { readonly path: string; readonly copies?: readonly string[] | undefined },
+): Promise<string[]> {
+  if (copies.length === 0) return []
+  const [source, targets] = await Promise.all([kv.readValue(path), Promise.all(copies.map((one) => kv.readValue(one)))])
+  // The entry has moved or is about to, which is the work of an apply.
+  const misplaced = [source, ...targets].filter((one) => one.isLive && (one === source) === isCopy(one.marks))
+  if (misplaced.length > 0) return misplaced.map((one) => one.path)
+  const original = { hub, path }
+  const left: string[] = []
+  for (const copy of targets) {
+    const { data } = source
+    const isEqual = isSameData(data, copy.data)
+    try {
+      if (copy.isLive && !(isEqual ? isOfHub(copy, hub) : isAsWritten(copy, hub))) left.push(copy.path)
+      else if (data !== undefined)
+        await closeCopy(kv, original, isEqual ? copy : await writeCopy(kv, original, copy, { kind: 'put', data }))
+      else if (copy.isLive) await remove(kv, copy, 'all')
+    } catch (error) {
+      if (kv.failureOf(error) !== 'conflict') throw error
+      left.push(copy.path)
+    }
+  }
+  return left
+}
+
+/**
+ * Returns a step that repeats a change of the original on one copy, without reading a value. It resolves to false if
+ * the copy is not as Plenum left it. If it fails, calling it again continues where it stopped.
+ */
+export function copyUpdate(kv: KvMount, original: Original, path: string, change: CopyChange): () => Promise<boolean> {
+  let written: KvVersion | undefined
+  return async () => {
+    if (written === undefined) {
+      const copy = await kv.readState(path)
+      const isOurs = isAsWritten(copy, original.hub)
+      // These build on the copy's value, so it must be complete.
+      const isRelative = change.kind === 'patch' || change.kind === 'undelete'
+      if (isRelative ? !isOurs || isUnfinished(copy.marks) : !isOurs && copy.isLive) return false
+      if (!('data' in change)) {
+        if (change.kind === 'undelete') await undelete(kv, copy)
+        // A team can request older versions of its copy, which often have the same password.
+        else if (isOurs) await remove(kv, copy, 'all')
+        return true
+      }
+      if (isRelative && !copy.isLive) return false
+      written = await writeCopy(kv, original, copy, change)
+    }
+    await closeCopy(kv, original, written)
+    return true
+  }
+}
+
+/** Writes the data of a copy. `closeCopy` has to follow. */
+export async function writeCopy(
+  kv: KvMount,
+  original: Original,
+  target: KvVersion,
+  change: DataChange,
+): Promise<KvVersion> {
+  const canMark = target.version > 0 || !kv.patchesMarks
+  return writeVersion(
+    kv,
+    canMark ? await writeMarks(kv, target, () => openCopyMarks(original, target)) : target,
+    change,
+  )
+}
+
+/** Records that Plenum wrote this version of the copy. */
+export function closeCopy(kv: KvMount, { hub, path }: Original, copy: KvVersion): Promise<KvVersion> {
+  return writeMarks(kv, copy, () => copyMarks(hub, path, copy.version))
+}
+
+/** The marks that a path needs before it gets data as a copy. */
+export function openCopyMarks({ hub, path }: Original, { isLive, marks, version }: KvVersion): CustomMetadata {
+  return isLive && isCopy(marks) ? marks : copyMarks(hub, path, isLive ? version : undefined)
+}
+
+/** Whether an interrupted run has begun this copy. */
+export function isUnfinished(marks: CustomMetadata): boolean {
+  return isCopy(marks) && writtenVersion(marks) === undefined
+}
+
+function isAsWritten(copy: KvVersion, hub: string): boolean {
+  return isCopy(copy.marks) && isOfHub(copy, hub) && (writtenVersion(copy.marks) ?? copy.version) === copy.version
+}
+
+function isOfHub({ marks }: KvVersion, hub: string): boolean {
+  return !isMarked(marks) || isMarkedFor(marks, hub)
+}

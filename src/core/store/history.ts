@@ -1,0 +1,121 @@
+/**
+ * Copies the history of an entry: its readable versions, and the settings `max_versions`, `cas_required` and
+ * `delete_version_after`.
+ *
+ * Invariant: the settings are written first, because Vault applies them as each version arrives. What the target lacks
+ * afterwards is returned as a loss. Deleted and destroyed versions cannot be read, and are not copied. Vault starts the
+ * timer of `delete_version_after` again for each copied version.
+ */
+import { plural } from '../../base/text/plural.ts'
+import type { CustomMetadata } from '../../hub/marks.ts'
+import type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
+import type { SecretData, SecretSettings } from '../../vault/kv2.ts'
+import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
+
+/** How many versions Vault keeps unless the entry or its mount sets a number. If both do, the larger one counts. */
+const DEFAULT_MAX_VERSIONS = 10
+
+const UNSET = { maxVersions: 0, casRequired: false, deleteVersionAfter: '0s' } as const
+const NAMES = [
+  ['maxVersions', 'max_versions'],
+  ['casRequired', 'cas_required'],
+  ['deleteVersionAfter', 'delete_version_after'],
+] as const
+
+export interface History {
+  /** Oldest first. */
+  readonly versions: readonly SecretData[]
+  /** Those of the source. Undefined leaves the target its own. */
+  readonly settings?: SecretSettings | undefined
+  /** How many versions the target's mount is known to keep. Only an administrator can read its limit. Default 1. */
+  readonly mountKeeps?: number
+}
+
+interface HistoryWrite extends History {
+  /** How many of the versions an interrupted run has written already. */
+  readonly done?: number
+  /** How many versions the target must hold, if that is more than these. `max_versions` is raised to fit. */
+  readonly room?: number
+  /** The marks while the versions are written, by which a later run recognises an interrupted one. */
+  readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
+  /**
+   * Called if the token may not write the settings, as those of people and pipelines may not. It throws to stop before
+   * anything is written. `isNeeded` is false if nothing is lost on a mount with the default limit.
+   */
+  readonly onDenied?: (error: unknown, isNeeded: boolean) => void
+  readonly onWritten?: (version: number) => void
+}
+
+/** Reads the history that ends with `newest`, for another path of the same mount. */
+export async function readHistory(
+  kv: KvMount,
+  newest: Pick<KvVersion, 'path' | 'version'> & { readonly data: SecretData },
+): Promise<History> {
+  const { versions, settings } = await kv.readState(newest.path)
+  const older: SecretData[] = []
+  for (const version of versions.filter((one) => one < newest.version)) {
+    // Vault's clock decides whether a version has expired, so only a read can tell.
+    const { data } = await kv.readValue(newest.path, version)
+    if (data !== undefined) older.push(data)
+  }
+  return { versions: [...older, newest.data], settings, mountKeeps: versions.length }
+}
+
+/** Appends the versions to what was seen. `loss` is as in `historyLoss`. */
+export async function writeHistory(
+  kv: KvMount,
+  seen: KvVersion,
+  history: HistoryWrite,
+): Promise<{ readonly written: KvVersion; readonly loss: string | undefined }> {
+  const { versions, done = 0, openingMarks, onWritten } = history
+  const before = await requireUnchanged(kv, seen)
+  const settings = await writeSettings(kv, before, history)
+  let written = openingMarks === undefined ? before : await writeMarks(kv, before, openingMarks)
+  for (const data of versions.slice(done)) {
+    written = await writeVersion(kv, written, { kind: 'put', data })
+    onWritten?.(written.version)
+  }
+  return { written, loss: await historyLoss(kv, seen.path, versions.length, settings) }
+}
+
+/** Describes what `path` lacks of `count` readable versions and these settings. Undefined if it has them all. */
+export async function historyLoss(
+  kv: KvMount,
+  path: string,
+  count: number,
+  settings: SecretSettings = {},
+): Promise<string | undefined> {
+  if (count <= 1 && Object.keys(settings).length === 0) return undefined
+  const now = await kv.readState(path)
+  const dropped = count - Math.max(1, now.liveVersions.length)
+  const lost = [...(dropped > 0 ? [plural(dropped, 'older version')] : []), ...unmetSettings(settings, now.settings)]
+  return lost.length === 0 ? undefined : `not copied to ${path}: ${lost.join(', ')}`
+}
+
+/** Returns the settings that the target should have from its source. */
+async function writeSettings(kv: KvMount, target: KvState, history: HistoryWrite): Promise<SecretSettings> {
+  const { versions, room = versions.length, mountKeeps = 1, onDenied } = history
+  // Settings that a deleted entry left at this path, such as a timer, must not apply to the one that moves in.
+  const isLeftOver = history.settings !== undefined && target.version > 0 && !target.isLive
+  const wanted = { ...(isLeftOver ? UNSET : {}), ...history.settings }
+  const limit = (wanted.maxVersions ?? target.settings.maxVersions) || undefined
+  const isTight = room > (limit ?? mountKeeps)
+  const differs = unmetSettings(wanted, target.settings).length > 0
+  if (!differs && !isTight) return wanted
+  const raised = isTight ? { maxVersions: Math.max(room, limit ?? DEFAULT_MAX_VERSIONS) } : {}
+  try {
+    await resending(kv, () => kv.putSettings(target.path, { ...wanted, ...raised }))
+  } catch (error) {
+    if (kv.failureOf(error) !== 'denied') throw error
+    onDenied?.(error, differs || room > (limit ?? DEFAULT_MAX_VERSIONS))
+  }
+  return wanted
+}
+
+/** The names of the wanted settings that `actual` does not meet. A higher `max_versions` loses nothing. */
+function unmetSettings(wanted: SecretSettings, actual: SecretSettings): string[] {
+  const have = { ...UNSET, ...actual }
+  const isMet = (key: keyof SecretSettings): boolean =>
+    key === 'maxVersions' ? have[key] >= (wanted[key] ?? 0) : have[key] === (wanted[key] ?? have[key])
+  return NAMES.filter(([key]) => !isMet(key)).map(([, name]) => name)
+}

@@ -1,0 +1,66 @@
+/**
+ * Moves or copies an entry to another path of its mount, as a plan has decided.
+ *
+ * Invariant: wherever this is interrupted, the entry has an original, and the next plan finishes the work. The target
+ * is marked as a copy before it gets data. A move then makes the target the original, and only then the source a copy.
+ */
+import { movedMarks } from '../../hub/marks.ts'
+import { isSameData, type KvMount, type KvValue, type KvVersion } from '../../vault/kv-mount.ts'
+import type { SecretData } from '../../vault/kv2.ts'
+import { closeCopy, isUnfinished, openCopyMarks, type Original, writeCopy } from './copies.ts'
+import { historyLoss, readHistory, writeHistory } from './history.ts'
+import { writeMarks } from './versions.ts'
+
+type Relocation = {
+  readonly hub: string
+  readonly from: string
+  readonly path: string
+  /** The version that the plan saw at `path`. */
+  readonly cas: number
+  /** Whether the target gets the older versions and the settings too. */
+  readonly withHistory: boolean
+} & ({ readonly kind: 'copy' } | { readonly kind: 'move'; readonly version: number })
+
+/** Returns the newest version at the target, and what it lacks of the history. */
+export async function relocate(
+  kv: KvMount,
+  how: Relocation,
+): Promise<{ readonly version: number; readonly loss: string | undefined }> {
+  const { hub, from, path } = how
+  const [source, target] = await Promise.all([kv.readValue(from), kv.readValue(path)])
+  const { data } = source
+  if (data === undefined || (how.kind === 'move' && source.version !== how.version)) throw kv.conflict(from)
+  if (target.version !== how.cas) throw kv.conflict(path)
+  const original = { hub, path: from }
+  let written: KvVersion = target
+  let loss: string | undefined
+  if (how.withHistory && (!target.isLive || isUnfinished(target.marks))) {
+    ;({ written, loss } = await copyHistory(kv, original, { ...source, data }, target))
+  } else {
+    if (!isSameData(data, target.data)) written = await writeCopy(kv, original, target, { kind: 'put', data })
+    if (how.kind === 'move') loss = await copySettings(kv, from, written)
+  }
+  if (how.kind === 'copy') {
+    await closeCopy(kv, original, written)
+  } else {
+    await writeMarks(kv, written, () => movedMarks(source.marks, written.version - source.version))
+    await closeCopy(kv, { hub, path }, source)
+  }
+  return { version: written.version, loss }
+}
+
+async function copyHistory(kv: KvMount, original: Original, source: KvValue & { data: SecretData }, target: KvValue) {
+  const history = await readHistory(kv, source)
+  const { data } = target
+  // An interrupted run may have written the first versions already.
+  const begun = data === undefined ? [] : (await readHistory(kv, { ...target, data })).versions
+  const done = begun.every((one, index) => isSameData(one, history.versions[index])) ? begun.length : 0
+  return writeHistory(kv, target, { ...history, done, openingMarks: () => openCopyMarks(original, target) })
+}
+
+/** A target that is in use gets no old versions, because its readers would see them for a moment. */
+async function copySettings(kv: KvMount, from: string, target: KvVersion): Promise<string | undefined> {
+  const { settings, liveVersions } = await kv.readState(from)
+  await writeHistory(kv, target, { versions: [], settings })
+  return historyLoss(kv, target.path, liveVersions.length, settings)
+}

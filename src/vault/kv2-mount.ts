@@ -1,0 +1,85 @@
+/** The client's implementation of `KvMount`, and `writeSecret`, which is built on it. */
+import type { Json } from '../base/sensitive/index.ts'
+import { ask } from './ask.ts'
+import type { VaultClient } from './client.ts'
+import { VaultError } from './errors.ts'
+import { type KvMount, type KvState, writeChecked } from './kv-mount.ts'
+import { stateOf, writeSecretSettings } from './kv2-history.ts'
+import { patchSecret } from './kv2-unread.ts'
+import {
+  deleteSecretVersion,
+  inMount,
+  patchCustomMetadata,
+  readSecret,
+  readSecretVersions,
+  type SecretData,
+  type SecretVersions,
+  undeleteSecretVersion,
+  writeCustomMetadata,
+} from './kv2.ts'
+
+interface KvMountOptions {
+  /** Default false. */
+  readonly patchesMarks?: boolean
+  readonly signal?: AbortSignal | undefined
+}
+
+export function kvMount(client: VaultClient, mount: string, options: KvMountOptions = {}): KvMount {
+  const { patchesMarks = false, signal } = options
+  return {
+    patchesMarks,
+    resends: client.repeatsCheckedWrites ? 'everything' : 'metadata',
+    readState: async (path) => kvState(path, await readSecretVersions(client, mount, path, signal)),
+    async readValue(path, version) {
+      const read = await readSecret(client, mount, path, { version, exactNumbers: true, signal })
+      if (read.kind === 'absent') return { path, version: 0, isLive: false, marks: {}, data: undefined }
+      const data = read.kind === 'found' ? read.data : undefined
+      return { path, version: read.version, isLive: data !== undefined, marks: read.customMetadata, data }
+    },
+    async putData(path, data, cas) {
+      const body = data.map((clear): Json => ({ data: clear, options: { cas } }))
+      const reply = await ask(client, 'POST', inMount(mount, 'data', path), { body, signal, retry: 'checked' })
+      return reply.body.at('data').at('version').count()
+    },
+    patchData: async (path, patch, cas) => (await patchSecret(client, mount, path, patch, cas))?.version,
+    putMarks: (path, marks) => writeCustomMetadata(client, mount, path, marks, signal),
+    patchMarks: (path, changes) => patchCustomMetadata(client, mount, path, changes, signal),
+    putSettings: (path, settings) => writeSecretSettings(client, mount, path, settings),
+    deleteVersions: (path, versions) => deleteSecretVersion(client, mount, path, versions, signal),
+    undeleteVersion: (path, version) => undeleteSecretVersion(client, mount, path, version, signal),
+    failureOf(error) {
+      if (!(error instanceof VaultError)) return undefined
+      if (error.effect === 'unknown') return 'lost'
+      return error.code === 'vault-cas-mismatch' ? 'conflict' : error.code === 'vault-denied' ? 'denied' : 'other'
+    },
+    conflict(path) {
+      const call = { method: 'POST', path: inMount(mount, 'data', path), address: client.address } as const
+      return new VaultError('vault-cas-mismatch', `${mount}/${path}: someone wrote it meanwhile: read it again`, call)
+    },
+  }
+}
+
+export function kvState(path: string, stored: SecretVersions | undefined): KvState {
+  const { currentVersion: version = 0, customMetadata: marks = {}, settings = {}, versions: all = [] } = stored ?? {}
+  const versions = all.map((one) => one.version)
+  const liveVersions = all.filter((one) => stateOf(one) === 'kept').map((one) => one.version)
+  return { path, version, isLive: liveVersions.includes(version), marks, versions, liveVersions, settings }
+}
+
+/**
+ * Writes the version after `cas` (0: no version may exist). Throws 'vault-cas-mismatch' when the secret is at another
+ * version. For any other VaultError, `effect` tells whether the write may have been done.
+ *
+ * After a lost answer it reads the secret. If the next version has exactly these data, the write has succeeded. If
+ * nothing has changed, a client with a `cluster` writes again.
+ */
+export async function writeSecret(
+  client: VaultClient,
+  mount: string,
+  path: string,
+  data: SecretData,
+  cas: number,
+  signal?: AbortSignal,
+): Promise<{ version: number }> {
+  return { version: await writeChecked(kvMount(client, mount, { signal }), path, data, cas) }
+}
