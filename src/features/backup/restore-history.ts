@@ -4,7 +4,8 @@
  * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
  * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
  */
-import { refreshCopies } from '../../core/apply/index.ts'
+import { syncCopies } from '../../core/store/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
 import { BackupError, versionsToWrite } from './model/index.ts'
 import { movedMarks } from '../../hub/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
@@ -119,8 +120,8 @@ async function writeVersions(session: Session, entry: Entry, old: Entry, wanted:
   }
 }
 
-async function finishCopies({ client, hub }: Session, entry: Entry): Promise<string[]> {
-  const left = await refreshCopies(client, hub, entry)
+async function finishCopies({ client, mount, hub }: Session, entry: Entry): Promise<string[]> {
+  const left = await syncCopies(kvMount(client, mount), hub.name, entry)
   return left.map((path) => `the copy at ${visible(path)} stays as it is, because somebody else wrote it`)
 }
 

@@ -3,7 +3,9 @@
  *
  * Invariant: the record stays open until every version was read back, so a second run finishes whatever is cut off.
  */
-import { refreshCopies, unlessDenied } from '../../core/apply/index.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { syncCopies } from '../../core/store/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
 import type { CustomMetadata } from '../../hub/index.ts'
 import {
   againAfterLostAnswer,
@@ -37,7 +39,7 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
     source?.stored?.settings === undefined
   if (due.length > 0 && !isOneWrite) await againAfterLostAnswer(() => begin(planned, from, to))
   for (const [index, { data }] of due.entries()) await writeSecret(client, mount, target.path, data, follows + index)
-  const left = await refreshCopies(client, hub, target)
+  const left = await syncCopies(kvMount(client, mount), hub.name, target)
   if (left.length > 0)
     throw new CommandError('promotion-unfinished', `somebody else wrote its copy at ${left.join(', ')}`, {
       hint: `\`plenum plan -e ${to.environment}\` shows it`,

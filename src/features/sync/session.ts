@@ -7,7 +7,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { Fernet } from '../../airflow/index.ts'
-import { refreshCopies } from '../../core/apply/index.ts'
+import { syncCopies } from '../../core/store/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
 import { classifyName } from '../../airflow/detect/index.ts'
 import { type Hub, HubReferenceError, ownFolder } from '../../hub/index.ts'
 import { type AirflowDatabase, openAirflowDatabase } from '../../airflow/db/index.ts'
@@ -158,7 +159,7 @@ export class Session {
       pathOf: (address) => this.#objects.pathOf(address),
       refreshCopies: async (address) => {
         const object = this.#objects.placeOf(address)
-        return object === undefined ? [] : refreshCopies(client, this.#hub, object)
+        return object === undefined ? [] : syncCopies(kvMount(client, this.#hub.vault.mount), this.#hub.name, object)
       },
       isDeclaredElsewhere: (address) => this.#declared().get(address)?.external === false,
     }

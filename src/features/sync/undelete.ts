@@ -2,7 +2,8 @@
  * Restores objects that sync deleted in Vault: those of the last mass deletion, those of one pass, or all since a given
  * time. Needs no connection to Airflow's database. Sync does not touch these objects again until their rows are back.
  */
-import { refreshCopies } from '../../core/apply/index.ts'
+import { syncCopies } from '../../core/store/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { bringBack, type DeletedTogether, findDeleted, inPasses, lastBulkDeletion, vaultOf } from './model/index.ts'
 import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
@@ -55,7 +56,8 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       if (!(await approve(found))) return { ...found, isDone: false }
       await undeleteAll(hub, endpoint, client, found.chosen, signal)
       const restored = found.chosen.flat().flatMap(({ address }) => objects.placeOf(address) ?? [])
-      const left = await mapBounded(restored, client.pace, (one) => refreshCopies(client, hub.hub, one))
+      const kv = kvMount(client, hub.hub.vault.mount)
+      const left = await mapBounded(restored, client.pace, (one) => syncCopies(kv, hub.hub.name, one))
       for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')
       return { ...found, isDone: true }
     },
