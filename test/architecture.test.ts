@@ -72,7 +72,7 @@ const TABLE = parseTable({
   'core/credentials':
     'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:path zod',
   'core/entries':
-    'airflow airflow/detect base/system core/apply core/reconcile core/runtime hub sources/clean-up vault node:crypto node:fs node:path',
+    'airflow airflow/detect base/system core/apply core/reconcile core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/plan': 'airflow hub',
   'core/reconcile': 'base/system core/apply core/credentials core/plan core/runtime core/verify hub vault node:crypto',
   'core/runtime':

@@ -110,7 +110,7 @@ export async function changeFields(
           : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
       save: changed.length === 0 ? undefined : () => write(session, entry, how),
       finish: (version) => [
-        ...(isOurs ? [() => mark(session, entry, marks(version))] : []),
+        ...(isOurs ? [() => mark(session, entry, version, marks(version))] : []),
         ...copySteps(session, entry, how),
       ],
     },

@@ -9,13 +9,14 @@ import { accessOf, HUB, type Hub, isMarked, isMarkedFor, SOURCE } from '../../hu
 import { visible } from '../../base/sensitive/index.ts'
 import { capabilitiesSelf, isLostAnswer, VaultError } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { requireUnchanged } from '../store/index.ts'
 import { shown } from '../runtime/open-hub.ts'
 import { publishHub } from '../reconcile/publish.ts'
 import { requireLayoutApplied } from '../reconcile/team-guards.ts'
 import { denied, type Entry, type Kind, titleOf, versionOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import type { EntryOptions, Session } from './find.ts'
-import { requireUnchanged } from './write.ts'
+import { withStore } from './write.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -80,7 +81,7 @@ export async function propose(
   if (save === undefined) return { ...untouched, status: 'unchanged' }
   if (!(await approve(review))) return { ...untouched, status: 'declined' }
   session.signal.throwIfAborted()
-  await requireUnchanged(session, entry)
+  await withStore(session, entry, requireUnchanged)
   const version = await saveWithFiles(edits, save)
   const publish = () => publishHub(hub, { ...session, project: entry.project })
   const unfinished: string[] = []

@@ -1,60 +1,51 @@
 /**
- * Changes an entry in Vault, and does the same to its copies. Unlike an apply this gets by with the rights of a person,
- * who may patch metadata but not write it, and perhaps not read values.
+ * Connects the commands for one entry to the store: their token may be a person's, and a lost race names the winner.
  *
  * Invariant: every write names the version that was reviewed.
  */
-import { unlessDenied } from '../apply/index.ts'
-import { copyMarks, type CustomMetadata, isCopy, marksOf, SOURCE } from '../../hub/index.ts'
+import { type CustomMetadata, marksOf, SOURCE } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import {
-  deleteSecretVersion,
-  patchCustomMetadata,
-  patchSecret,
-  readSecretVersions,
-  type SecretData,
-  undeleteSecretVersion,
-  VaultError,
-  writeCustomMetadata,
-  writeSecret,
-} from '../../vault/index.ts'
+import { readSecretVersions } from '../../vault/index.ts'
+import { kvMount, kvState } from '../../vault/kv2-mount.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Entry, isInSync, isLive, titleOf, versionOf } from './entry.ts'
+import {
+  type CopyChange,
+  copyUpdate,
+  type KvMount,
+  type KvState,
+  remove,
+  undelete,
+  writeMarks,
+  writeVersion,
+} from '../store/index.ts'
+import { type Entry, isLive, titleOf, versionOf } from './entry.ts'
 import { nameOf, type Session } from './find.ts'
 
-export type Write =
-  | { readonly kind: 'put' | 'patch'; readonly data: SecretData }
-  | { readonly kind: 'delete' | 'undelete' | 'none' }
+export type Write = CopyChange | { readonly kind: 'none' }
 
 /** Returns the version that is the newest afterwards. @throws {CommandError | VaultError} */
-export async function write(
-  session: Session,
-  entry: Entry,
-  how: Write,
-  cas: number = versionOf(entry),
-): Promise<number> {
-  const { client, mount } = session
-  const { path } = entry
-  if ('data' in how) {
-    try {
-      const written = await (how.kind === 'put' ? writeSecret : patchSecret)(client, mount, path, how.data, cas)
-      if (written !== undefined) return written.version
-    } catch (error) {
-      if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
-    }
-    throw raceLost(session, { ...entry, stored: await readSecretVersions(client, mount, path) })
-  }
-  await requireUnchanged(session, entry)
-  if (how.kind === 'delete') await deleteSecretVersion(client, mount, path, cas)
-  if (how.kind === 'undelete') await undeleteSecretVersion(client, mount, path, cas)
-  return cas
+export function write(session: Session, entry: Entry, how: Write): Promise<number> {
+  return withStore(session, entry, async (kv, seen) => {
+    if ('data' in how) return (await writeVersion(kv, seen, how)).version
+    if (how.kind !== 'none') await (how.kind === 'delete' ? remove : undelete)(kv, seen)
+    return seen.version
+  })
 }
 
-/** Check-and-set does not notice a deletion, and a deletion has no check-and-set. @throws {CommandError | VaultError} */
-export async function requireUnchanged(session: Session, entry: Entry): Promise<void> {
-  const stored = await readSecretVersions(session.client, session.mount, entry.path)
-  if (versionOf({ stored }) !== versionOf(entry) || isLive(stored) !== isLive(entry.stored))
-    throw raceLost(session, { ...entry, stored })
+/** Runs `work` on the entry as it was reviewed. @throws {CommandError} 'entry-race' for a conflict */
+export async function withStore<T>(
+  session: Session,
+  entry: Entry,
+  work: (kv: KvMount, seen: KvState) => Promise<T>,
+): Promise<T> {
+  const { client, mount } = session
+  const kv = kvMount(client, mount, { patchesMarks: true })
+  try {
+    return await work(kv, kvState(entry.path, entry.stored))
+  } catch (error) {
+    if (kv.failureOf(error) !== 'conflict') throw error
+    throw raceLost(session, { ...entry, stored: await readSecretVersions(client, mount, entry.path) })
+  }
 }
 
 export function raceLost(session: Session, now: Entry): CommandError {
@@ -72,35 +63,17 @@ export function firstMarks({ hub }: Session, { project = '', declared }: Entry):
   return declared?.external === false ? marks : { ...marks, [SOURCE]: 'command' }
 }
 
-/** Makes `marks` the whole custom metadata. People may only patch them, and pipelines may only write them. */
-export async function mark({ client, mount }: Session, { path, stored }: Entry, marks: CustomMetadata): Promise<void> {
-  const before = stored?.customMetadata ?? {}
-  const changed = Object.keys({ ...before, ...marks }).filter((key) => before[key] !== marks[key])
-  if (changed.length === 0) return
-  const patch = Object.fromEntries(changed.map((key) => [key, marks[key] ?? null]))
-  if ((await unlessDenied(() => patchCustomMetadata(client, mount, path, patch))) === 'hidden')
-    await writeCustomMetadata(client, mount, path, marks)
+/** Makes `marks` the whole custom metadata of the entry, whose newest version is `version` by now. */
+export async function mark(session: Session, entry: Entry, version: number, marks: CustomMetadata): Promise<void> {
+  await withStore(session, entry, (kv, seen) => writeMarks(kv, { ...seen, version }, () => marks))
 }
 
 /** One step for each copy, so that one that fails holds up no other. */
 export function copySteps(session: Session, entry: Entry, how: Write): (() => Promise<void>)[] {
-  const { hub, client, mount } = session
-  return (how.kind === 'none' ? [] : (entry.copies ?? [])).map((path) => async () => {
-    const stored = await readSecretVersions(client, mount, path)
-    const copy = { ...entry, path, stored }
-    const isOurs = stored !== undefined && isCopy(stored.customMetadata) && isInSync(stored)
-    const isFree = !isLive(stored) && (how.kind === 'put' || how.kind === 'delete')
-    if (!isOurs && !isFree)
+  if (how.kind === 'none') return []
+  const original = { hub: session.hub.name, path: entry.path }
+  return (entry.copies ?? []).map((path) => async () => {
+    if (!(await withStore(session, { ...entry, path }, (kv) => copyUpdate(kv, original, path, how)())))
       throw new CommandError('entry-unfinished', `the copy at ${path} is missing, or somebody else wrote it`)
-    if (how.kind !== 'delete')
-      await mark(session, copy, copyMarks(hub.name, entry.path, await write(session, copy, how)))
-    // Whoever reads a folder can ask for older versions, which often have the same password.
-    else if (isOurs)
-      await deleteSecretVersion(
-        client,
-        mount,
-        path,
-        stored.versions.map(({ version }) => version),
-      )
   })
 }

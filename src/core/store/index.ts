@@ -6,4 +6,12 @@ export type { KvMount, KvState, KvValue, KvVersion } from '../../vault/kv-mount.
 export { type CopyChange, copyUpdate, syncCopies } from './copies.ts'
 export { type History, historyLoss, readHistory, writeHistory } from './history.ts'
 export { relocate } from './relocate.ts'
-export { type DataChange, remove, requireUnchanged, undelete, writeMarks, writeVersion } from './versions.ts'
+export {
+  type DataChange,
+  remove,
+  removeVersions,
+  requireUnchanged,
+  undelete,
+  writeMarks,
+  writeVersion,
+} from './versions.ts'

@@ -48,14 +48,19 @@ export function writeMarks(
   })
 }
 
-/** Soft-deletes the version that was seen, these versions, or all. Does nothing where nothing is stored. */
-export function remove(kv: KvMount, seen: Expected, versions?: readonly number[] | 'all'): Promise<void> {
+/** Soft-deletes the version that was seen, or all versions. Does nothing where nothing is stored. */
+export function remove(kv: KvMount, seen: Expected, versions: 'newest' | 'all' = 'newest'): Promise<void> {
   return resending(kv, async (isRetry) => {
     const now = await kv.readState(seen.path)
     if (now.version === 0 && seen.isLive !== true) return
     if (isRetry ? now.version !== seen.version : !isUnchanged(seen, now)) throw kv.conflict(seen.path)
-    await kv.deleteVersions(seen.path, versions === 'all' ? now.versions : (versions ?? [seen.version]))
+    await kv.deleteVersions(seen.path, versions === 'all' ? now.versions : [seen.version])
   })
+}
+
+/** Soft-deletes versions that the caller has written itself, whatever has followed them. */
+export async function removeVersions(kv: KvMount, path: string, versions: readonly number[]): Promise<void> {
+  await resending(kv, () => kv.deleteVersions(path, versions))
 }
 
 /** Undoes the soft delete of `version`. Default: the one that was seen. */

@@ -4,7 +4,7 @@
  * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
  * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
  */
-import { syncCopies } from '../../core/store/index.ts'
+import { requireUnchanged, syncCopies } from '../../core/store/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { BackupError, versionsToWrite } from './model/index.ts'
 import { movedMarks } from '../../hub/index.ts'
@@ -19,7 +19,7 @@ import {
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
-import { requireUnchanged } from '../../core/entries/write.ts'
+import { withStore } from '../../core/entries/write.ts'
 import { DEFAULT_MAX_VERSIONS } from '../promote/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -98,7 +98,7 @@ async function writeVersions(session: Session, entry: Entry, old: Entry, wanted:
   const { client, mount, observer } = session
   const { path, stored } = entry
   const cas = versionOf(entry)
-  await requireUnchanged(session, entry)
+  await withStore(session, entry, requireUnchanged)
   const { settings } = stored ?? old.stored ?? {}
   const maxVersions = Math.max(
     (stored?.versions.length ?? 0) + wanted.length,

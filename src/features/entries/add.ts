@@ -100,7 +100,10 @@ export function addEntry(
         ],
         undo: `plenum remove ${nameOf(session, entry)}`,
         save: () => write(session, entry, how),
-        finish: () => [() => mark(session, entry, firstMarks(session, entry)), ...copySteps(session, entry, how)],
+        finish: (version) => [
+          () => mark(session, entry, version, firstMarks(session, entry)),
+          ...copySteps(session, entry, how),
+        ],
       },
       options,
     )

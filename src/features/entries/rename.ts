@@ -1,14 +1,15 @@
 /**
- * Gives an entry another id in its project. Its values and readable versions move along, so nothing is generated anew,
+ * Gives an entry another id in its project. Its readable versions and its settings move along, so nothing is generated anew,
  * and what refers to it in plenum.yaml follows. Where the file has the new id already, only Vault is changed: that is how
  * the other environments follow.
  *
  * Invariant: the old path is deleted only after the new one has everything.
  */
-import { olderVersions } from '../../core/apply/index.ts'
+import { readHistory, removeVersions, writeHistory } from '../../core/store/index.ts'
 import { decidingPath, movedMarks, renameKey, setValue, SOURCE } from '../../hub/index.ts'
-import { deleteSecretVersion, isLostAnswer, type SecretData } from '../../vault/index.ts'
+import { isLostAnswer, type SecretData } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { freePlace } from './add.ts'
 import { readContent } from '../../core/entries/content.ts'
@@ -33,7 +34,7 @@ import {
   requireChangeable,
 } from '../../core/entries/review.ts'
 import { fieldKeys } from '../../core/entries/sources.ts'
-import { copySteps, mark, write } from '../../core/entries/write.ts'
+import { copySteps, mark, withStore, write } from '../../core/entries/write.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -59,7 +60,8 @@ export function renameEntry(
     const target = await targetOf(session, found, newName)
     const entry = { ...found, copies: renamed(target, found.id).copies }
     const edits = redeclared(session, entry, target)
-    return propose(
+    const losses: string[] = []
+    const changed = await propose(
       session,
       {
         action: 'rename',
@@ -77,15 +79,17 @@ export function renameEntry(
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
-        save: () => move(session, entry, target, data),
+        save: () => move(session, entry, target, data, losses),
         finish: (version) => [
-          () => mark(session, target, movedMarks(marks, version - versionOf(entry))),
+          () => mark(session, target, version, movedMarks(marks, version - versionOf(entry))),
           ...copySteps(session, target, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
         ],
       },
       options,
     )
+    for (const loss of losses) warn(session.observer, loss, undefined, 'history-incomplete')
+    return { ...changed, notes: [...changed.notes, ...losses] }
   })
 }
 
@@ -133,19 +137,29 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
   return edits
 }
 
-async function move(session: Session, entry: Entry, target: Entry, data: SecretData): Promise<number> {
+/** Adds to `losses` what the new path lacks of the history. */
+async function move(
+  session: Session,
+  entry: Entry,
+  target: Entry,
+  data: SecretData,
+  losses: string[],
+): Promise<number> {
   const written: number[] = []
   let isLeaving = false
   try {
-    for (const one of [...(await olderVersions(entry.path, versionOf(entry), session)), data])
-      written.push(await write(session, target, { kind: 'put', data: one }, written.at(-1)))
+    const { loss } = await withStore(session, target, async (kv, seen) => {
+      const history = await readHistory(kv, { path: entry.path, version: versionOf(entry), data })
+      return writeHistory(kv, seen, { ...history, onWritten: (version) => written.push(version) })
+    })
     isLeaving = true
     await write(session, entry, { kind: 'delete' })
+    if (loss !== undefined) losses.push(loss)
     return versionOf(target) + written.length
   } catch (error) {
     // Half a history would serve an old password under the new id. The new path stays if the old one may be gone.
     if (written.length > 0 && !(isLeaving && isLostAnswer(error)))
-      await deleteSecretVersion(session.client, session.mount, target.path, written)
+      await withStore(session, target, (kv) => removeVersions(kv, target.path, written))
     if (isLeaving || !isLostAnswer(error)) throw error
     throw new CommandError(error.code, error.message, {
       hint: `it keeps its old id; remove ${target.id} if a part has arrived there, and try again`,

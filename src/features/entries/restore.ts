@@ -1,6 +1,6 @@
 /** Brings back an older version of an entry as a new one, together with the files that decide its fields. */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { readSecret, undeleteSecretVersion } from '../../vault/index.ts'
+import { readSecret } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
@@ -12,6 +12,8 @@ import { findEntry, inSession, missing, nameOf, type Session } from '../../core/
 import { undelete } from './remove.ts'
 import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
+import { withStore } from '../../core/entries/write.ts'
+import { undelete as undeleteVersion } from '../../core/store/index.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function restoreEntry(
@@ -47,7 +49,7 @@ export function restoreEntry(
 /** A deleted version cannot be compared before its deletion is taken back, so that is a question of its own. */
 function makeReadable(session: Session, entry: Entry, version: number, options: ChangeOptions): Promise<EntryChanged> {
   const save = async (): Promise<number> => {
-    await undeleteSecretVersion(session.client, session.mount, entry.path, version)
+    await withStore(session, entry, (kv, seen) => undeleteVersion(kv, seen, version))
     return versionOf(entry)
   }
   const notes = [`version ${version} is deleted: this first step only makes it readable again`]

@@ -101,7 +101,7 @@ async function finishMark(session: Session, { entry, content }: Subject, rotated
   const before = await readSecret(session.client, session.mount, entry.path, { version, exactNumbers: true })
   if (before.kind !== 'found') return
   if ([...differences(fieldsOf(entry, before.data), content.fields).keys()].every((field) => rotated.includes(field)))
-    await mark(session, entry, mergeMarks(marks, firstMarks(session, entry), versionOf(entry)))
+    await mark(session, entry, versionOf(entry), mergeMarks(marks, firstMarks(session, entry), versionOf(entry)))
 }
 
 function unfinished(why: string): CommandError {
