@@ -65,7 +65,7 @@ const TABLE = parseTable({
   'sources/read/airflow-db': 'airflow airflow/db sources/read',
   'sources/read/vault': 'airflow hub sources/read vault',
   'core/access': 'server/policy',
-  'core/apply': 'core/plan hub vault',
+  'core/apply': 'core/plan core/store hub vault',
   'core/audit-log': 'core/cluster core/runtime node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups': 'hub vault zod',
   'core/cluster': 'core/runtime server/hcl node:fs node:net node:path node:tls yaml zod',

@@ -10,6 +10,8 @@ import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
 import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, rolePlaceOf } from '../../hub/index.ts'
 import { type Address, addressOf, type Change, entryMarks, idOf, type Plan, type ResourceKind } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
+import { relocate } from '../store/index.ts'
 import { deleteObject } from './delete.ts'
 import { Gate } from './gate.ts'
 import { placesOf } from './locate.ts'
@@ -17,7 +19,6 @@ import { type AnswerBook, askForAnswers, type Prompt } from './prompts.ts'
 import { type ApplyReport, type ChangeResult, failed, type Outcome, resultOf } from './report.ts'
 import { inWaves, type Sources, sourcesOf } from './waves.ts'
 import { type EntryWriter, markEntry, writeEntry } from './write-entry.ts'
-import { writePlace } from './write-placement.ts'
 import { notDeclared, type SettingsWriter, writeSettings } from './write-settings.ts'
 
 export interface ApplyOptions {
@@ -94,7 +95,9 @@ function executor(
 ): (change: Change) => Promise<Outcome> {
   const { client, hub, access, random } = options
   const settings: SettingsWriter = { client, hub, access }
+  const kv = kvMount(client, hub.vault.mount)
   const entries: EntryWriter = {
+    kv,
     client,
     mount: hub.vault.mount,
     places: placesOf(hub),
@@ -102,17 +105,21 @@ function executor(
     marksOf: (one) => entryMarks(hub, one),
   }
   /** The version that each moved entry has at its new path. A change of its fields follows that one. */
-  const moved = new Map<Address, number | undefined>()
+  const moved = new Map<Address, number>()
   return async (planned) => {
-    if (planned.action === 'delete') return deleteObject(planned, { client, hub })
+    if (planned.action === 'delete') return deleteObject(planned, { client, hub, kv })
     const { kind, address, place, cas } = planned
     if (place?.kind === 'move' || place?.kind === 'copy') {
       // While a hub moves, the first copy is the one in its owner's folder. An undeclared entry has no other.
       const [first = place.path] = resolved.get(address)?.entry.copies ?? []
       const withHistory = place.kind === 'move' || (hub.teams === 'moving' && place.path === first)
-      const outcome = await writePlace(place, cas, { client, hub, withHistory })
-      if (place.kind === 'move' && outcome.status === 'applied') moved.set(address, outcome.version)
-      return outcome
+      try {
+        const { version, loss } = await relocate(kv, { ...place, hub: hub.name, cas, withHistory })
+        if (place.kind === 'move') moved.set(address, version)
+        return { status: 'applied', version, ...(loss === undefined ? {} : { loss }) }
+      } catch (error) {
+        return failed(error)
+      }
     }
     const change = { ...planned, cas: moved.get(address) ?? cas }
     if (kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role') {

@@ -9,12 +9,11 @@ import {
   againAfterLostAnswer,
   deletePolicy,
   deleteRole,
-  deleteSecretVersion,
   readPolicy,
   readRole,
-  readSecretVersions,
   type VaultClient,
 } from '../../vault/index.ts'
+import { type KvMount, remove } from '../store/index.ts'
 import { placesOf } from './locate.ts'
 import { isMarkedPolicy, policiesOfRole } from './read-access.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
@@ -22,12 +21,13 @@ import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
 interface Deleter {
   readonly client: VaultClient
   readonly hub: Hub
+  readonly kv: KvMount
 }
 
 /** Never rejects. */
 export async function deleteObject(change: Change, deleter: Deleter): Promise<Outcome> {
   try {
-    return await againAfterLostAnswer(() => DELETE[change.kind](change, deleter))
+    return await DELETE[change.kind](change, deleter)
   } catch (error) {
     return failed(error)
   }
@@ -51,15 +51,10 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
   return { status: 'applied' }
 }
 
-async function deleteEntry({ kind, address, cas, place }: Change, { client, hub }: Deleter): Promise<Outcome> {
+async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
   const path = place?.path ?? `${placesOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
-  const { mount } = hub.vault
-  const metadata = await readSecretVersions(client, mount, path)
-  if (metadata === undefined) return { status: 'applied' }
-  if (metadata.currentVersion !== cas) return DRIFTED_MEANWHILE
   // Whoever reads a folder can ask for older versions, which often have the same password.
-  const versions = place?.kind === 'surplus' ? metadata.versions.map(({ version }) => version) : cas
-  await deleteSecretVersion(client, mount, path, versions)
+  await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')
   return { status: 'applied', version: cas }
 }
 
@@ -71,8 +66,8 @@ async function keepMount(): Promise<Outcome> {
 const DELETE: Readonly<Record<ResourceKind, (change: Change, deleter: Deleter) => Promise<Outcome>>> = {
   mount: keepMount,
   auth: keepMount,
-  policy: deleteMarkedPolicy,
-  role: deleteOwnRole,
+  policy: (...call) => againAfterLostAnswer(() => deleteMarkedPolicy(...call)),
+  role: (...call) => againAfterLostAnswer(() => deleteOwnRole(...call)),
   connection: deleteEntry,
   variable: deleteEntry,
   secret: deleteEntry,

@@ -8,6 +8,8 @@ export interface Done {
   readonly action: Action
   /** `connection:project_trading_ibkr` */
   readonly address: string
+  /** The older versions and settings that a moved entry lacks. */
+  readonly loss?: string
 }
 
 /** One change that was not made. */

@@ -1,30 +1,20 @@
 /**
- * Writes one entry: first its data with check-and-set, then its mark in custom_metadata.
+ * Writes one entry of a plan: its data, then its marks. After a crash in between, the next plan recognises the entry by
+ * its value, and marks it.
  *
- * Invariant: nothing is written over a version that the plan did not see. The mark comes second, so that after a crash
- * in between the next plan recognises the entry by its value, and marks it. The other way round, the mark would claim a
- * version that somebody else may write.
+ * Invariant: nothing is written over a version that the plan did not see.
  */
-import { flattenData, isCopy, mergeMarks, type ResolvedEntry } from '../../hub/index.ts'
+import { type CustomMetadata, flattenData, isCopy, mergeMarks, type ResolvedEntry } from '../../hub/index.ts'
 import type { Change } from '../plan/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
-import {
-  againAfterLostAnswer,
-  isLostAnswer,
-  readMetadata,
-  readSecret,
-  type SecretData,
-  VaultError,
-  writeCustomMetadata,
-  writeSecret,
-} from '../../vault/index.ts'
+import { isLostAnswer, readSecret } from '../../vault/index.ts'
+import { type KvMount, type KvVersion, requireUnchanged, writeMarks, writeVersion } from '../store/index.ts'
 import type { Answers } from './prompts.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
 import { entryData, type ValueSources } from './values.ts'
 
-type CustomMetadata = Readonly<Record<string, string>>
-
 export interface EntryWriter extends ValueSources {
+  readonly kv: KvMount
   /** The custom_metadata of this entry's project, without the version. */
   readonly marksOf: (resolved: ResolvedEntry) => CustomMetadata
 }
@@ -41,28 +31,26 @@ export async function writeEntry(
     const before = await readBefore(change, resolved, writer)
     if (before === 'drifted') return DRIFTED_MEANWHILE
     const data = await entryData(resolved, { present: before.present, answers: answers.byField }, writer)
-    const written = await writeData(change.cas, resolved.entry.path, data, writer)
-    return written.status === 'applied' ? await mark(change.cas + 1, resolved, before.metadata, writer) : written
+    const seen = { path: resolved.entry.path, version: change.cas, marks: before.metadata }
+    const written = await writeVersion(writer.kv, seen, { kind: 'put', data })
+    const { version } = written
+    const reason = `version ${version} was written, but not its mark: the next apply adds it`
+    return await mark(written, resolved, writer).catch((error: unknown) => failed(error, { version, reason }))
   } catch (error) {
-    return failed(error)
+    return failed(error, isLostAnswer(error) ? { reason: 'whether it was written is not known: plan again' } : {})
   }
 }
 
 /** Writes only the mark, because the value is as declared. Never rejects. */
-export async function markEntry(change: Change, resolved: ResolvedEntry, writer: EntryWriter): Promise<Outcome> {
-  try {
-    return await againAfterLostAnswer(() => lookAndMark(change.cas, resolved, writer))
-  } catch (error) {
-    return failed(error)
-  }
+export function markEntry({ cas }: Change, resolved: ResolvedEntry, writer: EntryWriter): Promise<Outcome> {
+  return requireUnchanged(writer.kv, { path: resolved.entry.path, version: cas })
+    .then((seen) => mark(seen, resolved, writer))
+    .catch(failed)
 }
 
-async function lookAndMark(version: number, resolved: ResolvedEntry, writer: EntryWriter): Promise<Outcome> {
-  const { path } = resolved.entry
-  const metadata = await readMetadata(writer.client, writer.mount, path)
-  if (metadata?.currentVersion !== version) return DRIFTED_MEANWHILE
-  const marks = mergeMarks(metadata.customMetadata, writer.marksOf(resolved), version)
-  await writeCustomMetadata(writer.client, writer.mount, path, marks)
+async function mark(seen: KvVersion, resolved: ResolvedEntry, { kv, marksOf }: EntryWriter): Promise<Outcome> {
+  const { version } = seen
+  await writeMarks(kv, seen, (present) => mergeMarks(isCopy(present) ? {} : present, marksOf(resolved), version))
   return { status: 'applied', version }
 }
 
@@ -88,35 +76,4 @@ async function readBefore(
   if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
   const present = read.kind === 'found' ? flattenData(entry.kind, read.data) : new Map<string, Sensitive<Json>>()
   return { present, metadata: wasCopy ? {} : read.customMetadata }
-}
-
-async function writeData(cas: number, path: string, data: SecretData, writer: EntryWriter): Promise<Outcome> {
-  try {
-    const { version } = await writeSecret(writer.client, writer.mount, path, data, cas)
-    return { status: 'applied', version }
-  } catch (error) {
-    if (error instanceof VaultError && error.code === 'vault-cas-mismatch') return DRIFTED_MEANWHILE
-    return failed(error, isLostAnswer(error) ? { reason: 'whether it was written is not known: plan again' } : {})
-  }
-}
-
-async function mark(
-  version: number,
-  resolved: ResolvedEntry,
-  before: CustomMetadata,
-  writer: EntryWriter,
-): Promise<Outcome> {
-  try {
-    try {
-      const marks = mergeMarks(before, writer.marksOf(resolved), version)
-      await writeCustomMetadata(writer.client, writer.mount, resolved.entry.path, marks)
-      return { status: 'applied', version }
-    } catch (error) {
-      if (!isLostAnswer(error)) throw error
-      return await againAfterLostAnswer(() => lookAndMark(version, resolved, writer))
-    }
-  } catch (error) {
-    const reason = `version ${version} was written, but not its mark: the next apply adds it`
-    return failed(error, { version, reason })
-  }
 }

@@ -6,7 +6,7 @@ import type { Plan } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { beginStep, type Observer } from '../runtime/observer.ts'
+import { beginStep, type Observer, warn } from '../runtime/observer.ts'
 import type { NotDone, ApplyResult } from '../apply/result.ts'
 
 export interface ExecuteOptions {
@@ -33,6 +33,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       onProgress: (done, total) => progress.update(done, total),
       signal,
     })
+    for (const { loss } of results) if (loss !== undefined) warn(observer, loss, undefined, 'history-incomplete')
     return sumUp(results, performance.now() - started, signal.aborted)
   } finally {
     progress.end()
@@ -46,7 +47,9 @@ export function sumUp(results: readonly ChangeResult[], milliseconds: number, in
     if (status === 'applied' || (status === 'skipped' && interrupted)) return []
     return [{ action, address, status, ...describeResult(result) }]
   })
-  const done = results.filter(({ status }) => status === 'applied').map(({ action, address }) => ({ action, address }))
+  const done = results
+    .filter(({ status }) => status === 'applied')
+    .map(({ action, address, loss }) => ({ action, address, ...(loss === undefined ? {} : { loss }) }))
   return { done, notDone, left: results.length - done.length - notDone.length, milliseconds: Math.round(milliseconds) }
 }
 
