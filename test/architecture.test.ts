@@ -86,7 +86,7 @@ const TABLE = parseTable({
   'features/adopt/model':
     'airflow airflow/detect core/runtime features/doctor hub sources/clean-up sources/dags sources/read node:path diff yaml',
   'features/agent/model': 'core/audit-log core/credentials vault node:crypto',
-  'features/backup': 'features/cluster features/promote',
+  'features/backup': 'features/cluster',
   'features/backup/cli': 'features/cluster/cli',
   'features/backup/model': 'core/backups vault node:crypto node:timers/promises node:zlib aws4fetch zod',
   'features/ci/model': 'core/plan hub yaml',

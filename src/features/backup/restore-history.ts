@@ -4,23 +4,16 @@
  * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
  * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
  */
-import { requireUnchanged, syncCopies } from '../../core/store/index.ts'
+import { syncCopies, writeHistory } from '../../core/store/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { BackupError, versionsToWrite } from './model/index.ts'
 import { movedMarks } from '../../hub/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
-import {
-  readVersions,
-  type SecretData,
-  writeCustomMetadata,
-  writeSecret,
-  writeSecretSettings,
-} from '../../vault/index.ts'
+import { isLostAnswer, readVersions, type SecretData } from '../../vault/index.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
 import { withStore } from '../../core/entries/write.ts'
-import { DEFAULT_MAX_VERSIONS } from '../promote/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -95,27 +88,30 @@ async function digestedVersions(
 
 /** Ctrl-C does not stop this halfway, where an old value is the newest. */
 async function writeVersions(session: Session, entry: Entry, old: Entry, wanted: readonly Version[]): Promise<void> {
-  const { client, mount, observer } = session
-  const { path, stored } = entry
-  const cas = versionOf(entry)
-  await withStore(session, entry, requireUnchanged)
-  const { settings } = stored ?? old.stored ?? {}
-  const maxVersions = Math.max(
-    (stored?.versions.length ?? 0) + wanted.length,
-    settings?.maxVersions ?? DEFAULT_MAX_VERSIONS,
-  )
-  await writeSecretSettings(client, mount, path, { ...settings, maxVersions })
-  if (cas === 0)
-    await writeCustomMetadata(
-      client,
-      mount,
-      path,
-      movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old)),
-    )
+  const { stored } = entry
+  const marks = movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old))
+  let isBegun = false
   try {
-    for (const [at, { data }] of wanted.entries()) await writeSecret(client, mount, path, data, cas + at)
+    const { loss } = await withStore(session, entry, (_, seen) =>
+      writeHistory(kvMount(session.client, session.mount), seen, {
+        versions: wanted.map(({ data }) => data),
+        settings: stored === undefined ? old.stored?.settings : undefined,
+        room: seen.versions.length + wanted.length,
+        openingMarks: seen.version === 0 ? () => marks : undefined,
+        onDenied(error) {
+          throw error
+        },
+        onWritten: () => (isBegun = true),
+      }),
+    )
+    if (loss !== undefined) warn(session.observer, loss, undefined, 'history-incomplete')
   } catch (error) {
-    warn(observer, `${titleOf(entry)} may have one of its older values now`, 'run the command again to finish it')
+    if (isBegun || isLostAnswer(error))
+      warn(
+        session.observer,
+        `${titleOf(entry)} may have one of its older values now`,
+        'run the command again to finish it',
+      )
     throw error
   }
 }

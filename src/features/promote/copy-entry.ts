@@ -25,7 +25,7 @@ import { recordMark } from './record.ts'
 import type { Side } from './side.ts'
 
 /** How many versions Vault keeps unless the entry or its mount says otherwise. */
-export const DEFAULT_MAX_VERSIONS = 10
+const DEFAULT_MAX_VERSIONS = 10
 
 /** It does not stop for an interruption, which would leave an old value as the newest. @throws {CommandError | VaultError} */
 export async function copyEntry(planned: PlannedEntry, from: string, to: Side): Promise<void> {

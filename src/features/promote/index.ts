@@ -1,2 +1,0 @@
-/** What other features use of `promote`. */
-export { DEFAULT_MAX_VERSIONS } from './copy-entry.ts'
