@@ -1,6 +1,6 @@
 /**
- * Imports the older versions of objects from another Vault. They are written oldest first, before the newest version is
- * applied.
+ * Imports the older versions and the settings of objects from another Vault. They are written before the newest version
+ * is applied.
  *
  * Invariant: no version is written twice. The number of versions is saved in the object's metadata before the first one
  * is written, so that a run after an interruption continues after the last one. An object that Vault has from elsewhere
@@ -10,27 +10,32 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { type DeclaredEntry, type Hub, mergeMarks, SOURCE } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import { type Address, addressOf, entryMarks } from '../../core/plan/index.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
 import {
-  readMetadata,
-  type SecretData,
-  type VaultClient,
-  VaultError,
-  writeCustomMetadata,
-  writeSecret,
-} from '../../vault/index.ts'
+  type History as EntryHistory,
+  historyLoss,
+  type KvMount,
+  writeHistory,
+  writeMarks,
+} from '../../core/store/index.ts'
+import type { VaultReading } from '../../sources/read/vault/index.ts'
+import { readMetadata, type VaultClient, VaultError } from '../../vault/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
 import { declaredEntries } from './declared-entries.ts'
 
-export interface OlderVersion {
-  readonly data: SecretData
-}
+/** The older versions and the settings of each object, by its path in the source. */
+export type History = ReadonlyMap<string, EntryHistory>
 
-/** The older versions of each object, by its path in the source. */
-export type History = ReadonlyMap<string, readonly OlderVersion[]>
+export function historyOf({ history, settings }: VaultReading): History {
+  const paths = new Set([...history.keys(), ...settings.keys()])
+  const versionsAt = (path: string) => history.get(path)?.map(({ data }) => data) ?? []
+  return new Map([...paths].map((path) => [path, { versions: versionsAt(path), settings: settings.get(path) }]))
+}
 
 /** The key in custom_metadata with the number of versions. It is removed when all of them are written. */
 const PLANNED = 'plenum-import-versions'
 
-export async function writeHistory(
+export async function importHistory(
   client: VaultClient,
   hub: Hub,
   entries: readonly ImportedEntry[],
@@ -38,7 +43,25 @@ export async function writeHistory(
   signal: AbortSignal,
 ): Promise<void> {
   const wanted = withHistory(hub, entries, history)
-  await mapBounded(wanted, client.pace, async (one) => writeVersions(client, hub, one, signal))
+  const kv = kvMount(client, hub.vault.mount, { signal })
+  await mapBounded(wanted, client.pace, (one) => writeVersions(kv, hub, one))
+}
+
+/** Warns of what these entries lack of their history. Call it after their newest version, which may push one out. */
+export async function reportLosses(
+  hub: Hub,
+  entries: readonly ImportedEntry[],
+  {
+    client,
+    history,
+    observer,
+  }: { readonly client: VaultClient; readonly history: History; readonly observer: Observer },
+): Promise<void> {
+  const kv = kvMount(client, hub.vault.mount)
+  await mapBounded(withHistory(hub, entries, history), client.pace, async ({ entry, versions, settings }) => {
+    const loss = await historyLoss(kv, entry.path, versions.length + 1, settings)
+    if (loss !== undefined) warn(observer, loss, undefined, 'history-incomplete')
+  })
 }
 
 /**
@@ -75,9 +98,8 @@ async function plannedVersions(
   }
 }
 
-interface WithHistory {
+interface WithHistory extends EntryHistory {
   readonly entry: DeclaredEntry
-  readonly versions: readonly OlderVersion[]
 }
 
 function withHistory(hub: Hub, entries: readonly ImportedEntry[], history: History): WithHistory[] {
@@ -85,32 +107,26 @@ function withHistory(hub: Hub, entries: readonly ImportedEntry[], history: Histo
   const declared = declaredEntries(hub)
   return entries.flatMap(({ kind, id, origins }): WithHistory[] => {
     const entry = declared.get(addressOf(kind, id))
-    const versions = origins.flatMap(({ place }) => (place.kind === 'vault' ? (history.get(place.path) ?? []) : []))
-    return entry === undefined || versions.length === 0 ? [] : [{ entry, versions }]
+    const found = origins.flatMap(({ place }) => (place.kind === 'vault' ? (history.get(place.path) ?? []) : []))
+    const [first] = found
+    if (entry === undefined || first === undefined) return []
+    return [{ entry, versions: found.flatMap(({ versions }) => versions), settings: first.settings }]
   })
 }
 
-async function writeVersions(
-  client: VaultClient,
-  hub: Hub,
-  { entry, versions }: WithHistory,
-  signal: AbortSignal,
-): Promise<void> {
-  const { path } = entry
-  const { mount } = hub.vault
-  const before = await readMetadata(client, mount, path, signal)
-  const there = before?.currentVersion ?? 0
-  const metadata = before?.customMetadata ?? {}
+async function writeVersions(kv: KvMount, hub: Hub, { entry, versions, settings }: WithHistory): Promise<void> {
+  const seen = await kv.readState(entry.path)
   const planned = String(versions.length)
-  if (there > 0 && metadata[PLANNED] !== planned) return
-  if (there === 0) await writeCustomMetadata(client, mount, path, { ...metadata, [PLANNED]: planned }, signal)
-  for (const [index, { data }] of versions.entries()) {
-    if (index < there) continue
-    signal.throwIfAborted()
-    await writeSecret(client, mount, path, data, index, signal)
-  }
-  const { [PLANNED]: _, ...rest } = metadata
+  if (seen.version > 0 && seen.marks[PLANNED] !== planned) return
+  const { written } = await writeHistory(kv, seen, {
+    versions,
+    settings,
+    done: seen.version,
+    room: versions.length + 1,
+    openingMarks: (present) => (versions.length === 0 ? present : { ...present, [PLANNED]: planned }),
+  })
+  if (versions.length === 0) return
   const marks = entryMarks(hub, { entry, metadata: { [SOURCE]: 'import' } })
   // Marks all these versions as written by Plenum, so that the newest one follows as an ordinary update.
-  await writeCustomMetadata(client, mount, path, mergeMarks(rest, marks, versions.length), signal)
+  await writeMarks(kv, written, ({ [PLANNED]: _, ...rest }) => mergeMarks(rest, marks, written.version))
 }

@@ -19,7 +19,7 @@ import { publishAfter } from '../../core/reconcile/publish.ts'
 import { leftAloneOf } from '../../core/reconcile/up-report.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { type ImportPlan, planImport, type PlanImportOptions, proveImport } from './plan-and-verify.ts'
-import { writeHistory } from './history.ts'
+import { importHistory, reportLosses } from './history.ts'
 import { type ChangedFile, type Declared, requireImported } from './import-hub.ts'
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
 import type { OpenedImport } from './opened-import.ts'
@@ -69,6 +69,12 @@ export async function importEntries(
       const arrived = arrivedEntries(entries, { applied, leftAlone, planned: changes })
       // Reported before the next steps, because they may fail as a result of what was not applied.
       observer.tell({ kind: 'applied', applied })
+      const written = new Set(applied.done.map(({ address }) => address))
+      await reportLosses(
+        hub.hub,
+        entries.filter(({ kind, id }) => written.has(`${kind}:${id}`)),
+        planning,
+      )
       if (arrived.length > 0) {
         // Usually all entries have arrived, and the text that exists already is right. Making it again takes time for a
         // large plenum.yaml.
@@ -129,7 +135,7 @@ async function afterHistory(
   if (settings.length > 0) await apply(hub, { ...planned, plan: { ...planned.plan, changes: settings } }, options)
   const creates = new Set(planned.plan.changes.flatMap(({ kind, address }) => (kind === 'mount' ? [] : [address])))
   const entries = selection.entries.filter(({ kind, id }) => creates.has(`${kind}:${id}`))
-  await writeHistory(client, hub.hub, entries, history, signal)
+  await importHistory(client, hub.hub, entries, history, signal)
   return planImport(hub, selection.entries, options)
 }
 

@@ -6,7 +6,7 @@ import type { ReadSources } from './sources.ts'
 
 export interface OpenedImport extends ReadSources {
   readonly hub: ImportHub
-  /** Older versions of the objects, if they come from another Vault. */
+  /** Older versions and settings of the objects, if they come from another Vault. */
   readonly history: History
   readonly selection: Selection
   /** The DAGs that `--dags` names, or those beside the sources. */

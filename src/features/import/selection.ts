@@ -28,6 +28,7 @@ import { shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { dagFiles, dagsAtHand } from './dags.ts'
 import { openText } from './files.ts'
+import { historyOf } from './history.ts'
 import { type ImportHub, openImportHub } from './import-hub.ts'
 import { otherVault } from './other-vault.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
@@ -56,7 +57,7 @@ export async function openImport(
       reread: () => [],
     }
     const dags = dagsAtHand(options, sources, observer)
-    return { ...sources, hub, history: read.history, selection: selectFrom([read], hub, options, dags), dags }
+    return { ...sources, hub, history: historyOf(read), selection: selectFrom([read], hub, options, dags), dags }
   }
   const local = await readLocalSources(source, paths, options, signal)
   const { readings } = local

@@ -117,8 +117,8 @@ const WHOLE = (hub: string): object => ({
   },
 })
 
-/** In this order: metadata, two older versions, the marks, the value, its marks. */
-const WRITES = 6
+/** In this order: max_versions, metadata, two older versions, the marks, the value, its marks. */
+const WRITES = 7
 
 describe('plenum import vault --with-versions', () => {
   it('brings every version that is not deleted, oldest first, and nothing the second time', async () => {

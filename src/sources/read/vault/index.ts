@@ -16,7 +16,7 @@ import { type Bound, mapBounded } from '../../../base/concurrency/index.ts'
 import { catalogFolder } from '../../../hub/index.ts'
 import { type CustomMetadata, isMarked, OWN_KEYS } from '../../../hub/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
-import type { VaultClient } from '../../../vault/index.ts'
+import type { SecretSettings, VaultClient } from '../../../vault/index.ts'
 import type { Finding, FoundEntry, Note, Origin, Reading } from '../found.ts'
 import { type KvVersion, listSource } from './listing.ts'
 import { type RawSecret, readRawSecret } from './read-secret.ts'
@@ -53,6 +53,8 @@ export interface OlderVersion {
 export interface VaultReading extends Reading {
   /** Older versions, by the path in the object's `origin.place`. Objects without older versions are not in it. */
   readonly history: ReadonlyMap<string, readonly OlderVersion[]>
+  /** The settings of the objects that have some, by the same path. Empty without `withVersions`. */
+  readonly settings: ReadonlyMap<string, SecretSettings>
 }
 
 /**
@@ -90,6 +92,11 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
     found,
     findings: [...empty, ...listing.findings, ...results.flatMap((one) => one.findings)],
     history: new Map(older.map((one) => [one.path, one.older])),
+    settings: new Map(
+      secrets.flatMap(({ path, raw }) =>
+        withVersions && raw.kind === 'found' && raw.settings ? [[path, raw.settings]] : [],
+      ),
+    ),
   }
 }
 

@@ -11,6 +11,7 @@ import {
   readSecret,
   readSecretVersions,
   readVersions,
+  type SecretSettings,
   type VaultClient,
   VaultError,
   VaultUsageError,
@@ -34,6 +35,7 @@ export type RawSecret =
       /** Numbers of versions that are deleted or destroyed. */
       readonly gone: readonly number[]
       readonly customMetadata: Readonly<Record<string, string>>
+      readonly settings?: SecretSettings | undefined
       /** The token may read the data and not the metadata: older versions are not known. */
       readonly isNewestOnly: boolean
     }
@@ -95,7 +97,15 @@ async function readVersioned(client: VaultClient, path: string, options: ReadOpt
   }
   const { found: older, gone } = await readVersions(client, mount, path, withVersions ? before : [], signal)
   const { customMetadata } = newest
-  return { kind: 'found', newest, older, gone, customMetadata, isNewestOnly }
+  return {
+    kind: 'found',
+    newest,
+    older,
+    gone,
+    customMetadata,
+    isNewestOnly,
+    settings: isNewestOnly ? undefined : metadata.settings,
+  }
 }
 
 async function metadataOf(client: VaultClient, path: string, { mount, signal }: ReadOptions) {
