@@ -104,7 +104,7 @@ const TABLE = parseTable({
   'features/sync/model': 'airflow airflow/db hub sources/read sources/read/airflow-db vault node:crypto',
   'features/uses': 'features/doctor',
   // The build of the web UI fails if the code that it takes from these parts needs Node.
-  web: 'airflow core/access core/apply hub server/policy preact',
+  web: 'airflow core/access core/apply core/store hub server/policy vault preact',
 })
 
 const BASE = ['base/concurrency', 'base/encryption', 'base/findings', 'base/json', 'base/sensitive', 'base/text']

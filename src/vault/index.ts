@@ -72,7 +72,6 @@ export {
   type SecretData,
   type SecretMetadata,
   type SecretRead,
-  type SecretSettings,
   type SecretVersion,
   type SecretVersions,
   undeleteSecretVersion,
@@ -80,6 +79,7 @@ export {
 } from './kv2.ts'
 export { writeSecret } from './kv2-mount.ts'
 export { readVersions, writeSecretSettings } from './kv2-history.ts'
+export type { SecretSettings } from './kv2-settings.ts'
 export { listSecretVersions, patchSecret, readSubkeys } from './kv2-unread.ts'
 export { againAfterLostAnswer, isLostAnswer } from './lost-answer.ts'
 export {

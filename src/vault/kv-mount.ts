@@ -4,7 +4,8 @@
  * need Node.
  */
 import { canonicalJson } from '../base/sensitive/index.ts'
-import type { SecretData, SecretSettings } from './kv2.ts'
+import type { SecretSettings } from './kv2-settings.ts'
+import type { SecretData } from './kv2.ts'
 import { MAX_ATTEMPTS } from './lost-answer.ts'
 
 type Marks = Readonly<Record<string, string>>

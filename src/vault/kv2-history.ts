@@ -1,7 +1,8 @@
 /** What it takes to carry the history of a KV version 2 secret elsewhere: its versions, and the settings that keep them. */
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
-import { inMount, readSecret, type SecretRead, type SecretSettings, type SecretVersion } from './kv2.ts'
+import { type SecretSettings, settingsBody } from './kv2-settings.ts'
+import { inMount, readSecret, type SecretRead, type SecretVersion } from './kv2.ts'
 
 type FoundSecret = Extract<SecretRead, { kind: 'found' }>
 
@@ -29,14 +30,9 @@ export async function writeSecretSettings(
   client: VaultClient,
   mount: string,
   path: string,
-  { maxVersions, casRequired, deleteVersionAfter }: SecretSettings,
+  settings: SecretSettings,
 ): Promise<void> {
-  const body = {
-    ...(maxVersions === undefined ? {} : { max_versions: maxVersions }),
-    ...(casRequired === undefined ? {} : { cas_required: casRequired }),
-    ...(deleteVersionAfter === undefined ? {} : { delete_version_after: deleteVersionAfter }),
-  }
-  await ask(client, 'POST', inMount(mount, 'metadata', path), { body })
+  await ask(client, 'POST', inMount(mount, 'metadata', path), { body: settingsBody(settings) })
 }
 
 export function stateOf({ destroyed, deletedAt }: SecretVersion): 'kept' | 'deleted' | 'destroyed' {

@@ -13,6 +13,7 @@ import { ask, askForChildren } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field, JsonRecord } from './decode.ts'
 import { VaultError } from './errors.ts'
+import { decodeSettings, type SecretSettings } from './kv2-settings.ts'
 import { encodeFolder, encodePath } from './path.ts'
 
 export type SecretData = Sensitive<JsonRecord>
@@ -61,13 +62,6 @@ export interface SecretVersions extends SecretMetadata {
   readonly versions: readonly SecretVersion[]
   /** Those that the secret has of its own. Not there when its mount decides all. */
   readonly settings?: SecretSettings
-}
-
-export interface SecretSettings {
-  readonly maxVersions?: number
-  readonly casRequired?: boolean
-  /** A duration: `720h0m0s`. */
-  readonly deleteVersionAfter?: string
 }
 
 export interface ReadSecretOptions {
@@ -234,7 +228,7 @@ export async function readSecretVersions(
 export function decodeVersions(data: Field): SecretVersions {
   const versions = data.at('versions')
   const decoded = Object.keys(versions.record()).map((name) => decodeVersion(name, versions.at(name)))
-  return { ...decodeMetadata(data), ...decodeSettings(data), versions: decoded.sort((a, b) => a.version - b.version) }
+  return { ...decodeMetadata(data), ...ownSettings(data), versions: decoded.sort((a, b) => a.version - b.version) }
 }
 
 /** Returns the direct children of a folder (`''`: of the mount). Names of folders end with `/`. */
@@ -300,14 +294,12 @@ function decodeMetadata(data: Field): SecretMetadata {
   }
 }
 
-function decodeSettings(data: Field): Pick<SecretVersions, 'settings'> {
-  const maxVersions = data.at('max_versions').optional()?.count() ?? 0
-  const deleteVersionAfter = data.at('delete_version_after').optional()?.string() ?? '0s'
-  const settings = {
-    ...(maxVersions === 0 ? {} : { maxVersions }),
-    ...(data.at('cas_required').optional()?.boolean() === true ? { casRequired: true } : {}),
-    ...(deleteVersionAfter === '0s' ? {} : { deleteVersionAfter }),
-  }
+function ownSettings(data: Field): Pick<SecretVersions, 'settings'> {
+  const settings = decodeSettings({
+    max_versions: data.at('max_versions').optional()?.count(),
+    cas_required: data.at('cas_required').optional()?.boolean(),
+    delete_version_after: data.at('delete_version_after').optional()?.string(),
+  })
   return Object.keys(settings).length === 0 ? {} : { settings }
 }
 

@@ -31,7 +31,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
       executeWrite(write).catch((failure: unknown) => failed.set(write, failure)),
     )
     if (failed.size === 0) return onClose(due)
-    // A PATCH of an entry that was deleted meanwhile gets 404.
+    // 404: the entry was removed meanwhile.
     if (onRace && written().length === 0 && [...failed.values()].some((one) => isRefusal(one, 'race', 'absent')))
       return onRace()
     setFailures(failed)

@@ -1,16 +1,19 @@
-/** Reads of the KV engine. Only `readValues` gets a secret, so the audit log tells who has seen one. */
+/** Requests to the KV engine. Only `readValues` gets a secret, so the audit log tells who has seen one. */
 import type { JsonObject } from '../../src/airflow/connection.ts'
+import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
+import type { KvMount, KvState } from '../../src/core/store/index.ts'
 import type { CustomMetadata } from '../../src/hub/marks.ts'
+import { decodeSettings, settingsBody, type WireSettings } from '../../src/vault/kv2-settings.ts'
 import type { History, Version } from '../model/entry.ts'
 import { fieldsOf } from '../model/fields.ts'
-import { expecting } from './request.ts'
+import { expecting, type Method, RACE, Refusal } from './request.ts'
 import { ask } from './session.ts'
 import { site } from './site.ts'
 
 /** A browser opens no more connections to one server. */
 export const AT_ONCE = 6
 
-export interface Metadata {
+export interface Metadata extends WireSettings {
   readonly custom_metadata?: CustomMetadata | null
   readonly versions?: Record<
     string,
@@ -58,4 +61,50 @@ export async function readValues(env: string, path: string, version = 0): Promis
   return (
     await ask<{ data: JsonObject }>(env, 'GET', kv('data', path), { query: { version: String(version) }, exact: true })
   ).data
+}
+
+const FAILURES = { race: 'conflict', denied: 'denied', away: 'lost' } as const
+
+/** The KV engine of an environment, for `core/store`. After a failure the person decides whether to try again. */
+export function kvMount(env: string): KvMount {
+  const post = (api: 'metadata' | 'delete' | 'undelete', path: string, body: Json) =>
+    ask(env, 'POST', kv(api, path), { body })
+  const write = async (method: Method, path: string, data: JsonObject, cas: number) =>
+    (await ask<{ version: number }>(env, method, kv('data', path), { body: { data, options: { cas } } })).version
+  return {
+    patchesMarks: true,
+    resends: 'nothing',
+    readState: (path) => readState(env, path),
+    async readValue(path, wanted) {
+      const { version: newest, marks } = await readState(env, path)
+      const version = wanted ?? newest
+      const data = await readValues(env, path, version).catch(expecting('absent'))
+      return { path, version, marks, isLive: data !== undefined, data: data && sensitive(data) }
+    },
+    putData: (path, data, cas) => write('POST', path, data.reveal(), cas),
+    patchData: (path, data, cas) => write('PATCH', path, data.reveal(), cas).catch(expecting('absent')),
+    putMarks: (path, marks) => post('metadata', path, { custom_metadata: marks }),
+    patchMarks: (path, marks) => ask(env, 'PATCH', kv('metadata', path), { body: { custom_metadata: marks } }),
+    putSettings: (path, settings) => post('metadata', path, settingsBody(settings)),
+    deleteVersions: (path, versions) => post('delete', path, { versions }),
+    undeleteVersion: (path, version) => post('undelete', path, { versions: [version] }),
+    failureOf: (error) =>
+      error instanceof Refusal ? (FAILURES[error.reason as keyof typeof FAILURES] ?? 'other') : undefined,
+    conflict: () => new Refusal('race', RACE),
+  }
+}
+
+async function readState(env: string, path: string): Promise<KvState> {
+  const metadata = await ask<Metadata>(env, 'GET', kv('metadata', path)).catch(expecting('absent'))
+  const history = historyOf(metadata)
+  const all = history?.versions.toReversed() ?? []
+  return {
+    path,
+    version: history?.number ?? 0,
+    isLive: history?.state === 'there',
+    marks: metadata?.custom_metadata ?? {},
+    versions: all.map(({ number }) => number),
+    liveVersions: all.filter(({ state }) => state === 'there').map(({ number }) => number),
+    settings: decodeSettings(metadata ?? {}),
+  }
 }

@@ -41,6 +41,8 @@ export interface Answer<Data> {
   readonly auth?: { readonly client_token: string; readonly lease_duration: number } | null
 }
 
+export const RACE = 'Somebody else wrote it meanwhile. Look at it again.'
+
 const PATIENCE = 20_000
 const CAPABILITY = { GET: 'read', LIST: 'list', POST: 'create or update', PATCH: 'patch' }
 
@@ -87,8 +89,7 @@ export async function send<Data>(
   const said = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
   if (status === 404) throw new Refusal('absent', `The Vault of ${env} has nothing at ${path}.`)
   if (status === 403) throw new Refusal('denied', `You need the capability ${CAPABILITY[method]} on ${path} in ${env}.`)
-  if (said.includes('check-and-set parameter did not match'))
-    throw new Refusal('race', 'Somebody else wrote it meanwhile. Look at it again.')
+  if (said.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
   if (status >= 400 && status < 500 && status !== 429) throw new Refusal('refused', `Vault refused: ${said || status}`)
   const state = said.includes('sealed')
     ? 'is sealed'

@@ -1,10 +1,12 @@
 /**
- * Every write of the page, prepared for its review: what changes, without a value, and the requests that do it. The
- * original comes first, with check-and-set, then its marks, then the copies of other teams.
+ * Every write of the page, prepared for its review: what changes, without a value, and the steps of `core/store`
+ * that do it. The original comes first, then its marks, then the copies of other teams.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
-import { copyMarks, isCopy, isMarkedFor, marksOf, SOURCE, WRITTEN_VERSION } from '../../src/hub/marks.ts'
-import { editedIn, type History, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
+import { type CopyChange, copyUpdate, remove, undelete, writeMarks, writeVersion } from '../../src/core/store/index.ts'
+import { copyMarks, type CustomMetadata, isMarkedFor, marksOf, SOURCE, WRITTEN_VERSION } from '../../src/hub/marks.ts'
+import { editedIn, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
   type Changes,
   changesBetween,
@@ -18,9 +20,7 @@ import {
 import { applyCommand } from '../words.ts'
 import { counterpart, type Seen } from './catalogs.ts'
 import { added } from './inventory.ts'
-import { kv, readHistory, readValues } from './kv.ts'
-import { Refusal } from './request.ts'
-import { ask } from './session.ts'
+import { kvMount, readValues } from './kv.ts'
 import { site } from './site.ts'
 
 interface Step {
@@ -60,7 +60,7 @@ export function patching(seen: Seen, patch: Fields): Write {
   if (![...patch.keys()].every((name) => isEditable(entry, name)))
     return leftOut(seen, 'plenum.yaml decides these fields. Change them there.')
   return {
-    ...newVersion(seen, 'PATCH', dataOf(patch)),
+    ...newVersion(seen, 'patch', dataOf(patch)),
     changes: changesOf(names, patch),
     loss: lossByNames(entry, names, patch),
   }
@@ -70,7 +70,7 @@ export function replacing(seen: Seen, data: JsonObject): Write {
   const { env, entry, names } = seen
   if (isDecided(entry)) return leftOut(seen, `plenum.yaml decides it. ${applyCommand(env)} writes it.`)
   const changes = changesBetween(new Map(names.map((name) => [name, null])), fieldsOf(data))
-  return { ...newVersion(seen, 'POST', data), changes, loss: lossOf(entry, data) }
+  return { ...newVersion(seen, 'put', data), changes, loss: lossOf(entry, data) }
 }
 
 /** Fields that plenum.yaml decides stay as they are, because their old values would be drift. */
@@ -113,58 +113,35 @@ export function takingBack(seen: Seen): Write {
   return { seen, action: `Bring version ${number} back`, notes: [], steps: switching(seen, 'undelete', number) }
 }
 
-function switching(seen: Seen, api: 'delete' | 'undelete', version: number): Step[] {
-  const { env, entry } = seen
-  const post = (path: string, versions: number[]) => ask(env, 'POST', kv(api, path), { body: { versions } })
-  const original = async () => {
-    // These requests have no check-and-set. They name one version, so a newer one is never touched.
-    if ((await readHistory(env, entry.path))?.number !== version)
-      throw new Refusal('race', 'Somebody else wrote it meanwhile. Look at it again.')
-    await post(entry.path, [version])
-  }
-  return [
-    { name: 'the entry', run: original },
-    ...(entry.declared?.copies ?? []).map((path) => ({
-      name: `the copy ${path}`,
-      run: async () => {
-        const copy = await readCopy(env, path)
-        if (copy === undefined) return
-        // A team can ask for the older versions of its copy, which often have the same password.
-        await post(path, api === 'delete' ? copy.versions.map(({ number }) => number) : [copy.number])
-      },
-    })),
-  ]
+function switching(seen: Seen, kind: 'delete' | 'undelete', version: number): Step[] {
+  const run = () => (kind === 'delete' ? remove : undelete)(kvMount(seen.env), { path: seen.entry.path, version })
+  return [{ name: 'the entry', run }, ...copySteps(seen, { kind })]
 }
 
-async function readCopy(env: string, path: string, mustBeThere = false): Promise<History | undefined> {
-  const copy = await readHistory(env, path)
-  if (copy?.state === 'there' ? isCopy(copy.marks) && isWrittenByPlenum(copy) : !mustBeThere) return copy
-  throw new Error(`It is not as Plenum left it. ${applyCommand(env)} tells more.`)
+function copySteps({ env, entry }: Seen, change: CopyChange): Step[] {
+  return (entry.declared?.copies ?? []).map((path) => {
+    const update = copyUpdate(kvMount(env), { hub: site.hub, path: entry.path }, path, change)
+    const run = async () => {
+      if (!(await update())) throw new Error(`It is not as Plenum left it. ${applyCommand(env)} tells more.`)
+    }
+    return { name: `the copy ${path}`, run }
+  })
 }
 
-function newVersion(seen: Seen, method: 'POST' | 'PATCH', data: JsonObject): Write {
+function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject): Write {
   const { env, entry, history } = seen
+  const kv = kvMount(env)
   const cas = history?.number ?? 0
-  const copies = entry.declared?.copies ?? []
-  const write = (path: string, after: number) =>
-    ask(env, method, kv('data', path), { body: { data, options: { cas: after } } })
-  const mark = (path: string, marks: Marks) =>
-    ask(env, 'PATCH', kv('metadata', path), { body: { custom_metadata: marks } })
+  const before = { path: entry.path, version: cas, marks: history?.marks ?? {} }
+  const change = { kind, data: sensitive(data) }
   const marks = marksAfter(seen)
+  const copies = copySteps(seen, change)
+  const write = () => writeVersion(kv, before, change).then(() => cas === 0 && added.push({ env, entry }))
+  const written = { ...before, version: cas + 1, isLive: true }
   const steps: Step[] = [
-    { name: 'the entry', run: () => write(entry.path, cas).then(() => cas === 0 && added.push({ env, entry })) },
-    ...(marks ? [{ name: 'its mark', run: () => mark(entry.path, marks) }] : []),
-    ...copies.flatMap((path) => {
-      let before = 0
-      const run = async () => {
-        before = (await readCopy(env, path, method === 'PATCH'))?.number ?? 0
-        await write(path, before)
-      }
-      return [
-        { name: `the copy ${path}`, run },
-        { name: `the mark of ${path}`, run: () => mark(path, copyMarks(site.hub, entry.path, before + 1)) },
-      ]
-    }),
+    { name: 'the entry', run: write },
+    ...(marks ? [{ name: 'its mark', run: () => writeMarks(kv, written, () => marks) }] : []),
+    ...copies,
   ]
   const notes = [...fieldsOf(data)].flatMap(([name, value]) =>
     typeof value === 'string' && value !== value.trim() ? `${name} begins or ends with a blank or a line break.` : [],
@@ -175,24 +152,17 @@ function newVersion(seen: Seen, method: 'POST' | 'PATCH', data: JsonObject): Wri
   return { seen, action: `Save version ${cas + 1}`, notes, steps }
 }
 
-/** `null` removes a mark. */
-type Marks = Readonly<Record<string, string | null>>
-
 /**
  * Undefined leaves the marks as they are. Only an entry that can drift gets the new version as a mark: sync takes that
  * mark for what Airflow's database had too, and would write the database's old value over the new one.
  */
-function marksAfter({ entry, history }: Seen): Marks | undefined {
+function marksAfter({ entry, history }: Seen): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
     // A deleted copy may have lain at this path.
-    const noCopy = Object.fromEntries(
-      Object.keys(copyMarks('', '', 1))
-        .filter((key) => history?.marks[key])
-        .map((key) => [key, null]),
-    )
+    const kept = Object.entries(history?.marks ?? {}).filter(([key]) => !Object.hasOwn(copyMarks('', '', 1), key))
     return {
-      ...noCopy,
+      ...Object.fromEntries(kept),
       ...(catalog && marksOf({ hub: site.hub, project: catalog.project, owner: catalog.owner ?? undefined })),
       [SOURCE]: 'ui',
     }
@@ -200,6 +170,6 @@ function marksAfter({ entry, history }: Seen): Marks | undefined {
   // A new mark would hide an earlier change by hand, which the next apply would then overwrite without asking.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   return isDecided(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
-    ? { [WRITTEN_VERSION]: String(history.number + 1) }
+    ? { ...history.marks, [WRITTEN_VERSION]: String(history.number + 1) }
     : undefined
 }

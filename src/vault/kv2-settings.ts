@@ -1,0 +1,34 @@
+/** The three settings that a secret of KV version 2 can have of its own, and their form in Vault's API. */
+import type { Json } from '../base/sensitive/index.ts'
+
+export interface SecretSettings {
+  readonly maxVersions?: number
+  readonly casRequired?: boolean
+  /** A duration: `720h0m0s`. */
+  readonly deleteVersionAfter?: string
+}
+
+/** The settings as Vault's API names them. */
+export type WireSettings = {
+  readonly max_versions?: number | undefined
+  readonly cas_required?: boolean | undefined
+  readonly delete_version_after?: string | undefined
+}
+
+/** Leaves out the settings that have their default. */
+export function decodeSettings(wire: WireSettings): SecretSettings {
+  const { max_versions: maxVersions = 0, cas_required, delete_version_after: deleteVersionAfter = '0s' } = wire
+  return {
+    ...(maxVersions === 0 ? {} : { maxVersions }),
+    ...(cas_required === true ? { casRequired: true } : {}),
+    ...(deleteVersionAfter === '0s' ? {} : { deleteVersionAfter }),
+  }
+}
+
+export function settingsBody({ maxVersions, casRequired, deleteVersionAfter }: SecretSettings): Json {
+  return {
+    ...(maxVersions === undefined ? {} : { max_versions: maxVersions }),
+    ...(casRequired === undefined ? {} : { cas_required: casRequired }),
+    ...(deleteVersionAfter === undefined ? {} : { delete_version_after: deleteVersionAfter }),
+  }
+}
