@@ -55,6 +55,7 @@ export {
   type IdentityGroup,
   writeGroupPolicies,
 } from './groups.ts'
+export type { SecretData } from './kv-mount.ts'
 export { listPlainSecrets, readPlainSecret } from './kv1.ts'
 export {
   createMetadata,
@@ -69,7 +70,6 @@ export {
   readSecret,
   readSecretVersions,
   removeSecret,
-  type SecretData,
   type SecretMetadata,
   type SecretRead,
   type SecretVersion,

@@ -3,10 +3,12 @@
  * `kv2-mount.ts` implements the interface for the client, and `web/vault/kv.ts` for the browser, so this file must not
  * need Node.
  */
-import { canonicalJson } from '../base/sensitive/index.ts'
+import { canonicalJson, type Sensitive } from '../base/sensitive/index.ts'
+import type { JsonRecord } from './decode.ts'
 import type { SecretSettings } from './kv2-settings.ts'
-import type { SecretData } from './kv2.ts'
 import { MAX_ATTEMPTS } from './lost-answer.ts'
+
+export type SecretData = Sensitive<JsonRecord>
 
 type Marks = Readonly<Record<string, string>>
 

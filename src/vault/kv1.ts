@@ -8,7 +8,7 @@
 import { sensitive } from '../base/sensitive/index.ts'
 import { ask, askForChildren } from './ask.ts'
 import type { VaultClient } from './client.ts'
-import type { SecretData } from './kv2.ts'
+import type { SecretData } from './kv-mount.ts'
 import { encodeFolder, encodePath } from './path.ts'
 
 /**

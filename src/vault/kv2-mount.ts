@@ -3,7 +3,7 @@ import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
-import { type KvMount, type KvState, writeChecked } from './kv-mount.ts'
+import { type KvMount, type KvState, type SecretData, writeChecked } from './kv-mount.ts'
 import { stateOf, writeSecretSettings } from './kv2-history.ts'
 import { patchSecret } from './kv2-unread.ts'
 import {
@@ -12,7 +12,6 @@ import {
   patchCustomMetadata,
   readSecret,
   readSecretVersions,
-  type SecretData,
   type SecretVersions,
   undeleteSecretVersion,
   writeCustomMetadata,

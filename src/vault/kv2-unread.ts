@@ -3,7 +3,8 @@ import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
-import { decodeVersions, inMount, type SecretData, type SecretVersions } from './kv2.ts'
+import type { SecretData } from './kv-mount.ts'
+import { decodeVersions, inMount, type SecretVersions } from './kv2.ts'
 
 /** The data of the newest version with null for each value. Undefined when there is none, or it is deleted. */
 export async function readSubkeys(

@@ -8,15 +8,14 @@
  * destroying versions and mount settings.
  */
 import { type Bound, mapBounded } from '../base/concurrency/index.ts'
-import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { sensitive } from '../base/sensitive/index.ts'
 import { ask, askForChildren } from './ask.ts'
 import type { VaultClient } from './client.ts'
-import type { Field, JsonRecord } from './decode.ts'
+import type { Field } from './decode.ts'
 import { VaultError } from './errors.ts'
+import type { SecretData } from './kv-mount.ts'
 import { decodeSettings, type SecretSettings } from './kv2-settings.ts'
 import { encodeFolder, encodePath } from './path.ts'
-
-export type SecretData = Sensitive<JsonRecord>
 
 export type SecretRead =
   | {

@@ -31,9 +31,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
       executeWrite(write).catch((failure: unknown) => failed.set(write, failure)),
     )
     if (failed.size === 0) return onClose(due)
-    // 404: the entry was removed meanwhile.
-    if (onRace && written().length === 0 && [...failed.values()].some((one) => isRefusal(one, 'race', 'absent')))
-      return onRace()
+    if (onRace && written().length === 0 && [...failed.values()].some((one) => isRefusal(one, 'race'))) return onRace()
     setFailures(failed)
   }
   const isPartly = failures.size > 0 && written().length > 0

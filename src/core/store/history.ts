@@ -8,9 +8,8 @@
  */
 import { plural } from '../../base/text/plural.ts'
 import type { CustomMetadata } from '../../hub/marks.ts'
-import type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
+import type { KvMount, KvState, KvVersion, SecretData } from '../../vault/kv-mount.ts'
 import type { SecretSettings } from '../../vault/kv2-settings.ts'
-import type { SecretData } from '../../vault/kv2.ts'
 import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
 
 /** How many versions Vault keeps unless the entry or its mount sets a number. If both do, the larger one counts. */

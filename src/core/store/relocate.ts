@@ -5,8 +5,7 @@
  * is marked as a copy before it gets data. A move then makes the target the original, and only then the source a copy.
  */
 import { movedMarks } from '../../hub/marks.ts'
-import { isSameData, type KvMount, type KvValue, type KvVersion } from '../../vault/kv-mount.ts'
-import type { SecretData } from '../../vault/kv2.ts'
+import { isSameData, type KvMount, type KvValue, type KvVersion, type SecretData } from '../../vault/kv-mount.ts'
 import { closeCopy, isUnfinished, openCopyMarks, type Original, writeCopy } from './copies.ts'
 import { historyLoss, readHistory, writeHistory } from './history.ts'
 import { writeMarks } from './versions.ts'

@@ -6,8 +6,7 @@
  * order, a crash in between would leave a mark that claims the next version, whoever writes it.
  */
 import type { CustomMetadata } from '../../hub/marks.ts'
-import { type KvMount, type KvState, type KvVersion, writeChecked } from '../../vault/kv-mount.ts'
-import type { SecretData } from '../../vault/kv2.ts'
+import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
 import { MAX_ATTEMPTS } from '../../vault/lost-answer.ts'
 
 /** `patch` is a JSON merge patch, which needs no permission to read the other fields. */

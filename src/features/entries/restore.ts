@@ -13,7 +13,7 @@ import { undelete } from './remove.ts'
 import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { withStore } from '../../core/entries/write.ts'
-import { undelete as undeleteVersion } from '../../core/store/index.ts'
+import { undelete as undeleteStored } from '../../core/store/index.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function restoreEntry(
@@ -49,7 +49,7 @@ export function restoreEntry(
 /** A deleted version cannot be compared before its deletion is taken back, so that is a question of its own. */
 function makeReadable(session: Session, entry: Entry, version: number, options: ChangeOptions): Promise<EntryChanged> {
   const save = async (): Promise<number> => {
-    await withStore(session, entry, (kv, seen) => undeleteVersion(kv, seen, version))
+    await withStore(session, entry, (kv, seen) => undeleteStored(kv, seen, version))
     return versionOf(entry)
   }
   const notes = [`version ${version} is deleted: this first step only makes it readable again`]

@@ -128,5 +128,8 @@ async function writeVersions(kv: KvMount, hub: Hub, { entry, versions, settings 
   if (versions.length === 0) return
   const marks = entryMarks(hub, { entry, metadata: { [SOURCE]: 'import' } })
   // Marks all these versions as written by Plenum, so that the newest one follows as an ordinary update.
-  await writeMarks(kv, written, ({ [PLANNED]: _, ...rest }) => mergeMarks(rest, marks, written.version))
+  await writeMarks(kv, written, (present) => {
+    const { [PLANNED]: _, ...rest } = present
+    return mergeMarks(rest, marks, written.version)
+  })
 }
