@@ -1,0 +1,288 @@
+/**
+ * Every way of copying an entry's history passes the same cases. The target is the embedded server, or any Vault or
+ * OpenBao. Sources in another Vault, and backups, come from the embedded server.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { restoreHistory } from '../../src/features/backup/restore-history.ts'
+import * as plenum from '../../src/index.ts'
+import { startTestServer } from '../../src/testing/index.ts'
+import { readSecretVersions, readVersions, VaultClient } from '../../src/vault/index.ts'
+import { CANARY, clean } from '../support/entries.helper.ts'
+import { field, openTarget } from '../support/target.helper.ts'
+
+// A running server stands for the opened backup. test/features/backup and test/openbao open real ones.
+vi.mock('../../src/features/backup/scratch.ts', () => ({
+  withScratch: (_session, _file, _keys, work) => work(other.client),
+}))
+
+const work = mkdtempSync(join(tmpdir(), 'plenum-history-'))
+const tokenFile = join(work, 'token')
+let other
+let target
+let hubs = 0
+
+beforeAll(async () => {
+  other = await startTestServer({ mount: null, audit: false })
+  target = await openTarget()
+  writeFileSync(tokenFile, other.rootToken.reveal(), { mode: 0o600 })
+  vi.stubEnv('OTHER_TOKEN', other.rootToken.reveal()).stubEnv('XDG_CONFIG_HOME', join(work, 'config'))
+})
+afterAll(async () => {
+  vi.unstubAllEnvs()
+  await Promise.all([other.close(), target.close()])
+  rmSync(work, { recursive: true, force: true })
+})
+
+class Hub {
+  name = target.unique(`history${(hubs += 1)}`)
+  folder = join(work, this.name)
+  warnings = []
+  how = {
+    observer: { tell: (event) => void (clean(event).kind === 'warning' && this.warnings.push(event)) },
+    signal: new AbortController().signal,
+    approve: async () => true,
+  }
+
+  declare(teams) {
+    mkdirSync(this.folder, { recursive: true })
+    writeFileSync(
+      join(this.folder, 'plenum.yaml'),
+      `version: 1
+hub: ${this.name}
+airflow: { version: "3.3", provider: "4.8" }
+vault: { mount: ${this.name} }
+teams: ${teams}
+environments:
+  other: { vault: { address: "${other.address}", auth: { token: { env: OTHER_TOKEN } } } }
+  main: { vault: { address: "${target.address}", auth: { token: { env: MAIN_TOKEN } } } }
+projects:
+  shop: { variables: { project_shop_v: { external: true } } }
+`,
+    )
+    return this
+  }
+
+  open(environment = 'main') {
+    return plenum.openHub({ hub: this.folder, environment }, plenum.silent, 'unchecked')
+  }
+
+  async apply(teams, options = {}) {
+    const { applied } = await plenum.applyHub(this.declare(teams).open(), { ...this.how, ...options })
+    if (applied?.notDone.length > 0) throw new Error(applied.notDone.map(({ text }) => text).join())
+  }
+
+  /** Later operations use a token that has only this policy of the hub. */
+  async signIn(policy) {
+    const body = { policies: [`plenum-${this.name}-${policy}`] }
+    vi.stubEnv('MAIN_TOKEN', field(await target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
+  }
+
+  post(client, api, id, body) {
+    return client.request('POST', `${this.name}/${api}/airflow/variables/${id}`, { body })
+  }
+
+  /** The numbers in the readable values, oldest first, with the settings and the versions that will expire. */
+  async stored(id) {
+    const path = `airflow/variables/${id}`
+    const { versions = [], settings } = (await readSecretVersions(target.client, this.name, path)) ?? {}
+    const { found } = await readVersions(target.client, this.name, path, versions)
+    const values = found.map(({ data }) => Number(data.reveal().value.replace(CANARY, '')))
+    return { values, settings, expiring: versions.filter(({ deletedAt }) => deletedAt > Date.now()).length }
+  }
+}
+
+const ID = 'project_shop_v'
+
+/**
+ * `reports` and `refuses` name a released policy that may run the operation and may not write settings. `resumes`: a
+ * second run finishes an interrupted one.
+ */
+const WAYS = [
+  {
+    way: 'promote',
+    from: 'other',
+    to: ID,
+    refuses: 'ci',
+    resumes: true,
+    async copy(hub) {
+      const { failed } = await plenum.promote(hub.open('other'), hub.open(), hub.how)
+      if (failed.length > 0) throw new Error(failed[0].message)
+    },
+  },
+  {
+    way: 'rename',
+    from: 'main',
+    to: 'project_shop_w',
+    reports: 'edit-shop',
+    async copy(hub) {
+      const renamed = await plenum.renameEntry(hub.open(), ID, 'project_shop_w', hub.how)
+      expect(renamed).toMatchObject({ status: 'saved', unfinished: [] })
+    },
+  },
+  {
+    way: 'the move to teams: apart',
+    from: 'main',
+    to: `shop/${ID}`,
+    async copy(hub) {
+      await hub.apply('moving')
+      await hub.apply('apart')
+    },
+  },
+  {
+    way: 'the move to teams: apart with --at-once',
+    from: 'main',
+    to: `shop/${ID}`,
+    resumes: true,
+    copy: (hub) => hub.apply('apart', { atOnce: true }),
+  },
+  {
+    way: 'import vault --with-versions',
+    from: 'other',
+    to: ID,
+    resumes: true,
+    async copy(hub) {
+      const source = { fromAddress: other.address, fromTokenFile: tokenFile, mount: hub.name, withVersions: true }
+      const options = { hub: hub.folder, environment: 'main', variablesPath: 'airflow/variables', ...source }
+      const { outcome } = await plenum.importSource({ source: 'vault', paths: [], options, ...hub.how })
+      expect(plenum.isImported(outcome)).toBe(true)
+    },
+  },
+  {
+    way: 'backup restore --entry',
+    from: 'other',
+    to: ID,
+    refuses: 'ci',
+    resumes: true,
+    async copy(hub) {
+      const { outcome } = await restoreHistory(hub.open(), { backup: { name: 'backup' } }, ID, hub.how)
+      expect(outcome).toBe('restored')
+    },
+  },
+]
+
+const numbers = (from, to) => Array.from({ length: to - from + 1 }, (_, index) => from + index)
+const SETTINGS = { max_versions: 20, cas_required: true, delete_version_after: '720h' }
+const KEPT = { maxVersions: 20, casRequired: true, deleteVersionAfter: '720h0m0s' }
+const WHOLE = { values: numbers(1, 15), settings: KEPT, expiring: 15 }
+const LOSS = /5 older versions.*max_versions, cas_required, delete_version_after/
+
+/** A hub whose entry has `count` versions in the environment `from`. `mounts` has each environment's KV configuration. */
+async function hubWith(from, count, settings, mounts = {}) {
+  const hub = new Hub()
+  const clients = { other: other.client, main: target.client }
+  vi.stubEnv('MAIN_TOKEN', target.token)
+  await hub.apply('together')
+  if (from === 'other')
+    await other.client.request('POST', `sys/mounts/${hub.name}`, { body: { type: 'kv', options: { version: '2' } } })
+  for (const name of new Set([from, 'main']))
+    if (mounts[name]) await clients[name].request('POST', `${hub.name}/config`, { body: mounts[name] })
+  if (settings) await hub.post(clients[from], 'metadata', ID, settings)
+  for (const number of numbers(1, count))
+    await hub.post(clients[from], 'data', ID, { data: { value: CANARY + number }, options: { cas: number - 1 } })
+  await hub.signIn('operator')
+  hub.warnings.length = 0
+  return Object.assign(hub, { source: clients[from] })
+}
+
+const losses = (hub) => hub.warnings.filter(({ code }) => code === 'history-incomplete').map(({ text }) => text)
+
+describe.each(WAYS)('$way', ({ from, to, copy }) => {
+  it('keeps 15 versions, max_versions, cas_required and delete_version_after', async () => {
+    const hub = await hubWith(from, 15, SETTINGS)
+    await copy(hub)
+    expect(await hub.stored(to)).toEqual(WHOLE)
+    expect(losses(hub)).toEqual([])
+  })
+
+  it('keeps the settings of an entry with one version', async () => {
+    const hub = await hubWith(from, 1, SETTINGS)
+    await copy(hub)
+    expect(await hub.stored(to)).toEqual({ values: [1], settings: KEPT, expiring: 1 })
+  })
+
+  it('leaves out deleted and destroyed versions, and keeps the rest whatever the mounts are set to', async () => {
+    const mounts = { main: { max_versions: 3, cas_required: true }, [from]: { max_versions: 14, cas_required: true } }
+    const hub = await hubWith(from, 14, undefined, mounts)
+    await hub.post(hub.source, 'delete', ID, { versions: [2] })
+    await hub.post(hub.source, 'destroy', ID, { versions: [3] })
+    await copy(hub)
+    expect(await hub.stored(to)).toMatchObject({ values: [1, ...numbers(4, 14)], expiring: 0 })
+    expect(losses(hub)).toEqual([])
+  })
+})
+
+const waysThat = (key) => WAYS.filter((one) => one[key] !== undefined)
+
+it.each(waysThat('refuses'))('$way writes nothing if $refuses may not write the settings', async (way) => {
+  const hub = await hubWith(way.from, 15, SETTINGS)
+  await hub.signIn(way.refuses)
+  await expect(way.copy(hub)).rejects.toThrow(/may not|denied/)
+  expect((await hub.stored(way.to)).values).toEqual([])
+})
+
+it.each(waysThat('reports'))('$way reports the loss if $reports may not write the settings', async (way) => {
+  const hub = await hubWith(way.from, 15, SETTINGS)
+  await hub.signIn(way.reports)
+  await way.copy(hub)
+  expect((await hub.stored(way.to)).values).toEqual(numbers(6, 15))
+  expect(losses(hub)).toEqual([expect.stringMatching(LOSS)])
+})
+
+it.each(waysThat('resumes'))('$way writes no version twice after an interruption', async ({ from, to, copy }) => {
+  const hub = await hubWith(from, 15, SETTINGS)
+  const { request } = VaultClient.prototype
+  let left = 7
+  const cut = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (...call) {
+    if (call[0] === 'POST' && call[1].endsWith(`/data/airflow/variables/${to}`)) left -= 1
+    return left < 0 ? Promise.reject(new Error('cut off')) : request.apply(this, call)
+  })
+  await expect(copy(hub).finally(() => cut.mockRestore())).rejects.toThrow('cut off')
+  expect((await hub.stored(to)).values).toEqual(numbers(1, 7))
+  await copy(hub)
+  expect(await hub.stored(to)).toEqual(WHOLE)
+})
+
+describe('the move to teams: apart', () => {
+  it('succeeds in a pipeline, which reports what it could not keep', async () => {
+    const hub = await hubWith('main', 15, SETTINGS)
+    await hub.signIn('ci')
+    // The roles of the teams are left to the operator.
+    const { applied } = await plenum.applyHub(hub.declare('moving').open(), hub.how)
+    expect(applied.notDone.filter(({ address }) => address.startsWith('variable:'))).toEqual([])
+    expect(applied.done).toContainEqual(expect.objectContaining({ loss: expect.stringMatching(LOSS) }))
+    expect(losses(hub)).toEqual([expect.stringMatching(LOSS)])
+
+    hub.warnings.length = 0
+    await hub.signIn('operator')
+    await hub.apply('moving')
+    await hub.apply('apart')
+    expect(await hub.stored(`shop/${ID}`)).toMatchObject({ values: numbers(6, 15), settings: KEPT })
+    expect(losses(hub)).toEqual([expect.stringMatching(/5 older versions$/)])
+  })
+})
+
+describe('rename', () => {
+  it('does not revive the settings that a deleted entry left at the new path', async () => {
+    const hub = await hubWith('main', 2, SETTINGS)
+    await plenum.renameEntry(hub.open(), ID, 'project_shop_w', hub.how)
+    await hub.post(target.client, 'metadata', 'project_shop_w', { cas_required: false, delete_version_after: '0s' })
+    await plenum.renameEntry(hub.open(), 'project_shop_w', ID, hub.how)
+    expect((await hub.stored(ID)).settings).toEqual({ maxVersions: 20 })
+  })
+})
+
+describe('import vault --with-versions', () => {
+  const { copy } = WAYS.find(({ way }) => way.startsWith('import'))
+
+  it('reports the version that its newest one pushes out, if the token may not raise max_versions', async () => {
+    const hub = await hubWith('other', 11, undefined, { other: { max_versions: 11 } })
+    await hub.signIn('ci')
+    // The values arrive. The credentials with which an import then verifies them are the operator's to issue.
+    await expect(copy(hub)).rejects.toMatchObject({ code: 'vault-denied', path: expect.stringContaining('approle') })
+    expect((await hub.stored(ID)).values).toEqual(numbers(2, 11))
+    expect(losses(hub)).toEqual([expect.stringMatching(/: 1 older version$/)])
+  })
+})

@@ -1,0 +1,109 @@
+/**
+ * Only core/store writes entries. Any other file of src or web that uses a function which writes to the KV engine, or
+ * builds such a request, needs an exception with its reason. An exception that is no longer needed fails too.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { describe, expect, it } from 'vitest'
+
+/** The client's functions, and the methods of `KvMount`. */
+const WRITERS = [
+  'writeSecret patchSecret deleteSecret deleteSecretVersion undeleteSecretVersion removeSecret',
+  'writeCustomMetadata createMetadata patchCustomMetadata writeSecretSettings writeChecked',
+  'putData patchData putMarks patchMarks putSettings deleteVersions undeleteVersion',
+].flatMap((line) => line.split(' '))
+
+/** The server and the store itself. */
+const OUT_OF_SCOPE = /^src\/(?:server|core\/store)\//
+
+/** Files that define the writers, for the store to call. */
+const DEFINITIONS = [
+  'src/vault/index.ts',
+  'src/vault/kv-mount.ts',
+  'src/vault/kv2.ts',
+  'src/vault/kv2-history.ts',
+  'src/vault/kv2-mount.ts',
+  'src/vault/kv2-unread.ts',
+  'web/vault/kv.ts',
+]
+
+/** What each file may use, and why. */
+const EXCEPTIONS = {
+  'src/core/apply/publish.ts': ['deleteSecret writeSecret', 'catalogs are generated records, not entries'],
+  'src/core/backups/state.ts': ['writeSecret', 'the record of backups is not an entry'],
+  'src/features/access/last-review.ts': ['writeSecret', 'the record of the last access review is not an entry'],
+  'src/features/rotate/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],
+  'src/features/sync/model/sync-key.ts': ['writeSecret', "the key of sync's digests is not an entry"],
+  'src/sources/clean-up/undo-store.ts': ['removeSecret writeSecret', 'undo records are not entries'],
+  'src/features/sync/model/vault-object.ts': [
+    'createMetadata deleteSecretVersion patchCustomMetadata writeSecret',
+    'sync claims a version in the metadata before it writes, so that several processes can run at once',
+  ],
+  'src/features/sync/model/follow.ts': ['createMetadata', "part of sync's claim protocol, through vault-object.ts"],
+  'src/features/sync/undelete.ts': ['undeleteSecretVersion', "an undelete is settled in sync's claim protocol"],
+  'src/testing/seed.ts': ['writeSecret', 'a new test server is seeded as another program would write: without marks'],
+}
+
+const KV_API = '(?:data|metadata|delete|undelete|destroy)'
+/** A method that writes, near a path of the KV engine or a function that builds one. */
+const METHOD = `['"](?:POST|PUT|PATCH|DELETE)['"]`
+const PATH = String.raw`(?:\b(?:inMount|kv)\(|/${KV_API}/)`
+const REQUEST = new RegExp(
+  [
+    `${METHOD}[^]{0,120}?${PATH}`,
+    `${PATH}[^]{0,120}?method: ${METHOD}`,
+    // The bodies of such requests, however their path is built.
+    String.raw`(?<!readonly )\bcustom_metadata:|\boptions: \{\s*cas\b|\bbody: \{\s*versions\b`,
+  ].join('|'),
+)
+
+function writesIn(text) {
+  const code = text.replaceAll(/^\s*(?:\/\*[^]*?\*\/|\/\/.*)/gm, '')
+  const names = WRITERS.filter((name) => new RegExp(String.raw`\b${name}\b`).test(code))
+  return [...names, ...(REQUEST.test(code) ? ['request'] : [])].sort().join(' ')
+}
+
+const root = resolve(import.meta.dirname, '..')
+const TEXTS = new Map(
+  ['src', 'web']
+    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((name) => join(folder, name)))
+    .filter((file) => /\.tsx?$/.test(file) && !/\.(?:test|case|helper)\.ts$/.test(file))
+    .map((file) => [file, readFileSync(join(root, file), 'utf8')]),
+)
+
+describe('writes to the KV engine', () => {
+  const found = Object.fromEntries(
+    [...TEXTS]
+      .filter(([file]) => !OUT_OF_SCOPE.test(file))
+      .map(([file, text]) => [file, writesIn(text)])
+      .filter(([, writes]) => writes !== ''),
+  )
+
+  it('are made by core/store and by the exceptions, all of which are needed', () => {
+    expect(found).toEqual({
+      ...Object.fromEntries(DEFINITIONS.map((file) => [file, expect.any(String)])),
+      ...Object.fromEntries(Object.entries(EXCEPTIONS).map(([file, [writes]]) => [file, writes])),
+    })
+  })
+
+  it("have no function in the client's KV files that this test does not know", () => {
+    const writers = [...TEXTS]
+      .filter(([file]) => file.startsWith('src/vault/kv'))
+      .flatMap(([, text]) => text.split(/^export (?:async )?function /m).slice(1))
+      .filter((body) => new RegExp(`ask\\(client, ${METHOD}`).test(body))
+      .map((body) => /^\w+/.exec(body)[0])
+    expect(writers.filter((name) => !WRITERS.includes(name))).toEqual(['kvMount'])
+  })
+
+  it.each([
+    ["import { writeSecret as save } from '../vault/index.ts'", 'writeSecret'],
+    ['await kvMount(client, mount).putData(path, data, 0)', 'putData'],
+    ["client.request('POST', `${mount}/destroy/${path}`)", 'request'],
+    ["ask(env, 'PATCH', kv('data', path))", 'request'],
+    ["fetch(`/v1/${mount}/metadata/${path}`, { method: 'DELETE' })", 'request'],
+    ['send(method, path, { body: { data, options: { cas } } })', 'request'],
+    ["/** Unlike `writeSecret`. */\nask(env, 'GET', kv('data', path))", ''],
+  ])('are recognised in %s', (text, writes) => {
+    expect(writesIn(text)).toBe(writes)
+  })
+})
