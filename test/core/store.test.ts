@@ -5,7 +5,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { exactJsonText, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
 import * as store from '../../src/core/store/index.ts'
-import { accessOf, copyMarks, isCopy, loadHub } from '../../src/hub/index.ts'
+import { accessOf, copyMarks, isCopy } from '../../src/hub/index.ts'
+import { loaded } from '../../src/hub/hub-text.helper.ts'
 import { staticToken, VaultClient, writePolicy } from '../../src/vault/index.ts'
 import { kvMount } from '../../src/vault/kv2-mount.ts'
 import { startBetween } from '../support/between.helper.ts'
@@ -21,11 +22,12 @@ const mounts = {}
 const clients = []
 
 beforeAll(async () => {
-  const { hub } = loadHub({
-    text: `version: 1\nhub: ${HUB}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${HUB} }\nenvironments: { dev: { vault: embedded } }\nprojects: { shop: {} }\n`,
-    file: 'plenum.yaml',
-    env: {},
-  })
+  const hub = loaded(`version: 1
+hub: ${HUB}
+airflow: { version: "3.3", provider: "4.8" }
+vault: { mount: ${HUB} }
+environments: { dev: { vault: embedded } }
+projects: { shop: {} }`)
   const { policies } = accessOf(hub, hub.environments.get('dev'))
   await target.client.request('POST', `sys/mounts/${HUB}`, { body: { type: 'kv', options: { version: '2' } } })
   await target.client.request('POST', `${HUB}/config`, { body: { cas_required: true } })
