@@ -53,7 +53,7 @@ const REQUEST = new RegExp(
     `${METHOD}[^]{0,120}?${PATH}`,
     `${PATH}[^]{0,120}?method: ${METHOD}`,
     // The bodies of such requests, however their path is built.
-    String.raw`(?<!readonly )\bcustom_metadata:|\boptions: \{\s*cas\b|\bbody: \{\s*versions\b`,
+    String.raw`\bcustom_metadata: (?!'any')|\boptions: \{\s*cas\b|\bbody: \{\s*versions\b`,
   ].join('|'),
 )
 

@@ -3,7 +3,7 @@
  * `kv2-mount.ts` implements the interface for the client, and `web/vault/kv.ts` for the browser, so this file must not
  * need Node.
  */
-import { canonicalJson, type Sensitive } from '../base/sensitive/index.ts'
+import { isSameJson, type Sensitive } from '../base/sensitive/index.ts'
 import type { JsonRecord } from './decode.ts'
 import type { SecretSettings } from './kv2-settings.ts'
 import { MAX_ATTEMPTS } from './lost-answer.ts'
@@ -63,7 +63,7 @@ export interface KvMount {
 }
 
 export function isSameData(a: SecretData | undefined, b: SecretData | undefined): boolean {
-  return a !== undefined && b !== undefined && canonicalJson(a.reveal()) === canonicalJson(b.reveal())
+  return a !== undefined && isSameJson(a.reveal(), b?.reveal())
 }
 
 /**

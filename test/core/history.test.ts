@@ -187,7 +187,7 @@ async function hubWith(from, count, settings, mounts = {}) {
   return Object.assign(hub, { source: clients[from] })
 }
 
-const losses = (hub) => hub.warnings.filter(({ code }) => code === 'history-incomplete').map(({ text }) => text)
+const losses = (hub) => hub.warnings.filter(({ code }) => code === 'entry-history-lost').map(({ text }) => text)
 
 describe.each(WAYS)('$way', ({ from, to, copy }) => {
   it('keeps 15 versions, max_versions, cas_required and delete_version_after', async () => {

@@ -54,7 +54,7 @@ export const ENTRIES = {
     happened: 'the change is saved, but a mark, a copy or the catalog is not up to date',
     mend: 'run `plenum apply`',
   },
-  'history-incomplete': {
+  'entry-history-lost': {
     happened:
       'an entry was copied or moved without some of its older versions or settings, usually because the token may not write `max_versions`, `cas_required` or `delete_version_after`',
     mend: 'the value has arrived. Set the settings with `vault kv metadata put`. Older versions are still at the source, where a move has soft-deleted them. Use the `operator` role for such entries',

@@ -34,7 +34,7 @@ export function exactNumberText(value: unknown): string | undefined {
 }
 
 /** Returns the same text for equal numbers: `1.5` for `1.50`, and `1` for `1.0`. An integer keeps all of its digits. */
-export function canonicalNumber(text: string): string {
+function canonicalNumber(text: string): string {
   const value = Number(text)
   const isRounded = !Number.isFinite(value) || (/^-?\d+$/.test(text) && !Number.isSafeInteger(value))
   return isRounded ? text : JSON.stringify(value)
@@ -46,3 +46,21 @@ function holdsExactNumber(value: unknown): boolean {
 }
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
+
+/** JSON text with object keys in code-unit order, so that equal values have equal text. */
+export function canonicalJson(value: Json): string {
+  const number = exactNumberText(value)
+  if (number !== undefined) return canonicalNumber(number)
+  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`
+  if (value !== null && typeof value === 'object') {
+    const entries = Object.entries(value as { readonly [key: string]: Json })
+    entries.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
+    return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${canonicalJson(item)}`).join(',')}}`
+  }
+  return JSON.stringify(value)
+}
+
+/** Compares by content, whatever the order of keys. Not in constant time. */
+export function isSameJson(a: Json | undefined, b: Json | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b)
+}

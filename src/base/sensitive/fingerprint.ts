@@ -6,7 +6,7 @@
  * fingerprints and never values.
  */
 import { createHmac, randomBytes } from 'node:crypto'
-import { canonicalNumber, exactNumberText, type Json } from './exact-json.ts'
+import { canonicalJson, type Json } from './exact-json.ts'
 import { Sensitive } from './sensitive.ts'
 
 /** 64 hexadecimal digits; comparable with `===` inside one run. */
@@ -21,22 +21,4 @@ export function fingerprintKey(bytes: Buffer = randomBytes(32)): FingerprintKey 
 
 export function fingerprint(value: Sensitive<Json>, key: FingerprintKey): Fingerprint {
   return createHmac('sha256', key.reveal()).update(canonicalJson(value.reveal())).digest('hex') as Fingerprint
-}
-
-/** Compares by content, whatever the order of keys. Not in constant time. */
-export function isSameJson(a: Json | undefined, b: Json | undefined): boolean {
-  return a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b)
-}
-
-/** JSON text with object keys in code-unit order, so that equal values have equal text. */
-export function canonicalJson(value: Json): string {
-  const number = exactNumberText(value)
-  if (number !== undefined) return canonicalNumber(number)
-  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`
-  if (value !== null && typeof value === 'object') {
-    const entries = Object.entries(value as { readonly [key: string]: Json })
-    entries.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
-    return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${canonicalJson(item)}`).join(',')}}`
-  }
-  return JSON.stringify(value)
 }

@@ -2,15 +2,8 @@
  * Secret values in memory: `Sensitive` refuses to be printed; fingerprints compare such values, and `redactor` removes
  * them from text.
  */
-export { exactJsonText, exactNumberText, parseExactJson } from './exact-json.ts'
-export {
-  canonicalJson,
-  isSameJson,
-  type Fingerprint,
-  type FingerprintKey,
-  fingerprint,
-  fingerprintKey,
-} from './fingerprint.ts'
+export { canonicalJson, exactJsonText, exactNumberText, isSameJson, parseExactJson } from './exact-json.ts'
+export { type Fingerprint, type FingerprintKey, fingerprint, fingerprintKey } from './fingerprint.ts'
 export type { Json } from './exact-json.ts'
 export { redactor } from './redact.ts'
 export { Sensitive, sensitive } from './sensitive.ts'

@@ -33,7 +33,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       onProgress: (done, total) => progress.update(done, total),
       signal,
     })
-    for (const { loss } of results) if (loss !== undefined) warn(observer, loss, undefined, 'history-incomplete')
+    for (const { loss } of results) if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
     return sumUp(results, performance.now() - started, signal.aborted)
   } finally {
     progress.end()

@@ -104,7 +104,7 @@ async function writeVersions(session: Session, entry: Entry, old: Entry, wanted:
         onWritten: () => (isBegun = true),
       }),
     )
-    if (loss !== undefined) warn(session.observer, loss, undefined, 'history-incomplete')
+    if (loss !== undefined) warn(session.observer, loss, undefined, 'entry-history-lost')
   } catch (error) {
     if (isBegun || isLostAnswer(error))
       warn(

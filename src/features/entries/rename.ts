@@ -88,7 +88,7 @@ export function renameEntry(
       },
       options,
     )
-    for (const loss of losses) warn(session.observer, loss, undefined, 'history-incomplete')
+    for (const loss of losses) warn(session.observer, loss, undefined, 'entry-history-lost')
     return { ...changed, notes: [...changed.notes, ...losses] }
   })
 }

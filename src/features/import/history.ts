@@ -60,7 +60,7 @@ export async function reportLosses(
   const kv = kvMount(client, hub.vault.mount)
   await mapBounded(withHistory(hub, entries, history), client.pace, async ({ entry, versions, settings }) => {
     const loss = await historyLoss(kv, entry.path, versions.length + 1, settings)
-    if (loss !== undefined) warn(observer, loss, undefined, 'history-incomplete')
+    if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
   })
 }
 
