@@ -9,14 +9,9 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { restoreHistory } from '../../src/features/backup/restore-history.ts'
 import * as plenum from '../../src/index.ts'
 import { startTestServer } from '../../src/testing/index.ts'
-import { readSecretVersions, readVersions, VaultClient } from '../../src/vault/index.ts'
+import { readSecretVersions, readVersions, saveSnapshot, VaultClient } from '../../src/vault/index.ts'
 import { CANARY, clean } from '../support/entries.helper.ts'
 import { field, openTarget } from '../support/target.helper.ts'
-
-// A running server stands for the opened backup. test/features/backup and test/openbao open real ones.
-vi.mock('../../src/features/backup/scratch.ts', () => ({
-  withScratch: (_session, _file, _keys, work) => work(other.client),
-}))
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-history-'))
 const tokenFile = join(work, 'token')
@@ -157,7 +152,11 @@ const WAYS = [
     refuses: 'ci',
     resumes: true,
     async copy(hub) {
-      const { outcome } = await restoreHistory(hub.open(), { backup: { name: 'backup' } }, ID, hub.how)
+      // The backup as it is after its download and decryption.
+      const backup = { name: 'backup', server: 'plenum', origin: 'other', seal: { type: 'shamir', threshold: 1 } }
+      const fetched = { backup, snapshot: await saveSnapshot(other.client) }
+      const shares = [plenum.sensitive(other.unsealKey.toString('hex'))]
+      const { outcome } = await restoreHistory(hub.open(), fetched, ID, { ...hub.how, shares })
       expect(outcome).toBe('restored')
     },
   },

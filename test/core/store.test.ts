@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { exactJsonText, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
 import * as store from '../../src/core/store/index.ts'
-import { accessOf, copyMarks, isCopy } from '../../src/hub/index.ts'
+import { accessOf, copyMarks, isCopy, grantPolicies } from '../../src/hub/index.ts'
 import { loaded } from '../../src/hub/hub-text.helper.ts'
 import { staticToken, VaultClient, writePolicy } from '../../src/vault/index.ts'
 import { kvMount } from '../../src/vault/kv2-mount.ts'
@@ -28,7 +28,7 @@ airflow: { version: "3.3", provider: "4.8" }
 vault: { mount: ${HUB} }
 environments: { dev: { vault: embedded } }
 projects: { shop: {} }`)
-  const { policies } = accessOf(hub, hub.environments.get('dev'))
+  const policies = new Map([...accessOf(hub, hub.environments.get('dev')).policies, ...grantPolicies(hub)])
   await target.client.request('POST', `sys/mounts/${HUB}`, { body: { type: 'kv', options: { version: '2' } } })
   await target.client.request('POST', `${HUB}/config`, { body: { cas_required: true } })
 
