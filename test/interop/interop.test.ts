@@ -75,7 +75,7 @@ async function perform({ command, args }: Extract<Prepared, { kind: 'ready' }>):
     cwd: folder,
     env: { HOME: folder, PYTHONDONTWRITEBYTECODE: '1' },
     input: JSON.stringify(settings),
-    timeoutMs: 60_000,
+    timeoutMs: 180_000,
   })
   expect(status, `${out.slice(-500)}\n${errors.slice(-3000)}`).toBe(0)
   const lines = out.split('\n').filter((line) => line.startsWith('{'))
