@@ -6,7 +6,18 @@
  * PostgreSQL and MariaDB refuse to run as root, so that root starts them as another user.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createHash, randomUUID } from 'node:crypto'
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -82,6 +93,44 @@ export function makeServerFolder(what: string, user: ServerUser = DATABASE_USER)
     remove,
   }
 }
+
+const TEMPLATES = join(import.meta.dirname, '../../.cache/database-templates')
+
+/**
+ * Gives the folder a subfolder `data`, which `make` fills. That takes seconds, so the first result for a `recipe` is kept
+ * in `.cache` and copied from then on. The recipe must name all that the result depends on.
+ */
+export async function fillFromTemplate(
+  folder: ServerFolder,
+  recipe: readonly unknown[],
+  make: (data: string) => Promise<void>,
+): Promise<string> {
+  const data = join(folder.path, 'data')
+  const name = createHash('sha256')
+    .update(JSON.stringify([folder.user, recipe]))
+    .digest('hex')
+    .slice(0, 16)
+  const template = join(TEMPLATES, name)
+  if (existsSync(template)) {
+    await copy(template, data)
+    return data
+  }
+  await make(data)
+  mkdirSync(TEMPLATES, { recursive: true, mode: 0o700 })
+  const draft = `${template}.${randomUUID()}`
+  await copy(data, draft)
+  try {
+    renameSync(draft, template)
+  } catch (error) {
+    // Another process may have been faster.
+    rmSync(draft, { recursive: true })
+    if (!existsSync(template)) throw error
+  }
+  return data
+}
+
+/** Unlike `cpSync`, `cp` keeps the owner. */
+const copy = (from: string, to: string): Promise<unknown> => promisify(execFile)('cp', ['-Rp', from, to])
 
 /**
  * Runs the server until standard input is closed. Then it sends the signal `$1` to the server and removes the folder

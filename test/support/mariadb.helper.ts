@@ -3,15 +3,29 @@
  * reason and returns undefined, so that the suite can skip.
  */
 import { randomBytes } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { createConnection } from 'mysql2/promise'
-import { makeServerFolder, type RunningDatabase, type StartOptions, startServer } from './database-process.helper.ts'
+import {
+  fillFromTemplate,
+  makeServerFolder,
+  type RunningDatabase,
+  type StartOptions,
+  startServer,
+} from './database-process.helper.ts'
 
 export type { RunningDatabase } from './database-process.helper.ts'
 
 const host = '127.0.0.1'
 const user = 'plenum_admin'
+/** Small, and without waiting for the disk: no test needs the data to outlast a crash. */
+const SETTINGS = [
+  '--skip-name-resolve',
+  '--innodb-flush-log-at-trx-commit=0',
+  '--innodb-buffer-pool-size=32M',
+  '--innodb-log-file-size=16M',
+  '--innodb-doublewrite=0',
+]
 
 export async function startMariadb({ tls }: StartOptions = {}): Promise<RunningDatabase | undefined> {
   const mariadbd = find('mariadbd')
@@ -24,14 +38,10 @@ export async function startMariadb({ tls }: StartOptions = {}): Promise<RunningD
   }
   const password = randomBytes(12).toString('hex')
   const folder = makeServerFolder('mariadb')
-  const data = join(folder.path, 'data')
-  await folder.run(install, [
-    '--no-defaults',
-    `--datadir=${data}`,
-    '--auth-root-authentication-method=normal',
-    '--skip-test-db',
-    '--skip-name-resolve',
-  ])
+  const options = ['--auth-root-authentication-method=normal', '--skip-test-db', ...SETTINGS]
+  const data = await fillFromTemplate(folder, [mariadbd, statSync(mariadbd).mtimeMs, options], (empty) =>
+    folder.run(install, ['--no-defaults', `--datadir=${empty}`, ...options]),
+  )
   // Removes the anonymous user, who would keep `user` from logging in from this host.
   const setUp = folder.write(
     'set-up.sql',
@@ -60,9 +70,7 @@ GRANT ALL ON *.* TO '${user}'@'%' WITH GRANT OPTION;
       `--bind-address=${host}`,
       `--pid-file=${join(folder.path, 'pid')}`,
       `--init-file=${setUp}`,
-      '--skip-name-resolve',
-      '--innodb-flush-log-at-trx-commit=0',
-      '--innodb-buffer-pool-size=32M',
+      ...SETTINGS,
       ...(tls === undefined
         ? []
         : [`--ssl-cert=${folder.write('cert', tls.cert)}`, `--ssl-key=${folder.write('key', tls.key)}`]),

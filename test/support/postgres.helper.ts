@@ -3,11 +3,12 @@
  * passwords. `PLENUM_TEST_POSTGRES_BIN` names the folder of other binaries.
  */
 import { randomBytes } from 'node:crypto'
-import { readdirSync, symlinkSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, statSync, symlinkSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { delimiter, dirname, join } from 'node:path'
 import { Client } from 'pg'
 import {
+  fillFromTemplate,
   makeServerFolder,
   type RunningDatabase,
   type ServerFolder,
@@ -19,50 +20,42 @@ export type { RunningDatabase } from './database-process.helper.ts'
 
 const host = '127.0.0.1'
 const user = 'plenum_admin'
+/** No test needs the data to outlast a crash. */
+const SETTINGS = [
+  'fsync=off',
+  'synchronous_commit=off',
+  'full_page_writes=off',
+  'autovacuum=off',
+  'shared_buffers=32MB',
+]
 
 export async function startPostgres({ tls }: StartOptions = {}): Promise<RunningDatabase> {
-  const password = randomBytes(12).toString('hex')
   const folder = makeServerFolder('postgres')
   const native = join(dirname(nativePackage()), '..', 'native')
   const bin = process.env['PLENUM_TEST_POSTGRES_BIN'] ?? join(native, 'bin')
   const env = { ...process.env, LC_ALL: 'C', LD_LIBRARY_PATH: linkLibraries(folder, join(native, 'lib')) }
-  const data = join(folder.path, 'data')
-  const passwordFile = folder.write('password', password)
-  await folder.run(
-    join(bin, 'initdb'),
-    ['-D', data, '-U', user, '-A', 'scram-sha-256', `--pwfile=${passwordFile}`, '-E', 'UTF8', '--no-sync'],
-    env,
-  )
+  const initdb = join(bin, 'initdb')
+  const options = ['-U', user, '-A', 'scram-sha-256', '-E', 'UTF8', '--wal-segsize=1', '--no-sync']
+  const data = await fillFromTemplate(folder, [initdb, statSync(initdb).mtimeMs, options], async (empty) => {
+    const passwordFile = folder.write('password', randomBytes(12).toString('hex'))
+    await folder.run(initdb, ['-D', empty, `--pwfile=${passwordFile}`, ...options], env)
+    renameSync(passwordFile, join(empty, 'password'))
+  })
+  const password = readFileSync(join(data, 'password'), 'utf8')
   const open = async (port: number, database: string): Promise<Client> => {
     const client = new Client({ host, port, user, password, database, ssl: false })
     await client.connect()
     return client
   }
-  const tlsArguments =
-    tls === undefined
+  const settings = [
+    ...SETTINGS,
+    ...(tls === undefined
       ? []
-      : [
-          'ssl=on',
-          `ssl_cert_file=${folder.write('cert', tls.cert)}`,
-          `ssl_key_file=${folder.write('key', tls.key)}`,
-        ].flatMap((setting) => ['-c', setting])
+      : ['ssl=on', `ssl_cert_file=${folder.write('cert', tls.cert)}`, `ssl_key_file=${folder.write('key', tls.key)}`]),
+  ].flatMap((setting) => ['-c', setting])
   const { port, stop } = await startServer(folder, {
     command: join(bin, 'postgres'),
-    args: (free) => [
-      '-D',
-      data,
-      '-p',
-      String(free),
-      '-h',
-      host,
-      '-k',
-      folder.path,
-      '-c',
-      'fsync=off',
-      '-c',
-      'shared_buffers=32MB',
-      ...tlsArguments,
-    ],
+    args: (free) => ['-D', data, '-p', String(free), '-h', host, '-k', folder.path, ...settings],
     env,
     signal: 'INT',
     probe: async (free) => (await open(free, 'postgres')).end(),

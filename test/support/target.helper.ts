@@ -35,6 +35,16 @@ export interface RawAnswer {
   readonly json: Record<string, never> & { readonly [key: string]: unknown }
 }
 
+/** Whether this run is against the embedded server. */
+export function isEmbeddedRun(): boolean {
+  return process.env['PLENUM_TEST_VAULT_ADDR'] === undefined
+}
+
+/** Registers tests whose result cannot depend on the server, so that they run once and not again on OpenBao. */
+export function embeddedOnly(register: () => void): void {
+  if (isEmbeddedRun()) register()
+}
+
 /**
  * `auditFolder`: where the embedded server may write audit files. Other servers do not need it: they are asked with
  * absolute paths.

@@ -14,6 +14,7 @@ import { startBetween } from '../../support/between.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 import { PLENUM_MAIN } from '../../support/plenum.helper.ts'
+import { embeddedOnly } from '../../support/target.helper.ts'
 
 useTeamsTarget()
 
@@ -179,23 +180,25 @@ it.concurrent('passes on reads alone, answers no browser, and does not start twi
   }
 })
 
-it.concurrent('takes over the socket of a killed agent, and leaves no outdated store on a full disk', async (context) => {
-  const { hub, link, stores, start, ask } = await newWorker(context)
-  mkdirSync(join(hub.folder, 'run'))
-  const socketPath = join(hub.folder, 'run/v')
-  const args = ['--socket', socketPath]
-  const first = await start({ args })
-  expect(statSync(socketPath).mode & 0o777).toBe(0o600)
-  await (await start({ args })).says('runs already')
-  expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
-  await soon(() => expect(stores()).toHaveLength(1))
-  await first.kill()
+embeddedOnly(() => {
+  it.concurrent('takes over the socket of a killed agent, and leaves no outdated store on a full disk', async (context) => {
+    const { hub, link, stores, start, ask } = await newWorker(context)
+    mkdirSync(join(hub.folder, 'run'))
+    const socketPath = join(hub.folder, 'run/v')
+    const args = ['--socket', socketPath]
+    const first = await start({ args })
+    expect(statSync(socketPath).mode & 0o777).toBe(0o600)
+    await (await start({ args })).says('runs already')
+    expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
+    await soon(() => expect(stores()).toHaveLength(1))
+    await first.kill()
 
-  const full = await start({ args: [...args, '--socket-mode', '660'], shell: 'ulimit -f 0;' })
-  await full.says('serves from memory')
-  expect([statSync(socketPath).mode & 0o777, stores()]).toEqual([0o660, []])
-  await ask(KEY, { socketPath })
-  link.isAway = true
-  await full.says('Vault is away')
-  expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
+    const full = await start({ args: [...args, '--socket-mode', '660'], shell: 'ulimit -f 0;' })
+    await full.says('serves from memory')
+    expect([statSync(socketPath).mode & 0o777, stores()]).toEqual([0o660, []])
+    await ask(KEY, { socketPath })
+    link.isAway = true
+    await full.says('Vault is away')
+    expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
+  })
 })

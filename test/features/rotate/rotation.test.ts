@@ -8,6 +8,7 @@ import { VaultClient } from '../../../src/vault/index.ts'
 import { CANARY } from '../../support/entries.helper.ts'
 import { accepts, connect, FIRST, type Provider, RotatingHub, startProvider } from '../../support/rotation.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
+import { embeddedOnly, isEmbeddedRun } from '../../support/target.helper.ts'
 
 useTeamsTarget()
 afterEach(() => vi.restoreAllMocks())
@@ -30,7 +31,9 @@ async function isCut(writes: number, work: () => Promise<unknown>): Promise<bool
   return left < 0
 }
 
-describe.each(['postgres', 'mysql'] as const)('by %s', (kind) => {
+const KINDS: readonly Provider['kind'][] = isEmbeddedRun() ? ['postgres', 'mysql'] : ['postgres']
+
+describe.each(KINDS)('by %s', (kind) => {
   let provider: Provider
   let hub: RotatingHub
   beforeAll(async () => {
@@ -114,19 +117,21 @@ describe.each(['postgres', 'mysql'] as const)('by %s', (kind) => {
   })
 })
 
-it('refuses a server that trusts this machine', async () => {
-  const kind = 'postgres'
-  const provider = await startProvider(kind)
-  assert(provider)
-  onTestFinished(() => provider.stop())
-  const hub = await new RotatingHub().using([provider])
-  const [file] = (await provider.query(kind, 'SHOW hba_file')) as { hba_file: string }[]
-  await provider.query(
-    kind,
-    `COPY (SELECT 'host all all 127.0.0.1/32 trust') TO '${file?.hba_file}'; SELECT pg_reload_conf()`,
-  )
-  await expect.poll(() => accepts(provider, { login: 'solo', password: 'any' }), { timeout: 30_000 }).toBe(true)
-  await expect(hub.rotate('postgres_solo')).rejects.toMatchObject(refused('any password'))
+embeddedOnly(() => {
+  it('refuses a server that trusts this machine', async () => {
+    const kind = 'postgres'
+    const provider = await startProvider(kind)
+    assert(provider)
+    onTestFinished(() => provider.stop())
+    const hub = await new RotatingHub().using([provider])
+    const [file] = (await provider.query(kind, 'SHOW hba_file')) as { hba_file: string }[]
+    await provider.query(
+      kind,
+      `COPY (SELECT 'host all all 127.0.0.1/32 trust') TO '${file?.hba_file}'; SELECT pg_reload_conf()`,
+    )
+    await expect.poll(() => accepts(provider, { login: 'solo', password: 'any' }), { timeout: 30_000 }).toBe(true)
+    await expect(hub.rotate('postgres_solo')).rejects.toMatchObject(refused('any password'))
+  })
 })
 
 const withKey = (rotate: object) => new RotatingHub().having({ variables: { key: { prompt: 'key', rotate } } })
@@ -159,14 +164,16 @@ it('also replaces the value of an open rotation when it begins anew', async () =
   expect(hub.text('retire')).toBe(FIRST + leaked)
 })
 
-it('keeps the old value while a part of the audit log is damaged or lost', async () => {
-  const hub = (await withKey({ ...COMMAND, grace: '0s' })).put('provider.sh', 'cat >> "$1"')
-  const auditLog = [join(hub.folder, 'audit.log')]
-  const reasons = async () => (await hub.rotate('key', { auditLog })).notes.join()
-  hub.put('audit.log', '{"type":"response","ti\n')
-  expect(await reasons()).toContain('audit.log has lines that cannot be read')
-  hub.put('audit.log', '').put('audit.log.1', '').put('audit.log.3', '')
-  expect(await reasons()).toContain('audit.log lacks a rotated file')
+embeddedOnly(() => {
+  it('keeps the old value while a part of the audit log is damaged or lost', async () => {
+    const hub = (await withKey({ ...COMMAND, grace: '0s' })).put('provider.sh', 'cat >> "$1"')
+    const auditLog = [join(hub.folder, 'audit.log')]
+    const reasons = async () => (await hub.rotate('key', { auditLog })).notes.join()
+    hub.put('audit.log', '{"type":"response","ti\n')
+    expect(await reasons()).toContain('audit.log has lines that cannot be read')
+    hub.put('audit.log', '').put('audit.log.1', '').put('audit.log.3', '')
+    expect(await reasons()).toContain('audit.log lacks a rotated file')
+  })
 })
 
 it('lets one of two rotations run', async () => {

@@ -24,7 +24,7 @@ import { startTestServer } from '../../../src/testing/index.ts'
 import { openSecrets } from '../../../src/vault/index.ts'
 import { readServiceFile } from '../../../src/vault/service-folder.ts'
 import { expectRefusal, newPlace, plenum, usePlaces, work } from '../../support/hub-place.helper.ts'
-import { field, openTarget, type Target } from '../../support/target.helper.ts'
+import { embeddedOnly, field, openTarget, type Target } from '../../support/target.helper.ts'
 import { PLENUM_MAIN, startPlenum } from '../../support/plenum.helper.ts'
 
 usePlaces()
@@ -151,16 +151,18 @@ it.each([
   expectRefusal(await plenum(place, args), { message, status })
 })
 
-it('starts nothing when Vault is gone', async () => {
-  expect.hasAssertions()
-  const gone = await startTestServer()
-  await gone.close()
-  expectRefusal(
-    await plenum(place, ['exec', '--credentials', credentials, '--', 'env'], {
-      env: { VAULT_ADDR: gone.address, VAULT_MAX_RETRIES: '0' },
-    }),
-    { message: /vault-unreachable/ },
-  )
+embeddedOnly(() => {
+  it('starts nothing when Vault is gone', async () => {
+    expect.hasAssertions()
+    const gone = await startTestServer()
+    await gone.close()
+    expectRefusal(
+      await plenum(place, ['exec', '--credentials', credentials, '--', 'env'], {
+        env: { VAULT_ADDR: gone.address, VAULT_MAX_RETRIES: '0' },
+      }),
+      { message: /vault-unreachable/ },
+    )
+  })
 })
 
 it('follows plenum.yaml, and gives bytes back as bytes', async () => {
@@ -178,18 +180,20 @@ it('follows plenum.yaml, and gives bytes back as bytes', async () => {
   expect(stdout).toMatch(/ff +00 +01/)
 })
 
-it('passes signals on, ends by the same one, and removes the files', async () => {
-  const { child, stdout, stderr, end } = start(
-    ['--file', 'EXCHANGE_KEY'],
-    'trap "echo reload" USR1; echo $EXCHANGE_KEY_FILE',
-  )
-  await until(() => expect(stdout()).toContain('\n'))
-  const file = stdout().trim()
-  expect(readFileSync(file, 'utf8')).toBe(CANARY)
-  child.kill('SIGUSR1')
-  await until(() => expect(stdout()).toContain('reload'))
-  child.kill('SIGTERM')
-  expect([await end, existsSync(file), stderr()]).toEqual([[null, 'SIGTERM'], false, ''])
+embeddedOnly(() => {
+  it('passes signals on, ends by the same one, and removes the files', async () => {
+    const { child, stdout, stderr, end } = start(
+      ['--file', 'EXCHANGE_KEY'],
+      'trap "echo reload" USR1; echo $EXCHANGE_KEY_FILE',
+    )
+    await until(() => expect(stdout()).toContain('\n'))
+    const file = stdout().trim()
+    expect(readFileSync(file, 'utf8')).toBe(CANARY)
+    child.kill('SIGUSR1')
+    await until(() => expect(stdout()).toContain('reload'))
+    child.kill('SIGTERM')
+    expect([await end, existsSync(file), stderr()]).toEqual([[null, 'SIGTERM'], false, ''])
+  })
 })
 
 it('restarts even a program that ignores TERM, but not for values that it cannot get', async () => {
@@ -224,26 +228,28 @@ it('tells of a change again until the service has taken it', async () => {
   await until(() => expect(onChange.mock.calls).toEqual([[['pool']], [['pool']]]))
 })
 
-it('parses plenum.yaml only after an edit, also after one that was made while `up` ran', async () => {
-  const choice = { hub: newPlace().hub, environment: 'dev' }
-  const file = join(choice.hub, 'plenum.yaml')
-  const write = (text: string, time: number) => {
-    writeFileSync(file, text)
-    utimesSync(file, time, time)
-  }
-  const text = `version: 1\nhub: one\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${target.address}" } }\nprojects:\n  app: {}\n`
-  write(text, 1)
-  const hub = openHub(choice, silent, 'unchecked')
-  writeServiceFiles(hub, await endpointOf(hub))
-  write('[', 1)
-  expect((await findService(choice, silent)).credentials).toMatch(/project-app$/)
+embeddedOnly(() => {
+  it('parses plenum.yaml only after an edit, also after one that was made while `up` ran', async () => {
+    const choice = { hub: newPlace().hub, environment: 'dev' }
+    const file = join(choice.hub, 'plenum.yaml')
+    const write = (text: string, time: number) => {
+      writeFileSync(file, text)
+      utimesSync(file, time, time)
+    }
+    const text = `version: 1\nhub: one\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${target.address}" } }\nprojects:\n  app: {}\n`
+    write(text, 1)
+    const hub = openHub(choice, silent, 'unchecked')
+    writeServiceFiles(hub, await endpointOf(hub))
+    write('[', 1)
+    expect((await findService(choice, silent)).credentials).toMatch(/project-app$/)
 
-  writeFileSync(file, `${text}  second: {}\n`)
-  writeServiceFiles(hub, await endpointOf(hub))
-  await expect(findService(choice, silent)).rejects.toThrow('not named')
-  utimesSync(file, 2, 2)
-  await findService({ ...choice, project: 'app' }, silent)
-  await expect(findService(choice, silent)).rejects.toThrow('not named')
+    writeFileSync(file, `${text}  second: {}\n`)
+    writeServiceFiles(hub, await endpointOf(hub))
+    await expect(findService(choice, silent)).rejects.toThrow('not named')
+    utimesSync(file, 2, 2)
+    await findService({ ...choice, project: 'app' }, silent)
+    await expect(findService(choice, silent)).rejects.toThrow('not named')
+  })
 })
 
 it('keeps the values while it is locked out, and goes on with a new secret-id', async () => {

@@ -7,7 +7,7 @@ import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { writeSecret } from '../../../src/vault/index.ts'
 import { type AirflowTables, endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
 import { endAll, SyncHub } from '../../support/sync-place.helper.ts'
-import { openTarget, type Target } from '../../support/target.helper.ts'
+import { embeddedOnly, openTarget, type Target } from '../../support/target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-sync-calls-'))
 let target: Target
@@ -43,38 +43,45 @@ describe('a call that is wrong', () => {
     ;[hub, airflow] = await Promise.all([appliedHub(), sqliteTables(folder)])
   })
 
-  it.each<[string, readonly string[], number, RegExp]>([
-    [
-      'no such Airflow',
-      ['--airflow-home', 'nowhere', '--once'],
-      1,
-      /nowhere\/airflow\.db: it cannot be read  \[import-database-file\]\n +is there such a file/,
-    ],
-    ['an interval without a unit', ['--interval', '5'], 2, /'5' is invalid; a duration is a number with its unit/],
-    ['a rule that is none', ['--on-conflict', 'me'], 2, /allowed choices are report, airflow-wins, vault-wins/],
-    ['a place that is none', ['--listen', 'here'], 2, /a place is HOST:PORT, PORT, or none/i],
-    [
-      'no such key file',
-      ['--fernet-key-file', 'nowhere', '--once'],
-      1,
-      /nowhere cannot be read: ENOENT.*\n +is the path right/,
-    ],
-    ['a key that is none', ['--fernet-key-file', 'plenum.yaml', '--once'], 1, /Fernet key 1 of 2 is not 32 bytes/],
-    ['an unknown database', ['--dsn', 'foo://planted@x/y'], 1, /its scheme is not one of postgresql, mysql and sqlite/],
-    ['a project rule that is none', ['--project', '=x', '--once'], 2, /--project =x is not a rule/],
-    [
-      'a database that is not there',
-      ['--dsn', 'postgresql://u:planted@127.0.0.1:1/x', '--once'],
-      1,
-      /nothing answers there/,
-    ],
-  ])('%s', async (_, args, status, message) => {
-    const database = args.includes('--airflow-home') || args.includes('--dsn') ? [] : airflow.options
-    const ran = await hub.plenum(['sync', ...database, ...args], { VAULT_TOKEN: target.token })
-    expect(ran.errors).toMatch(message)
-    expect([ran.status, ran.out]).toEqual([status, ''])
-    expect(ran.errors).not.toContain('planted')
-    expect(ran.errors).not.toContain('internal error')
+  embeddedOnly(() => {
+    it.each<[string, readonly string[], number, RegExp]>([
+      [
+        'no such Airflow',
+        ['--airflow-home', 'nowhere', '--once'],
+        1,
+        /nowhere\/airflow\.db: it cannot be read  \[import-database-file\]\n +is there such a file/,
+      ],
+      ['an interval without a unit', ['--interval', '5'], 2, /'5' is invalid; a duration is a number with its unit/],
+      ['a rule that is none', ['--on-conflict', 'me'], 2, /allowed choices are report, airflow-wins, vault-wins/],
+      ['a place that is none', ['--listen', 'here'], 2, /a place is HOST:PORT, PORT, or none/i],
+      [
+        'no such key file',
+        ['--fernet-key-file', 'nowhere', '--once'],
+        1,
+        /nowhere cannot be read: ENOENT.*\n +is the path right/,
+      ],
+      ['a key that is none', ['--fernet-key-file', 'plenum.yaml', '--once'], 1, /Fernet key 1 of 2 is not 32 bytes/],
+      [
+        'an unknown database',
+        ['--dsn', 'foo://planted@x/y'],
+        1,
+        /its scheme is not one of postgresql, mysql and sqlite/,
+      ],
+      ['a project rule that is none', ['--project', '=x', '--once'], 2, /--project =x is not a rule/],
+      [
+        'a database that is not there',
+        ['--dsn', 'postgresql://u:planted@127.0.0.1:1/x', '--once'],
+        1,
+        /nothing answers there/,
+      ],
+    ])('%s', async (_, args, status, message) => {
+      const database = args.includes('--airflow-home') || args.includes('--dsn') ? [] : airflow.options
+      const ran = await hub.plenum(['sync', ...database, ...args], { VAULT_TOKEN: target.token })
+      expect(ran.errors).toMatch(message)
+      expect([ran.status, ran.out]).toEqual([status, ''])
+      expect(ran.errors).not.toContain('planted')
+      expect(ran.errors).not.toContain('internal error')
+    })
   })
 
   it('a token that Vault does not know, also without --once', async () => {
@@ -104,10 +111,12 @@ describe('a call that is wrong', () => {
     expect(`${ran.out}${ran.errors}`).not.toContain('planted')
   })
 
-  it('no plenum.yaml', async () => {
-    rmSync(join(hub.folder, 'plenum.yaml'))
-    const ran = await hub.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
-    expect([ran.status, ran.out]).toEqual([1, ''])
-    expect(ran.errors).toMatch(/no plenum\.yaml in .*\n +go to your hub's folder/)
+  embeddedOnly(() => {
+    it('no plenum.yaml', async () => {
+      rmSync(join(hub.folder, 'plenum.yaml'))
+      const ran = await hub.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
+      expect([ran.status, ran.out]).toEqual([1, ''])
+      expect(ran.errors).toMatch(/no plenum\.yaml in .*\n +go to your hub's folder/)
+    })
   })
 })

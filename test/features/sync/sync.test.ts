@@ -13,22 +13,21 @@ import { makeKey } from '../../support/airflow-tables.helper.ts'
 import type { RunningDatabase } from '../../support/database-process.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
 import { endAll, isAbout, outcomesIn, SyncHub } from '../../support/sync-place.helper.ts'
-import { openTarget, type Target } from '../../support/target.helper.ts'
+import { embeddedOnly, isEmbeddedRun, openTarget, type Target } from '../../support/target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-sync-databases-'))
 let target: Target
-let postgres: RunningDatabase
 const hubs: SyncHub[] = []
 
 beforeAll(async () => {
-  ;[target, postgres] = await Promise.all([openTarget(), startPostgres()])
+  target = await openTarget()
 })
 afterAll(async () => {
   endAll()
   endWriters()
   for (const hub of hubs) hub.remove()
   rmSync(folder, { recursive: true, force: true })
-  await Promise.all([target.close(), postgres.stop()])
+  await target.close()
 })
 
 async function appliedHub(projects?: string): Promise<SyncHub> {
@@ -40,15 +39,18 @@ async function appliedHub(projects?: string): Promise<SyncHub> {
 
 const X = 'variable:x'
 
-describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
+describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (engine) => {
   let hub: SyncHub
   let airflow: AirflowTables
+  let postgres: RunningDatabase | undefined
   beforeAll(async () => {
+    if (engine === 'postgres') postgres = await startPostgres()
     ;[hub, airflow] = await Promise.all([
       appliedHub(),
-      engine === 'sqlite' ? sqliteTables(folder) : postgresTables(postgres, folder),
+      postgres === undefined ? sqliteTables(folder) : postgresTables(postgres, folder),
     ])
   })
+  afterAll(() => postgres?.stop())
 
   it('brings what is created, edited and deleted in Airflow, and nothing else', async () => {
     await airflow.setVariable('before', 'planted-before')
@@ -253,19 +255,21 @@ describe('what plenum.yaml says', () => {
     expect(await hub.values('variable:declared')).toEqual(['planted-declared'])
   })
 
-  it('is read again while sync runs', async () => {
-    const hub = await appliedHub()
-    const airflow = await sqliteTables(folder)
-    await airflow.setVariable('declared', 'one')
-    const sync = hub.start(airflow, '--full-every', '300ms')
-    await sync.until(isAbout('variable:declared', 'created'))
-    hub.declare('  trading:\n    variables:\n      declared: { env: DECLARED }\n')
-    await sync.until(isAbout('variable:declared', 'left', { why: 'declared' }))
-    hub.declare('  trading: [\n')
-    await sync.untilSaid(/plenum\.yaml cannot be used, so its last good version/)
-    await airflow.setVariable('other', 'one')
-    await sync.until(isAbout('variable:other', 'created'))
-    expect(await sync.end()).toBe(0)
+  embeddedOnly(() => {
+    it('is read again while sync runs', async () => {
+      const hub = await appliedHub()
+      const airflow = await sqliteTables(folder)
+      await airflow.setVariable('declared', 'one')
+      const sync = hub.start(airflow, '--full-every', '300ms')
+      await sync.until(isAbout('variable:declared', 'created'))
+      hub.declare('  trading:\n    variables:\n      declared: { env: DECLARED }\n')
+      await sync.until(isAbout('variable:declared', 'left', { why: 'declared' }))
+      hub.declare('  trading: [\n')
+      await sync.untilSaid(/plenum\.yaml cannot be used, so its last good version/)
+      await airflow.setVariable('other', 'one')
+      await sync.until(isAbout('variable:other', 'created'))
+      expect(await sync.end()).toBe(0)
+    })
   })
 
   it('and the rules of the call decide which project an object goes to', async () => {
