@@ -8,9 +8,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { startBackend } from '../airflow/backend.helper.ts'
 import { certify } from '../support/certificate.helper.ts'
-import { newPlace, type Place, plenum, work } from '../support/hub-place.helper.ts'
+import { newPlace, type Place, plenum, usePlaces, work } from '../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
 import { makeIssuer, podClaims, startTokenReviews } from './platform.helper.ts'
+
+usePlaces()
 
 const AUDIENCE = 'https://vault.example.com'
 const WORKER = 'system:serviceaccount:airflow:airflow-worker'
@@ -23,7 +25,6 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   await vault.close()
-  rmSync(work, { recursive: true, force: true })
 })
 
 function makeHub(name: string, airflowAuth: string): Place {

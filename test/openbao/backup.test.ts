@@ -1,7 +1,7 @@
 /** Backups of real OpenBao nodes: their proof, one entry out of them, and everything into new nodes. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { readBackupState } from '../../src/features/backup/model/index.ts'
 import { fetchBackup } from '../../src/features/backup/find.ts'
 import { connect } from '../../src/core/runtime/connect.ts'
@@ -13,14 +13,14 @@ import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import * as vault from '../../src/vault/index.ts'
 import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../support/backup.helper.ts'
-import { newPlace, work } from '../support/hub-place.helper.ts'
+import { newPlace, usePlaces, work } from '../support/hub-place.helper.ts'
 import { program } from './node.helper.ts'
 import { startNodes } from './nodes.helper.ts'
 
+usePlaces()
+
 const ROLE = 'plenum-demo-backup'
 const SLOW = 400_000
-
-afterAll(() => rmSync(work, { recursive: true, force: true }))
 
 async function production(seal: 'static' | 'shamir') {
   const place = newPlace()

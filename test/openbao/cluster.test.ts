@@ -2,13 +2,15 @@
  * Runs commands through a balancer over all nodes of a cluster, most of which are standbys. The commands must read what
  * was just written. When the active node is killed, they must wait for the next one and end as if nothing had happened.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
-import { newPlace, type Place, plenum, work } from '../support/hub-place.helper.ts'
+import { newPlace, type Place, plenum, usePlaces, work } from '../support/hub-place.helper.ts'
 import { type Cluster, startCluster } from './cluster.helper.ts'
+
+usePlaces()
 
 let cluster: Cluster
 let place: Place
@@ -21,7 +23,6 @@ beforeAll(async () => {
 afterAll(async () => {
   endWriters()
   await cluster?.stop()
-  rmSync(work, { recursive: true, force: true })
 })
 
 /** Declares this many variables. `vault` says how the hub reaches the cluster. */

@@ -1,5 +1,5 @@
 /** Sets pipelines up with the commands of docs/pipelines.md, and runs their jobs against a real OpenBao. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { installed } from '../../src/base/system/programs.ts'
@@ -7,12 +7,14 @@ import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { applyMerged } from '../../src/features/ci/apply.ts'
 import { writePipeline, type WritePipelineOptions } from '../../src/features/ci/write.ts'
-import { work } from '../support/hub-place.helper.ts'
+import { usePlaces, work } from '../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
 import { program } from './node.helper.ts'
 import { makeIssuer } from './platform.helper.ts'
 import { claimsOf, type Run, Runner, shell, type Texts } from './runner.helper.ts'
 import { PLENUM_MAIN } from '../support/plenum.helper.ts'
+
+usePlaces()
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
 
@@ -39,7 +41,6 @@ beforeAll(async () => {
 afterAll(async () => {
   runner.close()
   await vault.close()
-  rmSync(work, { recursive: true, force: true })
 })
 
 /** Runs commands as the administrator, in the repository of this hub. */

@@ -3,7 +3,7 @@
  * leader is killed ten times in the middle of a command, while a real Airflow reads.
  */
 import { execFile, spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -14,10 +14,12 @@ import { stopRehearsal } from '../../src/features/cluster/local-cluster.ts'
 import { pythonOf } from '../airflow/airflow.helper.ts'
 import { type Backend, startBackend } from '../airflow/backend.helper.ts'
 import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
-import { work } from '../support/hub-place.helper.ts'
+import { usePlaces, work } from '../support/hub-place.helper.ts'
 import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
 import { program } from './node.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
+
+usePlaces()
 
 vi.setConfig({ testTimeout: 400_000 })
 const PATIENT = { timeout: 120_000, interval: 200 }
@@ -50,7 +52,6 @@ afterAll(async () => {
   await Promise.all([airflow?.stop(), agent?.destroy(), plenum('down')])
   if (existsSync(join(hub, 'haproxy.pid'))) process.kill(Number(read('haproxy.pid')))
   if (existsSync(join(hub, 'cluster'))) await stopRehearsal({ hub, environment: 'prod' })
-  rmSync(work, { recursive: true })
 })
 
 const read = (name: string) => readFileSync(join(hub, name), 'utf8')

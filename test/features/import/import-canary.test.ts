@@ -56,8 +56,8 @@ interface Source {
 
 const SOURCES: readonly Source[] = [
   { name: 'folder', args: ['.'], brings: 19, isEmbedded: true, isCleanedUp: true },
-  { name: 'airflow-db', args: ['--airflow-home', 'airflow'], brings: 5, isCleanedUp: true, isOwnProcess: true },
-  { name: 'env-file', args: ['.env'], brings: 4, isCleanedUp: true },
+  { name: 'airflow-db', args: ['--airflow-home', 'airflow'], brings: 5, isCleanedUp: true },
+  { name: 'env-file', args: ['.env'], brings: 4, isCleanedUp: true, isOwnProcess: true },
   {
     name: 'compose',
     args: ['docker-compose.yml', 'Dockerfile', '.devcontainer/devcontainer.json'],

@@ -1,0 +1,90 @@
+/** `plenum adopt` finds values that are not in the project's files: in git's history, and in Airflow's database. */
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { adopt } from '../../../src/features/adopt/adopt.ts'
+import {
+  commit,
+  composeWith,
+  dagWith,
+  filesOf,
+  idsOf,
+  project,
+  SMALL,
+  useProjects,
+  whileUp,
+  work,
+  YES,
+} from '../../support/adopt.helper.ts'
+import { postgresTables } from '../../support/airflow-edits.helper.ts'
+import { startPostgres } from '../../support/postgres.helper.ts'
+
+useProjects()
+
+const QUICK = { ...YES, skip: ['proof'] } as const
+const DRY = { ...YES, dryRun: true }
+const pathsOf = ({ files }: { files: readonly { path: string }[] }) => files.map(({ path }) => path)
+
+it.each([
+  ['with the history', [], []],
+  [
+    'without the history',
+    ['--depth=1'],
+    ['plenum add connection tide', 'plenum add variable pit_token', 'plenum add variable zone'],
+  ],
+])("sets up a colleague's clone %s, and changes no tracked file", async (_, how, commands) => {
+  const key = 'hF0Hb1mZ8Tq5JtS2cVYw1rX9uKkQ3nLzPpEoGd7AaBc='
+  const env = (who: string) => `AIRFLOW_VAR_GATE_TOKEN=${who}-1\nPIT_TOKEN=${who}-2\nTIDE_PASSWORD=${who}-3\n`
+  const folder = project({
+    ...SMALL,
+    '.gitignore': '.env\n',
+    '.env': env('first'),
+    'compose.yaml': composeWith(
+      `AIRFLOW_CONN_TIDE: ftp://me:\${TIDE_PASSWORD}@tides\n      AIRFLOW_VAR_ZONE: eu\n      AIRFLOW__CORE__FERNET_KEY: ${key}`,
+    ),
+  })
+  commit(folder)
+  await adopt(folder, QUICK)
+  commit(folder)
+  const clone = mkdtempSync(join(work, 'clone-'))
+  execFileSync('git', ['clone', '-q', ...how, `file://${folder}`, clone])
+  writeFileSync(join(clone, '.env'), env('second'))
+  const done = await adopt(clone, YES)
+  expect([pathsOf(done), done.left.flatMap((one) => one.commands).toSorted()]).toEqual([['.env'], commands])
+  expect(filesOf(clone)['.env']).toMatch(commands.length === 0 ? key : /FERNET_KEY=\S{44}/)
+  if (commands.length > 0) {
+    execFileSync('git', ['fetch', '-q', '--unshallow'], { cwd: clone })
+    expect((await adopt(clone, YES)).adopted).toBe(true)
+  }
+  expect(filesOf(clone)['.env']).not.toContain('second')
+  const fields = [
+    'gate_token --reveal value',
+    'pit_token --reveal value',
+    'tide --reveal password',
+    'zone --reveal value',
+  ]
+  const shown = await whileUp(clone, ...fields.map((one) => `show ${one}`))
+  expect(shown).toMatch(/^second-1\s*second-2\s*second-3\s*eu\s*$/)
+})
+
+it("reads the connections of Airflow's UI at the database's published port, after a yes", async () => {
+  const server = await startPostgres()
+  onTestFinished(() => server.stop())
+  const tables = await postgresTables(server, work)
+  await tables.setConnection('harbour', 'kanary')
+  const url = tables.options[1]?.replace(`${server.host}:${server.port}`, 'postgres')
+  const folder = project({
+    '.env': `AIRFLOW__CORE__FERNET_KEY=${tables.keys}\n`,
+    'compose.yaml': `${composeWith(`AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: ${url}`)}  postgres:\n    image: postgres:16\n    ports: ["${server.port}:5432"]\n`,
+    'dags/pit.py': dagWith('BaseHook.get_connection("harbour")'),
+  })
+  const dry = await adopt(folder, DRY)
+  expect(dry.left).toMatchObject([{ kind: 'database', text: expect.stringContaining(`127.0.0.1:${server.port}`) }])
+  expect(dry.left[0]?.commands[0]).toMatch(/^docker compose exec -T scheduler sh -c '.*airflow connections export /)
+  expect(JSON.stringify(dry)).not.toMatch(new RegExp(`nowhere|${server.password}`))
+  expect(idsOf(await adopt(folder, { ...QUICK, mayConnect: async () => false }))).toEqual([])
+  const done = await adopt(folder, QUICK)
+  expect([done.adopted, idsOf(done)]).toEqual([true, ['connection:harbour']])
+  expect(await whileUp(folder, 'show harbour --reveal password')).toContain('kanary')
+})
