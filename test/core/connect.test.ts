@@ -305,8 +305,19 @@ describe('with no recorded cluster ID and an unreachable declared address', () =
     declared.isDown = true
   })
 
-  it('refuses even the right server, and says how to confirm it', async () => {
-    const failure = await verify({ VAULT_ADDR: second.address }).catch((error) => error)
+  it('keeps verify, sync and the declared login working at another address, as after an upgrade', async () => {
+    expect(await verify({ VAULT_ADDR: second.address })).toBe(true)
+    const hub = open({ VAULT_ADDR: second.address })
+    await using(connect(hub, { as: 'sync', endpoint: await endpointOf(hub) }), lookupSelf)
+    await plenum.planHub(hub, HOW)
+    const sent = [secretIdOf('airflow'), secretIdOf('sync'), login.HUB_SECRET_ID]
+    expect(sent.map((secret) => second.received.includes(secret))).toEqual([true, true, true])
+  })
+
+  it("refuses a timer's role even at the right server, and says how to confirm it", async () => {
+    const hub = open({ VAULT_ADDR: second.address })
+    const renewer = connect(hub, { as: 'renew', endpoint: await endpointOf(hub) })
+    const failure = await using(renewer, lookupSelf).catch((error) => error)
     expect(failure.message).toMatch(UNKNOWN_VAULT)
     expectNothingSent(second)
     const [, id] = /PLENUM_VAULT_CLUSTER_ID=(\S+)/.exec(failure.hint)

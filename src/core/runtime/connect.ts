@@ -44,7 +44,7 @@ import { afterCheck } from '../../vault/token-providers.ts'
 import { type Credentials, readCredentials } from './credential-files.ts'
 import { type Endpoint, openClient } from './endpoint.ts'
 import { type OpenHub, shown } from './open-hub.ts'
-import { requireOwnServer, type RoleFolder } from './own-server.ts'
+import { requireOwnServer, type ServerCheck } from './own-server.ts'
 import { homeOf } from './process-env.ts'
 import { isReadable, requireCredentials, roleFiles, whereAirflowIs } from './role-files.ts'
 import { readSession } from './saved-session.ts'
@@ -102,7 +102,7 @@ function jobTokens(hub: OpenHub, job: Job, endpoint: Endpoint, env: NodeJS.Proce
   const held = readCredentials(files)
   if (held === undefined) return undefined
   const name = job === 'sync' ? roleOf(accessOf(hub.hub, hub.target), { kind: job }).name : timerRoleName(hub.hub, job)
-  return guarded(hub, endpoint, appRoleTokens(held), { name, files })
+  return guarded(hub, endpoint, appRoleTokens(held), { role: { name, files }, acceptUnknown: job === 'sync' })
 }
 
 function roleTokens(hub: OpenHub, role: HubRole, endpoint: Endpoint): TokenProvider {
@@ -110,7 +110,7 @@ function roleTokens(hub: OpenHub, role: HubRole, endpoint: Endpoint): TokenProvi
   if (login === undefined) {
     const files = roleFiles(hub, role, endpoint.storeId)
     const tokens = appRoleTokens(requireCredentials(hub, role, endpoint.storeId))
-    return guarded(hub, endpoint, tokens, files && { name, files })
+    return guarded(hub, endpoint, tokens, { role: files && { name, files } })
   }
   const { mount, tokenFile } = login
   if (!isReadable(tokenFile))
@@ -136,8 +136,8 @@ function operatorTokens(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv
   return guarded(hub, endpoint, appRoleToken({ mount: auth.mount, roleId, secretId, now: Date.now }))
 }
 
-function guarded(hub: OpenHub, endpoint: Endpoint, tokens: TokenProvider, role?: RoleFolder): TokenProvider {
-  return afterCheck(() => requireOwnServer(hub, endpoint, role), tokens)
+function guarded(hub: OpenHub, endpoint: Endpoint, tokens: TokenProvider, check: ServerCheck = {}): TokenProvider {
+  return afterCheck(() => requireOwnServer(hub, endpoint, { acceptUnknown: true, ...check }), tokens)
 }
 
 function appRoleTokens({ roleId, secretId }: Credentials): TokenProvider {

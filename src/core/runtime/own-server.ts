@@ -5,7 +5,8 @@
  * 1. recorded with the credentials, that of the running embedded server, or set in PLENUM_VAULT_CLUSTER_ID; or
  * 2. reported by a declared address.
  *
- * If there are no two IDs to compare, the server has to show VAULT_TOKEN the role ID that this machine holds.
+ * If there are no two IDs to compare, the server has to show VAULT_TOKEN the role ID that this machine holds. If
+ * that cannot be asked either, `acceptUnknown` decides.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
@@ -23,29 +24,37 @@ export interface RoleFolder {
   readonly files: CredentialFiles
 }
 
+export interface ServerCheck {
+  /** The role whose credentials are to be sent. Without it, the folder of any role of the environment counts. */
+  readonly role?: RoleFolder | undefined
+  /**
+   * Accept the server if nothing at all is known to check it against. For logins that pipelines and containers make
+   * with only VAULT_ADDR, from a network that cannot reach the declared address.
+   */
+  readonly acceptUnknown?: boolean
+}
+
 /**
- * `role` is the one whose credentials are to be sent. Without it, the folder of any role of the environment counts.
  * @throws {CommandError} if the server is another Vault, or nothing shows that it is not
  * @throws {VaultError} if it is sealed or unavailable
  */
-export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, role?: RoleFolder): Promise<void> {
+export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: ServerCheck = {}): Promise<void> {
   if (isDeclared(hub, endpoint)) return
   const { target, environment } = hub
-  const roles = role === undefined ? roleFolders(hub) : [role]
+  const roles = check.role === undefined ? roleFolders(hub) : [check.role]
   const reported = await readClusterId(endpoint.connection)
   const known = [
     hub.env.get('PLENUM_VAULT_CLUSTER_ID') || undefined,
     target.kind === 'embedded' ? readServerFile(hub.run)?.storeId : undefined,
     ...roles.map(({ files }) => readRecord(files).clusterId),
   ].filter((id) => id !== undefined)
-  if (reported !== undefined) {
-    if (!known.includes(reported) && target.kind === 'remote')
-      known.push(...(await clusterIdsAt([target.address, ...target.otherAddresses], endpoint.connection)))
-    if (known.includes(reported)) return
-    if (known.length > 0)
-      throw refusal(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
-  }
-  if (await showsRoleId(hub, endpoint, roles)) return
+  const isKnown = () => reported !== undefined && known.includes(reported)
+  if (!isKnown() && target.kind === 'remote')
+    known.push(...(await clusterIdsAt([target.address, ...target.otherAddresses], endpoint.connection)))
+  if (isKnown()) return
+  if (reported !== undefined && known.length > 0)
+    throw refusal(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
+  if ((await showsRoleId(hub, endpoint, roles)) ?? (check.acceptUnknown === true && known.length === 0)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
   throw refusal(
     `cannot tell whether VAULT_ADDR leads to the Vault of environment ${environment}; no stored credential was sent`,
@@ -58,11 +67,18 @@ function roleFolders({ hub, target, run, environment }: OpenHub): RoleFolder[] {
   return roles.map((role) => ({ name: role.name, files: run.credentials(environment, shortRoleName(role)) }))
 }
 
-/** Vault generates role IDs at random, so only the server that issued one can know it. */
-async function showsRoleId({ env }: OpenHub, endpoint: Endpoint, roles: readonly RoleFolder[]): Promise<boolean> {
+/**
+ * Vault generates role IDs at random, so only the server that issued one can know it. Undefined without a token to ask
+ * with, or a role ID to compare.
+ */
+async function showsRoleId(
+  { env }: OpenHub,
+  endpoint: Endpoint,
+  roles: readonly RoleFolder[],
+): Promise<boolean | undefined> {
   const { token } = readVaultEnvironment(env.all())
   const role = roles.find(({ files }) => readCredentials(files) !== undefined)
-  if (token === undefined || role === undefined) return false
+  if (token === undefined || role === undefined) return undefined
   const client = openClient(endpoint, staticToken(token))
   try {
     const shown = await readRoleId(client, AUTH_MOUNT, role.name)

@@ -40,7 +40,7 @@ export async function signedIn<T>(
 ): Promise<T> {
   refuseFork(hub.env)
   const endpoint = await endpointOf(hub)
-  await requireOwnServer(hub, endpoint)
+  await requireOwnServer(hub, endpoint, { acceptUnknown: true })
   const door = openClient(endpoint, noToken)
   let token: Sensitive<string>
   try {

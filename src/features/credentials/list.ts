@@ -95,7 +95,7 @@ export async function readHoldings(
     const held = files && readCredentials(files)
     if (files === undefined || held === undefined) return []
     // Roles can come from different Vaults, if `up` has run against another one.
-    await requireOwnServer(hub, endpoint, { name, files })
+    await requireOwnServer(hub, endpoint, { role: { name, files } })
     const is = (state: HeldCredential['state'], info?: SecretIdInfo): Holding[] => [
       { name, declared, files, info, credential: { role, folder: files.folder, state, expiresAt: info?.expiresAt } },
     ]
