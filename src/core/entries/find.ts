@@ -7,16 +7,13 @@ import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import type { Observer } from '../runtime/observer.ts'
+import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { withVault } from '../runtime/with-vault.ts'
 import { declaredEntry, denied, type Entry, isLive, type Kind, KINDS, titleOf, undeclaredEntry } from './entry.ts'
 import { readInventory } from './inventory.ts'
 
-export interface EntryOptions {
-  readonly observer: Observer
-  readonly signal: AbortSignal
-}
+export type EntryOptions = OperationOptions
 
 /** A hub with its Vault at hand. */
 export interface Session extends OpenHub, EntryOptions {

@@ -8,19 +8,17 @@ import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers, withOrigins
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { type OpenHub, reopenHub } from '../runtime/open-hub.ts'
-import { beginStep, type Observer } from '../runtime/observer.ts'
+import { beginStep, type OperationOptions } from '../runtime/observer.ts'
 import { withoutOperatorsPart } from './publish.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
 
-export interface ComparisonOptions {
+export interface ComparisonOptions extends OperationOptions {
   readonly access: HubAccess
   readonly resolved: readonly ResolvedEntry[]
   readonly client: VaultClient
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
   /**
    * For an import: looks only at the entries in `resolved`, so that nothing else in the hub is deleted. Default false.
    */

@@ -6,15 +6,13 @@ import type { Plan } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { beginStep, type Observer, warn } from '../runtime/observer.ts'
+import { beginStep, type OperationOptions, warn } from '../runtime/observer.ts'
 import type { NotDone, ApplyResult } from '../apply/result.ts'
 
-export interface ExecuteOptions {
+export interface ExecuteOptions extends OperationOptions {
   readonly access: HubAccess
   readonly resolved: readonly ResolvedEntry[]
   readonly client: VaultClient
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOptions): Promise<ApplyResult> {

@@ -13,14 +13,14 @@ import { isEmptyPlan, type Plan } from '../plan/index.ts'
 import { executePlan } from './execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../apply/result.ts'
 import { compareWithVault } from './compare.ts'
-import type { Observer } from '../runtime/observer.ts'
+import type { OperationOptions } from '../runtime/observer.ts'
 import type { Approve } from '../runtime/approve.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { publishAfter } from './publish.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
 import { type VaultWork, withVault } from '../runtime/with-vault.ts'
 
-export interface PlanHubOptions {
+export interface PlanHubOptions extends OperationOptions {
   /**
    * Also overwrite what somebody else changed in Vault since Plenum wrote it, or what was there before. Default false.
    */
@@ -32,8 +32,6 @@ export interface PlanHubOptions {
    * changed. Open the hub with `{ project }`, and values that others miss are no error. Default: the whole hub.
    */
   readonly project?: string | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 /** Changes nothing. @throws {HubReferenceError | CommandError | VaultError} */

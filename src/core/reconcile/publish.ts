@@ -7,14 +7,12 @@ import { type Hub, type HubAccess, namePrefix } from '../../hub/index.ts'
 import { type Actual, idOf, type Plan } from '../plan/index.ts'
 import { capabilitiesSelf, type VaultClient } from '../../vault/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
-import { type Observer, warn } from '../runtime/observer.ts'
+import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 
-export interface PublishOptions {
+export interface PublishOptions extends OperationOptions {
   readonly client: VaultClient
   /** Default: the whole hub. */
   readonly project?: string | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 /** @throws {VaultError} */

@@ -14,20 +14,18 @@ import {
   type VerifyReport,
 } from '../verify/index.ts'
 import { airflowSettings, settingsFile, expectedKwargs } from '../credentials/airflow-files.ts'
-import { type Observer, warn } from '../runtime/observer.ts'
+import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
 import { verifyWithCredentials } from './verify-roles.ts'
 import { withVault } from '../runtime/with-vault.ts'
 
-export interface VerifyHubOptions {
+export interface VerifyHubOptions extends OperationOptions {
   /** Path of a Python interpreter that has Airflow. If given, its secrets backend makes the look-ups too. */
   readonly python?: string | undefined
   /** Only what this project declares, and who may read it. Default: the whole hub. */
   readonly project?: string | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export interface Verified {

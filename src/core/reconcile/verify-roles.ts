@@ -16,19 +16,17 @@ import { readCredentials } from '../runtime/credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
-import { beginStep, type Observer } from '../runtime/observer.ts'
+import { beginStep, type OperationOptions } from '../runtime/observer.ts'
 import { isRoleRevoked } from '../credentials/revocation-guards.ts'
 import { roleFiles, requireCredentials, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
 import { connect } from '../runtime/connect.ts'
 
-export interface VerificationOptions {
+export interface VerificationOptions extends OperationOptions {
   readonly access: HubAccess
   readonly endpoint: Endpoint
-  readonly observer: Observer
   readonly key?: FingerprintKey
   /** Only what concerns this project. Default: the whole hub. */
   readonly project?: string | undefined
-  readonly signal: AbortSignal
 }
 
 /** Errors that mean that no server answered. */

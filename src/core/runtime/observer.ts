@@ -38,6 +38,12 @@ export interface Observer {
   readonly person?: Person | undefined
 }
 
+/** What every operation takes: where it reports, and the signal that ends it early. */
+export interface OperationOptions {
+  readonly observer: Observer
+  readonly signal: AbortSignal
+}
+
 export interface Person {
   /** Asks for a value that plenum.yaml declares with `prompt`. */
   readonly askSecret: (question: string) => Promise<Sensitive<string>>

@@ -4,14 +4,11 @@
  */
 import type { Hub } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import type { Observer } from './observer.ts'
+import type { OperationOptions } from './observer.ts'
 import type { OpenHub } from './open-hub.ts'
 import { withVault } from './with-vault.ts'
 
-export interface PeopleOptions {
-  readonly observer: Observer
-  readonly signal: AbortSignal
-}
+export type PeopleOptions = OperationOptions
 
 export interface AccessOptions extends PeopleOptions {
   /** Where people open the page. Default: where `plenum ui` listens without options. */

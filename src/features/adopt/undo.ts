@@ -6,7 +6,7 @@ import type { Hunk } from '../../sources/clean-up/text-edit.ts'
 import { readUndo } from '../../sources/clean-up/undo-store.ts'
 import { portsOf, removeRecord } from '../import/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { HUB_FILE, openHub, shown as shownPath, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { findRunning } from '../../core/runtime/running.ts'
@@ -15,10 +15,8 @@ import { projectFolder } from './locate.ts'
 import { NEW_FILE } from './project.ts'
 import { requireOwnVault } from './survey.ts'
 
-export interface UndoAdoptionOptions extends EnvironmentOptions {
+export interface UndoAdoptionOptions extends EnvironmentOptions, OperationOptions {
   readonly approve: (files: readonly string[]) => Promise<boolean>
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export interface UndoneAdoption {

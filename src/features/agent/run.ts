@@ -15,7 +15,7 @@ import {
 import { readIn } from '../../vault/service-folder.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { findHub } from '../../core/runtime/find-hub.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
 import { runFolder } from '../../core/runtime/run-folder.ts'
 import { type AgentPlace, listen } from './listen.ts'
@@ -31,9 +31,7 @@ export interface AgentChoice extends HubOptions, AgentPlace {
   readonly store?: string | undefined
 }
 
-export interface AgentRun {
-  readonly observer: Observer
-  readonly signal: AbortSignal
+export interface AgentRun extends OperationOptions {
   readonly onListening: (agent: { readonly address: string; readonly role: string }) => void
   /** Called when Vault answers again. */
   readonly onBack: () => void

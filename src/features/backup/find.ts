@@ -14,18 +14,16 @@ import { decryptWith } from '../../base/encryption/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { folderPlace } from './folder-destination.ts'
 import type { BackupKeys } from './keys.ts'
 import { decodeLogin } from './snapshot.ts'
 
-export interface BackupPlaceOptions {
+export interface BackupPlaceOptions extends OperationOptions {
   /** A folder, or `s3://BUCKET/FOLDER`. */
   readonly place: string
   readonly s3Endpoint?: string | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {

@@ -13,18 +13,16 @@ import { loginAppRole, noToken, revokeSelf, staticToken, type VaultClient, Vault
 import { loginPlatform } from '../../vault/login.ts'
 import { endpointOf, openClient } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { identityToken, jobVariable, refuseFork } from './runner.ts'
 import { requireOwnServer } from '../../core/runtime/own-server.ts'
 
-export interface JobOptions {
+export interface JobOptions extends OperationOptions {
   /** Default: the whole hub. */
   readonly project?: string | undefined
   /** Sign in with PLENUM_ROLE_ID and PLENUM_SECRET_ID. Default: with the job's OIDC token. */
   readonly approle?: boolean | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export function declaredPipeline({ target }: OpenHub, project: string | undefined): DeclaredPipeline | undefined {

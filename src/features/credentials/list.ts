@@ -10,7 +10,7 @@ import { MOUNTED } from '../../core/runtime/container-folder.ts'
 import { stillServes } from '../../core/credentials/credentials.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import type { Observer } from '../../core/runtime/observer.ts'
+import type { OperationOptions } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { roleFiles } from '../../core/runtime/role-files.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
@@ -26,9 +26,7 @@ export interface HeldCredential {
   readonly expiresAt: number | undefined
 }
 
-export interface CredentialOptions {
-  readonly observer: Observer
-  readonly signal: AbortSignal
+export interface CredentialOptions extends OperationOptions {
   /** Audit files or their folders. Default: those of the embedded server or the cluster's folder. */
   readonly auditLog?: readonly string[] | undefined
   /** Unix ms. Default: the present. */

@@ -22,7 +22,7 @@ import { createRowReader, type ServiceReader, type TextFile } from '../../source
 import { addressOf } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import type { Observer } from '../../core/runtime/observer.ts'
+import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -49,14 +49,12 @@ export type CleanUpQuestion =
   | { readonly kind: 'continue'; readonly id: string }
   | { readonly kind: 'carry-out'; readonly plan: FinishPlan }
 
-export interface CleanUpOptions {
+export interface CleanUpOptions extends OperationOptions {
   readonly source: ImportSource
   readonly paths: readonly string[]
   readonly options: ImportOptions
   readonly tell: (event: CleanUpEvent) => void
   readonly approve: (question: CleanUpQuestion) => Promise<boolean>
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export interface CleanedUp {

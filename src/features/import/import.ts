@@ -10,7 +10,7 @@ import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/runtime/approve.ts'
 import { type OpenHub, readHubFile, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
@@ -24,7 +24,7 @@ import { type ChangedFile, type Declared, requireImported } from './import-hub.t
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
 import type { OpenedImport } from './opened-import.ts'
 
-export interface ImportRunOptions {
+export interface ImportRunOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
   /** Ends after the plan. */
   readonly dryRun?: boolean | undefined
@@ -33,8 +33,6 @@ export interface ImportRunOptions {
   /** The path of a file that gets the declarations instead of plenum.yaml. */
   readonly out?: string | undefined
   readonly approve: Approve
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 /** Undefined when nothing was changed: a dry run, or a plan that was not approved. @throws {CommandError} */

@@ -26,7 +26,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
 import { begunHistory, type History } from './history.ts'
-import { beginStep, type Observer } from '../../core/runtime/observer.ts'
+import { beginStep, type OperationOptions } from '../../core/runtime/observer.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
 export interface ImportPlan {
@@ -78,12 +78,10 @@ function goingOn(plan: Plan, begun: ReadonlySet<Address>): Plan {
   }
 }
 
-export interface PlanImportOptions {
+export interface PlanImportOptions extends OperationOptions {
   readonly client: VaultClient
   readonly history: History
   readonly overwrite: boolean
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 /**
@@ -127,11 +125,9 @@ function resolvedEntries(declared: DeclaredEntries, entries: readonly ImportedEn
   })
 }
 
-export interface ProveOptions {
+export interface ProveOptions extends OperationOptions {
   readonly access: HubAccess
   readonly endpoint: Endpoint
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 /** Reads every object back with the role that reads it in practice, and compares it with the source. */

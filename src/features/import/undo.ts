@@ -15,17 +15,15 @@ import {
   type UndoOutcome,
 } from '../../sources/clean-up/index.ts'
 import { type VaultClient, VaultError } from '../../vault/index.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { portsOf, storeOf } from './clean-up-places.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import { databaseOfSource, openForWriting } from './sources.ts'
 
-export interface RecordOptions {
+export interface RecordOptions extends OperationOptions {
   readonly port?: number | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 /** The newest first. */

@@ -17,17 +17,15 @@ import { publishAfter } from '../../core/reconcile/publish.ts'
 import { warnOfEndings } from '../../core/credentials/expiry-warnings.ts'
 import { leftAloneOf, type UpReport } from '../../core/reconcile/up-report.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/runtime/approve.ts'
 
-export interface ReadyOptions {
+export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]
   readonly endpoint: Endpoint
   readonly client: VaultClient
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
   readonly approve: Approve
 }
 

@@ -5,7 +5,7 @@
 import { type ResolvedEntry, resolveEntries } from '../../hub/index.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
 import { makeReady } from './prepare-hub.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/runtime/approve.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { portFor, settlePort } from '../../core/runtime/ports.ts'
@@ -55,11 +55,9 @@ export async function placeToBringUp(
   return { kind: 'here', port: settled }
 }
 
-export interface UpOptions {
+export interface UpOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
   readonly atOnce?: boolean | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 /** Undefined if the plan was not approved. The embedded server needs no approval. @throws {CommandError | VaultError} */

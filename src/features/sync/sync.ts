@@ -14,7 +14,7 @@ import {
 } from './model/index.ts'
 import { againAfterLostAnswer, type VaultClient, VaultError } from '../../vault/index.ts'
 import { databaseOf, type DatabaseSource } from '../import/index.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -22,13 +22,11 @@ import type { SyncOptions } from './options.ts'
 import { Session } from './session.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
-export interface SyncCall {
+export interface SyncCall extends OperationOptions {
   readonly options: SyncOptions & HubOptions
   /** Called for each object in each pass, with what was done about it. */
   readonly onOutcome: (address: string, outcome: Outcome) => void
   readonly onEvent: (event: SyncEvent) => void
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export interface OnePass {

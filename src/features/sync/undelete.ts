@@ -8,14 +8,14 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { bringBack, type DeletedTogether, findDeleted, inPasses, lastBulkDeletion, vaultOf } from './model/index.ts'
 import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { SyncedObjects } from './objects.ts'
 import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
 
-export interface UndeleteOptions {
+export interface UndeleteOptions extends OperationOptions {
   /** A pass, named by the time of its first deletion, or `last` for the last mass deletion. */
   readonly pass: string
   /** Restores everything that was deleted since this time, instead of one pass. Unix ms. */
@@ -24,8 +24,6 @@ export interface UndeleteOptions {
   readonly isDryRun: boolean
   /** Called with what was found, even if that is nothing. */
   readonly approve: (found: FoundDeleted) => Promise<boolean>
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export interface FoundDeleted {

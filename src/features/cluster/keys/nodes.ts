@@ -17,22 +17,20 @@ import {
 } from '../../../core/cluster/folder.ts'
 import { type Endpoint, endpointOf, isDeclared } from '../../../core/runtime/endpoint.ts'
 import { CommandError, type Problem, ProblemsError } from '../../../base/findings/failure.ts'
-import { type Observer, warn } from '../../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 
-export interface NodesOptions {
+export interface NodesOptions extends OperationOptions {
   /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` of the hub, if it is there. */
   readonly dir?: string | undefined
   /** The folder of the encrypted shares. Default: `keys` in the cluster's folder. */
   readonly keys?: string | undefined
   /** How long to wait for nodes. Default: two minutes. */
   readonly waitMs?: number | undefined
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
-export interface FoundCluster {
+export interface FoundCluster extends OperationOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   readonly addresses: readonly string[]
@@ -42,8 +40,6 @@ export interface FoundCluster {
   readonly described: ClusterFolder | undefined
   readonly keys: string
   readonly waitMs: number
-  readonly observer: Observer
-  readonly signal: AbortSignal
 }
 
 export interface NodeState {
