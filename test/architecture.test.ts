@@ -24,7 +24,7 @@ const LAYERS = [
  */
 const TABLE = parseTable({
   'base/concurrency': '',
-  'base/encryption': 'base/sensitive base/text age-encryption openpgp',
+  'base/encryption': 'base/findings base/sensitive base/text age-encryption openpgp',
   'base/findings': '',
   'base/json': '',
   'base/sensitive': 'base/json node:crypto',

@@ -1,17 +1,12 @@
 /** Reads a file of keys, public or private, and tells whether they are age's or PGP's. */
 import type * as OpenPgp from 'openpgp'
 import { readBytes, textWithGaps } from '../text/index.ts'
+import { CodedError } from '../findings/coded-error.ts'
 
 type RecipientCode = 'recipient-unusable' | 'recipient-needs-openpgp' | 'identity-unusable' | 'encrypted-damaged'
 
 /** Has no `cause`: the libraries quote what they cannot read, and that may be a private key. */
-export class RecipientError extends Error {
-  readonly code: RecipientCode
-  constructor(code: RecipientCode, message: string) {
-    super(message)
-    this.code = code
-  }
-}
+export class RecipientError extends CodedError<RecipientCode> {}
 
 export const AGE_ARMOR = '-----BEGIN AGE ENCRYPTED FILE-----'
 export const PGP_ARMOR = '-----BEGIN PGP '

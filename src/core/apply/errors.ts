@@ -2,6 +2,7 @@
  * The errors of carrying out a plan, mostly about a value that cannot be put together. Their codes are stable. No
  * message holds a value.
  */
+import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type ApplyErrorCode =
   /** A `prompt` value is needed and there is nobody to ask. */
@@ -17,12 +18,6 @@ export type ApplyErrorCode =
   /** What `generate` asks for cannot be made. */
   | 'apply-alphabet'
 
-export class ApplyError extends Error {
+export class ApplyError extends CodedError<ApplyErrorCode> {
   override readonly name = 'ApplyError'
-  readonly code: ApplyErrorCode
-
-  constructor(code: ApplyErrorCode, message: string) {
-    super(message)
-    this.code = code
-  }
 }

@@ -9,13 +9,7 @@ import type { JsonObject } from '../../../airflow/index.ts'
 import { flattenData } from '../../../hub/index.ts'
 import { AirflowDatabaseError, type Columns, type RawRow, type RowChange } from '../../../airflow/db/index.ts'
 import type { RowReader } from '../../../sources/read/airflow-db/index.ts'
-import {
-  canonicalJson,
-  type FingerprintKey,
-  type Json,
-  type Sensitive,
-  sensitive,
-} from '../../../base/sensitive/index.ts'
+import { isSameJson, type FingerprintKey, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { SecretData } from '../../../vault/index.ts'
 import type { Subject } from './follow.ts'
 import type { Outcome } from './outcome.ts'
@@ -97,8 +91,7 @@ export function backChange(
 }
 
 function isSame(a: Sensitive<Json> | undefined, b: Sensitive<Json> | undefined): boolean {
-  if (a === undefined || b === undefined) return a === b
-  return canonicalJson(a.reveal()) === canonicalJson(b.reveal())
+  return isSameJson(a?.reveal(), b?.reveal())
 }
 
 function textOf(value: Sensitive<Json>): Sensitive<string> {
