@@ -29,6 +29,11 @@ export class CommandError extends CodedError<FindingCode> {
   }
 }
 
+/** The command or operation was called wrongly: exit status 2. */
+export function wrongCall(message: string, hint?: string): CommandError {
+  return new CommandError('call-wrong', message, { hint, status: 2 })
+}
+
 /** Several problems found at once: everything wrong with plenum.yaml, every reference that leads nowhere. */
 export class ProblemsError extends Error {
   readonly problems: readonly Problem[]

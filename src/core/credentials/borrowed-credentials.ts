@@ -8,6 +8,7 @@ import { type Credentials, readCredentials } from '../runtime/credential-files.t
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type Endpoint } from '../runtime/endpoint.ts'
 import { connect } from '../runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 interface Borrowing {
   readonly access: HubAccess
@@ -27,16 +28,13 @@ export async function borrowCredentials(
     .filter((role) => projectOfRole(role) === project && role.purpose.kind !== 'team-ci' && role.login === undefined)
     .filter((role) => readCredentials(hub.run.credentials(hub.environment, shortRoleName(role))) === undefined)
   if (lacking.length === 0) return borrowed
-  const client = connect(hub, { as: 'operator', endpoint })
-  try {
+  return withClient(connect(hub, { as: 'operator', endpoint }), async (client) => {
     for (const role of lacking) {
       const credentials = await borrowOne(client, access, role, signal)
       if (credentials !== undefined) borrowed.set(role, credentials)
     }
     return borrowed
-  } finally {
-    await client.close()
-  }
+  })
 }
 
 /** Undefined when Vault has no such role. @throws {VaultError} */

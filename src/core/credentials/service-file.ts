@@ -4,7 +4,7 @@ import { type Hub, projectFolder, shortRoleName, vaultNameOf } from '../../hub/i
 import { type FolderVault, readServiceFile, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
 import type { CredentialFiles } from '../runtime/credential-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import type { Observer } from '../runtime/observer.ts'
 import { type HubOptions, type OpenHub, openHub, requireProject } from '../runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
@@ -33,10 +33,7 @@ export function updateServiceFile(options: HubOptions, given: string | undefined
   const names = hub.hub.projects.map(({ name }) => name)
   const project = given ?? (names.length === 1 ? names[0] : undefined)
   if (project === undefined)
-    throw new CommandError('call-wrong', 'the project is not named', {
-      hint: `choose one with --project: ${names.join(', ')}`,
-      status: 2,
-    })
+    throw wrongCall('the project is not named', `choose one with --project: ${names.join(', ')}`)
   requireProject(hub.hub, project)
   const { folder } = filesOf(hub, project)
   write(folder, { ...readServiceFile(folder), ...declared(hub.hub, project) })

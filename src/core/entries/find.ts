@@ -6,7 +6,7 @@ import { objectPath, optionKey, teamFolders } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { withVault } from '../runtime/with-vault.ts'
@@ -112,8 +112,7 @@ export function missing(session: Session, entry: Entry): CommandError {
 export async function requireFree(session: Session, kind: Kind, id: string): Promise<Entry | undefined> {
   const finding = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
   // The hint of a connection repeats the id, which may be a URI in the wrong place.
-  if (finding?.severity === 'error')
-    throw new CommandError('call-wrong', finding.text, { hint: 'use letters, digits, "_", "." and "-"', status: 2 })
+  if (finding?.severity === 'error') throw wrongCall(finding.text, 'use letters, digits, "_", "." and "-"')
   const known = await entryNamed(session, `${kind}:${id}`)
   if (known !== undefined && isLive(known.stored)) throw taken(session, known)
   return known
@@ -131,5 +130,5 @@ function theOnly<One extends Pick<Entry, 'kind' | 'id'>>(found: readonly One[]):
   const names = [...new Set(found.map(({ kind, id }) => visible(`${kind}:${id}`)))]
   const hint =
     names.length > 1 ? `write ${names.join(' or ')}` : 'several teams have it: declare one as external in its project'
-  throw new CommandError('call-wrong', `${found.length} entries have this id`, { hint, status: 2 })
+  throw wrongCall(`${found.length} entries have this id`, hint)
 }

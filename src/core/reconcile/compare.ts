@@ -8,7 +8,7 @@ import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers, withOrigins
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { type OpenHub, reopenHub } from '../runtime/open-hub.ts'
-import { beginStep, type OperationOptions } from '../runtime/observer.ts'
+import { type OperationOptions, withStep } from '../runtime/observer.ts'
 import { withoutOperatorsPart } from './publish.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
@@ -49,8 +49,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
   const { access, resolved, client, overwrite, observer, signal, partial = false, project } = options
   const key = fingerprintKey()
   const desired = desiredState(hub.hub, access, resolved, key)
-  const progress = beginStep(observer, 'read Vault')
-  try {
+  return withStep(observer, 'read Vault', async (onProgress) => {
     if (partial || project !== undefined) await requireLayoutApplied(hub.hub, client, signal)
     if (project !== undefined) await requireSameIsolation(hub.hub, access, client, signal)
     const actual = await readActual(client, {
@@ -61,7 +60,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       concurrency: client.pace,
       undeclared: partial ? 'ignored' : project === undefined ? 'read' : { project },
       exactNumbers: partial,
-      onProgress: (done, total) => progress.update(done, total),
+      onProgress,
       signal,
     })
     if (project !== undefined) {
@@ -81,7 +80,5 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       { overwrite, shadowing: [] },
     )
     return await withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
-  } finally {
-    progress.end()
-  }
+  })
 }

@@ -6,7 +6,7 @@ import type { Plan } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { beginStep, type OperationOptions, warn } from '../runtime/observer.ts'
+import { type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import type { NotDone, ApplyResult } from '../apply/result.ts'
 
 export interface ExecuteOptions extends OperationOptions {
@@ -17,9 +17,8 @@ export interface ExecuteOptions extends OperationOptions {
 
 export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOptions): Promise<ApplyResult> {
   const { access, resolved, client, observer, signal } = options
-  const progress = beginStep(observer, 'apply')
   const started = performance.now()
-  try {
+  return withStep(observer, 'apply', async (onProgress) => {
     const { results } = await applyPlan(plan, {
       client,
       hub: hub.hub,
@@ -28,14 +27,12 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       concurrency: client.pace,
       random: randomBytes,
       ...(observer.person === undefined ? {} : { prompt: observer.person.askSecret }),
-      onProgress: (done, total) => progress.update(done, total),
+      onProgress,
       signal,
     })
     for (const { loss } of results) if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
     return sumUp(results, performance.now() - started, signal.aborted)
-  } finally {
-    progress.end()
-  }
+  })
 }
 
 /** Pure. */

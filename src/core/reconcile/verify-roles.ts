@@ -16,7 +16,7 @@ import { readCredentials } from '../runtime/credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
-import { beginStep, type OperationOptions } from '../runtime/observer.ts'
+import { type OperationOptions, withStep } from '../runtime/observer.ts'
 import { isRoleRevoked } from '../credentials/revocation-guards.ts'
 import { roleFiles, requireCredentials, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
 import { connect } from '../runtime/connect.ts'
@@ -53,9 +53,8 @@ export async function verifyWithCredentials(
 ): Promise<VerifyReport> {
   await requireAnswer(endpoint, signal)
   const borrowed = await borrowCredentials(hub, { access, endpoint, project, signal })
-  const progress = beginStep(observer, 'verify')
-  try {
-    return await verifyHub({
+  return withStep(observer, 'verify', (onProgress) =>
+    verifyHub({
       hub: hub.hub,
       access,
       project,
@@ -65,12 +64,10 @@ export async function verifyWithCredentials(
         connect(hub, { as: role, endpoint, issued: borrowed.get(role) }),
       factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, endpoint }, signal)),
       ...(key === undefined ? {} : { key }),
-      onProgress: (done, total) => progress.update(done, total),
+      onProgress,
       signal,
-    })
-  } finally {
-    progress.end()
-  }
+    }),
+  )
 }
 
 /**

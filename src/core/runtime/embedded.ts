@@ -32,6 +32,7 @@ import { readVersion } from '../../base/system/version.ts'
 import { userLockoutOf } from './user-lockout.ts'
 import { embeddedEndpoint, type Endpoint } from './endpoint.ts'
 import type { Observer } from './observer.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface Embedded {
   readonly endpoint: Endpoint
@@ -125,11 +126,7 @@ export async function snapshotOfStore(hub: OpenHub, observer: Observer): Promise
   try {
     const token = await copy.asRoot((root) => createChildToken(root, { no_parent: true, num_uses: 1, ttl: '10m' }))
     const client = new VaultClient({ address: copy.address, tokens: staticToken(token), maxRetries: 0 })
-    try {
-      return await saveSnapshot(client)
-    } finally {
-      await client.close()
-    }
+    return await withClient(client, saveSnapshot)
   } finally {
     await copy.close()
   }

@@ -55,14 +55,15 @@ export function warn(observer: Observer, text: string, hint?: string, code?: str
   observer.tell({ kind: 'warning', text, hint, code })
 }
 
-export interface Step {
-  update(done: number, total: number): void
-  end(): void
-}
-
-export function beginStep(observer: Observer, step: string): Step {
-  return {
-    update: (done, total) => observer.tell({ kind: 'progress', step, done, total }),
-    end: () => observer.tell({ kind: 'step-ended', step }),
+/** Runs a part of the work that takes long. The step is reported as ended also if it fails. */
+export async function withStep<T>(
+  observer: Observer,
+  step: string,
+  work: (onProgress: (done: number, total: number) => void) => Promise<T>,
+): Promise<T> {
+  try {
+    return await work((done, total) => observer.tell({ kind: 'progress', step, done, total }))
+  } finally {
+    observer.tell({ kind: 'step-ended', step })
   }
 }

@@ -8,7 +8,7 @@
  * If there are no two IDs to compare, the server has to show VAULT_TOKEN the role ID that this machine holds. If
  * that cannot be asked either, `acceptUnknown` decides.
  */
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
 import { clusterIdsAt, readClusterId } from '../../vault/cluster-id.ts'
 import { readRoleId, readVaultEnvironment, staticToken, VaultError } from '../../vault/index.ts'
@@ -53,10 +53,10 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
     known.push(...(await clusterIdsAt([target.address, ...target.otherAddresses], endpoint.connection)))
   if (isKnown()) return
   if (reported !== undefined && known.length > 0)
-    throw refusal(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
+    throw wrongCall(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
   if ((await showsRoleId(hub, endpoint, roles)) ?? (check.acceptUnknown === true && known.length === 0)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
-  throw refusal(
+  throw wrongCall(
     `cannot tell whether VAULT_ADDR leads to the Vault of environment ${environment}; no stored credential was sent`,
     `unset it; or, if it is that Vault, ${confirm}declare the address in plenum.yaml`,
   )
@@ -89,8 +89,4 @@ async function showsRoleId(
   } finally {
     await client.close()
   }
-}
-
-function refusal(message: string, hint: string): CommandError {
-  return new CommandError('call-wrong', message, { hint, status: 2 })
 }

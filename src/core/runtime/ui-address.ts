@@ -4,7 +4,7 @@
  * Invariant: passwords and tokens never cross a network in plain HTTP.
  */
 import { isLoopback } from './endpoint.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 
 const UI_PORT = 8190
 /** Where `plenum ui` is when it gets no options. */
@@ -33,7 +33,7 @@ export interface UiAddress {
 /** @throws {CommandError} */
 export function placeOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKey, url }: PlaceOptions): UiAddress {
   if ((tlsCert === undefined) !== (tlsKey === undefined))
-    throw wrong('--tls-cert and --tls-key go together', 'give both')
+    throw wrongCall('--tls-cert and --tls-key go together', 'give both')
   const tls = tlsCert === undefined || tlsKey === undefined ? undefined : { cert: tlsCert, key: tlsKey }
   const plain = `http://${inUrl(host)}`
   if (tls === undefined && !(URL.canParse(plain) && isLoopback(plain)))
@@ -42,10 +42,13 @@ export function placeOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKey, u
       'give --tls-cert, --tls-key and --url; or listen on 127.0.0.1 behind a proxy that has TLS',
     )
   if (tls !== undefined && url === undefined)
-    throw wrong('the page needs to know the address under which people open it', 'add --url https://plenum.example.com')
+    throw wrongCall(
+      'the page needs to know the address under which people open it',
+      'add --url https://plenum.example.com',
+    )
   const publicOrigin = url === undefined ? undefined : originOf(url)
   if (publicOrigin?.startsWith('http:') === true)
-    throw wrong('--url is the https address of a page for others', 'leave it out for a page on this machine')
+    throw wrongCall('--url is the https address of a page for others', 'leave it out for a page on this machine')
   return { host, port, tls, publicOrigin }
 }
 
@@ -59,7 +62,7 @@ export function originsOf({ host, publicOrigin }: UiAddress, port: number): [str
 export function originOf(text: string): string {
   const url = /^https?:\/\//.test(text) && URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !['/', '/ui', '/ui/'].some((path) => url.href === `${url.origin}${path}`))
-    throw wrong('--url is not the address of a page', 'write it without a path, as in https://plenum.example.com')
+    throw wrongCall('--url is not the address of a page', 'write it without a path, as in https://plenum.example.com')
   if (url.protocol === 'http:' && !isLoopback(text)) throw needsTls(`at ${url.origin}`, 'give an https address')
   return url.origin
 }
@@ -71,8 +74,4 @@ function inUrl(host: string): string {
 function needsTls(where: string, hint: string): CommandError {
   const message = `${where} passwords and tokens would cross the network in plain HTTP`
   return new CommandError('ui-needs-tls', message, { hint, status: 2 })
-}
-
-function wrong(message: string, hint: string): CommandError {
-  return new CommandError('call-wrong', message, { hint, status: 2 })
 }

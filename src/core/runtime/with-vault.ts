@@ -9,6 +9,7 @@ import { findRunning } from './running.ts'
 import { type Endpoint, endpointOf } from './endpoint.ts'
 import type { Observer } from './observer.ts'
 import { connect, type Job } from './connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface VaultWork<T> {
   readonly hub: OpenHub
@@ -44,11 +45,7 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   }
   const endpoint = await endpointOf(hub, env)
   const client = enter?.(endpoint) ?? connect(hub, { as, endpoint, env })
-  try {
-    return await work(endpoint, client)
-  } finally {
-    await client.close()
-  }
+  return withClient(client, () => work(endpoint, client))
 }
 
 async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unknown>, 'work'>) {

@@ -5,7 +5,7 @@ import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Scheduler } from './periods.ts'
 import { isSchedulable, type Timer, timerFiles } from './timer.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 
@@ -33,15 +33,15 @@ export function scheduleJob(
   const env = Object.fromEntries(PLACES.flatMap((key) => (all[key] ? [[key, all[key]]] : [])))
   const timer = { ...job, name, env, folder: process.cwd(), user: userInfo().username }
   if (scheduler === 'kubernetes' && job.image === undefined)
-    throw new CommandError('call-wrong', 'a CronJob needs --image', {
-      hint: 'name an image of yours that has plenum on its PATH and a numeric user other than root',
-      status: 2,
-    })
+    throw wrongCall(
+      'a CronJob needs --image',
+      'name an image of yours that has plenum on its PATH and a numeric user other than root',
+    )
   if (!isSchedulable(timer))
-    throw new CommandError('call-wrong', 'a path or an argument has a backslash or a line break', {
-      hint: 'a timer cannot pass that on: choose another name',
-      status: 2,
-    })
+    throw wrongCall(
+      'a path or an argument has a backslash or a line break',
+      'a timer cannot pass that on: choose another name',
+    )
   const folder = join(dirname(hub.hub.file), 'schedule')
   mkdirSync(folder, { recursive: true })
   const kept: string[] = []

@@ -11,7 +11,7 @@ import { readMountAccessors } from '../../vault/sys.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { beginStep, warn } from '../../core/runtime/observer.ts'
+import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
@@ -52,16 +52,17 @@ export async function reviewAccess(
     namespace: session.endpoint.namespace,
   }))
 
-  const step = beginStep(observer, 'read the logs (MiB)')
   const total = logs.flatMap(({ files }) => files).reduce((sum, file) => sum + statSync(file).size, 0)
   let done = 0
-  const progress = (bytes: number) => {
-    done = Math.min(total, done + bytes)
-    step.update(Math.ceil(done / MEBIBYTE), Math.ceil(total / MEBIBYTE))
-  }
   const period = { since, until, maxSilence }
-  const survey = { ...period, ...vault, logs, nodes, below: `${hub.vault.mount}/data/`, signal, progress }
-  const { usage, ...surveyed } = await surveyLogs(granted, survey).finally(() => step.end())
+  const survey = { ...period, ...vault, logs, nodes, below: `${hub.vault.mount}/data/`, signal }
+  const { usage, ...surveyed } = await withStep(observer, 'read the logs (MiB)', (onProgress) => {
+    const progress = (bytes: number) => {
+      done = Math.min(total, done + bytes)
+      onProgress(Math.ceil(done / MEBIBYTE), Math.ceil(total / MEBIBYTE))
+    }
+    return surveyLogs(granted, { ...survey, progress })
+  })
   const isCovered = surveyed.gaps.length === 0
   const grants = judgeGrants(granted, usage, {
     isCovered,

@@ -11,7 +11,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { sealStatus, type VaultClient } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
-import { beginStep, warn } from '../../core/runtime/observer.ts'
+import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type Fetched, findBackup, openBackup, placeOf, type StoredBackupOptions } from './find.ts'
 import { type BackupKeys, isLocked } from './keys.ts'
@@ -75,10 +75,8 @@ async function compare(
 ): Promise<Backup['proof']> {
   if (markedAt !== undefined && (await stateWrittenAt(restored, hub)) < markedAt)
     throw new BackupError('backup-differs', `${name} holds an older state than Vault had when it was taken`)
-  const step = beginStep(observer, 'compare')
-  const progress = (done: number, total: number) => step.update(done, total)
-  const sides = { restored, running, mount, before: markedAt ?? takenAt, signal, progress }
-  const { faults, ...counts } = await compareMounts(sides).finally(() => step.end())
+  const sides = { restored, running, mount, before: markedAt ?? takenAt, signal }
+  const { faults, ...counts } = await withStep(observer, 'compare', (progress) => compareMounts({ ...sides, progress }))
   if (faults.length === 0) return { at: Date.now(), ...counts }
   const shown = faults
     .sort()

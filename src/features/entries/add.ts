@@ -23,7 +23,7 @@ import {
 } from '../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { badValue, inStoredForm } from '../../core/entries/change-fields.ts'
 import { objectIn, textOf, type Values, withChanges } from '../../core/entries/content.ts'
@@ -168,5 +168,5 @@ function projectFor(hub: Hub, id: string): string {
     names.length === 0
       ? 'declare one in plenum.yaml first:  projects: { NAME: {} }'
       : `add --project with one of ${names.join(', ')}`
-  throw new CommandError('call-wrong', `${id} needs a project`, { hint, status: 2 })
+  throw wrongCall(`${id} needs a project`, hint)
 }

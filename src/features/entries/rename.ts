@@ -8,7 +8,7 @@
 import { readHistory, removeVersions, writeHistory } from '../../core/store/index.ts'
 import { decidingPath, movedMarks, renameKey, setValue, SOURCE } from '../../hub/index.ts'
 import { isLostAnswer, type SecretData } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { freePlace } from './add.ts'
@@ -98,10 +98,7 @@ async function targetOf(session: Session, entry: Entry, newName: string): Promis
   const folder = projectPart(entry)
   const id = given.includes('/') ? given : folder + given
   if (kind !== entry.kind || !id.startsWith(folder))
-    throw new CommandError('call-wrong', 'an entry keeps its kind and its project', {
-      hint: 'give only the new name',
-      status: 2,
-    })
+    throw wrongCall('an entry keeps its kind and its project', 'give only the new name')
   const known = await requireFree(session, kind, id)
   if (known?.declared === undefined) return freePlace(session, renamed(entry, id))
   if (entry.declared !== undefined) throw taken(session, known)

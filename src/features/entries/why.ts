@@ -20,7 +20,7 @@ import {
 import { visible } from '../../base/sensitive/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { deniedHint } from '../../core/verify/index.ts'
-import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { type Asker, askerFor, isOfLogin } from './as-airflow.ts'
 import { lossOf } from '../../core/entries/content.ts'
@@ -77,10 +77,10 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   const { kind: given, id } = parseName(name)
   const declared = given ?? hub.hub.entries.find((one) => one.id === id)?.kind
   if (declared === 'secret')
-    throw new CommandError('call-wrong', "Airflow does not look up a project's own secrets", {
-      hint: '`plenum verify` checks that the project reads them',
-      status: 2,
-    })
+    throw wrongCall(
+      "Airflow does not look up a project's own secrets",
+      '`plenum verify` checks that the project reads them',
+    )
   let kind = declared ?? 'connection'
   const steps: LookupStep[] = []
   let verdict: Verdict

@@ -26,7 +26,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
 import { begunHistory, type History } from './history.ts'
-import { beginStep, type OperationOptions } from '../../core/runtime/observer.ts'
+import { type OperationOptions, withStep } from '../../core/runtime/observer.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
 export interface ImportPlan {
@@ -141,19 +141,16 @@ export async function proveImport(
     const path = declared.get(addressOf(kind, id))?.path
     return path === undefined ? [] : [{ kind, id, project, path, data }]
   })
-  const progress = beginStep(observer, 'prove')
-  try {
-    return await proveArrival({
+  return withStep(observer, 'prove', (onProgress) =>
+    proveArrival({
       hub: hub.hub,
       access,
       objects,
       key: fingerprintKey(),
       concurrency: endpoint.connection.pace,
       clientFor: (role) => connect(hub, { as: role, endpoint }),
-      onProgress: (done, total) => progress.update(done, total),
+      onProgress,
       signal,
-    })
-  } finally {
-    progress.end()
-  }
+    }),
+  )
 }

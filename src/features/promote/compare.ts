@@ -8,8 +8,8 @@ import { fingerprint, type FingerprintKey, fingerprintKey } from '../../base/sen
 import { fieldsOf, textOf, type Value, type Values } from '../../core/entries/content.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { looksSecret, typeOf } from '../../core/entries/secrecy.ts'
-import { CommandError } from '../../base/findings/failure.ts'
-import { beginStep } from '../../core/runtime/observer.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
+import { withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { type Column, type Digested, type EnvironmentComparison, matrixOf } from './matrix.ts'
 import { addressOfEntry, newestData, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
@@ -25,10 +25,7 @@ export async function compareEnvironments(
   options: CompareEnvironmentsOptions,
 ): Promise<EnvironmentComparison> {
   if (all.length < 2)
-    throw new CommandError('call-wrong', 'a comparison needs two environments or more', {
-      hint: 'for example `plenum compare dev prod`',
-      status: 2,
-    })
+    throw wrongCall('a comparison needs two environments or more', 'for example `plenum compare dev prod`')
   const { project } = options
   const key = fingerprintKey()
   const columns: Column[] = []
@@ -45,23 +42,20 @@ async function readColumn(side: Side, project: string | undefined, key: Fingerpr
     (project === undefined || entry.project === project) && (entry.declared !== undefined || isLive(entry.stored))
   requireSeen(side, isWanted)
   const wanted = [...side.entries.values()].filter(isWanted)
-  const progress = beginStep(observer, `read ${environment}`)
   let done = 0
-  try {
+  return withStep(observer, `read ${environment}`, async (onProgress) => {
     const entries = await mapBounded(wanted, client.pace, async (entry): Promise<[string, Digested]> => {
       const { kind, id, declared } = entry
       const data = await newestData(side, entry)
       done += 1
-      progress.update(done, wanted.length)
+      onProgress(done, wanted.length)
       return [
         addressOfEntry(entry),
         { kind, id, isDeclared: declared !== undefined, fields: data && digests(entry, fieldsOf(entry, data), key) },
       ]
     })
     return { environment, entries: new Map(entries) }
-  } finally {
-    progress.end()
-  }
+  })
 }
 
 function digests(entry: Entry, fields: Values, key: FingerprintKey): Digested['fields'] {

@@ -15,7 +15,7 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { parseName } from '../../core/entries/find.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
-import { beginStep } from '../../core/runtime/observer.ts'
+import { withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
 import { copyEntry } from './copy-entry.ts'
@@ -158,20 +158,17 @@ async function planEntries(
     [...(to.entries.get(path)?.declared?.fields.values() ?? [])].some(
       (one) => one.kind === 'vault' && waiting.has(one.path),
     )
-  const progress = beginStep(to.observer, 'read both Vaults')
-  try {
+  return withStep(to.observer, 'read both Vaults', async (onProgress) => {
     while (waiting.size > 0) {
       const ready = [...waiting.values()].filter((entry) => !waits(entry))
       await mapBounded(ready.length > 0 ? ready : [...waiting.values()], from.client.pace, async (entry) => {
         planned.set(entry.path, await planEntry(entry, { from, to, newest, overwrite, planned }))
         waiting.delete(entry.path)
-        progress.update(planned.size, entries.length)
+        onProgress(planned.size, entries.length)
       })
     }
     return [...planned.values()]
-  } finally {
-    progress.end()
-  }
+  })
 }
 
 /** The errors that are about one entry. After any other, the next entry would fail too. */
@@ -190,8 +187,7 @@ async function copyAll(
   const verified: string[] = []
   const failed: Promotion['failed'][number][] = []
   let isDown = false
-  const progress = beginStep(to.observer, 'promote')
-  try {
+  await withStep(to.observer, 'promote', async (onProgress) => {
     await mapBounded(work, to.client.pace, async (one) => {
       if (isDown || to.signal.aborted) return
       const address = addressOfEntry(one.target)
@@ -203,10 +199,8 @@ async function copyAll(
         isDown ||= error instanceof VaultError && !OF_ONE_ENTRY.includes(error.code)
         failed.push(...describeFailure(error).problems.map((problem) => ({ address, ...problem })))
       }
-      progress.update(verified.length + failed.length, work.length)
+      onProgress(verified.length + failed.length, work.length)
     })
-  } finally {
-    progress.end()
-  }
+  })
   return { verified: verified.sort(), failed, left: work.length - verified.length - failed.length }
 }

@@ -4,7 +4,7 @@ import { readSecret, type SecretData, VaultError } from '../../vault/index.ts'
 import { declaredEntry, denied, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readSession } from '../../core/runtime/saved-session.ts'
 import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
@@ -37,10 +37,10 @@ export function withSide<T>(
 ): Promise<T> {
   const twin = all.toSpliced(all.indexOf(hub), 1).find((other) => isSameVault(hub, other))
   if (twin !== undefined)
-    throw new CommandError('call-wrong', `${hub.environment} and ${twin.environment} are the same Vault`, {
-      hint: 'name environments with different servers or namespaces',
-      status: 2,
-    })
+    throw wrongCall(
+      `${hub.environment} and ${twin.environment} are the same Vault`,
+      'name environments with different servers or namespaces',
+    )
   return withVault({
     hub,
     observer,

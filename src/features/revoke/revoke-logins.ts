@@ -15,7 +15,7 @@ import {
   writeUser,
 } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { beginStep } from '../../core/runtime/observer.ts'
+import { withStep } from '../../core/runtime/observer.ts'
 import type { Login } from './subject.ts'
 
 /** Vault's own limit for a token, which counts where a role sets none. */
@@ -65,20 +65,17 @@ export async function endTokens(
 ): Promise<number> {
   if (policies.length === 0) return 0
   const accessors = await listAccessors(client, signal)
-  const progress = beginStep(observer, 'tokens')
   let seen = 0
   let ended = 0
-  try {
+  await withStep(observer, 'tokens', async (onProgress) => {
     await mapBounded(accessors, client.pace, async (accessor) => {
       if ((await policiesOfAccessor(client, accessor, signal)).some((name) => policies.includes(name))) {
         if (!isDrill) await revokeAccessor(client, accessor, signal)
         ended += 1
       }
       seen += 1
-      progress.update(seen, accessors.length)
+      onProgress(seen, accessors.length)
     })
-  } finally {
-    progress.end()
-  }
+  })
   return ended
 }

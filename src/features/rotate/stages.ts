@@ -13,7 +13,7 @@ import { badValue } from '../../core/entries/change-fields.ts'
 import { isSame } from '../../core/entries/content.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
-import { beginStep } from '../../core/runtime/observer.ts'
+import { withStep } from '../../core/runtime/observer.ts'
 import type { Journal } from './journal.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
@@ -69,19 +69,16 @@ export class Stages {
 
   /** Goes on to the end, or to the stage `wait`. Ctrl-C does not stop it, because one user's tasks fail until `write`. */
   async #work(): Promise<void> {
-    const step = beginStep(this.#session.observer, 'rotate')
-    try {
+    await withStep(this.#session.observer, 'rotate', async (onProgress) => {
       for (
         let { open } = this.#journal.record;
         open !== null && open.stage !== 'wait';
         { open } = this.#journal.record
       ) {
-        step.update(STAGES.indexOf(open.stage), STAGES.length)
+        onProgress(STAGES.indexOf(open.stage), STAGES.length)
         await this.#take(open, { ...this.#session, signal: new AbortController().signal })
       }
-    } finally {
-      step.end()
-    }
+    })
   }
 
   async #take(open: OpenRotation, session: Session): Promise<void> {

@@ -2,7 +2,7 @@
 import { type FormField, formOf } from '../../../airflow/index.ts'
 import { parsePort, PORT_TEXT } from '../../../hub/index.ts'
 import { objectIn } from '../../../core/entries/content.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { askSecret, askText, confirmed } from '../../../terminal/question.ts'
 import { enterValue } from '../../../terminal/input.ts'
@@ -24,17 +24,10 @@ export async function enterConnection(
   if (options.uri === true || (!interactive && options.type === undefined)) {
     if (fields.size === 0 && options.extra === undefined && options.passwordStdin !== true)
       return enterValue('URI or JSON of the connection', true, io, signal)
-    throw new CommandError('call-wrong', 'a connection needs a type', {
-      hint: 'add --type, such as postgres, http or generic',
-      status: 2,
-    })
+    throw wrongCall('a connection needs a type', 'add --type, such as postgres, http or generic')
   }
   const given = objectIn(options.extra ?? '{}')
-  if (given === undefined)
-    throw new CommandError('call-wrong', '--extra is no JSON object', {
-      hint: `for example --extra '{"sslmode": "require"}'`,
-      status: 2,
-    })
+  if (given === undefined) throw wrongCall('--extra is no JSON object', `for example --extra '{"sslmode": "require"}'`)
   const extra = new Map(Object.entries(given))
   const type =
     options.type ??

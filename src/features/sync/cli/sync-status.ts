@@ -1,6 +1,6 @@
 /** `plenum sync --status`: asks the running sync for its state and shows it. Needs no hub, Vault or database. */
 import { askSync } from '../fetch-status.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
@@ -9,10 +9,7 @@ import type { SyncFlags } from './options.ts'
 /** Returns status 1 if sync is failing or has objects that somebody has to look at. */
 export async function syncStatus({ listen }: SyncFlags, screen: Screen): Promise<number> {
   if (listen === 'none') {
-    throw new CommandError('call-wrong', '--status needs a place to ask at', {
-      hint: 'give the --listen HOST:PORT of the sync that runs',
-      status: 2,
-    })
+    throw wrongCall('--status needs a place to ask at', 'give the --listen HOST:PORT of the sync that runs')
   }
   const url = urlOf(listen)
   const health = await askSync(url)

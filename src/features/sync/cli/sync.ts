@@ -3,7 +3,7 @@
  * `--dry-run` only shows what one would do. `--status` and `--undelete` are in files of their own.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
-import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
+import { describeFailure, wrongCall } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { followDatabase, isInStep, type SyncCall, syncOnce } from '../sync.ts'
 import { ReportFilter, type Outcome, type SyncEvent, SyncStatus } from '../model/index.ts'
@@ -22,7 +22,7 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
   if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
   if (options.undelete !== undefined) return (await import('./sync-undelete.ts')).undelete(options, screen)
   try {
-    if (options.since !== undefined) throw new CommandError('call-wrong', '--since goes with --undelete', { status: 2 })
+    if (options.since !== undefined) throw wrongCall('--since goes with --undelete')
     const hub = openHub(options, screen, 'unchecked')
     return await interruptible(async (signal) => {
       const teller = new Teller(screen)
