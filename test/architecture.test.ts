@@ -107,7 +107,15 @@ const TABLE = parseTable({
   web: 'airflow core/access core/apply core/store hub server/policy vault preact',
 })
 
-const BASE = ['base/concurrency', 'base/encryption', 'base/findings', 'base/json', 'base/sensitive', 'base/text']
+const BASE = [
+  'base/collections',
+  'base/concurrency',
+  'base/encryption',
+  'base/findings',
+  'base/json',
+  'base/sensitive',
+  'base/text',
+]
 const BELOW_TERMINAL = ['base*', 'airflow*', 'vault', 'server*', 'hub', 'sources*', 'core*']
 
 /** What a part may import without an entry in the table. A trailing `*` matches any rest. */

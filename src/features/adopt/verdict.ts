@@ -8,12 +8,13 @@ import type { Held } from './model/movable.ts'
 import { NotWirable, someOf, type Step } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { caselessKey, isTest, readingCode } from '../../sources/clean-up/index.ts'
-import { append, objectOfName } from '../../sources/dags/index.ts'
+import { objectOfName } from '../../sources/dags/index.ts'
 import type { Finding } from '../../sources/read/index.ts'
 import { isAsked } from '../../sources/read/candidate.ts'
 import type { Planned, PlanOptions } from './plan.ts'
 import type { AdoptionProof } from './verify.ts'
 import type { Undefined } from './undefined-ids.ts'
+import { append } from '../../base/collections/groups.ts'
 
 export interface Verdict {
   readonly adopted: boolean

@@ -1,7 +1,8 @@
 /** Joins what DAG code needs with what the project defines and Vault holds. Pure. */
-import { append, fallsBackOnMachine, namesSecret, objectOfName, type Use } from '../../sources/dags/index.ts'
+import { fallsBackOnMachine, namesSecret, objectOfName, type Use } from '../../sources/dags/index.ts'
 import type { Definition } from '../doctor/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
+import { append } from '../../base/collections/groups.ts'
 
 export type Defined = Pick<Definition, 'kind' | 'id' | 'store'>
 

@@ -3,4 +3,3 @@ export type { CodeFile, CodePlace, DagFacts, Leak, OwnClient, Use } from './fact
 export { type Node, type ParsePython, pythonParser } from './parser.ts'
 export { connectionTypeOf, fallsBackOnMachine, namesSecret, objectOfName } from './names.ts'
 export { isCodeFile, readDagCode } from './read.ts'
-export { append } from './survey.ts'

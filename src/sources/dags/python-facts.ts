@@ -8,10 +8,11 @@ import { isId, takesConnection } from './names.ts'
 import { accessesOf, createdBy, lastOf, namedBy, namedIn, type Reference, storeOf } from './references.ts'
 import { type Call, type Expression, type Item, type Module, type Pair, type Scope, UNKNOWN } from './scopes.ts'
 import { secretIn } from './secrets.ts'
-import { append, modulesOf } from './survey.ts'
+import { modulesOf } from './survey.ts'
 import { isTemplated } from './operators.ts'
 import { mentionsInJinja } from './templates.ts'
 import { wrappedBy } from './wrappers.ts'
+import { append } from '../../base/collections/groups.ts'
 
 type InScope<T> = Omit<T, 'atParseTime' | 'dags'> & { readonly scope: string }
 

@@ -5,6 +5,7 @@
 import { posix } from 'node:path'
 import type { CodeFile } from './facts.ts'
 import { submodule } from './follow.ts'
+import { append } from '../../base/collections/groups.ts'
 
 export interface Survey {
   readonly code: ReadonlySet<string>
@@ -141,10 +142,4 @@ export function reachable(starts: Iterable<string>, edges: ReadonlyMap<string, r
   const found = new Set(starts)
   for (const one of found) for (const next of edges.get(one) ?? []) found.add(next)
   return found
-}
-
-export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
-  const list = lists.get(key)
-  if (list === undefined) lists.set(key, [value])
-  else list.push(value)
 }

@@ -2,8 +2,8 @@
  * Joins findings that have one cause or one fix, for reports that people read. The data keeps one finding for each
  * place, because edits, baselines, comments and SARIF need the places.
  */
-import { append } from '../../../sources/dags/index.ts'
 import type { DoctorFinding } from './rule.ts'
+import { append } from '../../../base/collections/groups.ts'
 
 interface Grouping {
   /** What the findings of a group share, besides their code and level. */

@@ -6,6 +6,7 @@ import { namesSecret, objectOfName } from '../names.ts'
 import type { Move } from './moves.ts'
 import type { Read } from './reads.ts'
 import type { EditOptions, NeededEntry, NeededField, ValueSource } from './contract.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface Candidate extends Move {
   readonly path: string
@@ -35,16 +36,6 @@ const FIELDS = {
 } as const
 
 export const isWantedInVault = (name: string): boolean => namesSecret(name) || objectOfName(name) !== undefined
-
-export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<string, [T, ...T[]]> {
-  const groups = new Map<string, [T, ...T[]]>()
-  for (const item of items) {
-    const group = groups.get(keyOf(item))
-    if (group) group.push(item)
-    else groups.set(keyOf(item), [item])
-  }
-  return groups
-}
 
 const partOf = ([{ read }]: Value): string => PART.exec(read.name.toLowerCase())?.[2] ?? ''
 const stemOf = ([{ read }]: Value): string => PART.exec(read.name.toLowerCase())?.[1] ?? ''

@@ -5,12 +5,13 @@
 import type { CodeFile, Use } from '../facts.ts'
 import { pythonParser } from '../parser.ts'
 import { isCodeFile, readDagCode } from '../read.ts'
-import { type Candidate, entriesFor, groupBy, isWantedInVault, type Value } from './entries.ts'
+import { type Candidate, entriesFor, isWantedInVault, type Value } from './entries.ts'
 import { projectOf } from './project.ts'
 import { type Reason, REASONS } from './reasons.ts'
 import { type Edit, spliced, splicesOf } from './rewrite.ts'
 import { mayMean, type Outcome, type Ready, survey } from './survey.ts'
 import type { CodeEdits, EditOptions, NeededEntry, ReadPlace } from './contract.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 
 export type { CodeEdits, EditOptions, NeededEntry, NeededField, ValueSource } from './contract.ts'
 

@@ -1,10 +1,11 @@
 /** Turns the decided moves of one file into splices of its text. Everything between the splices stays byte for byte. */
-import { type Candidate, groupBy, type Target } from './entries.ts'
+import { type Candidate, type Target } from './entries.ts'
 import { isBound, mentionsOf, type Module } from './module.ts'
 import type { TaskSite } from './moves.ts'
 import { jinjaOf } from './templates.ts'
 import { type LineStart, linesOf, type Splice, topOf } from './tree.ts'
 import { lineEndOf } from '../../../base/text/edit.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface Edit extends Candidate {
   /** Undefined: the value stays where it lies. */

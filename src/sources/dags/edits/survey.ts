@@ -2,7 +2,7 @@
 import type { CodeFile, Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { defaultConnection } from './default-connection.ts'
-import { type Candidate, groupBy } from './entries.ts'
+import { type Candidate } from './entries.ts'
 import type { Module } from './module.ts'
 import { moveOf } from './moves.ts'
 import type { Project } from './project.ts'
@@ -10,6 +10,7 @@ import { readOf } from './reads.ts'
 import type { Reason } from './reasons.ts'
 import type { Splice } from './tree.ts'
 import type { EditOptions } from './contract.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 
 /** An edit that depends on no other file. */
 export interface Ready {

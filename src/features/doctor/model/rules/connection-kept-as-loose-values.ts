@@ -1,6 +1,7 @@
 /** Finds keys with one stem that are the parts of a login, and variables of JSON that have such parts. */
-import { append, type Use } from '../../../../sources/dags/index.ts'
+import { type Use } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'
+import { append } from '../../../../base/collections/groups.ts'
 
 const PART =
   /^(?:(.+?)[_.-])??(?:host(?:name)?|port|user(?:name)?|login|pass(?:word|wd)?|pwd|db(?:_?name)?|database|schema|account)$/i

@@ -1,9 +1,9 @@
 /** Finds the missing files that stop `docker compose up`. Each is reported once, with all services that need it. */
 import { posix } from 'node:path'
-import { append } from '../../../../sources/dags/index.ts'
 import type { Facts, NeededPath, Service } from '../facts.ts'
 import { isSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
+import { append } from '../../../../base/collections/groups.ts'
 
 const NOUNS = { context: 'the build context ', dockerfile: '', env_file: 'the env_file ' }
 
