@@ -13,10 +13,6 @@ export function timeText(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 }
 
-export function counted(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`
-}
-
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : 'The page failed for an unknown reason.'
 }

@@ -1,6 +1,7 @@
 /** Entries: the whole hub in one table, with a column for each environment. No value is read for it. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
+import { plural } from '../../src/base/text/plural.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
 import { Button, Choice, Search, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useRedraw, useTitle } from '../parts/hooks.ts'
@@ -12,7 +13,7 @@ import { AT_ONCE } from '../vault/kv.ts'
 import { sessions, signedIn, defaultEnvironment } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { copying, deleting, takingBack, type Write } from '../vault/writes.ts'
-import { applyCommand, counted } from '../words.ts'
+import { applyCommand } from '../words.ts'
 import { isOld, needsLook, OLD_DAYS, type Row, rowsOf } from './entries-rows.ts'
 import { EntriesTable } from './entries-table.tsx'
 import { NewEntry } from './new-entry.tsx'
@@ -114,7 +115,7 @@ export function Entries() {
       {done && (
         <Notice>
           <span>
-            You {PAST[done.verb]} {counted(done.writes.length, 'entry', 'entries')}.
+            You {PAST[done.verb]} {plural(done.writes.length, 'entry', 'entries')}.
           </span>
           {done.verb === 'Delete' && (
             <Button

@@ -7,6 +7,7 @@
 import { useState } from 'preact/hooks'
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { exactJsonText } from '../../src/base/sensitive/index.ts'
+import { plural } from '../../src/base/text/plural.ts'
 import { addressOf, setParameter } from '../address.ts'
 import { attentionOf, declaredType, isDecided, isEditable, type Kind, nameOf, nameProblem } from '../model/entry.ts'
 import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'
@@ -22,7 +23,7 @@ import { locate, type Seen } from '../vault/catalogs.ts'
 import { kv, readValues } from '../vault/kv.ts'
 import { type May, ownRights, sessions } from '../vault/session.ts'
 import { deleting, patching, takingBack, type Write } from '../vault/writes.ts'
-import { applyCommand, counted } from '../words.ts'
+import { applyCommand } from '../words.ts'
 import { EntryFields } from './entry-fields.tsx'
 import { type Race, RaceDialog, readRace } from './entry-race.tsx'
 import { EntrySide } from './entry-side.tsx'
@@ -225,7 +226,7 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
           )}
           {edits.size > 0 && (
             <div class="tools foot">
-              <span>{counted(edits.size, 'change')}</span>
+              <span>{plural(edits.size, 'change')}</span>
               <div class="actions">
                 <Button onClick={() => setEdits(new Map())}>Discard</Button>
                 <Button look="main" shortcut="Control+Enter" onClick={() => reviewEdits(seen, edits)}>

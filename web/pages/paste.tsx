@@ -1,6 +1,7 @@
 /** Paste .env: each line says what it becomes, before anything is written. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
+import { plural } from '../../src/base/text/plural.ts'
 import { fieldsOf } from '../model/fields.ts'
 import { readPasted } from '../model/paste.ts'
 import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
@@ -11,7 +12,6 @@ import { type Places, usePlace } from '../parts/place.tsx'
 import { see } from '../vault/catalogs.ts'
 import { AT_ONCE } from '../vault/kv.ts'
 import { patching, replacing, type Write } from '../vault/writes.ts'
-import { counted } from '../words.ts'
 
 export function Paste({
   places,
@@ -94,7 +94,7 @@ export function Paste({
           <Button onClick={onClose}>Cancel</Button>
           {targets.length > 0 && (
             <Button look="main" isBusy={isBusy}>
-              Review {counted(targets.length, 'entry', 'entries')}
+              Review {plural(targets.length, 'entry', 'entries')}
             </Button>
           )}
         </div>

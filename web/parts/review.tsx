@@ -1,10 +1,10 @@
 /** The one door of all writes. It shows what will change, without a value, and afterwards what was not written. */
 import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
+import { plural } from '../../src/base/text/plural.ts'
 import { AT_ONCE } from '../vault/kv.ts'
 import { isRefusal } from '../vault/request.ts'
 import { executeWrite, type Write } from '../vault/writes.ts'
-import { counted } from '../words.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction } from './hooks.ts'
@@ -49,7 +49,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
               ? 'Try the rest again'
               : writes.length === 1
                 ? due[0]?.action
-                : `${verb} ${counted(due.length, 'entry', 'entries')}`}
+                : `${verb} ${plural(due.length, 'entry', 'entries')}`}
           </Button>
         )}
       </div>

@@ -15,11 +15,11 @@ import { relocate } from '../store/index.ts'
 import { deleteObject } from './delete.ts'
 import { Gate } from './gate.ts'
 import { placesOf } from './locate.ts'
-import { type AnswerBook, askForAnswers, type Prompt } from './prompts.ts'
-import { type ApplyReport, type ChangeResult, failed, type Outcome, resultOf } from './report.ts'
+import { type Answers, askForAnswers, NO_QUESTIONS, type Prompt } from './prompts.ts'
+import { type ApplyReport, type ChangeResult, failed, type Outcome } from './report.ts'
 import { inWaves, type Sources, sourcesOf } from './waves.ts'
 import { type EntryWriter, markEntry, writeEntry } from './write-entry.ts'
-import { notDeclared, type SettingsWriter, writeSettings } from './write-settings.ts'
+import { notDeclared, writeSettings } from './write-settings.ts'
 
 export interface ApplyOptions {
   readonly client: VaultClient
@@ -55,7 +55,7 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
       const closed = gate.reasonToSkip(change)
       const outcome: Outcome = closed === undefined ? await carryOut(change) : { status: 'skipped', reason: closed }
       gate.note(change, outcome)
-      const result = resultOf(change, outcome)
+      const result = { kind: change.kind, address: change.address, action: change.action, ...outcome }
       results.set(change, result)
       onResult?.(result)
       onProgress?.(results.size, plan.changes.length)
@@ -91,10 +91,9 @@ function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Chang
 function executor(
   options: ApplyOptions,
   resolved: ReadonlyMap<Address, ResolvedEntry>,
-  answers: AnswerBook,
+  answers: ReadonlyMap<Address, Answers>,
 ): (change: Change) => Promise<Outcome> {
-  const { client, hub, access, random } = options
-  const settings: SettingsWriter = { client, hub, access }
+  const { client, hub, random } = options
   const kv = kvMount(client, hub.vault.mount)
   const entries: EntryWriter = {
     kv,
@@ -122,12 +121,11 @@ function executor(
       }
     }
     const change = { ...planned, cas: moved.get(address) ?? cas }
-    if (kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role') {
-      return writeSettings(kind, change, settings)
-    }
+    if (kind === 'mount' || kind === 'auth' || kind === 'policy' || kind === 'role')
+      return writeSettings(kind, change, options)
     const one = resolved.get(change.address)
     if (one === undefined) return failed(notDeclared(change.address))
     if (change.action === 'mark') return markEntry(change, one, entries)
-    return writeEntry(change, one, answers.of(change.address), entries)
+    return writeEntry(change, one, answers.get(change.address) ?? NO_QUESTIONS, entries)
   }
 }

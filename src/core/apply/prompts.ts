@@ -16,33 +16,21 @@ export type Answers =
   | { readonly kind: 'answers'; readonly byField: ReadonlyMap<string, Sensitive<string>> }
   | { readonly kind: 'failed'; readonly error: unknown }
 
-const NO_QUESTIONS: Answers = { kind: 'answers', byField: new Map() }
-
-export class AnswerBook {
-  readonly #answers: ReadonlyMap<Address, Answers>
-
-  constructor(answers: ReadonlyMap<Address, Answers>) {
-    this.#answers = answers
-  }
-
-  of(address: Address): Answers {
-    return this.#answers.get(address) ?? NO_QUESTIONS
-  }
-}
+export const NO_QUESTIONS: Answers = { kind: 'answers', byField: new Map() }
 
 export async function askForAnswers(
   changes: readonly Change[],
   resolved: ReadonlyMap<Address, ResolvedEntry>,
   prompt: Prompt | undefined,
   signal: AbortSignal | undefined,
-): Promise<AnswerBook> {
+): Promise<ReadonlyMap<Address, Answers>> {
   const answers = new Map<Address, Answers>()
   for (const change of changes) {
     const questions = questionsOf(change, resolved.get(change.address))
     if (questions.length === 0 || signal?.aborted === true) continue
     answers.set(change.address, await ask(questions, prompt))
   }
-  return new AnswerBook(answers)
+  return answers
 }
 
 interface Question {

@@ -10,7 +10,7 @@
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject } from '../../hub/index.ts'
-import { type Actual, type Address, addressOf, type Desired, type DesiredEntry } from '../plan/index.ts'
+import { type Actual, type Address, addressOf, type DesiredEntry, isEntry } from '../plan/index.ts'
 import { listAllSecrets, type VaultClient } from '../../vault/index.ts'
 import { EntryReader, projectIn } from './entry-reader.ts'
 import type { Hidden } from './unreadable.ts'
@@ -79,8 +79,4 @@ async function listPaths(
     for (const path of found) paths.add(path)
   }
   return paths
-}
-
-function isEntry(one: Desired): one is DesiredEntry {
-  return one.kind === 'connection' || one.kind === 'variable' || one.kind === 'secret'
 }

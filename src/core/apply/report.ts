@@ -36,10 +36,6 @@ export interface ApplyReport {
   readonly results: readonly ChangeResult[]
 }
 
-export function resultOf({ kind, address, action }: Change, outcome: Outcome): ChangeResult {
-  return { kind, address, action, ...outcome }
-}
-
 export const DRIFTED_MEANWHILE: Outcome = {
   status: 'drifted',
   reason: 'somebody wrote it after the plan was made: plan again',

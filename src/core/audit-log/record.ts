@@ -2,6 +2,7 @@
  * One line of an audit log -> one record. A server writes two lines for a request. The second repeats the first and
  * adds the outcome, so only that one is parsed. A record holds no body and no token, because a raw log has them in clear.
  */
+import { parseRecord } from '../../base/json/record.ts'
 export interface AuditCaller {
   /** `token` stands for one that no login made, and for a caller that the server did not know. */
   readonly kind: 'role' | 'person' | 'token'
@@ -55,7 +56,7 @@ const text = (value: unknown): string => (typeof value === 'string' ? value : ''
 /** What stands before the first brace, such as a device's prefix, is passed over. */
 export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
   if (line.endsWith('}') && line.includes('"type":"request"') && !line.includes('response"')) return 'request'
-  const entry = parseEntry(line)
+  const entry = parseRecord(line.slice(Math.max(0, line.indexOf('{')))) ?? NONE
   if (entry['type'] === 'request') return 'request'
   const { operation, path, namespace, remote_address: address, mount_accessor: mount } = fields(entry['request'])
   const time = Date.parse(text(entry['time']))
@@ -75,15 +76,6 @@ export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
     isLogin,
     ...(PROBE in fields(fields(entry['request'])['data']) ? { isProbe: true } : {}),
     version: typeof version === 'number' ? version : undefined,
-  }
-}
-
-function parseEntry(line: string): Fields {
-  try {
-    return fields(JSON.parse(line.slice(Math.max(0, line.indexOf('{')))))
-  } catch (error) {
-    if (error instanceof SyntaxError) return NONE
-    throw error
   }
 }
 

@@ -1,6 +1,7 @@
 /** `agent.json` in a role's credential folder: all that an agent needs to know of plenum.yaml. It holds no secret. */
 import { z } from 'zod'
 import type { FolderVault } from '../../vault/service-folder.ts'
+import { parseRecord } from '../../base/json/record.ts'
 
 export const AGENT_FILE = 'agent.json'
 
@@ -34,10 +35,5 @@ const FILE = z.object({
 
 /** Undefined if the text is damaged or has another format. */
 export function parseAgentFile(text: string): AgentFile | undefined {
-  try {
-    return FILE.safeParse(JSON.parse(text)).data
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
-  }
+  return FILE.safeParse(parseRecord(text)).data
 }

@@ -5,7 +5,7 @@
  * A replaced secret-id is not destroyed here, because running readers keep theirs. See features/credentials/retire.ts.
  */
 import { randomBytes } from 'node:crypto'
-import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
 import { AUTH_MOUNT, type HubAccess, type HubRole, placeOfRole, shortRoleName } from '../../hub/index.ts'
 import {
   againAfterLostAnswer,
@@ -62,7 +62,6 @@ export interface IssueOptions {
   readonly endpoint: Endpoint
   /** From `issuerId`. */
   readonly clusterId: string | undefined
-  readonly concurrency: Bound
   readonly now: number
   readonly signal?: AbortSignal
 }
@@ -73,13 +72,13 @@ export async function issuerId({ kind, connection }: Endpoint): Promise<string |
 }
 
 export async function issueCredentials(options: IssueOptions): Promise<IssuedCredentials> {
-  const { hub, access, endpoint, concurrency } = options
+  const { client, hub, access, endpoint } = options
   for (const role of access.roles) if (role.login !== undefined) await requireRole(role, options)
   const wanted = access.roles.flatMap((role) => {
     const files = role.login === undefined ? roleFiles(hub, role, endpoint.storeId) : undefined
     return files === undefined ? [] : [{ role, files }]
   })
-  const results = await mapBounded(wanted, concurrency, async ({ role, files }) => ({
+  const results = await mapBounded(wanted, client.pace, async ({ role, files }) => ({
     name: shortRoleName(role),
     fresh: await issueOne(role, files, options),
   }))
@@ -102,7 +101,7 @@ function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandErro
 export async function issueOne(
   role: Pick<HubRole, 'name'>,
   files: CredentialFiles,
-  { client, hub, endpoint, clusterId, now, signal }: Omit<IssueOptions, 'access' | 'concurrency'>,
+  { client, hub, endpoint, clusterId, now, signal }: Omit<IssueOptions, 'access'>,
   unwanted?: string,
 ): Promise<boolean> {
   const mount = AUTH_MOUNT

@@ -4,16 +4,15 @@
  */
 import type { AirflowSettings } from '../../airflow/index.ts'
 import { centralReader, type HubAccess, type HubRole, readersOf, roleOf, shortRoleName } from '../../hub/index.ts'
-import { nodeAddresses, type VaultClient } from '../../vault/index.ts'
+import { nodeAddresses } from '../../vault/index.ts'
 import { writeAgentFiles } from './agent-files.ts'
 import { writeAirflowFiles } from './airflow-files.ts'
-import { type IssuedCredentials, issueCredentials, issuerId } from './credentials.ts'
+import { issueCredentials, type IssuedCredentials, type IssueOptions, issuerId } from './credentials.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { rememberPort } from '../runtime/ports.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { prepareRunFolder } from '../runtime/run-folder.ts'
 import { writeServiceFiles } from './service-file.ts'
-import type { Endpoint } from '../runtime/endpoint.ts'
 import { requireCredentials } from '../runtime/role-files.ts'
 
 export interface EquippedReaders {
@@ -24,26 +23,13 @@ export interface EquippedReaders {
 export async function writeReaderCredentials(
   hub: OpenHub,
   access: HubAccess,
-  {
-    endpoint,
-    client,
-    signal,
-  }: { readonly endpoint: Endpoint; readonly client: VaultClient; readonly signal: AbortSignal },
+  { endpoint, client, signal }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>>,
 ): Promise<EquippedReaders> {
   prepareRunFolder(hub.run)
   const { storeId } = endpoint
   const now = Date.now()
   const clusterId = await issuerId(endpoint)
-  const credentials = await issueCredentials({
-    client,
-    hub,
-    access,
-    endpoint,
-    clusterId,
-    concurrency: client.pace,
-    now,
-    signal,
-  })
+  const credentials = await issueCredentials({ client, hub, access, endpoint, clusterId, now, signal })
   if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
   const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
   if (endpoint.containers !== undefined) writeAuthority(hub, access, endpoint.containers.authority)

@@ -26,14 +26,14 @@
 import type { Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'
 import { isEmptyPlan } from './make.ts'
-import type { Address, FieldChange, Plan, ResourceKind } from './plan.ts'
+import type { Change, FieldChange, Plan } from './plan.ts'
 import { summaryOf } from './summary.ts'
 
 export function planDocument(plan: Plan): Json {
   return {
     formatVersion: plan.formatVersion,
     empty: isEmptyPlan(plan),
-    summary: { ...summaryOf(plan) },
+    summary: summaryOf(plan),
     changes: plan.changes.map((change) => ({
       action: change.action,
       ...thing(change),
@@ -58,9 +58,7 @@ export function planDocument(plan: Plan): Json {
   }
 }
 
-function thing({ kind, address }: { readonly kind: ResourceKind; readonly address: Address }): {
-  readonly [key: string]: string
-} {
+function thing({ kind, address }: Pick<Change, 'kind' | 'address'>): Record<string, string> {
   return { kind, id: idOf(address), address }
 }
 

@@ -8,39 +8,15 @@
  *   shadowsOf     declared entries that environment variables hold as well
  *   usedByOthers  entries that other projects copy from, for a plan of one project
  */
-export { addressOf, idOf } from './address.ts'
+export { addressOf, idOf, isEntry } from './address.ts'
 export { desiredState, entryMarks } from './desired.ts'
 export { planDocument } from './document.ts'
 export { interruptionOf } from './interruption.ts'
 export { isEmptyPlan, makePlan } from './make.ts'
-export type {
-  Actual,
-  ActualEntry,
-  ActualHidden,
-  ActualSettings,
-  ActualSource,
-  Address,
-  Blocked,
-  Change,
-  ChangePlace,
-  Desired,
-  DesiredEntry,
-  DesiredField,
-  DesiredSettings,
-  Drift,
-  EntryKind,
-  FieldChange,
-  Plan,
-  PlanOptions,
-  ResourceKind,
-  Settings,
-  SettingsKind,
-  Shadow,
-} from './plan.ts'
+export type * from './plan.ts'
 export { type Paint, renderPlan, renderRows, type RenderPlanOptions } from './render.ts'
 export { sameSettings } from './settings.ts'
 export { shadowsOf } from './shadow.ts'
 export { usedByOthers } from './used-by-others.ts'
-export { blockedRow, driftRow, missingRow, shadowRow } from './wording.ts'
+export { blockedRow, changeRow, driftRow, missingRow, type Row, shadowRow } from './wording.ts'
 export { withOrigins } from './origins.ts'
-export { changeRow, type Row } from './wording.ts'

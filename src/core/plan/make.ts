@@ -7,20 +7,17 @@
  * and auth methods are never deleted, because others may use them.
  */
 import { isBroughtIn, rolePlaceOf } from '../../hub/index.ts'
-import { addressOf, idOf } from './address.ts'
+import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import { type EntryChanges, judgeEntries } from './entries.ts'
 import { compareText, inExecutionOrder, inOrder } from './order.ts'
 import type {
   Actual,
   ActualEntry,
   ActualSettings,
-  ActualSource,
   Address,
   Blocked,
   Change,
   Desired,
-  DesiredEntry,
-  DesiredSettings,
   Plan,
   PlanOptions,
   Shadow,
@@ -30,7 +27,7 @@ import { groupsOf, standInOf, withPlaces } from './team-folders.ts'
 import type { Judged } from './verdict.ts'
 
 export function makePlan(desired: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
-  const groups = groupsOf(desired.filter(isDesiredEntry), actual.filter(isEntry))
+  const groups = groupsOf(desired.filter(isEntry), actual.filter(isEntry))
   const originals = [...actual.filter((one) => !isEntry(one)), ...groups.flatMap(standInOf)]
   return withPlaces(planOriginals(desired, originals, options), groups, options.overwrite)
 }
@@ -65,7 +62,7 @@ export function isEmptyPlan(plan: Plan): boolean {
 
 function judgeAll(desired: readonly Desired[], actual: readonly Actual[], overwrite: boolean): Judged[] {
   const there = new Map(actual.filter(isSettings).map((one) => [one.address, one]))
-  const settings = inOrder(desired.filter(isDesiredSettings)).map((one): Judged => {
+  const settings = inOrder(desired.filter(isSettings)).map((one): Judged => {
     return { one, verdict: judgeSettings(one, there.get(one.address), overwrite) }
   })
   const blocked = new Set(
@@ -76,9 +73,9 @@ function judgeAll(desired: readonly Desired[], actual: readonly Actual[], overwr
   if ([...blocked].some((address) => address.startsWith('mount:'))) return reachable
   const found: EntryChanges = {
     entries: new Map(actual.filter(isEntry).map((one) => [one.path, one])),
-    sources: new Map(actual.filter(isSource).map((one) => [one.address, one])),
+    sources: new Map(actual.filter((one) => one.kind === 'source').map((one) => [one.address, one])),
   }
-  return [...reachable, ...judgeEntries(inOrder(desired.filter(isDesiredEntry)), found, overwrite)]
+  return [...reachable, ...judgeEntries(inOrder(desired.filter(isEntry)), found, overwrite)]
 }
 
 /** The auth method in which a role lies. */
@@ -142,7 +139,7 @@ function deletion(one: ActualEntry | ActualSettings): Change {
 /** For each path, the first declared entry that takes a value from there. */
 function usersOf(desired: readonly Desired[]): ReadonlyMap<string, Address> {
   const users = new Map<string, Address>()
-  for (const { address, fields } of inOrder(desired.filter(isDesiredEntry))) {
+  for (const { address, fields } of inOrder(desired.filter(isEntry))) {
     for (const field of fields.values()) {
       if (field.kind === 'same' && !users.has(field.path)) users.set(field.path, address)
     }
@@ -171,24 +168,4 @@ function pick<T, R>(items: readonly T[], take: (item: T) => R | undefined): R[] 
 
 function compareShadows(a: Shadow, b: Shadow): number {
   return compareText(a.address, b.address) || compareText(a.variable, b.variable) || compareText(a.where, b.where)
-}
-
-function isDesiredSettings(one: Desired): one is DesiredSettings {
-  return one.kind === 'mount' || one.kind === 'auth' || one.kind === 'policy' || one.kind === 'role'
-}
-
-function isDesiredEntry(one: Desired): one is DesiredEntry {
-  return !isDesiredSettings(one)
-}
-
-function isSettings(one: Actual): one is ActualSettings {
-  return one.kind === 'mount' || one.kind === 'auth' || one.kind === 'policy' || one.kind === 'role'
-}
-
-function isSource(one: Actual): one is ActualSource {
-  return one.kind === 'source'
-}
-
-function isEntry(one: Actual): one is ActualEntry {
-  return one.kind === 'connection' || one.kind === 'variable' || one.kind === 'secret'
 }

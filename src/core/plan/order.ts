@@ -3,7 +3,7 @@
  * order. Deletions go the other way round, so that a role is deleted before its policy: the policy is how Plenum
  * recognises the role as its own.
  */
-import type { Address, Change, ResourceKind } from './plan.ts'
+import type { Change, ResourceKind } from './plan.ts'
 
 const RANK: Readonly<Record<ResourceKind, number>> = {
   mount: 0,
@@ -15,12 +15,7 @@ const RANK: Readonly<Record<ResourceKind, number>> = {
   secret: 6,
 }
 
-interface Placed {
-  readonly kind: ResourceKind
-  readonly address: Address
-}
-
-export function inOrder<T extends Placed>(items: Iterable<T>): T[] {
+export function inOrder<T extends Pick<Change, 'kind' | 'address'>>(items: Iterable<T>): T[] {
   return [...items].sort((a, b) => RANK[a.kind] - RANK[b.kind] || compareText(a.address, b.address))
 }
 

@@ -9,7 +9,7 @@
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'
 import { compareText } from './order.ts'
-import type { ActualSettings, DesiredSettings, FieldChange, Settings } from './plan.ts'
+import type { ActualSettings, Blocked, DesiredSettings, FieldChange, Settings } from './plan.ts'
 import { judgeForeignMethod } from './foreign-method.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -52,7 +52,7 @@ function settingText(value: Json | undefined): string {
   return canonicalJson(typeof value === 'string' ? value.trimEnd() : value)
 }
 
-function wrongMount(kind: 'mount' | 'auth', desired: DesiredSettings, actual: ActualSettings): WrongMount {
+function wrongMount(kind: 'mount' | 'auth', desired: DesiredSettings, actual: ActualSettings): Blocked {
   const { address } = desired
   const path = idOf(address)
   const found = mountText(actual.settings)
@@ -64,8 +64,6 @@ function wrongMount(kind: 'mount' | 'auth', desired: DesiredSettings, actual: Ac
   const upgrade = actual.settings['type'] === 'kv' ? `\`vault kv enable-versioning ${path}\` upgrades it; or ` : ''
   return { kind, address, text, hint: `${upgrade}name another mount in plenum.yaml under vault.mount` }
 }
-
-type WrongMount = Extract<Verdict, { kind: 'blocked' }>['blocked']
 
 function mountText({ type, version }: Settings): string {
   const name = typeof type === 'string' ? type : 'unknown'

@@ -1,19 +1,9 @@
 /** How many changes of each kind a plan has, and how many other things it reports. */
 import type { Change, Plan } from './plan.ts'
 
-interface PlanSummary {
-  readonly create: number
-  readonly update: number
-  readonly mark: number
-  readonly delete: number
-  readonly unchanged: number
-  readonly drifted: number
-  readonly blocked: number
-  readonly missing: number
-  readonly unmanaged: number
-}
+type Counted = Change['action'] | 'unchanged' | 'drifted' | 'blocked' | 'missing' | 'unmanaged'
 
-export function summaryOf(plan: Plan): PlanSummary {
+export function summaryOf(plan: Plan): Readonly<Record<Counted, number>> {
   const count = (action: Change['action']): number => plan.changes.filter((change) => change.action === action).length
   return {
     create: count('create'),

@@ -1,15 +1,7 @@
 /** The words of each line of a plan. `render.ts` aligns and colours the rows. */
 import { EXTERNAL_HINT, MANAGED_BY, WRITTEN_VERSION } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import {
-  type ActualHidden,
-  type Address,
-  type Blocked,
-  type Change,
-  type Drift,
-  type FieldChange,
-  type Shadow,
-} from './plan.ts'
+import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Shadow } from './plan.ts'
 import { plural } from '../../base/text/plural.ts'
 
 export interface Row {

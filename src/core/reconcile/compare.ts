@@ -3,20 +3,17 @@
  * nothing.
  */
 import { readActual } from '../apply/index.ts'
-import { type HubAccess, hubOfProject, type ResolvedEntry } from '../../hub/index.ts'
+import { hubOfProject } from '../../hub/index.ts'
 import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers, withOrigins } from '../plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
-import type { VaultClient } from '../../vault/index.ts'
 import { type OpenHub, reopenHub } from '../runtime/open-hub.ts'
-import { type OperationOptions, withStep } from '../runtime/observer.ts'
+import { withStep } from '../runtime/observer.ts'
 import { withoutOperatorsPart } from './publish.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
+import type { ExecuteOptions } from './execute-plan.ts'
 
-export interface ComparisonOptions extends OperationOptions {
-  readonly access: HubAccess
-  readonly resolved: readonly ResolvedEntry[]
-  readonly client: VaultClient
+export interface ComparisonOptions extends ExecuteOptions {
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
   /**

@@ -26,7 +26,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       resolved,
       concurrency: client.pace,
       random: randomBytes,
-      ...(observer.person === undefined ? {} : { prompt: observer.person.askSecret }),
+      prompt: observer.person?.askSecret,
       onProgress,
       signal,
     })
@@ -48,10 +48,7 @@ export function sumUp(results: readonly ChangeResult[], milliseconds: number, in
   return { done, notDone, left: results.length - done.length - notDone.length, milliseconds: Math.round(milliseconds) }
 }
 
-function describeResult({ reason, error, status }: ChangeResult): {
-  readonly text: string
-  readonly hint: string | undefined
-} {
+function describeResult({ reason, error, status }: ChangeResult): Pick<NotDone, 'text' | 'hint'> {
   if (error === undefined) return { text: reason ?? status, hint: undefined }
   const [problem] = describeFailure(error).problems
   return { text: reason ?? problem?.message ?? error.message, hint: problem?.hint }

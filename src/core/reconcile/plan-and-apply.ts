@@ -1,18 +1,11 @@
 /**
  * Compares a hub with its Vault, or one project of it: `planHub` shows what would change, `applyHub` changes it.
  */
-import {
-  accessOf,
-  accessOfProject,
-  type HubAccess,
-  hubOfProject,
-  type ResolvedEntry,
-  resolveEntries,
-} from '../../hub/index.ts'
+import { accessOf, accessOfProject, hubOfProject, resolveEntries } from '../../hub/index.ts'
 import { isEmptyPlan, type Plan } from '../plan/index.ts'
 import { executePlan } from './execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../apply/result.ts'
-import { compareWithVault } from './compare.ts'
+import { compareWithVault, type ComparisonOptions } from './compare.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
 import type { Approve } from '../runtime/approve.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
@@ -50,13 +43,10 @@ export async function planHub(hub: OpenHub, options: PlanHubOptions): Promise<Pl
   })
 }
 
-interface Wanted {
-  readonly access: HubAccess
-  readonly resolved: readonly ResolvedEntry[]
-  readonly project: string | undefined
-}
-
-function wantedOf(hub: OpenHub, project: string | undefined): Wanted {
+function wantedOf(
+  hub: OpenHub,
+  project: string | undefined,
+): Pick<ComparisonOptions, 'access' | 'resolved' | 'project'> {
   const access = accessOf(hub.hub, hub.target)
   if (project === undefined) return { access, resolved: resolveEntries(hub), project }
   requireProject(hub.hub, project)

@@ -2,7 +2,7 @@
  * Verifies a hub: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may. On
  * request a real Airflow makes the same look-ups.
  */
-import { accessOf, type HubAccess, type HubRole, readersOf, roleOf, centralReader } from '../../hub/index.ts'
+import { accessOf, type HubRole, readersOf, roleOf, centralReader } from '../../hub/index.ts'
 import { fingerprintKey, type FingerprintKey } from '../../base/sensitive/index.ts'
 import { noToken } from '../../vault/index.ts'
 import {
@@ -16,9 +16,9 @@ import {
 import { airflowSettings, settingsFile, expectedKwargs } from '../credentials/airflow-files.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../runtime/open-hub.ts'
-import { openClient, type Endpoint } from '../runtime/endpoint.ts'
+import { openClient } from '../runtime/endpoint.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
-import { verifyWithCredentials } from './verify-roles.ts'
+import { type VerificationOptions, verifyWithCredentials } from './verify-roles.ts'
 import { withVault } from '../runtime/with-vault.ts'
 
 export interface VerifyHubOptions extends OperationOptions {
@@ -75,13 +75,10 @@ export function isVerified({ report, real }: Verified): boolean {
   return real.causes.length === 0 && real.findings.every(({ difference }) => difference === undefined)
 }
 
-interface RealOptions {
-  readonly access: HubAccess
-  readonly endpoint: Endpoint
+interface RealOptions extends Pick<VerificationOptions, 'access' | 'endpoint' | 'signal'> {
   readonly python: string
   readonly report: VerifyReport
   readonly key: FingerprintKey
-  readonly signal: AbortSignal
 }
 
 /** Starts Python once for each role that has look-ups, because one process of Airflow has one backend. */

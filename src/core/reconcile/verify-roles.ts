@@ -20,6 +20,7 @@ import { type OperationOptions, withStep } from '../runtime/observer.ts'
 import { isRoleRevoked } from '../credentials/revocation-guards.ts'
 import { roleFiles, requireCredentials, isReadable, whereAirflowIs } from '../runtime/role-files.ts'
 import { connect } from '../runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface VerificationOptions extends OperationOptions {
   readonly access: HubAccess
@@ -37,13 +38,10 @@ const SILENCE: ReadonlySet<string> = new Set(['vault-unreachable', 'vault-timeou
  * will do, even an error: the checks of the roles judge it.
  */
 async function requireAnswer(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
-  const client = openClient(endpoint, noToken)
   try {
-    await health(client, signal)
+    await withClient(openClient(endpoint, noToken), (client) => health(client, signal))
   } catch (error) {
     if (!(error instanceof VaultError) || SILENCE.has(error.code)) throw error
-  } finally {
-    await client.close()
   }
 }
 
@@ -63,7 +61,7 @@ export async function verifyWithCredentials(
         (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, endpoint })) ??
         connect(hub, { as: role, endpoint, issued: borrowed.get(role) }),
       factsOf: async (role) => (borrowed.has(role) ? undefined : factsOf(hub, role, { access, endpoint }, signal)),
-      ...(key === undefined ? {} : { key }),
+      key,
       onProgress,
       signal,
     }),

@@ -50,7 +50,8 @@ export const DEFAULT_ADDRESS = 'http://127.0.0.1:8200'
 export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.all()): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
   const { target } = hub
-  checkAddress(vault)
+  // An address in plenum.yaml was checked when the file was read.
+  if (vault.address !== undefined) requireUrl(vault.address, 'VAULT_ADDR')
   if (target.kind === 'embedded' && vault.address === undefined) {
     const running = await findRunning(hub.run)
     if (running === undefined) throw notRunning(hub)
@@ -85,8 +86,7 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.
       otherAddresses,
       namespace,
       ...(await readCertificates(files, names)),
-      ...tuning(vault),
-      ...ofOneServer(vault.address === undefined ? `the address in ${shown(hub.hub.file)}` : 'VAULT_ADDR'),
+      ...sharedSettings(vault, vault.address === undefined ? `the address in ${shown(hub.hub.file)}` : 'VAULT_ADDR'),
     },
   }
 }
@@ -124,15 +124,9 @@ export function addressesOf(given: string | undefined, declared: RemoteTarget | 
  */
 export async function endpointAt(address: string, source: string, env: NodeJS.ProcessEnv): Promise<Endpoint> {
   const vault = readVaultEnvironment(env)
-  if (!/^https?:\/\/./.test(address)) throw noAddress(source)
+  requireUrl(address, source)
   const { namespace, caCertFile } = vault
-  const connection = {
-    address,
-    namespace,
-    ...(await readCertificates(vault)),
-    ...tuning(vault),
-    ...ofOneServer(source),
-  }
+  const connection = { address, namespace, ...(await readCertificates(vault)), ...sharedSettings(vault, source) }
   return { kind: 'remote', address, source, storeId: undefined, namespace, caCertFile, connection }
 }
 
@@ -159,27 +153,14 @@ export function openClient(endpoint: Endpoint, tokens: TokenProvider): VaultClie
 }
 
 /** Settings that all clients of one command share. */
-function ofOneServer(addressFrom: string): {
-  readonly addressFrom: string
-  readonly pace: Pace
-  readonly cluster: Cluster
-} {
-  return { addressFrom, pace: newPace(), cluster: new Cluster() }
-}
-
-function tuning(vault: VaultEnvironment): Partial<VaultClientOptions> {
+function sharedSettings(vault: VaultEnvironment, addressFrom: string): Omit<Endpoint['connection'], 'address'> {
   const { tlsServerName, skipVerify, timeoutMs, maxRetries } = vault
-  return { tlsServerName, skipVerify, timeoutMs, maxRetries }
+  return { tlsServerName, skipVerify, timeoutMs, maxRetries, addressFrom, pace: newPace(), cluster: new Cluster() }
 }
 
-/** Checks VAULT_ADDR. An address in plenum.yaml was checked when the file was read. */
-function checkAddress({ address }: VaultEnvironment): void {
-  if (address === undefined || /^https?:\/\/./.test(address)) return
-  throw noAddress('VAULT_ADDR')
-}
-
-function noAddress(source: string): CommandError {
-  return new CommandError('vault-setting', `${source} is no http or https URL`, {
+function requireUrl(address: string, source: string): void {
+  if (/^https?:\/\/./.test(address)) return
+  throw new CommandError('vault-setting', `${source} is no http or https URL`, {
     hint: 'for example https://vault.example.com:8200; without VAULT_ADDR the environment in plenum.yaml decides',
   })
 }

@@ -17,6 +17,7 @@ import { type Endpoint, isDeclared, openClient } from './endpoint.ts'
 import { readRecord } from './issue-record.ts'
 import type { OpenHub } from './open-hub.ts'
 import { readServerFile } from './server-file.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface RoleFolder {
   /** The role's name in Vault. */
@@ -81,12 +82,10 @@ async function showsRoleId(
   if (token === undefined || role === undefined) return undefined
   const client = openClient(endpoint, staticToken(token))
   try {
-    const shown = await readRoleId(client, AUTH_MOUNT, role.name)
+    const shown = await withClient(client, () => readRoleId(client, AUTH_MOUNT, role.name))
     return shown !== undefined && shown === readCredentials(role.files)?.roleId
   } catch (error) {
     if (error instanceof VaultError && ['vault-denied', 'vault-not-found'].includes(error.code)) return false
     throw error
-  } finally {
-    await client.close()
   }
 }

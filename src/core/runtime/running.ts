@@ -5,6 +5,7 @@
 import { noToken, VaultClient, VaultError } from '../../vault/index.ts'
 import type { RunFolder } from './run-folder.ts'
 import { type RunningServer, readServerFile } from './server-file.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 /**
  * Long, because a server on a busy machine may need seconds to answer. If nothing listens, the connection fails at
@@ -15,19 +16,16 @@ const TIMEOUT_MS = 15_000
 /** `undefined` if nothing runs, also if a crash left `server.json` behind. */
 export async function findRunning(folder: RunFolder): Promise<RunningServer | undefined> {
   const server = readServerFile(folder)
-  if (server === undefined) return undefined
-  return (await servesStore(server)) ? server : undefined
+  return server !== undefined && (await servesStore(server)) ? server : undefined
 }
 
 async function servesStore({ address, storeId }: RunningServer): Promise<boolean> {
   const client = new VaultClient({ address, tokens: noToken, timeoutMs: TIMEOUT_MS, maxRetries: 0 })
   try {
-    const { body } = await client.request('GET', 'sys/seal-status')
+    const { body } = await withClient(client, () => client.request('GET', 'sys/seal-status'))
     return typeof body === 'object' && body !== null && 'cluster_id' in body && body['cluster_id'] === storeId
   } catch (error) {
     if (error instanceof VaultError) return false
     throw error
-  } finally {
-    await client.close()
   }
 }

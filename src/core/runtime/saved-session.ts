@@ -12,6 +12,7 @@ import type { VaultClientOptions } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from './open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { parseRecord } from '../../base/json/record.ts'
 
 type User = Pick<OpenHub, 'config'>
 
@@ -23,7 +24,8 @@ interface SessionLocation {
 export function readSession(user: User, place: SessionLocation): Sensitive<string> | undefined {
   const file = fileOf(user, place)
   if (!existsSync(file)) return undefined
-  const { version, token, expiresAt } = fieldsOf(readFileSync(file, 'utf8'))
+  // The error of `JSON.parse` would quote the token.
+  const { version, token, expiresAt } = parseRecord(readFileSync(file, 'utf8')) ?? {}
   if (version !== 1 || typeof token !== 'string' || typeof expiresAt !== 'number')
     throw new CommandError('cluster-sign-in', `${file} is not a session of version 1`, {
       hint: '`plenum cluster login` replaces it',
@@ -48,13 +50,4 @@ function fileOf(
 ): string {
   const name = createHash('sha256').update([namespace, ...[address, ...otherAddresses].sort()].join('\n'))
   return join(config.path, 'sessions', `${name.digest('hex')}.json`)
-}
-
-/** Empty for a text that is no JSON: the parser's own error would quote the token. */
-function fieldsOf(text: string): Record<string, unknown> {
-  try {
-    return { ...(JSON.parse(text) as object) }
-  } catch {
-    return {}
-  }
 }

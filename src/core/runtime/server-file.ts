@@ -7,6 +7,7 @@ import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import type { ContainerEndpoint } from './container-listener.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import type { RunFolder } from './run-folder.ts'
+import { parseRecord } from '../../base/json/record.ts'
 
 export interface RunningServer {
   readonly pid: number
@@ -43,15 +44,7 @@ export function readServerFile(folder: RunFolder): RunningServer | undefined {
 }
 
 function parse(text: string): WrittenServer | undefined {
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
-  }
-  if (typeof value !== 'object' || value === null) return undefined
-  const { pid, address, storeId, folder, containers } = value as Partial<Record<keyof WrittenServer, unknown>>
+  const { pid, address, storeId, folder, containers } = parseRecord(text) ?? {}
   return typeof pid === 'number' &&
     typeof address === 'string' &&
     URL.canParse(address) &&

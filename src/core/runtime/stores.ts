@@ -12,6 +12,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
+import { parseRecord } from '../../base/json/record.ts'
 
 export interface Stores {
   /** The environment whose store is `.plenum/vault`. */
@@ -65,22 +66,10 @@ function writeStores(runPath: string, { first, copies }: Stores): void {
 function readStores(runPath: string): Stores | undefined {
   const file = fileIn(runPath)
   if (!existsSync(file)) return undefined
-  const stores = parse(readFileSync(file, 'utf8'))
-  if (stores !== undefined) return stores
+  const { format, version, first, copies } = parseRecord(readFileSync(file, 'utf8')) ?? {}
+  const isSound = format === FORMAT && version === VERSION && typeof first === 'string' && Array.isArray(copies)
+  if (isSound) return { first, copies: copies.map(String) }
   throw new CommandError('stores-unreadable', `${file} does not say which environment has which store`, {
     hint: 'restore it from a backup, or use the Plenum that wrote it: a guess could give one environment the secrets of another',
   })
-}
-
-function parse(text: string): Stores | undefined {
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch {
-    return undefined
-  }
-  if (typeof value !== 'object' || value === null) return undefined
-  const { format, version, first, copies } = value as Readonly<Record<string, unknown>>
-  const isSound = format === FORMAT && version === VERSION && typeof first === 'string' && Array.isArray(copies)
-  return isSound ? { first, copies: copies.map(String) } : undefined
 }

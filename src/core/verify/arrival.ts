@@ -5,28 +5,15 @@
  *
  * Invariant: no finding holds a value; fields are compared by keyed digest. Nothing is written.
  */
-import {
-  type AirflowReading,
-  type JsonObject,
-  providerOf,
-  readStoredConnection,
-  readStoredVariable,
-} from '../../airflow/index.ts'
-import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
-import {
-  flattenData,
-  type Hub,
-  type HubAccess,
-  type HubRole,
-  readerOfProject,
-  roleOf,
-  type RolePurpose,
-} from '../../hub/index.ts'
+import { type AirflowReading, type JsonObject, providerOf } from '../../airflow/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { flattenData, type HubRole, readerOfProject, roleOf } from '../../hub/index.ts'
 import { type FingerprintKey, fingerprint, type Sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
 import { differingFields, digestsOf } from './digest.ts'
 import type { LookupOutcome } from './findings.ts'
-import { makeLookup } from './lookup.ts'
+import { makeLookup, readAs } from './lookup.ts'
+import type { VerifyOptions } from './verify.ts'
 
 /** What the source had, in the form in which it would lie in Vault. */
 export interface ExpectedObject {
@@ -57,35 +44,37 @@ export interface ArrivalFinding extends Omit<ExpectedObject, 'data'> {
   readonly outcome: ArrivalOutcome
 }
 
-export interface ArrivalOptions {
-  readonly hub: Hub
-  readonly access: HubAccess
+export interface ArrivalOptions
+  extends Pick<VerifyOptions, 'hub' | 'access' | 'concurrency' | 'onProgress' | 'signal'> {
   /** Makes a client that logs in as this role. Called once for each role; the client is closed here. */
   readonly clientFor: (role: HubRole) => VaultClient
   readonly objects: readonly ExpectedObject[]
   readonly key: FingerprintKey
-  /** Requests under way at once. */
-  readonly concurrency: Bound
-  readonly onProgress?: ((done: number, total: number) => void) | undefined
-  readonly signal?: AbortSignal | undefined
 }
 
 /** Gives one finding for each object, in the order of `objects`. */
 export async function proveArrival(options: ArrivalOptions): Promise<ArrivalFinding[]> {
-  const { objects, concurrency, onProgress } = options
-  const readers = new Readers(options)
+  const { hub, access, clientFor, objects, concurrency, onProgress } = options
+  const clients = new Map<HubRole, VaultClient>()
+  /** Makes one client for each role, when its first object comes. */
+  const readerOf = ({ kind, project }: Omit<ExpectedObject, 'data'>): VaultClient => {
+    const role = roleOf(access, kind === 'secret' ? { kind: 'project', project } : readerOfProject(hub, project))
+    const client = clients.get(role) ?? clientFor(role)
+    clients.set(role, client)
+    return client
+  }
   let done = 0
   try {
     // In reverse order, because a server still has in memory what was written last.
     const backwards = await mapBounded(objects.toReversed(), concurrency, async ({ data, ...object }) => {
-      const outcome = await proveOne({ data, ...object }, readers.of(object), options)
+      const outcome = await proveOne({ data, ...object }, readerOf(object), options)
       done += 1
       onProgress?.(done, objects.length)
       return { ...object, outcome }
     })
     return backwards.reverse()
   } finally {
-    await readers.close()
+    await Promise.all([...clients.values()].map((client) => client.close()))
   }
 }
 
@@ -98,35 +87,12 @@ export function compareDigests(
   return fields.length === 0 ? { kind: 'equal' } : { kind: 'different', fields: [...fields].sort() }
 }
 
-/** Makes one client for each role, when its first object comes. */
-class Readers {
-  readonly #options: ArrivalOptions
-  readonly #clients = new Map<HubRole, VaultClient>()
-
-  constructor(options: ArrivalOptions) {
-    this.#options = options
-  }
-
-  of({ kind, project }: Pick<ExpectedObject, 'kind' | 'project'>): VaultClient {
-    const purpose: RolePurpose =
-      kind === 'secret' ? { kind: 'project', project } : readerOfProject(this.#options.hub, project)
-    const role = roleOf(this.#options.access, purpose)
-    const client = this.#clients.get(role) ?? this.#options.clientFor(role)
-    this.#clients.set(role, client)
-    return client
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([...this.#clients.values()].map((client) => client.close()))
-  }
-}
-
 async function proveOne(object: ExpectedObject, client: VaultClient, options: ArrivalOptions): Promise<ArrivalOutcome> {
   if (object.kind === 'secret') return proveSecret(object, client, options)
   const { hub, key, signal } = options
   const { kind, id, project, path, data } = object
   const { generation } = providerOf(hub.airflow.provider)
-  const source = kind === 'connection' ? readStoredConnection(id, data, generation) : readStoredVariable(data)
+  const source = readAs({ kind, id }, data, generation)
   if (source.kind === 'lost') return { kind: 'unreadable', reason: source.reason }
   const { mount } = hub.vault
   const lookup = { kind, id, project, path, request: `${mount}/data/${path}` }

@@ -148,7 +148,8 @@ export async function tryCheck(
   signal?: AbortSignal,
 ): Promise<IsolationFinding> {
   const { role, subject, expected, method, path } = check
-  const problem = PROBLEMS[expected](await answerTo(client, check, loginPath, signal), check)
+  const answer = await answerTo(client, check, loginPath, signal)
+  const problem = answer.kind === 'failed' ? { text: answer.text, hint: undefined } : PROBLEMS[expected](answer, check)
   return { role: role.name, subject, expected, request: `${method} ${path}`, problem }
 }
 
@@ -169,26 +170,23 @@ async function answerTo(
   }
 }
 
-type Judge = (answer: Answer, check: Check) => IsolationFinding['problem']
+type Judge = (answer: Exclude<Answer, { kind: 'failed' }>, check: Check) => IsolationFinding['problem']
 
 const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
   found: (answer, { path, role, external }) => {
     if (answer.kind === 'found') return undefined
-    if (answer.kind === 'failed') return { text: answer.text, hint: undefined }
     return answer.kind === 'denied'
       ? { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
       : { text: `404 on ${path}`, hint: missingHint(external) }
   },
   miss: (answer, { path, role }) => {
     if (answer.kind === 'absent' || answer.kind === 'found') return undefined
-    if (answer.kind === 'failed') return { text: answer.text, hint: undefined }
     return {
       text: `403 and not 404 for what is not there (${path} as role ${role.name})`,
       hint: `Airflow then raises instead of looking further; ${deniedHint(role.name)}`,
     }
   },
   gone: (answer, { path, role }) => {
-    if (answer.kind === 'failed') return { text: answer.text, hint: undefined }
     if (answer.kind === 'denied') return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     if (answer.kind === 'absent') return undefined
     return {
@@ -198,7 +196,6 @@ const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
   },
   refused: (answer, { method, path, role }) => {
     if (answer.kind === 'denied') return undefined
-    if (answer.kind === 'failed') return { text: answer.text, hint: undefined }
     return {
       text: `${method} ${path} is allowed as role ${role.name}`,
       hint: `the role can do more than it needs: \`plenum plan\` shows what was changed in policy or role ${role.name}`,

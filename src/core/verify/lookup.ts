@@ -95,6 +95,10 @@ const OTHER: Readonly<
   json: { generation: 'constructor', providers: 'providers up to 4.7.1' },
 }
 
-function readAs({ kind, id }: Lookup, data: SecretData, generation: ProviderGeneration): AirflowReading {
+export function readAs(
+  { kind, id }: Pick<Lookup, 'kind' | 'id'>,
+  data: SecretData,
+  generation: ProviderGeneration,
+): AirflowReading {
   return kind === 'connection' ? readStoredConnection(id, data, generation) : readStoredVariable(data)
 }

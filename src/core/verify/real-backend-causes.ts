@@ -15,27 +15,23 @@ export function causesOf(asked: AskedBackend, settingsFile: string): readonly Ca
     return [{ text, hint: `remove it there, and ${startWith}` }]
   }
   const { differing, host, proxy, variables } = asked
-  return [
-    ...(differing.length === 0
-      ? []
-      : [
-          {
-            text: `${kwargsFrom} has other keyword arguments than Plenum wrote: ${differing.join(', ')}`,
-            hint: `remove it there, and ${startWith}`,
-          },
-        ]),
-    ...(proxy === undefined
-      ? []
-      : [{ text: `${proxy} sends its requests for ${host} to a proxy`, hint: `add ${host} to NO_PROXY for Airflow` }]),
-    ...(variables.length === 0
-      ? []
-      : [
-          {
-            text: `${variables.join(', ')} ${variables.length === 1 ? 'decides' : 'decide'} what its keyword arguments leave open`,
-            hint: 'check that the value is right for this Vault, or unset it for Airflow',
-          },
-        ]),
-  ]
+  const causes: Cause[] = []
+  if (differing.length > 0)
+    causes.push({
+      text: `${kwargsFrom} has other keyword arguments than Plenum wrote: ${differing.join(', ')}`,
+      hint: `remove it there, and ${startWith}`,
+    })
+  if (proxy !== undefined)
+    causes.push({
+      text: `${proxy} sends its requests for ${host} to a proxy`,
+      hint: `add ${host} to NO_PROXY for Airflow`,
+    })
+  if (variables.length > 0)
+    causes.push({
+      text: `${variables.join(', ')} ${variables.length === 1 ? 'decides' : 'decide'} what its keyword arguments leave open`,
+      hint: 'check that the value is right for this Vault, or unset it for Airflow',
+    })
+  return causes
 }
 
 /** Why Airflow does not find these options, whatever else it gets. */

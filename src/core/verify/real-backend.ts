@@ -11,6 +11,7 @@ import { type FingerprintKey, fingerprint, type Json, type Sensitive, sensitive 
 import { differingFields } from './digest.ts'
 import type { Lookup, LookupFinding } from './findings.ts'
 import { ANSWER_MARK } from './real-backend-program.ts'
+import { parseRecord } from '../../base/json/record.ts'
 
 export type RealOutcome =
   | { readonly kind: 'found'; readonly digests: Readonly<Record<string, string>> }
@@ -149,16 +150,6 @@ function outcomeOf(record: Readonly<Record<string, unknown>>): RealOutcome | und
   return {
     kind: 'found',
     digests: Object.fromEntries(Object.entries(digests).map(([field, digest]) => [field, String(digest)])),
-  }
-}
-
-function parseRecord(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : undefined
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
   }
 }
 

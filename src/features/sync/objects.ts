@@ -22,13 +22,14 @@ type PlacedObject = Pick<DeclaredEntry, 'kind' | 'id' | 'path' | 'copies'>
 
 export class SyncedObjects {
   readonly #hub: Hub
-  readonly #declared: ReadonlyMap<string, DeclaredEntry>
+  /** All entries of plenum.yaml, by address. */
+  readonly declared: ReadonlyMap<string, DeclaredEntry>
   /** The projects of objects that nobody declares, by address. */
   readonly #projects = new Map<string, string | undefined>()
 
   constructor(hub: Hub) {
     this.#hub = hub
-    this.#declared = new Map(hub.entries.map((entry) => [`${entry.kind}:${entry.id}`, entry]))
+    this.declared = new Map(hub.entries.map((entry) => [`${entry.kind}:${entry.id}`, entry]))
   }
 
   /** The addresses of all that Vault has in the hub's two folders. @throws {VaultError} */
@@ -44,7 +45,7 @@ export class SyncedObjects {
         const team = rest.length > 0 && teams.has(first) ? first : undefined
         const address = `${kind}:${team === undefined ? path : rest.join('/')}`
         addresses.add(address)
-        if (teams.size === 0 || this.#declared.has(address)) continue
+        if (teams.size === 0 || this.declared.has(address)) continue
         const project = projectNamed(this.#hub, team)
         const known = this.#projects.get(address)
         // A path stays in the list when its object has moved on. Of two teams' folders, the one with data counts.
@@ -63,7 +64,7 @@ export class SyncedObjects {
   assign(address: string, project: string): boolean {
     if (!this.#projects.has(address)) this.#projects.set(address, projectNamed(this.#hub, project))
     return (
-      this.#declared.has(address) || (this.#projects.get(address) !== undefined && this.pathOf(address) !== undefined)
+      this.declared.has(address) || (this.#projects.get(address) !== undefined && this.pathOf(address) !== undefined)
     )
   }
 
@@ -82,6 +83,6 @@ export class SyncedObjects {
     const project = this.#projects.get(address)
     const paths =
       project === undefined ? { path: objectPath(hub.vault, kind, id) } : pathsOfObject(hub, kind, { id, project })
-    return this.#declared.get(address) ?? { kind, id, ...paths }
+    return this.declared.get(address) ?? { kind, id, ...paths }
   }
 }

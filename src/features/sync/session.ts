@@ -161,7 +161,7 @@ export class Session {
         const object = this.#objects.placeOf(address)
         return object === undefined ? [] : syncCopies(kvMount(client, this.#hub.vault.mount), this.#hub.name, object)
       },
-      isDeclaredElsewhere: (address) => this.#declared().get(address)?.external === false,
+      isDeclaredElsewhere: (address) => this.#objects.declared.get(address)?.external === false,
     }
   }
 
@@ -223,17 +223,11 @@ export class Session {
       findDuplicates: false,
       // All declared entries count as external here: if plenum.yaml declares another value for a row, the row must not
       // be left out but reported.
-      declared: new Map([...this.#declared()].map(([address, one]) => [address, { ...one, external: true }])),
+      declared: new Map(
+        [...this.#objects.declared].map(([address, { project }]) => [address, { external: true, project }]),
+      ),
     })
   }
-
-  #declared(): ReadonlyMap<string, { readonly external: boolean; readonly project: string }> {
-    this.#declaredNow ??= new Map(
-      this.#hub.entries.map(({ kind, id, external, project }) => [`${kind}:${id}`, { external, project }]),
-    )
-    return this.#declaredNow
-  }
-  #declaredNow: ReadonlyMap<string, { readonly external: boolean; readonly project: string }> | undefined
 
   #reloadHub(): void {
     const { reopenHub, onHubProblem } = this.#options
@@ -243,7 +237,6 @@ export class Session {
       if (placeOf(hub) !== placeOf(this.#hub)) this.#passes = undefined
       this.#hub = hub
       this.#objects = new SyncedObjects(hub)
-      this.#declaredNow = undefined
     } catch (error) {
       if (!isHubProblem(error)) throw error
       onHubProblem(error)

@@ -2,7 +2,6 @@
  * Keeps Vault up to date with Airflow's database: in a single pass (`syncOnce`), or pass after pass until it is stopped
  * (`followDatabase`).
  */
-import { AirflowDatabaseError } from '../../airflow/db/index.ts'
 import {
   Alarm,
   isUpstreamFailure,
@@ -12,7 +11,7 @@ import {
   type SyncEvent,
   outageOf,
 } from './model/index.ts'
-import { againAfterLostAnswer, type VaultClient, VaultError } from '../../vault/index.ts'
+import { againAfterLostAnswer, type VaultClient } from '../../vault/index.ts'
 import { databaseOf, type DatabaseSource } from '../import/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
@@ -152,10 +151,8 @@ async function requirePossible(session: Session, signal: AbortSignal): Promise<v
   } catch (error) {
     // Sync was stopped while it waited for one of the two sides. That is no error.
     if (signal.aborted) return
-    const mayPass =
-      (error instanceof AirflowDatabaseError && PASSING.has(error.code)) ||
-      (error instanceof VaultError && PASSING.has(error.code))
-    if (!mayPass || outageOf(error) === undefined) throw error
+    const outage = outageOf(error)
+    if (outage === undefined || !PASSING.has(outage.code)) throw error
   }
 }
 

@@ -1,5 +1,5 @@
 /** Describes what sync did: a line for each event, in words or as JSON. Pure. */
-import type { Paint } from '../../../core/plan/index.ts'
+import type { Paint, Row } from '../../../core/plan/index.ts'
 import type { ConflictWhat, Health, LeftWhy, Outcome, OutcomeKind, SyncEvent } from '../model/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -42,38 +42,39 @@ function decided(conflict: ConflictWhat | undefined, winner: string): string {
   return conflict === undefined ? '' : `; ${winner} wins (${CONFLICTS[conflict]})`
 }
 
-type Sign = readonly [sign: string, paint: keyof Paint]
+type Sign = Pick<Row, 'sign' | 'tone'>
 
-const SIGNS: Readonly<Record<OutcomeKind, Sign>> = {
-  'in-step': ['=', 'dim'],
-  nothing: ['=', 'dim'],
-  created: ['+', 'good'],
-  updated: ['~', 'warn'],
-  deleted: ['-', 'bad'],
-  recorded: ['=', 'dim'],
-  described: ['~', 'warn'],
-  'carried-back': ['<', 'warn'],
-  left: ['.', 'dim'],
-  conflict: ['!', 'bad'],
-  held: ['!', 'bad'],
-  raced: ['.', 'dim'],
-  failed: ['x', 'bad'],
+/** `counted` follows the number of such objects in a total. */
+const LOOKS: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> = {
+  'in-step': { sign: '=', tone: 'dim', counted: 'in step' },
+  nothing: { sign: '=', tone: 'dim', counted: 'without a row' },
+  created: { sign: '+', tone: 'good', counted: 'created' },
+  updated: { sign: '~', tone: 'warn', counted: 'updated' },
+  deleted: { sign: '-', tone: 'bad', counted: 'deleted' },
+  recorded: { sign: '=', tone: 'dim', counted: 'recorded' },
+  described: { sign: '~', tone: 'warn', counted: 'with a new description or team' },
+  'carried-back': { sign: '<', tone: 'warn', counted: 'written to Airflow' },
+  left: { sign: '.', tone: 'dim', counted: 'left' },
+  conflict: { sign: '!', tone: 'bad', counted: 'in conflict' },
+  held: { sign: '!', tone: 'bad', counted: 'held' },
+  raced: { sign: '.', tone: 'dim', counted: 'to be looked at again' },
+  failed: { sign: 'x', tone: 'bad', counted: 'failed' },
 }
 
 export function objectLine(address: string, outcome: Outcome, paint: Paint): string {
   const words = OUTCOME_TEXTS[outcome.kind] as (outcome: Outcome) => string
-  return lineOf(address, SIGNS[outcome.kind], words(outcome), paint)
+  return lineOf(address, LOOKS[outcome.kind], words(outcome), paint)
 }
 
-function lineOf(address: string, [sign, color]: Sign, words: string, paint: Paint): string {
+function lineOf(address: string, { sign, tone }: Sign, words: string, paint: Paint): string {
   const at = address.indexOf(':')
-  const row = [`  ${paint[color](sign)} ${address.slice(0, at)}`, address.slice(at + 1), words]
+  const row = [`  ${paint[tone](sign)} ${address.slice(0, at)}`, address.slice(at + 1), words]
   return table([row], { minWidths: ['  + connection'.length], colored: true }).join('')
 }
 
 /** A line for a deleted object that can be restored. */
 export function deletedLine(address: string, version: number, paint: Paint): string {
-  return lineOf(address, ['+', 'good'], `version ${version}`, paint)
+  return lineOf(address, { sign: '+', tone: 'good' }, `version ${version}`, paint)
 }
 
 /** What can be done about a conflict. */
@@ -90,24 +91,8 @@ export function countText(outcomes: Iterable<readonly [string, Outcome]>): strin
     counts.set(name, (counts.get(name) ?? 0) + 1)
     all += 1
   }
-  const parts = [...counts].map(([kind, count]) => `${count} ${COUNTED[kind]}`)
+  const parts = [...counts].map(([kind, count]) => `${count} ${LOOKS[kind].counted}`)
   return `${plural(all, 'object')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
-}
-
-const COUNTED: Readonly<Record<OutcomeKind, string>> = {
-  'in-step': 'in step',
-  nothing: 'without a row',
-  created: 'created',
-  updated: 'updated',
-  deleted: 'deleted',
-  recorded: 'recorded',
-  described: 'with a new description or team',
-  'carried-back': 'written to Airflow',
-  left: 'left',
-  conflict: 'in conflict',
-  held: 'held',
-  raced: 'to be looked at again',
-  failed: 'failed',
 }
 
 /** `ok: the last pass began 1.2 s ago`, and what is wrong below it. */

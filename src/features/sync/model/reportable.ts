@@ -12,14 +12,10 @@ export class ReportFilter {
 
   /** Whether to report this outcome of an object. */
   isNews(address: string, outcome: Outcome): boolean {
-    if (isChange(outcome)) {
-      this.#standing.delete(address)
-      return true
-    }
     const isQuiet = outcome.kind === 'in-step' || outcome.kind === 'nothing' || outcome.kind === 'raced'
-    if (isQuiet) {
+    if (isQuiet || isChange(outcome)) {
       this.#standing.delete(address)
-      return false
+      return !isQuiet
     }
     const text = JSON.stringify(outcome)
     if (this.#standing.get(address) === text) return false

@@ -15,6 +15,7 @@ import {
   writeSecret,
 } from '../../../vault/index.ts'
 import { type MetadataChanges, recordOf, type SyncRecord } from './record.ts'
+import type { SecretVersion } from '../../../vault/kv2.ts'
 
 export type VaultObject =
   | { readonly kind: 'absent' }
@@ -78,10 +79,7 @@ export function vaultOf(client: VaultClient, mount: string, now: () => number, s
 }
 
 /** Whether the version can be read. Its deletion may be planned for later (`delete_version_after`). */
-function stands(
-  version: { readonly deletedAt: number | undefined; readonly destroyed: boolean } | undefined,
-  now: number,
-): boolean {
+function stands(version: SecretVersion | undefined, now: number): boolean {
   if (version === undefined || version.destroyed) return false
   return version.deletedAt === undefined || version.deletedAt > now
 }

@@ -117,8 +117,7 @@ function connectionColumns(fields: readonly string[], after: SecretData, encrypt
     columns[name] = typeof value === 'number' ? value : (textField(value) ?? null)
   }
   if (fields.every((name) => !name.startsWith('extra'))) return columns
-  const { extra } = after.reveal()
-  const text = extra === undefined || extra === null ? '' : typeof extra === 'string' ? extra : JSON.stringify(extra)
+  const text = textField(after.reveal()['extra']) ?? ''
   if (text === '') return { ...columns, extra: null, is_extra_encrypted: false }
   return encrypt === undefined
     ? { ...columns, extra: text, is_extra_encrypted: false }
