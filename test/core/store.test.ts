@@ -135,7 +135,11 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
       a: '1',
       b: '1',
     }))
-    expect(exactJsonText((await kv.readValue(path)).data.reveal())).toBe(exact)
+    // OpenBao itself turns 1.0 into 1, so the reference is the same text sent in a plain request.
+    const plain = `${HUB}/data/${newPath()}`
+    await target.request('POST', plain, { body: `{"data":${exact},"options":{"cas":0}}` })
+    const [, stored] = /"data":(\{"rate".*?\})/.exec((await target.request('GET', plain)).text)
+    expect(exactJsonText((await kv.readValue(path)).data.reveal())).toBe(stored)
     const patched = await store.writeVersion(kv, await kv.readState(path), { kind: 'patch', data: data('b') })
     await store.writeMarks(kv, patched, ({ a }) => ({ a, c: '2' }))
     expect(await kv.readState(path)).toEqual(await root.readState(path))
