@@ -95,9 +95,7 @@ export function createScreen(options: ScreenOptions): Screen {
     say(text) {
       if (!quiet) toStderr(text)
     },
-    insist(text) {
-      toStderr(text)
-    },
+    insist: toStderr,
     warn(text, hint, code) {
       if (!quiet) tell(`${err.warn('warning:')} ${text}`, hint, code)
     },

@@ -1,7 +1,6 @@
 /** Compares what Vault grants with what its audit logs show, writes the report, and records that this was done. */
 import { statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { instant } from './model/coverage.ts'
 import { type AccessReview, reportFiles } from './model/report.ts'
 import { surveyLogs } from './model/review.ts'
 import { judgeGrants } from './model/verdicts.ts'
@@ -17,6 +16,7 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
 import { readGranted } from './granted.ts'
 import { type LastReview, readLastReview, recordReview } from './last-review.ts'
+import { isoSecond } from '../../base/text/time.ts'
 
 export interface ReviewOptions extends EntryOptions {
   /** Unix milliseconds. Default: 90 days ago. */
@@ -101,7 +101,7 @@ export async function reviewAccess(
 export async function requireRecentReview(open: OpenHub, options: EntryOptions): Promise<LastReview> {
   const last = await inSession(open, options, 'look', ({ client, hub }) => readLastReview(client, hub))
   if (last !== undefined && last.dueAt >= Date.now()) return last
-  const text = last ? `an access review was due at ${instant(last.dueAt)}` : 'access has never been reviewed'
+  const text = last ? `an access review was due at ${isoSecond(last.dueAt)}` : 'access has never been reviewed'
   throw new CommandError('access-review-due', text, { hint: 'run `plenum access review`' })
 }
 

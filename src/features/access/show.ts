@@ -1,5 +1,4 @@
 /** Who can reach an entry, and what a role, person or group can reach, by the policies that Vault has now. */
-import { instant } from './model/coverage.ts'
 import { reach, widestAcl } from './model/holders.ts'
 import type { EntryRight } from '../../core/access/rights.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -11,6 +10,7 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readGranted } from './granted.ts'
 import { readLastReview } from './last-review.ts'
+import { isoSecond } from '../../base/text/time.ts'
 
 export interface AccessShown {
   readonly holders: readonly {
@@ -51,7 +51,7 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
     if (typeof last === 'object' && last.dueAt < Date.now())
       warn(
         observer,
-        `an access review was due at ${instant(last.dueAt)}`,
+        `an access review was due at ${isoSecond(last.dueAt)}`,
         'run `plenum access review`',
         'access-review-due',
       )

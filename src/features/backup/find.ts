@@ -57,10 +57,6 @@ export function listBackups(open: OpenHub, options: BackupPlaceOptions): Promise
   )
 }
 
-export async function fetchBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Fetched> {
-  return openBackup(hub, await findBackup(hub, options), options)
-}
-
 export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
   const { name, at = Infinity } = options
   const place = placeOf(hub, options)
@@ -80,18 +76,17 @@ export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Pr
 }
 
 export async function openBackup(hub: OpenHub, backup: Backup, options: StoredBackupOptions): Promise<Fetched> {
-  const decrypt = decrypter(backup, options)
+  const { identities = { files: [] } } = options
+  const decrypt = async (message: Buffer): Promise<Buffer> => {
+    const plain = await decryptWith(identities, message)
+    if (plain !== undefined) return plain
+    throw new BackupError(
+      'identity-unusable',
+      `${backup.name} needs the private key of ${backup.recipients.join(' or ')}`,
+    )
+  }
   const snapshot = await decrypt(await readEncrypted(placeOf(hub, options), backup))
   if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is cut off`)
   const login = backup.login === undefined ? undefined : decodeLogin(await decrypt(Buffer.from(backup.login, 'base64')))
   return { backup, snapshot, login }
-}
-
-function decrypter({ name, recipients }: Backup, keys: BackupKeys): (message: Buffer) => Promise<Buffer> {
-  const { identities = { files: [] } } = keys
-  return async (message) => {
-    const plain = await decryptWith(identities, message)
-    if (plain !== undefined) return plain
-    throw new BackupError('identity-unusable', `${name} needs the private key of ${recipients.join(' or ')}`)
-  }
 }

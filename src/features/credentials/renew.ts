@@ -61,10 +61,13 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       for (const holding of holdings) {
         const { name, declared, files, info, credential } = holding
         const { role, folder } = credential
+        const deny = (text: string, hint: string, code = 'credentials-ending'): void => {
+          warn(observer, text, hint, code)
+          result.denied.push(role)
+        }
         if (info === undefined && (await isRoleRevoked(client, name, signal))) {
           const hint = '`plenum revoke` says from when that can be lifted'
-          warn(observer, `${role} is revoked, and gets no new credentials`, hint, 'revocation-in-force')
-          result.denied.push(role)
+          deny(`${role} is revoked, and gets no new credentials`, hint, 'revocation-in-force')
           continue
         }
         if (info !== undefined)
@@ -79,23 +82,12 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
             issueOne({ name }, files, { client, hub, endpoint, clusterId, now, signal }, info?.accessor),
           ))
         if (fresh === 'hidden') {
-          warn(
-            observer,
-            `this token may not renew the credentials in ${shown(folder)}`,
-            credential.state === 'valid' ? AS_OPERATOR : byHand(hub),
-            'credentials-ending',
-          )
-          result.denied.push(role)
+          const hint = credential.state === 'valid' ? AS_OPERATOR : byHand(hub)
+          deny(`this token may not renew the credentials in ${shown(folder)}`, hint)
           continue
         }
         if (!fresh && info === undefined) {
-          warn(
-            observer,
-            `${role} gets no new secret-id while it is revoked`,
-            'lift the revocation first',
-            'credentials-ending',
-          )
-          result.denied.push(role)
+          deny(`${role} gets no new secret-id while it is revoked`, 'lift the revocation first')
           continue
         }
         if (declared !== undefined && isUndelivered(holding))

@@ -16,6 +16,7 @@ import { chosen, type CredentialOptions, type Holding, isUndelivered, readHoldin
 import { airflowProcesses } from './processes.ts'
 import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
 import { readUses, type Uses } from './uses.ts'
+import { isoMinute } from '../../base/text/time.ts'
 
 export interface EvidenceOptions extends CredentialOptions {
   /** The processes among which Airflow's are looked for. Default: all of this machine. */
@@ -97,10 +98,10 @@ export function retireCredentials(
             })
           uses ??= await readUses(hub, options)
           const last = uses.of(holding.name, old.metadata)?.last
-          const used = last === undefined ? 'no use is in the logs here' : `last used ${minute(last)}`
+          const used = last === undefined ? 'no use is in the logs here' : `last used ${isoMinute(last)}`
           steps.push({
             says: [
-              `destroy the old secret-id of ${role}, for good (issued ${minute(old.createdAt)}, ${used})`,
+              `destroy the old secret-id of ${role}, for good (issued ${isoMinute(old.createdAt)}, ${used})`,
               '  whoever still has it fails at the next login, until restarted with the new one',
             ],
             take: () => destroy(client, holding, old, signal),
@@ -111,8 +112,6 @@ export function retireCredentials(
     },
   })
 }
-
-const minute = (time: number): string => `${new Date(time).toISOString().slice(0, 16)}Z`
 
 /** Those that still work. The record forgets the others. */
 async function replacedOf(client: VaultClient, holding: Holding, signal: AbortSignal): Promise<SecretIdInfo[]> {

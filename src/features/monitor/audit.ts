@@ -12,7 +12,7 @@ import { lookupJudge, Tally } from './model/lookups.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import type { Checked } from './checked.ts'
+import type { Checked } from './model/metrics.ts'
 
 interface Following {
   readonly auditLog: readonly string[] | undefined

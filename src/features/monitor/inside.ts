@@ -2,7 +2,7 @@
 import { readBackupState } from '../../core/backups/state.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, type Hub, TIMER, writtenVersion } from '../../hub/index.ts'
-import { type MetricName, type Sample, sample } from './model/metrics.ts'
+import { type MetricName, type Sample, sample, type Checked } from './model/metrics.ts'
 import { readRaftMembers, readSecretVersions } from '../../vault/index.ts'
 import { readLastReview } from '../access/index.ts'
 import { memberProblems } from '../cluster/index.ts'
@@ -12,7 +12,6 @@ import type { Session } from '../../core/entries/find.ts'
 import { credentialsIn, type ListedCredential } from '../credentials/index.ts'
 import { rotationsIn } from '../rotate/index.ts'
 import { isRaft, nodesOf } from './outside.ts'
-import type { Checked } from './checked.ts'
 
 const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
 

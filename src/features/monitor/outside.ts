@@ -1,12 +1,11 @@
 /** The checks that need no login: the seal of each node, and the state of a running sync. */
-import { sample } from './model/metrics.ts'
+import { sample, type Checked } from './model/metrics.ts'
 import { findCluster, readNodeStates, type NodeState, problemsOfNodes } from '../cluster/index.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { askSync } from '../sync/index.ts'
-import type { Checked } from './checked.ts'
 
 /** Empty if the embedded server does not run. */
 export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeState[]> {

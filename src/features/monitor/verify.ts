@@ -11,8 +11,8 @@ import type { Session } from '../../core/entries/find.ts'
 import { readHoldings } from '../credentials/index.ts'
 import { elsewhereOf } from '../../core/reconcile/verify-roles.ts'
 import { byProject, unseen } from './inside.ts'
-import type { Checked } from './checked.ts'
 import { connect } from '../../core/runtime/connect.ts'
+import type { Checked } from './model/metrics.ts'
 
 export async function checkVerify(session: Session): Promise<Checked> {
   const { hub, target, endpoint, client, signal } = session

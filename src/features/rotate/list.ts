@@ -8,6 +8,7 @@ import { type EntryOptions, inSession, type Session } from '../../core/entries/f
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { Journal } from './journal.ts'
 import type { Rotation } from './outcome.ts'
+import { isoOrNull } from '../../base/text/time.ts'
 
 /** @throws {CommandError | VaultError} */
 export function listRotations(hub: OpenHub, options: EntryOptions): Promise<Rotation[]> {
@@ -40,13 +41,9 @@ export function rotationOf(
     id,
     project,
     by,
-    rotatedAt: iso(rotatedAt),
-    dueAt: iso(dueAt),
+    rotatedAt: isoOrNull(rotatedAt),
+    dueAt: isoOrNull(dueAt),
     isDue,
     stage: record.open?.stage ?? null,
   }
-}
-
-function iso(time: number | null): string | null {
-  return time === null ? null : new Date(time).toISOString()
 }

@@ -1,5 +1,4 @@
 /** `plenum access` and `plenum access review`. */
-import { instant } from '../model/coverage.ts'
 import { grantRows } from '../model/report.ts'
 import { RIGHTS } from '../../../core/access/rights.ts'
 import { requireRecentReview, reviewAccess } from '../review.ts'
@@ -12,6 +11,7 @@ import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import type { ReviewFlags } from './options.ts'
+import { isoSecond } from '../../../base/text/time.ts'
 
 export async function access(options: GlobalOptions, screen: Screen, wanted: string | undefined): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -40,7 +40,7 @@ export async function review(flags: ReviewFlags, screen: Screen): Promise<number
   if (flags.check) {
     const last = await interruptible((signal) => requireRecentReview(hub, { observer: screen, signal }))
     const gaps = last.isCovered ? '' : ', with gaps in its logs'
-    screen.print(`the last review was at ${instant(last.at)}${gaps}; the next is due at ${instant(last.dueAt)}`)
+    screen.print(`the last review was at ${isoSecond(last.at)}${gaps}; the next is due at ${isoSecond(last.dueAt)}`)
     screen.document(last)
     return 0
   }
@@ -49,7 +49,7 @@ export async function review(flags: ReviewFlags, screen: Screen): Promise<number
   const having = (verdict: string) => done.grants.filter((one) => one.verdict === verdict)
   print(grantRows([...having('unused'), ...having('unproven')]), screen)
   const counts = ['used', 'kept', 'unproven', 'unused'].map((verdict) => `${having(verdict).length} ${verdict}`)
-  screen.say(`${done.requests} requests since ${instant(done.since)}; grants: ${counts.join(', ')}`)
+  screen.say(`${done.requests} requests since ${isoSecond(done.since)}; grants: ${counts.join(', ')}`)
   screen.say(`the report is in ${shown(done.folder)}`)
   if (done.readsLeftOut > 0)
     screen.warn(`the table of reads is full, and lacks ${done.readsLeftOut}`, 'review a shorter period')

@@ -2,6 +2,7 @@
  * Whether one node's log covers a period. Silence looks the same as a lost file, so a long one counts as a gap.
  * Records may come in any order: only the first and the last time of each hour are kept.
  */
+import { isoSecond } from '../../../base/text/time.ts'
 const HOUR = 3_600_000
 
 export interface ReviewPeriod {
@@ -11,8 +12,6 @@ export interface ReviewPeriod {
   /** For how many milliseconds the user knows a node to be silent at times. */
   readonly maxSilence?: number | undefined
 }
-
-export const instant = (time: number): string => `${new Date(time).toISOString().slice(0, 19)}Z`
 
 export class Coverage {
   readonly #hours = new Map<number, { first: number; last: number }>()
@@ -32,13 +31,14 @@ export class Coverage {
     if (oldest === undefined || !hours.some(({ first, last }) => last >= since && first <= until + HOUR))
       return ['has no request in the period']
     const between = maxSilence ?? Math.min(24 * HOUR, (until - since) / 10)
-    const gaps = oldest.first > since ? [`begins only at ${instant(oldest.first)}`] : []
+    const gaps = oldest.first > since ? [`begins only at ${isoSecond(oldest.first)}`] : []
     let end = oldest.last
     for (const { first, last } of hours.slice(1).filter((hour) => hour.first <= until + HOUR)) {
-      if (first > since && first - end >= between) gaps.push(`has nothing from ${instant(end)} to ${instant(first)}`)
+      if (first > since && first - end >= between)
+        gaps.push(`has nothing from ${isoSecond(end)} to ${isoSecond(first)}`)
       end = last
     }
-    if (until - end > (maxSilence ?? Math.min(HOUR, between))) gaps.push(`ends at ${instant(end)}`)
+    if (until - end > (maxSilence ?? Math.min(HOUR, between))) gaps.push(`ends at ${isoSecond(end)}`)
     return gaps
   }
 }

@@ -1,8 +1,9 @@
 /** A review as files for an auditor. Names and paths come from whoever sent a request, so each stays plain text. */
 import { visible } from '../../../base/sensitive/index.ts'
-import { instant, type ReviewPeriod } from './coverage.ts'
+import type { ReviewPeriod } from './coverage.ts'
 import type { Surveyed } from './review.ts'
 import type { ReviewedGrant } from './verdicts.ts'
+import { isoSecond } from '../../../base/text/time.ts'
 
 export interface AccessReview extends ReviewPeriod, Surveyed {
   readonly hub: string
@@ -22,7 +23,7 @@ export function grantRows(grants: readonly ReviewedGrant[]): Rows {
       verdict,
       policy,
       rule ? `${rule.capability} on ${rule.path}` : `${holder?.kind} ${holder?.name}`,
-      lastUse === undefined ? '' : instant(lastUse),
+      lastUse === undefined ? '' : isoSecond(lastUse),
       why,
     ]),
   ]
@@ -38,14 +39,14 @@ export function reportFiles(review: AccessReview): Record<string, string> {
       one.path,
       `${one.reads}`,
       `${one.denied}`,
-      instant(one.first),
-      instant(one.last),
+      isoSecond(one.first),
+      isoSecond(one.last),
     ]),
   ]
   const having = (...verdicts: string[]) => table(grantRows(grants.filter(({ verdict }) => verdicts.includes(verdict))))
   const page = [
     `# Access review of ${plain(review.hub)}, environment ${plain(review.environment)}`,
-    `From ${instant(review.since)} to ${instant(review.until)} there are ${review.requests} requests in these logs:`,
+    `From ${isoSecond(review.since)} to ${isoSecond(review.until)} there are ${review.requests} requests in these logs:`,
     list(review.logs),
     gaps.length === 0
       ? 'The logs cover the period.'

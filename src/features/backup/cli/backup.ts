@@ -12,6 +12,7 @@ import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags } from './options.ts'
+import { isoMinute } from '../../../base/text/time.ts'
 
 type Backup = BackupTaken['backup']
 
@@ -96,5 +97,5 @@ function proofOf({ proof }: Backup): string {
   if (proof === undefined) return 'unproven'
   const { at, entries, versions, changedSince } = proof
   const since = changedSince === 0 ? '' : `, ${changedSince} gone from Vault since`
-  return `proven ${new Date(at).toISOString().slice(0, 16)}Z: ${entries} entries, ${versions} versions equal${since}`
+  return `proven ${isoMinute(at)}: ${entries} entries, ${versions} versions equal${since}`
 }

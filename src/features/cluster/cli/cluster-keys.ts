@@ -15,6 +15,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { HardenFlags, InitFlags, LoginFlags, NodesFlags, RootTokenFlags, UnsealFlags } from './options.ts'
+import { isoMinute } from '../../../base/text/time.ts'
 
 export function atNodes<T>(
   flags: NodesFlags,
@@ -115,7 +116,7 @@ export async function login(flags: LoginFlags, screen: Screen): Promise<number> 
     signIn(hub, { ...how, admin, password: passwordOf(admin, passwordFile, screen, how.signal) }),
   )
   screen.document({ admin, expiresAt, token: printToken ? token.reveal() : undefined })
-  screen.say(`signed in as ${admin} until ${new Date(expiresAt).toISOString().slice(0, 16)}Z`)
+  screen.say(`signed in as ${admin} until ${isoMinute(expiresAt)}`)
   if (printToken) screen.print(token.reveal())
   else warnOfToken(screen)
   return 0

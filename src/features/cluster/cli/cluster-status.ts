@@ -4,6 +4,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { atNodes } from './cluster-keys.ts'
 import type { StatusFlags } from './options.ts'
 import { table } from '../../../base/text/table.ts'
+import { isoMinute } from '../../../base/text/time.ts'
 
 type Row = readonly [label: string, ...parts: (string | false | undefined)[]]
 
@@ -28,7 +29,7 @@ function nodeRows({ nodes, members = [] }: ClusterStatus): Row[] {
         'node',
         `${address}  ${state}`,
         own?.version,
-        ends !== undefined && `certificate until ${moment(ends)}`,
+        ends !== undefined && `certificate until ${isoMinute(ends)}`,
       ],
     ),
     ['leader', nodes.find(({ leader }) => leader !== undefined)?.leader ?? 'none'],
@@ -56,14 +57,10 @@ function insideRows({ audit = [], credentials = [], backup }: ClusterStatus): Ro
       ({ role, state, expiresAt }): Row => [
         'credentials',
         `${role}  ${state}`,
-        expiresAt !== undefined && `until ${moment(expiresAt)}`,
+        expiresAt !== undefined && `until ${isoMinute(expiresAt)}`,
       ],
     ),
-    ['backup', backup && (last === undefined ? 'none' : `${moment(last.takenAt)} in ${last.place}`)],
-    ['proof', last && (proven === undefined ? 'unproven' : `${proven.name}, proven ${moment(proven.provenAt)}`)],
+    ['backup', backup && (last === undefined ? 'none' : `${isoMinute(last.takenAt)} in ${last.place}`)],
+    ['proof', last && (proven === undefined ? 'unproven' : `${proven.name}, proven ${isoMinute(proven.provenAt)}`)],
   ]
-}
-
-function moment(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 16)}Z`
 }

@@ -3,12 +3,13 @@ import { openHub } from '../../../core/runtime/open-hub.ts'
 import { listCredentials } from '../inventory.ts'
 import { renewCredentials } from '../renew.ts'
 import { retireCredentials } from '../retire.ts'
-import { credentialsText, isoOf, sayRenewal } from './output.ts'
+import { credentialsText, sayRenewal } from './output.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { ListFlags, RenewFlags, RetireFlags } from './options.ts'
+import { isoOrNull } from '../../../base/text/time.ts'
 
 export async function list(options: ListFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -16,7 +17,7 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
     listCredentials(hub, { ...options, observer: screen, signal }),
   )
   screen.print(credentialsText(credentials, Date.now()))
-  if (logsSince !== undefined) screen.say(`uses are known since ${isoOf(logsSince)?.slice(0, 10)}`)
+  if (logsSince !== undefined) screen.say(`uses are known since ${isoOrNull(logsSince)?.slice(0, 10)}`)
   else if (options.lastUse) screen.say('the last use is in the audit logs: name them with --audit-log')
   if (hidden.length > 0)
     screen.warn(`this token may not list the secret-ids of ${hidden.join(', ')}`, "an operator's token lists them all")
@@ -27,12 +28,12 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
   screen.document({
     credentials: credentials.map((one) => ({
       ...one,
-      createdAt: isoOf(one.createdAt),
-      lastUsedAt: isoOf(one.lastUsedAt),
-      expiresAt: isoOf(one.expiresAt),
+      createdAt: isoOrNull(one.createdAt),
+      lastUsedAt: isoOrNull(one.lastUsedAt),
+      expiresAt: isoOrNull(one.expiresAt),
     })),
     hidden,
-    logsSince: isoOf(logsSince),
+    logsSince: isoOrNull(logsSince),
   })
   return has('missing') || has('ended') ? 1 : 0
 }

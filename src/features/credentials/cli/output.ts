@@ -6,9 +6,7 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { ageOf } from '../../../terminal/age.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
-
-export const isoOf = (time: number | undefined): string | null =>
-  time === undefined ? null : new Date(time).toISOString()
+import { isoOrNull } from '../../../base/text/time.ts'
 
 export function credentialsText(credentials: readonly ListedCredential[], now: number): string {
   return table([
@@ -18,9 +16,9 @@ export function credentialsText(credentials: readonly ListedCredential[], now: n
       one.kind,
       one.owner,
       one.state,
-      ageOf(isoOf(one.createdAt), now),
-      one.lastUsedAt === undefined ? '-' : `${ageOf(isoOf(one.lastUsedAt), now)} ago`,
-      isoOf(one.expiresAt)?.slice(0, 10) ?? (one.accessor === undefined ? '-' : 'never'),
+      ageOf(isoOrNull(one.createdAt), now),
+      one.lastUsedAt === undefined ? '-' : `${ageOf(isoOrNull(one.lastUsedAt), now)} ago`,
+      isoOrNull(one.expiresAt)?.slice(0, 10) ?? (one.accessor === undefined ? '-' : 'never'),
       whereOf(one),
     ]),
   ]).join('\n')

@@ -86,10 +86,7 @@ export function reportFailureToParent(error: unknown): Promise<void> {
 
 function send(message: UpMessage): Promise<void> {
   return new Promise((resolve) => {
-    if (process.send === undefined || !process.connected) {
-      resolve()
-      return
-    }
+    if (process.send === undefined || !process.connected) return resolve()
     process.send(message, undefined, undefined, () => {
       if (process.connected) process.disconnect()
       resolve()

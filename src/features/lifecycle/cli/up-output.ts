@@ -13,8 +13,8 @@ export function upProblems(report: UpReport, paint: Paint): string[] {
 export function renderUp(report: UpReport, paint: Paint): string {
   return [
     ...vaultLines(report),
-    ...applyLines(report, paint),
-    ...verifyLines(report, paint),
+    ...block('apply', [applySummary(report.apply), ...applyProblems(report, paint)]),
+    ...block('verify', [...verifySums(report.verify), ...findingLines(report.verify, paint)]),
     ...block('page', ['`plenum ui` shows the hub in your browser']),
     '',
     ...(report.teams === undefined ? airflowLines(report) : teamLines(report.teams)),
@@ -44,16 +44,8 @@ function vaultLines({ vault: { kind, address, containers, data } }: UpReport): s
   ])
 }
 
-function applyLines(report: UpReport, paint: Paint): string[] {
-  return block('apply', [applySummary(report.apply), ...applyProblems(report, paint)])
-}
-
 function applyProblems({ apply, leftAlone }: UpReport, paint: Paint): string[] {
   return [...notDoneLines(apply.notDone, paint), ...problemLines(leftAlone, paint.warn('!'), paint)]
-}
-
-function verifyLines({ verify }: UpReport, paint: Paint): string[] {
-  return block('verify', [...verifySums(verify), ...findingLines(verify, paint)])
 }
 
 function airflowLines({ airflow: { file, lines, example } }: UpReport): string[] {

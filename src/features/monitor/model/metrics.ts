@@ -38,6 +38,14 @@ export interface Sample {
   readonly notes: readonly string[]
 }
 
+/** The result of one check of the monitor. */
+export interface Checked {
+  /** Absent if nothing could be seen. The last ones stay then. */
+  readonly samples?: readonly Sample[]
+  /** What could not be seen. With any of these the check has failed, and its samples still count. */
+  readonly gaps?: readonly string[]
+}
+
 /** The labels of every series. */
 export type Scope = { readonly hub: string; readonly environment: string }
 

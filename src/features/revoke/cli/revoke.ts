@@ -9,8 +9,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { RevokeFlags } from './options.ts'
-
-const time = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`
+import { isoSecond } from '../../../base/text/time.ts'
 
 export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
@@ -39,7 +38,7 @@ function sayList(revocations: readonly Revocation[], screen: Screen): number {
   if (revocations.length === 0) screen.say('nothing is revoked; `plenum revoke --help` says how')
   for (const { of, at, safeAt } of revocations)
     screen.print(
-      `${visible(of)}  since ${time(at)}  ${safeAt === undefined ? 'not finished: revoke it again' : `can be lifted from ${time(safeAt)}`}`,
+      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined ? 'not finished: revoke it again' : `can be lifted from ${isoSecond(safeAt)}`}`,
     )
   return 0
 }
@@ -70,7 +69,7 @@ function sayRevoked(revoked: Revoked, screen: Screen): number {
   )
   if (batchTokensEndAt !== undefined)
     screen.print(
-      `batch tokens cannot be ended: the denial ${isDrill ? 'would have' : 'has'} to stay until ${time(batchTokensEndAt)}`,
+      `batch tokens cannot be ended: the denial ${isDrill ? 'would have' : 'has'} to stay until ${isoSecond(batchTokensEndAt)}`,
     )
   section(
     'within reach:',
@@ -80,10 +79,10 @@ function sayRevoked(revoked: Revoked, screen: Screen): number {
     screen.warn('who read them is unknown: no audit log can be read here', 'run it with --drill --audit-log FILE')
   else
     section(
-      `reads since ${time(since)}:`,
+      `reads since ${isoSecond(since)}:`,
       readers.map(
         ({ entry, who, address, reads, last }) =>
-          `${entry}  ${who}  from ${address || 'this machine'}  ${reads}x, last ${time(last)}`,
+          `${entry}  ${who}  from ${address || 'this machine'}  ${reads}x, last ${isoSecond(last)}`,
       ),
     )
   for (const what of notEnded)

@@ -5,8 +5,9 @@
  *
  * Invariants: only this user can read the key; a file that was there before is neither overwritten nor removed.
  */
+import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { hostname, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { CommandError } from '../../../base/findings/failure.ts'
 
@@ -22,17 +23,19 @@ export interface DevTlsOptions {
   readonly folder: string | undefined
   /** Names for the certificate, in addition to those of this machine. */
   readonly names: readonly string[]
-  readonly hostname: string
-  /** Unix milliseconds. */
-  readonly now: number
-  readonly random: (bytes: number) => Buffer
 }
 
 /** @throws {CommandError} if one of the files exists already; the system's error if they cannot be written */
-export async function makeDevTls({ folder, names, hostname, now, random }: DevTlsOptions): Promise<DevTls> {
+export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevTls> {
   // Imported here because it takes a quarter of a second, which other servers need not wait for.
   const { issueDevPair } = await import('../../../base/system/issue-certificate.ts')
-  const pair = await issueDevPair({ names: namesFor(hostname, names), commonName: hostname, now, random })
+  const commonName = hostname()
+  const pair = await issueDevPair({
+    names: namesFor(commonName, names),
+    commonName,
+    now: Date.now(),
+    random: randomBytes,
+  })
   const place = folder === undefined ? mkdtempSync(join(tmpdir(), 'vault-tls')) : resolve(folder)
   if (folder !== undefined) mkdirSync(place, { recursive: true, mode: 0o700 })
   const files = {
@@ -68,7 +71,7 @@ function isThere(cause: Error, folder: string): CommandError {
   })
 }
 
-function namesFor(hostname: string, more: readonly string[]): string[] {
+function namesFor(host: string, more: readonly string[]): string[] {
   const local = ['localhost', 'localhost4', 'localhost6', 'localhost.localdomain', '127.0.0.1', '::1']
-  return [...new Set([...local, ...(hostname === '' ? [] : [hostname]), ...more])]
+  return [...new Set([...local, ...(host === '' ? [] : [host]), ...more])]
 }

@@ -3,6 +3,7 @@
  * for certain lines. Pure.
  */
 import type { Serving } from './settings.ts'
+import type { Sensitive } from '../../../base/sensitive/index.ts'
 
 export interface Started {
   readonly serving: Serving
@@ -39,17 +40,16 @@ export function startedMessage({ serving, addresses, version, vaultVersion }: St
   ].join('\n')
 }
 
-export interface DevBanner {
-  readonly address: string
+export interface DevSecrets {
   /** The certificate of the authority that `--dev-tls` made. */
   readonly authorityFile: string | undefined
   /** base64 */
   readonly unsealKey: string
-  readonly rootToken: string
+  readonly rootToken: Sensitive<string>
 }
 
 /** What `--dev` prints, with its two secrets: the unseal key and the root token. */
-export function devBanner({ address, authorityFile, unsealKey, rootToken }: DevBanner): string {
+export function devBanner(address: string, { authorityFile, unsealKey, rootToken }: DevSecrets): string {
   return [
     '',
     'WARNING! dev mode is enabled: NOT SAFE for production. The server is unsealed, keeps everything in memory,',
@@ -61,7 +61,7 @@ export function devBanner({ address, authorityFile, unsealKey, rootToken }: DevB
     ...(authorityFile === undefined ? [] : [`    $ export VAULT_CACERT='${authorityFile}'`]),
     '',
     `Unseal Key: ${unsealKey}`,
-    `Root Token: ${rootToken}`,
+    `Root Token: ${rootToken.reveal()}`,
     '',
   ].join('\n')
 }

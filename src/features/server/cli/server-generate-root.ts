@@ -180,8 +180,5 @@ function unwritable(path: string, cause: unknown): CommandError {
   const why = cause instanceof Error ? cause.message : String(cause)
   const there = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST'
   const hint = there ? 'name a file that is not there yet' : systemHint(cause)
-  return new CommandError('file-unwritable', `${shown(path)} cannot be written: ${why}`, {
-    ...(hint === undefined ? {} : { hint }),
-    cause,
-  })
+  return new CommandError('file-unwritable', `${shown(path)} cannot be written: ${why}`, { hint, cause })
 }

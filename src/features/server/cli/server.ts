@@ -2,10 +2,8 @@
  * `plenum server`: runs the embedded server without a hub, as a replacement for `vault server`. It starts sealed, as
  * Vault does. With --dev it is ready at once, keeps its data only in memory, and prints its unseal key and root token.
  */
-import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { hostname } from 'node:os'
 import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
 import { type EmbeddedServer, type LocalServer, startServer, VAULT_VERSION } from '../../../server/index.ts'
 import { enableSecretsEngine, revokeSelf, staticToken, VaultClient } from '../../../vault/index.ts'
@@ -20,7 +18,7 @@ import type { ServingEvent } from '../../../terminal/server-events.ts'
 import { type PidFile, writePidFile } from './pid-file.ts'
 import { reload } from './reload.ts'
 import { settleServing } from './settings.ts'
-import { devBanner, startedMessage } from './output.ts'
+import { devBanner, startedMessage, type DevSecrets } from './output.ts'
 import { userLockoutOf } from '../../../core/runtime/user-lockout.ts'
 import { readVersion } from '../../../base/system/version.ts'
 import type { ServerFlags } from './options.ts'
@@ -42,7 +40,7 @@ export async function server(options: ServerFlags, screen: Screen): Promise<numb
       status: 2,
     })
   }
-  const devTls = await makeDevTls({ folder, names, hostname: hostname(), now: Date.now(), random: randomBytes })
+  const devTls = await makeDevTls({ folder, names })
   try {
     return await serve({ ...options, dev: true }, devTls, screen)
   } finally {
@@ -69,7 +67,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
   const early = holdBack(log)
   let onHangup = (): void => undefined
   const interruption = watchInterruption(process, () => {
-    early.log.tell({ kind: 'hangup' })
+    early.tell({ kind: 'hangup' })
     onHangup()
   })
   for (const folder of auditFolders) mkdirSync(folder, { recursive: true, mode: 0o700 })
@@ -103,7 +101,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
         key = made.keys.map((share) => share.toString('base64')).join('\n')
         token = await fillDev(local, sensitive(made.rootToken), options)
       },
-      report: early.log.tell,
+      report: early.tell,
       loggers: log.loggers,
     })
     const started = running
@@ -114,9 +112,9 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
     }
     screen.print(startedMessage({ serving, addresses: started.addresses, version, vaultVersion: VAULT_VERSION }))
     const { initialized, sealed } = started.core
-    early.log.tell({ kind: 'started', version, initialized, sealed })
+    early.tell({ kind: 'started', version, initialized, sealed })
     if (token === undefined) tellSealed(started, screen, say)
-    else tellOpen(started, { key, token, authorityFile: devTls?.authorityFile }, screen, say)
+    else tellOpen(started, { unsealKey: key, rootToken: token, authorityFile: devTls?.authorityFile }, screen, say)
     early.release()
     await interruption.arrived
     log.tell({ kind: 'stopping' })
@@ -149,12 +147,10 @@ function removePidFile(file: PidFile, log: ServerLog): void {
  * Holds log entries back until the server has started, because the text for people comes first, and announces the log
  * below it.
  */
-function holdBack(log: ServerLog): { readonly log: Pick<ServerLog, 'tell'>; release(): void } {
+function holdBack(log: ServerLog): { readonly tell: ServerLog['tell']; release(): void } {
   let held: ServingEvent[] | undefined = []
   return {
-    log: {
-      tell: (event) => (held === undefined ? log.tell(event) : void held.push(event)),
-    },
+    tell: (event) => (held === undefined ? log.tell(event) : void held.push(event)),
     release() {
       for (const event of held ?? []) log.tell(event)
       held = undefined
@@ -170,24 +166,17 @@ function tellSealed({ address, addresses, core }: EmbeddedServer, screen: Screen
   say(`sealed; export VAULT_ADDR=${address} and ${next}. Ctrl-C stops it, the data stays.`)
 }
 
-interface DevSecrets {
-  readonly key: string
-  readonly token: Sensitive<string>
-  /** The file with the authority's certificate, if `--dev-tls` made one. */
-  readonly authorityFile: string | undefined
-}
-
 function tellOpen(
   { address, addresses }: EmbeddedServer,
-  { key, token, authorityFile }: DevSecrets,
+  secrets: DevSecrets,
   screen: Screen,
   say: (text: string) => void,
 ): void {
   // This prints secrets on purpose: `--dev` asks for them.
-  const clear = token.reveal()
-  screen.print(devBanner({ address, authorityFile, unsealKey: key, rootToken: clear }))
+  const { unsealKey, rootToken, authorityFile } = secrets
+  screen.print(devBanner(address, secrets))
   const caCert = authorityFile === undefined ? {} : { ca_cert: authorityFile }
-  screen.document({ address, addresses, ...caCert, unseal_key: key, root_token: clear, dev: true })
+  screen.document({ address, addresses, ...caCert, unseal_key: unsealKey, root_token: rootToken.reveal(), dev: true })
   say(
     'dev mode: NOT SAFE for production (in memory, unsealed, root token on the screen). Ctrl-C stops it and forgets everything.',
   )

@@ -22,16 +22,13 @@ import type { ServerFlags } from './options.ts'
 
 export type DevTlsFiles = Pick<DevTls, 'certificateFile' | 'keyFile'>
 
-export interface Serving {
+export interface Serving extends Pick<ServerConfig, 'leaseTtl' | 'userLockout' | 'apiAddress'> {
   readonly storage: ServerOptions['storage']
   /** Vault's name for this kind of storage. */
   readonly storageType: string
   readonly listeners: readonly Listener[]
   /** Absolute. */
   readonly auditFolders: readonly string[]
-  readonly leaseTtl: ServerConfig['leaseTtl']
-  readonly userLockout: ServerConfig['userLockout']
-  readonly apiAddress: string | undefined
   /** Absolute. */
   readonly pidFile: string | undefined
   /** Bytes of disk that are to stay free for audit logs. */
@@ -49,13 +46,13 @@ const DEFAULT_RESERVE_MIB = 64
  * @throws {CommandError | ProblemsError} for a wrong call, or with everything that is wrong in a configuration.
  */
 export function settleServing(options: ServerFlags, devTls?: DevTlsFiles): Serving {
-  const { auditFolder, dev = false } = options
+  const { auditFolder } = options
   const config = mergeConfigs((options.config ?? []).flatMap(filesOf).map(readConfigFile))
   const { storage, storageType } = settleStorage(options, config)
   return {
     storage,
     storageType,
-    listeners: settleListeners(options, config, dev, devTls),
+    listeners: settleListeners(options, config, devTls),
     auditFolders: [...config.auditFolders, ...(auditFolder === undefined ? [] : [auditFolder])].map((one) =>
       resolve(one),
     ),
@@ -150,9 +147,8 @@ function settleStorage(
 }
 
 function settleListeners(
-  { port, devListenAddress }: ServerFlags,
+  { port, dev = false, devListenAddress }: ServerFlags,
   { listeners }: ServerConfig,
-  dev: boolean,
   devTls: DevTlsFiles | undefined,
 ): readonly Listener[] {
   const refuse = (message: string, hint: string): CommandError =>

@@ -7,6 +7,7 @@ import type { Paint } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import type { AuditDeviceHealth, SealStatus, ServerStatus } from '../../../vault/index.ts'
 import { table } from '../../../base/text/table.ts'
+import { isoSecond } from '../../../base/text/time.ts'
 
 /** The details that need a token, or why they are missing. */
 export type Details =
@@ -58,9 +59,9 @@ function knownRows(
 ): (readonly [string, string])[] {
   return [
     ['version', `Plenum ${visible(version)}, API of Vault ${visible(seal.version)}`],
-    ['up', `${spanText(uptimeSeconds)}, since ${moment(started)}`],
+    ['up', `${spanText(uptimeSeconds)}, since ${isoSecond(started)}`],
     ...listeners.map((one, index) => [index === 0 ? 'listens' : '', visible(one)] as const),
-    ['key', `term ${key.term} since ${moment(key.installed)}, ${counted(key.encryptions)} encryptions`],
+    ['key', `term ${key.term} since ${isoSecond(key.installed)}, ${counted(key.encryptions)} encryptions`],
     ['tokens', `${counted(tokens)}, of which ${counted(leases)} expire`],
     ...(audit.length === 0
       ? [['audit', paint.warn('no device: requests are not recorded')] as const]
@@ -74,8 +75,8 @@ function deviceRows(device: AuditDeviceHealth, paint: Paint): (readonly [string,
   const reason = lastFailure === undefined ? '' : visible(lastFailure.reason)
   return [
     [`audit ${visible(path)}`, `${type} ${visible(place)}`],
-    ['', failingSince === undefined ? counts : paint.bad(`fails since ${moment(failingSince)}; ${counts}`)],
-    ...(lastFailure === undefined ? [] : [['', `last failure ${moment(lastFailure.time)}: ${reason}`] as const]),
+    ['', failingSince === undefined ? counts : paint.bad(`fails since ${isoSecond(failingSince)}; ${counts}`)],
+    ...(lastFailure === undefined ? [] : [['', `last failure ${isoSecond(lastFailure.time)}: ${reason}`] as const]),
     ...(disk === undefined ? [] : [['', diskText(disk, paint)] as const]),
   ]
 }
@@ -110,10 +111,6 @@ function spanText(seconds: number): string {
     .join(' ')
 }
 
-function moment(time: number): string {
-  return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z')
-}
-
 function counted(count: number): string {
   return count.toLocaleString('en-US')
 }
@@ -137,10 +134,10 @@ function detailsDocument(status: ServerStatus): Record<string, unknown> {
   const { version, started, uptimeSeconds, listeners, key, tokens, leases, audit } = status
   return {
     version,
-    start_time: moment(started),
+    start_time: isoSecond(started),
     uptime_seconds: uptimeSeconds,
     listeners,
-    key: { term: key.term, install_time: moment(key.installed), encryptions: key.encryptions },
+    key: { term: key.term, install_time: isoSecond(key.installed), encryptions: key.encryptions },
     tokens,
     leases,
     audit: audit.map(({ path, type, place, stored, refused, failingSince, lastFailure, disk }) => ({
@@ -149,8 +146,9 @@ function detailsDocument(status: ServerStatus): Record<string, unknown> {
       place,
       entries_stored: stored,
       entries_refused: refused,
-      failing_since: failingSince === undefined ? null : moment(failingSince),
-      last_failure: lastFailure === undefined ? null : { time: moment(lastFailure.time), reason: lastFailure.reason },
+      failing_since: failingSince === undefined ? null : isoSecond(failingSince),
+      last_failure:
+        lastFailure === undefined ? null : { time: isoSecond(lastFailure.time), reason: lastFailure.reason },
       disk:
         disk === undefined
           ? null
