@@ -5,7 +5,7 @@
 import { Command, type CommanderError } from 'commander'
 import * as COMMANDS from './commands.ts'
 import { type CommandSpec, HELP_GROUPS } from '../terminal/command.ts'
-import { CommandError, describeFailure } from '../base/findings/failure.ts'
+import { CommandError, describeFailure, wrongCall } from '../base/findings/failure.ts'
 import { GLOBAL_OPTIONS, type GlobalOptions } from '../terminal/globals.ts'
 import type { Io } from '../terminal/io.ts'
 import { callsOfHub } from '../terminal/same-hub.ts'
@@ -68,15 +68,12 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
   for (const word of operands) {
     if (command.commands.length === 0) break
     const below = command.commands.find((one) => one.name() === word)
-    if (below === undefined) throw new CommandError('call-wrong', `unknown command '${word}'`, { hint, status: 2 })
+    if (below === undefined) throw wrongCall(`unknown command '${word}'`, hint)
     command = below
     words += ` ${word}`
   }
   if (!version || operands.length + unknown.length === 0) return
-  throw new CommandError('call-wrong', "--version prints Plenum's own version, and stands alone", {
-    hint: `usage: ${words} ${command.usage()}`,
-    status: 2,
-  })
+  throw wrongCall("--version prints Plenum's own version, and stands alone", `usage: ${words} ${command.usage()}`)
 }
 
 function groupOf({ group = ['More', 0] }: CommandSpec): NonNullable<CommandSpec['group']> {
@@ -114,10 +111,10 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
 /** The error for an unknown subcommand of a command that also runs on its own, such as `server`. */
 function noneOf(commands: readonly CommandSpec[], word: string, above: string): CommandError {
   const names = commands.map(({ name }) => `\`${above} ${name}\``)
-  return new CommandError('call-wrong', `unknown command '${word}'`, {
-    hint: `there is ${names.join(' and ')}; \`${above}\` alone takes options\n\`${above} --help\` shows them`,
-    status: 2,
-  })
+  return wrongCall(
+    `unknown command '${word}'`,
+    `there is ${names.join(' and ')}; \`${above}\` alone takes options\n\`${above} --help\` shows them`,
+  )
 }
 
 /**

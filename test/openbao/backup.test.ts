@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { readBackupState } from '../../src/features/backup/model/index.ts'
 import { fetchBackup } from '../../src/features/backup/find.ts'
 import { connect } from '../../src/core/runtime/connect.ts'
-import { findCluster, openNode, using } from '../../src/features/cluster/keys/nodes.ts'
+import { findCluster, openNode } from '../../src/features/cluster/keys/nodes.ts'
 import { putIntoService } from '../../src/features/cluster/keys/unseal.ts'
 import { writeCredentials } from '../../src/core/runtime/credential-files.ts'
 import { applyHub, proveBackup, restoreBackup, takeBackup } from '../../src/features/index.ts'
@@ -16,6 +16,7 @@ import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } fro
 import { newPlace, usePlaces, work } from '../support/hub-place.helper.ts'
 import { program } from './node.helper.ts'
 import { startNodes } from './nodes.helper.ts'
+import { withClient } from '../../src/vault/with-client.ts'
 
 usePlaces()
 
@@ -33,7 +34,7 @@ async function production(seal: 'static' | 'shamir') {
   writeFileSync(file, readFileSync(file, 'utf8').replace('dev: { vault: embedded }', `prod: { vault: ${target} }`))
   const hub = backups.open('prod')
   const cluster = await findCluster(hub, backups.how)
-  const { keys, rootToken } = await using(openNode(cluster, cluster.endpoint.address), (client) =>
+  const { keys, rootToken } = await withClient(openNode(cluster, cluster.endpoint.address), (client) =>
     vault.initialize(client, { shares: 3, threshold: 2, recovery: seal === 'static' }),
   )
   await putIntoService(cluster, async () => keys)

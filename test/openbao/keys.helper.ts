@@ -8,7 +8,6 @@ import { vi } from 'vitest'
 import type { ConfigOptions } from '../../src/features/cluster/configure.ts'
 import { environmentText } from '../../src/core/cluster/folder.ts'
 import { endpointOf, openClient } from '../../src/core/runtime/endpoint.ts'
-import { using } from '../../src/features/cluster/keys/nodes.ts'
 import { describeFailure } from '../../src/base/findings/failure.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import type { HardenOptions, InitOptions, ShareOptions } from '../../src/features/index.ts'
@@ -20,6 +19,7 @@ import { agreeing } from '../support/people.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { type Nodes, startNodes } from './nodes.helper.ts'
 import { tokensFor } from '../../src/core/runtime/connect.ts'
+import { withClient } from '../../src/vault/with-client.ts'
 
 export const PASSWORD = 'canary-password-of-admin'
 
@@ -79,7 +79,7 @@ export async function keyedCluster(count: 1 | 3, options: Partial<ConfigOptions>
     }),
     async ask<T>(work: (client: VaultClient) => Promise<T>, tokens?: TokenProvider): Promise<T> {
       const endpoint = await endpointOf(hub)
-      return using(openClient(endpoint, tokens ?? tokensFor(hub, { as: 'operator', endpoint })), work)
+      return withClient(openClient(endpoint, tokens ?? tokensFor(hub, { as: 'operator', endpoint })), work)
     },
     async run(words: string, input = '') {
       const ran = await runPlenum(['cluster', ...words.split(' '), '-e', 'prod'], {

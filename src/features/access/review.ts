@@ -9,7 +9,7 @@ import { type Hub, namePrefix, personPolicyPrefix } from '../../hub/index.ts'
 import { readMountAccessors } from '../../vault/sys.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
@@ -39,8 +39,7 @@ export async function reviewAccess(
   const { hub, environment } = open
   const until = Date.now()
   const { since = until - QUARTER, maxSilence, observer, signal } = options
-  if (since >= until)
-    throw new CommandError('call-wrong', '--since lies in the future', { hint: 'give 90d, or a past date', status: 2 })
+  if (since >= until) throw wrongCall('--since lies in the future', 'give 90d, or a past date')
   const { logs, nodes } = findAuditLogs(open, options.auditLog)
   if (logs.length === 0)
     throw new CommandError('access-no-log', `this machine has no audit log of environment ${environment}`, {

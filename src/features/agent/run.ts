@@ -13,7 +13,7 @@ import {
   parseAgentFile,
 } from './model/index.ts'
 import { readIn } from '../../vault/service-folder.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { findHub } from '../../core/runtime/find-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
@@ -44,10 +44,13 @@ export async function runAgent(choice: AgentChoice, run: AgentRun): Promise<void
   const folder = choice.credentials || folderInHub(choice)
   const file = readAgentFile(folder)
   const { port = file.port, socket } = choice
-  const wrong = (text: string, hint: string) => new CommandError('call-wrong', text, { hint, status: 2 })
-  if (socket === undefined && choice.socketMode !== undefined) throw wrong('a port has no file mode', 'add --socket')
+  if (socket === undefined && choice.socketMode !== undefined)
+    throw wrongCall('a port has no file mode', 'add --socket')
   if (socket === undefined && port === undefined)
-    throw wrong(`${file.role} has no port below agent.ports in plenum.yaml`, 'add it there, or use --socket or --port')
+    throw wrongCall(
+      `${file.role} has no port below agent.ports in plenum.yaml`,
+      'add it there, or use --socket or --port',
+    )
   const env = processEnvOf(choice)
   const upstream = await openUpstream(folder, file, env, now)
   const server = createServer()

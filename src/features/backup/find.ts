@@ -13,7 +13,7 @@ import {
 import { decryptWith } from '../../base/encryption/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { folderPlace } from './folder-destination.ts'
@@ -43,10 +43,10 @@ export interface Fetched {
 export function placeOf({ env }: OpenHub, { place, s3Endpoint, signal }: BackupPlaceOptions): Destination {
   if (place.startsWith('s3://')) return s3Place(place, { endpoint: s3Endpoint, env: env.all(), signal })
   if (place !== '' && !/^\w+:\//.test(place) && s3Endpoint === undefined) return folderPlace(resolve(place))
-  throw new CommandError('call-wrong', 'a place is a folder or s3://BUCKET/FOLDER', {
-    hint: 'give the address of an S3-compatible server with --s3-endpoint, beside an s3:// place',
-    status: 2,
-  })
+  throw wrongCall(
+    'a place is a folder or s3://BUCKET/FOLDER',
+    'give the address of an S3-compatible server with --s3-endpoint, beside an s3:// place',
+  )
 }
 
 /** The newest first. */

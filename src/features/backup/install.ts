@@ -17,11 +17,12 @@ import {
   type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
-import { type FoundCluster, readNodeStates, type NodeState, openNode, putIntoService, using } from '../cluster/index.ts'
+import { type FoundCluster, readNodeStates, type NodeState, openNode, putIntoService } from '../cluster/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Fetched } from './find.ts'
 import { wrongShares } from './keys.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 type Shares = readonly Sensitive<string>[]
 
@@ -31,7 +32,7 @@ const ELECTION_MS = 20_000
 /** Only initialised nodes take a snapshot. Until they restart, they go on counting shares by the numbers given here. */
 export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<InitialKeys> {
   const split = { shares: seal.shares || 1, threshold: seal.threshold || 1, recovery: seal.type !== 'shamir' }
-  return using(openNode(cluster, cluster.addresses[0] ?? ''), (client) => initialize(client, split))
+  return withClient(openNode(cluster, cluster.addresses[0] ?? ''), (client) => initialize(client, split))
 }
 
 /** `markedAt` is the time of the present record of backups, for nodes whose token the snapshot may know as well. */
@@ -42,7 +43,7 @@ export async function install(
   markedAt = 0,
 ): Promise<void> {
   const active = (await readNodeStates(cluster)).find(({ state }) => state === 'active')
-  await using(openNode(cluster, active?.address ?? cluster.endpoint.address, tokens), async (client) => {
+  await withClient(openNode(cluster, active?.address ?? cluster.endpoint.address, tokens), async (client) => {
     try {
       await restoreSnapshot(client, snapshot, backup.seal.type === 'shamir')
     } catch (error) {

@@ -16,7 +16,6 @@ import {
   problemsOfNodes,
   putIntoService,
   refuseAny,
-  using,
 } from '../cluster/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -32,6 +31,7 @@ import { withScratch } from './scratch.ts'
 import { recipientsOf, save } from './take.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { connect, tokensFor } from '../../core/runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 const NOTES = [
   "shares, passwords and credentials are those of the backup's time, and what was revoked since is back",
@@ -110,7 +110,7 @@ async function whoHasIt(
   for (const { address, state, seal } of await readNodeStates(cluster)) {
     try {
       if (state === 'sealed' && seal?.type === 'shamir')
-        await using(openNode(cluster, address), (client) => give(client, keys, cluster.signal))
+        await withClient(openNode(cluster, address), (client) => give(client, keys, cluster.signal))
       if (seal?.clusterId !== backup.origin) empty.push(address)
     } catch (error) {
       if (!isWrongShares(error)) throw error
@@ -142,7 +142,7 @@ async function replace(
     `replace ALL of it, also what is not this hub's, by ${name}`,
   ]
   if (!(await options.approve(steps, endpoint.address))) return { outcome: 'declined', name, notes: [] }
-  return using(connect(hub, { as: 'operator', endpoint }), async (client) => {
+  return withClient(connect(hub, { as: 'operator', endpoint }), async (client) => {
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
     await withScratch(session, fetched, options, async () => undefined)
     const markedAt = await mark(session)

@@ -21,7 +21,6 @@ import {
   openNode,
   putIntoService,
   startNode,
-  using,
 } from '../cluster/index.ts'
 import { readClusterFolder, readText, sealVariables } from '../../core/cluster/folder.ts'
 import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
@@ -35,6 +34,7 @@ import { initialiseFor, install, serveInstalled } from './install.ts'
 import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import { tokensFor } from '../../core/runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 const WAIT_MS = 120_000
 
@@ -61,7 +61,7 @@ export async function withScratchNode<T>(
       await putIntoService(scratch, async () => first.keys)
       await install(scratch, fetched, staticToken(first.rootToken))
       await serveInstalled(scratch, backup, shares ?? [])
-      return await using(
+      return await withClient(
         openClient(scratch.endpoint, await enter(session, scratch, fetched, { ...keys, shares })),
         work,
       )
@@ -142,14 +142,14 @@ async function enter(
   for (const way of ways) {
     const tokens = way()
     try {
-      await using(openClient(scratch.endpoint, tokens), (client) => listSecrets(client, mount, ''))
+      await withClient(openClient(scratch.endpoint, tokens), (client) => listSecrets(client, mount, ''))
       return tokens
     } catch (error) {
       if (!(error instanceof VaultError && ['vault-denied', 'vault-bad-request'].includes(error.code))) throw error
     }
   }
   const shares = await sharesOf(session, backup, keys)
-  const root = await using(openNode(scratch, scratch.endpoint.address), (client) =>
+  const root = await withClient(openNode(scratch, scratch.endpoint.address), (client) =>
     generateRoot(client, 'generate-root', shares).catch(explainWrongShares),
   )
   if (root === undefined) throw wrongShares(backup)

@@ -18,7 +18,7 @@ import {
 import { encryptFor, kindOf, readRecipients, type Recipient } from '../../base/encryption/index.ts'
 import { againAfterLostAnswer, sealStatus } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type BackupPlaceOptions, type Fetched, listBackups, placeOf } from './find.ts'
@@ -67,10 +67,10 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
 
 export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'recipient'>): Promise<Recipient[]> {
   if (recipient.length === 0)
-    throw new CommandError('call-wrong', 'a backup is always encrypted, and --recipient says for whom', {
-      hint: '`age-keygen -o backup.key` makes a key and prints its recipient; keep the file away from the backups',
-      status: 2,
-    })
+    throw wrongCall(
+      'a backup is always encrypted, and --recipient says for whom',
+      '`age-keygen -o backup.key` makes a key and prints its recipient; keep the file away from the backups',
+    )
   const recipients = (await Promise.all(recipient.map(readRecipients))).flat()
   kindOf(recipients)
   return recipients

@@ -24,6 +24,7 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { filesAt, placeInRepository } from './repository.ts'
 import { putComment } from './runner.ts'
 import { type JobOptions, signedIn } from './sign-in.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface BranchOptions extends Omit<JobOptions, 'approle'> {
   /** The commit of the target branch. */
@@ -43,7 +44,9 @@ export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<
   const after = declaredState(hub, scope, key)
   const stored = offline
     ? []
-    : await signedIn(hub, 'plan', options, (enter) => readStored(enter(), hub, entriesOf(before, after), signal))
+    : await signedIn(hub, 'plan', options, (enter) =>
+        withClient(enter(), (client) => readStored(client, hub, entriesOf(before, after), signal)),
+      )
   return previewPlan({ hub: hub.hub.name, before, after, stored: new Map(stored), key })
 }
 
@@ -89,7 +92,7 @@ async function readStored(
   entries: readonly DesiredEntry[],
   signal: AbortSignal,
 ): Promise<[Address, Stored][]> {
-  const look = async ({ address, path }: DesiredEntry): Promise<[Address, Stored]> => {
+  return mapBounded(entries, client.pace, async ({ address, path }): Promise<[Address, Stored]> => {
     const read = await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal))
     if (read === undefined || read === 'hidden') return [address, read ?? 'absent']
     const newest = read.versions.at(-1)
@@ -99,12 +102,7 @@ async function readStored(
       address,
       { version: read.currentVersion, deleted, metadata: read.customMetadata, changedAt: read.updatedAt },
     ]
-  }
-  try {
-    return await mapBounded(entries, client.pace, look)
-  } finally {
-    await client.close()
-  }
+  })
 }
 
 /** A workflow of GitHub passes each secret by name. A forgotten one would show only after the merge. */

@@ -17,6 +17,7 @@ import { type Observer, type OperationOptions, warn } from '../../core/runtime/o
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { identityToken, jobVariable, refuseFork } from './runner.ts'
 import { requireOwnServer } from '../../core/runtime/own-server.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface JobOptions extends OperationOptions {
   /** Default: the whole hub. */
@@ -39,19 +40,15 @@ export async function signedIn<T>(
   refuseFork(hub.env)
   const endpoint = await endpointOf(hub)
   await requireOwnServer(hub, endpoint, { acceptUnknown: true })
-  const door = openClient(endpoint, noToken)
-  let token: Sensitive<string>
-  try {
-    token = await (options.approle === true ? withAppRole(door, hub) : withIdentity(door, hub, job, options))
-  } finally {
-    await door.close()
-  }
+  const token = await withClient(openClient(endpoint, noToken), (door) =>
+    options.approle === true ? withAppRole(door, hub) : withIdentity(door, hub, job, options),
+  )
   const enter = (): VaultClient => openClient(endpoint, staticToken(token))
   try {
     return await work(enter)
   } finally {
     // The token of a plan is a batch token, which can only expire.
-    if (job === 'apply') await signOut(enter(), options.observer)
+    if (job === 'apply') await withClient(enter(), (client) => signOut(client, options.observer))
   }
 }
 
@@ -97,7 +94,5 @@ async function signOut(client: VaultClient, observer: Observer): Promise<void> {
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     warn(observer, `the job's token was not revoked: ${error.message}`, 'it expires within 15 minutes')
-  } finally {
-    await client.close()
   }
 }

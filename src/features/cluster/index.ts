@@ -12,7 +12,6 @@ export {
   openNode,
   problemsOfNodes,
   refuseAny,
-  using,
 } from './keys/nodes.ts'
 export { explainWrongShares, give, putIntoService } from './keys/unseal.ts'
 export { startNode } from './node-process.ts'

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClusterNode, isOnLoopback } from '../../core/cluster/description.ts'
-import { CommandError, describeFailure, ProblemsError } from '../../base/findings/failure.ts'
+import { CommandError, describeFailure, ProblemsError, wrongCall } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { freePorts } from '../../core/runtime/ports.ts'
@@ -118,9 +118,9 @@ function choose({ path, nodes, server, platform }: ClusterFolder, { node: names 
     })
   const unknown = names?.find((name) => !nodes.some((node) => node.name === name))
   if (unknown !== undefined)
-    throw new CommandError('call-wrong', `the cluster has no node ${JSON.stringify(unknown)}`, {
-      hint: `it has: ${nodes.map(({ name }) => name).join(', ')}`,
-      status: 2,
-    })
+    throw wrongCall(
+      `the cluster has no node ${JSON.stringify(unknown)}`,
+      `it has: ${nodes.map(({ name }) => name).join(', ')}`,
+    )
   return nodes.filter(({ name }) => names?.includes(name) ?? true)
 }

@@ -1,5 +1,5 @@
 /** `plenum cluster renew`. Certificates come first, because nobody signs in at a node whose certificate has ended. */
-import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type CredentialOptions, renewCredentials, type RenewedCredentials } from '../credentials/index.ts'
 import { readClusterFolder, requireClusterFolder } from '../../core/cluster/folder.ts'
@@ -18,10 +18,7 @@ export interface Renewal extends RenewedCertificates {
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options
   if (only === 'credentials' && (deploy ?? force) !== undefined)
-    throw new CommandError('call-wrong', '--force and --deploy are for certificates', {
-      hint: 'leave them out',
-      status: 2,
-    })
+    throw wrongCall('--force and --deploy are for certificates', 'leave them out')
   const read = (only ?? dir ?? deploy ?? force) === undefined ? readClusterFolder : requireClusterFolder
   const folder = only === 'credentials' ? undefined : read({ hub: hub.hub.folder, environment: hub.environment, dir })
   const done =

@@ -27,7 +27,7 @@ import {
   composeService,
   podTemplate,
 } from '../../core/credentials/airflow-files.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { callFor, type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { addressAt, portFor } from '../../core/runtime/ports.ts'
@@ -96,15 +96,14 @@ interface Chosen {
 }
 
 function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
-  const wrong = (text: string, hint: string): CommandError => new CommandError('call-wrong', text, { hint, status: 2 })
   if (hub.teams === undefined && (project ?? process) !== undefined)
-    throw wrong(
+    throw wrongCall(
       'all processes of this Airflow have the same settings',
       'with  teams: apart  in plenum.yaml each team has its own',
     )
   if (project === undefined) {
     if (process !== undefined && process !== 'api-server')
-      throw wrong(`each team has a ${process} of its own`, 'name the team with --project')
+      throw wrongCall(`each team has a ${process} of its own`, 'name the team with --project')
     const purpose: RolePurpose = process === undefined ? centralReader(hub) : { kind: 'shared' }
     return purpose.kind === 'shared'
       ? { purpose, title: 'the API server (or webserver) and the scheduler' }
@@ -112,7 +111,10 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
   }
   requireProject(hub, project)
   if (process === 'api-server')
-    throw wrong("the API server hands what it reads to every task, so it gets no team's role", 'leave out --project')
+    throw wrongCall(
+      "the API server hands what it reads to every task, so it gets no team's role",
+      'leave out --project',
+    )
   const kind = process ?? 'worker'
   const start = teamProcess(kind, vaultNameOf(hub, project), hub.airflow.version)
   return { purpose: { kind: 'team', project }, start, title: `a ${kind} of project ${project}` }

@@ -14,6 +14,7 @@ import { findRunning } from '../../core/runtime/running.ts'
 import type { RunningServer } from '../../core/runtime/server-file.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { connect } from '../../core/runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 /** Where a hub is brought up. */
 export type UpPlace =
@@ -67,12 +68,9 @@ export async function bringUpThere(
   { overwrite = false, atOnce, observer, signal, approve }: UpOptions & { readonly approve: Approve },
 ): Promise<UpReport | undefined> {
   const resolved = resolveEntries(hub)
-  const client = connect(hub, { as: 'operator', endpoint })
-  try {
-    return await makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve })
-  } finally {
-    await client.close()
-  }
+  return withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
+    makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
+  )
 }
 
 export interface StartedHub {

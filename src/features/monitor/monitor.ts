@@ -10,7 +10,6 @@ import { type Firing, firingOf } from './model/alerts.ts'
 import { type CheckName, CHECKS } from './model/checks.ts'
 import { metricsText, type Sample, sample, type Checked } from './model/metrics.ts'
 import { lookupSelf } from '../../vault/index.ts'
-import { using } from '../cluster/index.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
@@ -20,6 +19,7 @@ import { checkBackup, checkCredentials, checkDrift, checkMembers, checkReview, c
 import { checkSeal, checkSync } from './outside.ts'
 import { checkVerify } from './verify.ts'
 import { connect } from '../../core/runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 /** Times are milliseconds. */
 export interface MonitorOptions {
@@ -123,7 +123,7 @@ export class Monitor {
     const { signal } = this.#options
     try {
       const endpoint = await endpointOf(hub)
-      await using(connect(hub, { as: 'monitor', endpoint }), async (client) => {
+      await withClient(connect(hub, { as: 'monitor', endpoint }), async (client) => {
         // A login that is refused is then tried once, and not once for each check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }

@@ -7,7 +7,7 @@ import { readPolicy, writePolicy, writeRole } from '../../vault/index.ts'
 import { readIfThere } from '../../core/cluster/folder.ts'
 import { issueOne, issuerId } from '../../core/credentials/credentials.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
@@ -68,8 +68,4 @@ export function writeMonitoringFiles({ hub, environment }: OpenHub, options: Mon
     if (!isMailAddress(owner))
       warn(observer, `the alerts of ${name} go to ${mailTo} alone`, 'give it a mail address as `owner`')
   return files.map(({ path }) => path)
-}
-
-function wrongCall(message: string, hint: string): CommandError {
-  return new CommandError('call-wrong', message, { hint, status: 2 })
 }

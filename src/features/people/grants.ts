@@ -14,7 +14,7 @@ import {
   singlePathsOf,
 } from '../../hub/index.ts'
 import { readPolicy } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { requireProject } from '../../core/runtime/open-hub.ts'
 import type { AtVault } from '../../core/runtime/steps.ts'
@@ -99,7 +99,7 @@ function grantsAsked(hub: Hub, change: AccessChange): Grant[] {
   if (projects === 'all') return [{ right }]
   if (projects.length === 0) {
     const hint = `add --all-projects, or --project with one of: ${hub.projects.map(({ name }) => name).join(', ')}`
-    throw new CommandError('call-wrong', 'the right needs the projects that it is for', { hint, status: 2 })
+    throw wrongCall('the right needs the projects that it is for', hint)
   }
   for (const project of projects) requireProject(hub, project)
   return [...new Set(projects)].map((project) => ({ right, project }))

@@ -23,7 +23,7 @@ import {
   writeGroupPolicies,
   writeRole,
 } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { originOf, DEFAULT_ORIGIN } from '../../core/runtime/ui-address.ts'
 import {
@@ -69,7 +69,7 @@ export async function changeGroup(
 ): Promise<AccessChanged> {
   if (!/^[^\p{C}*]{1,256}$/u.test(name) || name.trim() !== name) {
     const hint = 'write it as your OIDC provider reports it, without *'
-    throw new CommandError('call-wrong', `${JSON.stringify(name)} cannot be the name of a group`, { hint, status: 2 })
+    throw wrongCall(`${JSON.stringify(name)} cannot be the name of a group`, hint)
   }
   const callback = `${originOf(options.url ?? DEFAULT_ORIGIN)}/ui/${hub.environment}/oidc/callback`
   return atVault(hub, options, async (at) => {
@@ -95,7 +95,7 @@ async function findMethod({ client, signal }: AtVault, named: string | undefined
   if (method === undefined) throw noOidc(`has no OIDC method${named === undefined ? '' : ` at auth/${named}`}`)
   if (methods.length === 1) return method
   const hint = `choose one with --oidc-mount: ${methods.map(({ mount }) => mount).join(', ')}`
-  throw new CommandError('call-wrong', 'this Vault has several OIDC methods', { hint, status: 2 })
+  throw wrongCall('this Vault has several OIDC methods', hint)
 }
 
 async function find(at: AtVault, mount: string, alias: GroupAlias): Promise<GroupState> {

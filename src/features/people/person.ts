@@ -23,7 +23,7 @@ import {
   writePolicy,
   writeUser,
 } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
@@ -85,10 +85,10 @@ export async function changePerson(
 /** The name as Vault keeps it. @throws {CommandError} */
 export function loginName(name: string): string {
   if (/^[A-Za-z0-9](?:[\w.-]{0,62}[A-Za-z0-9])?$/.test(name)) return name.toLowerCase()
-  throw new CommandError('call-wrong', `${JSON.stringify(name)} cannot be the name of a person in Vault`, {
-    hint: 'use up to 64 letters and digits, with . _ - between them; of an e-mail address take the part before the @',
-    status: 2,
-  })
+  throw wrongCall(
+    `${JSON.stringify(name)} cannot be the name of a person in Vault`,
+    'use up to 64 letters and digits, with . _ - between them; of an e-mail address take the part before the @',
+  )
 }
 
 export function passwordSignInStep({ hub, client, signal }: AtVault): AccessStep {

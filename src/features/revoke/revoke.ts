@@ -10,7 +10,7 @@ import { serverTime } from '../../vault/index.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
 import { type Entry, titleOf } from '../../core/entries/entry.ts'
 import { inSession, type Session } from '../../core/entries/find.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessOptions } from '../../core/runtime/steps.ts'
@@ -60,8 +60,7 @@ const MARGIN_MS = 60_000
 /** Undefined if it was not approved. @throws {CommandError | VaultError} */
 export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
   const { isDrill = false, since = Date.now() - WEEK_MS, auditLogs = [], observer } = options
-  if (since > Date.now())
-    throw new CommandError('call-wrong', '--since lies in the future', { hint: 'give 7d, or a past date', status: 2 })
+  if (since > Date.now()) throw wrongCall('--since lies in the future', 'give 7d, or a past date')
   // A mistyped path is refused before anything is changed.
   if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
   const done = await inSession(hub, options, isDrill ? 'look' : 'change', async (session) => {

@@ -14,7 +14,7 @@ import {
 import { visible } from '../../base/sensitive/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { entryNamed, type Session } from '../../core/entries/find.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import type { Policies } from './policies.ts'
 
@@ -61,11 +61,7 @@ export function isCalled({ hub }: Session, of: string, name: string): boolean {
 
 /** @throws {CommandError} if there are several */
 export function requireUnambiguous(labels: readonly string[]): void {
-  if (labels.length > 1)
-    throw new CommandError('call-wrong', 'this name has several meanings', {
-      hint: `write ${visible(labels.join(' or '))}`,
-      status: 2,
-    })
+  if (labels.length > 1) throw wrongCall('this name has several meanings', `write ${visible(labels.join(' or '))}`)
 }
 
 /** @throws {CommandError | VaultError} */

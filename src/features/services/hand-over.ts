@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ServiceField } from '../../vault/service.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { fitsVariable, label, type Variable, variablesOf } from './variables.ts'
 
 export interface HandOverOptions {
@@ -68,11 +68,7 @@ function chosen(
   )
   const names = (some: readonly Variable[]) => some.map(({ name }) => name).join(', ')
   const unknown = file.find((wanted) => !all.some(({ name, isFile }) => isFile && name === `${wanted}_FILE`))
-  if (unknown !== undefined)
-    throw new CommandError('call-wrong', `--file: there is no variable ${unknown}`, {
-      hint: `there are: ${names(all)}`,
-      status: 2,
-    })
+  if (unknown !== undefined) throw wrongCall(`--file: there is no variable ${unknown}`, `there are: ${names(all)}`)
   const taken = all.filter(({ name, value }) => inherited[name] !== undefined && inherited[name] !== value.reveal())
   if (taken.length > 0 && existing === undefined)
     throw new CommandError('variable-collision', `the environment has another value for ${names(taken)}`, {

@@ -24,6 +24,7 @@ import { type Endpoint, endpointOf, openClient } from '../../core/runtime/endpoi
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { tokensFor } from '../../core/runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 const VALID_SECONDS = 60
 
@@ -42,8 +43,7 @@ export interface OpenHandOver extends HandOver {
 export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal): Promise<OpenHandOver> {
   const endpoint = await endpointOf(hub)
   const tokens = tokensFor(hub, { as: 'operator', endpoint })
-  const client = openClient(endpoint, tokens)
-  try {
+  return withClient(openClient(endpoint, tokens), async (client) => {
     const own = await tokens.token(client)
     const fresh = logsIn(hub, endpoint) ? own : await childOf(client, signal)
     const wrapped = await wrapData(client, sensitive({ token: (fresh ?? own).reveal() }), VALID_SECONDS, signal)
@@ -54,9 +54,7 @@ export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal
       ...writeRedirect(link),
       hasLent: (token) => lent !== undefined && timingSafeEqual(lent, digest(token)),
     }
-  } finally {
-    await client.close()
-  }
+  })
 }
 
 /** Whether `tokensFor` makes a new token by AppRole. */

@@ -3,7 +3,7 @@ import { listBackups } from '../find.ts'
 import { proveBackup } from '../restore-test.ts'
 import { restoreBackup } from '../restore.ts'
 import { type BackupOptions, type BackupTaken, recipientsOf, takeBackup } from '../take.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { openHub, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
@@ -18,10 +18,7 @@ type Backup = BackupTaken['backup']
 
 export async function backup(flags: BackupFlags, screen: Screen): Promise<number> {
   if (flags.to === undefined)
-    throw new CommandError('call-wrong', '--to has to say where the backup goes', {
-      hint: 'give a folder, or s3://BUCKET/FOLDER',
-      status: 2,
-    })
+    throw wrongCall('--to has to say where the backup goes', 'give a folder, or s3://BUCKET/FOLDER')
   if (flags.schedule !== undefined) {
     await recipientsOf(flags)
     return writeSchedule({ name: 'backup', summary: "Back up the hub's Vault" }, flags, screen)
@@ -73,10 +70,7 @@ async function run<T>(
 ): Promise<T> {
   // Commander lets a subcommand have the options of the command above it.
   if (flags.schedule !== undefined)
-    throw new CommandError('call-wrong', 'only `plenum backup` itself takes --schedule', {
-      hint: 'its timer proves as well',
-      status: 2,
-    })
+    throw wrongCall('only `plenum backup` itself takes --schedule', 'its timer proves as well')
   const hub = openHub(flags, screen, 'unchecked')
   const identities = identitiesOf(flags, screen)
   const shares =

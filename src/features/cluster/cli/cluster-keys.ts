@@ -7,7 +7,7 @@ import type { NodesOptions } from '../keys/nodes.ts'
 import { firstRootToken, newRootToken } from '../keys/root-token.ts'
 import { signIn, signOut } from '../keys/sign-in.ts'
 import { unsealCluster } from '../keys/unseal.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { readVaultEnvironment } from '../../../vault/index.ts'
 import { identitiesOf, passwordOf, secretIn, sharesOf } from './key-input.ts'
@@ -104,10 +104,10 @@ async function oidcOf(
   if ((issuer ?? id ?? file) === undefined) return undefined
   if (issuer !== undefined && id !== undefined && file !== undefined)
     return { issuer, id, secret: await secretIn(file, screen, signal) }
-  throw new CommandError('call-wrong', 'the OIDC client is incomplete', {
-    hint: 'give --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
-    status: 2,
-  })
+  throw wrongCall(
+    'the OIDC client is incomplete',
+    'give --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
+  )
 }
 
 export async function login(flags: LoginFlags, screen: Screen): Promise<number> {

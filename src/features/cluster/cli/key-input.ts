@@ -1,7 +1,7 @@
 /** Gets private keys, shares and passwords from files or from the person. None of them is ever an argument. */
 import type { SignInOptions } from '../keys/sign-in.ts'
 import type { ShareOptions } from '../keys/unseal.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { askSecret } from '../../../terminal/question.ts'
@@ -53,10 +53,10 @@ export function passwordOf(
     if (!screen.interactive) throw nobodyToAsk(`the password of ${admin}`, 'add --password-file')
     const password = await askSecret(`Password of ${admin}`, screen.io)
     if (!isNew || (await askSecret('Once more', screen.io)).reveal() === password.reveal()) return password
-    throw new CommandError('call-wrong', 'the two passwords differ', { hint: 'nothing was changed', status: 2 })
+    throw wrongCall('the two passwords differ', 'nothing was changed')
   }
 }
 
 function nobodyToAsk(what: string, hint: string): CommandError {
-  return new CommandError('call-wrong', `this needs ${what}, and there is nobody to ask`, { hint, status: 2 })
+  return wrongCall(`this needs ${what}, and there is nobody to ask`, hint)
 }

@@ -18,11 +18,11 @@ import {
   writeUser,
 } from '../../../vault/index.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { type Hardening, hasMethod, step } from './harden-steps.ts'
-import { using } from './nodes.ts'
 import { administrator, endToken, type SignInOptions, startSession, tryPassword } from './sign-in.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 const POLICY = 'cluster-admin'
 const RULES = 'path "*" {\n  capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"]\n}\n'
@@ -87,7 +87,7 @@ async function handOver(
   password: Sensitive<string>,
 ): Promise<void> {
   const { token } = await startSession(at, user, password)
-  const rights = await using(openClient(at.endpoint, staticToken(token)), (client) =>
+  const rights = await withClient(openClient(at.endpoint, staticToken(token)), (client) =>
     capabilitiesSelf(client, POWERS, at.signal),
   )
   const lacking = POWERS.find((path) => ['update', 'sudo'].some((right) => rights.get(path)?.includes(right) !== true))
@@ -106,8 +106,8 @@ async function handOver(
 function checkPassword(password: Sensitive<string>): void {
   const text = password.reveal()
   if (text.length >= 12 && Buffer.byteLength(text) <= 72 && !/[\r\n]/.test(text)) return
-  throw new CommandError('call-wrong', "an administrator's password is one line, from 12 characters to 72 bytes", {
-    hint: 'nothing was changed; `openssl rand -base64 24` makes one',
-    status: 2,
-  })
+  throw wrongCall(
+    "an administrator's password is one line, from 12 characters to 72 bytes",
+    'nothing was changed; `openssl rand -base64 24` makes one',
+  )
 }

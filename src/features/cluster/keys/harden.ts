@@ -12,7 +12,7 @@ import { listRootTokens, readAuthMounts, staticToken, type TokenProvider } from 
 import { issueOne, issuerId } from '../../../core/credentials/credentials.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, takeSteps } from '../../../core/runtime/steps.ts'
@@ -31,9 +31,10 @@ import {
 } from './harden-steps.ts'
 import { recoveryProblems, rootProblems } from './health.ts'
 import { openKeyFiles } from './key-files.ts'
-import { findOwnCluster, type FoundCluster, readNodeStates, problemsOfNodes, refuseAny, using } from './nodes.ts'
+import { findOwnCluster, type FoundCluster, readNodeStates, problemsOfNodes, refuseAny } from './nodes.ts'
 import { lookUp, tokensAtHand } from './root-token.ts'
 import { administrator, type SignInOptions, startSession } from './sign-in.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 export interface HardenOptions extends SignInOptions, Pick<AccessOptions, 'approve'> {
   /** They open the root token that `init` wrote. Default: the token that other commands would use. */
@@ -57,7 +58,7 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
   const { endpoint, observer, signal } = cluster
   await requireReady(cluster)
   const { tokens, isRoot } = await enter(cluster, options)
-  return using(openClient(endpoint, tokens), async (client) => {
+  return withClient(openClient(endpoint, tokens), async (client) => {
     const root: Sensitive<string> | undefined = isRoot ? await tokens.token(client) : undefined
     const at = { ...cluster, client, methods: await readAuthMounts(client, signal) }
     const otherRoots = (await listRootTokens(client, signal)).length - Number(isRoot)
@@ -87,10 +88,10 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
 /** Without shares there would be no way back to a root token. */
 async function requireReady(cluster: FoundCluster): Promise<void> {
   if (cluster.endpoint.namespace !== undefined)
-    throw new CommandError('call-wrong', 'harden works on a whole cluster, and not on a namespace', {
-      hint: 'in a namespace, `plenum up` makes what the hub needs',
-      status: 2,
-    })
+    throw wrongCall(
+      'harden works on a whole cluster, and not on a namespace',
+      'in a namespace, `plenum up` makes what the hub needs',
+    )
   const nodes = await readNodeStates(cluster)
   if (nodes.every(({ seal }) => seal?.sealed !== false)) refuseAny(problemsOfNodes(nodes))
   refuseAny(recoveryProblems(nodes))

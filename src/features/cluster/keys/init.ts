@@ -17,7 +17,7 @@ import {
   VaultError,
 } from '../../../vault/index.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { forgetSession } from '../../../core/runtime/saved-session.ts'
 import { type KeyFile, prepareKeyFolder, writeKeyFile } from './key-files.ts'
@@ -32,12 +32,12 @@ import {
   openNode,
   problemsOfNodes,
   refuseAny,
-  using,
   watchNodes,
 } from './nodes.ts'
 import { putIntoService } from './unseal.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { tokensFor } from '../../../core/runtime/connect.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 export interface InitOptions extends NodesOptions {
   /** One share for each: `age1…`, or a file of public keys. Every key of one file opens that share. */
@@ -92,10 +92,10 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
 function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 2) + 1 }: InitOptions): KeySplit {
   if (shares > 0 && shares < 256 && threshold <= shares && threshold >= Math.min(2, shares))
     return { shares, threshold }
-  throw new CommandError('call-wrong', `a threshold of ${threshold} does not fit ${shares} holders`, {
-    hint: 'it is at least 2, unless there is one holder, and at most their number',
-    status: 2,
-  })
+  throw wrongCall(
+    `a threshold of ${threshold} does not fit ${shares} holders`,
+    'it is at least 2, unless there is one holder, and at most their number',
+  )
 }
 
 async function readHolder(given: string): Promise<Recipient[]> {
@@ -127,14 +127,14 @@ async function findFirst(cluster: FoundCluster): Promise<NodeState> {
 async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, split: KeySplit): Promise<Keys> {
   try {
     if (seal?.initialized !== true)
-      return await using(openNode(cluster, address), (client) =>
+      return await withClient(openNode(cluster, address), (client) =>
         initialize(client, { ...split, recovery: seal?.type !== 'shamir' }),
       )
     const tokens = tokensFor(cluster.hub, { as: 'operator', endpoint: cluster.endpoint })
     await putIntoService(cluster, () => Promise.resolve([]))
     const active = (await readNodeStates(cluster)).find(({ state }) => state === 'active')
     return {
-      keys: await using(openNode(cluster, active?.address ?? address, tokens), (client) =>
+      keys: await withClient(openNode(cluster, active?.address ?? address, tokens), (client) =>
         makeRecoveryKeys(client, split),
       ),
     }
@@ -155,7 +155,7 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
 /** Until the others vote, the cluster does not survive the loss of its first node. */
 export async function awaitVoters(cluster: FoundCluster, tokens: TokenProvider): Promise<void> {
   const wanted = cluster.addresses.length
-  const voters = await using(openClient(cluster.endpoint, tokens), (client) =>
+  const voters = await withClient(openClient(cluster.endpoint, tokens), (client) =>
     waitUntil(
       cluster,
       async () => (await readRaftMembers(client, cluster.signal)).filter((one) => one.isVoter && one.isHealthy).length,

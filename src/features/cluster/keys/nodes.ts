@@ -16,10 +16,11 @@ import {
   requireClusterFolder,
 } from '../../../core/cluster/folder.ts'
 import { type Endpoint, endpointOf, isDeclared } from '../../../core/runtime/endpoint.ts'
-import { CommandError, type Problem, ProblemsError } from '../../../base/findings/failure.ts'
+import { type Problem, ProblemsError, wrongCall } from '../../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 export interface NodesOptions extends OperationOptions {
   /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` of the hub, if it is there. */
@@ -59,10 +60,10 @@ export const NODE_TIMEOUT_MS = 10_000
 /** plenum.yaml may name only a balancer, so the nodes of the folder count where it describes this very cluster. */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   if (hub.target.kind === 'embedded')
-    throw new CommandError('call-wrong', `environment ${hub.environment} has the embedded server, and no cluster`, {
-      hint: "choose the cluster's environment with -e",
-      status: 2,
-    })
+    throw wrongCall(
+      `environment ${hub.environment} has the embedded server, and no cluster`,
+      "choose the cluster's environment with -e",
+    )
   const endpoint = await endpointOf(hub)
   const declared = [endpoint.address, ...(endpoint.connection.otherAddresses ?? [])]
   const where = { hub: hub.hub.file, environment: hub.environment, dir: options.dir }
@@ -72,13 +73,9 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
     ? folder
     : undefined
   if (options.dir !== undefined && described === undefined)
-    throw new CommandError(
-      'call-wrong',
+    throw wrongCall(
       `${shown(clusterPath(where))} describes other nodes than ${endpoint.address}`,
-      {
-        hint: `that address is from ${endpoint.source}; choose the folder's environment with -e, or leave --dir out`,
-        status: 2,
-      },
+      `that address is from ${endpoint.source}; choose the folder's environment with -e, or leave --dir out`,
     )
   const addresses = described === undefined ? declared : own
   const { keys = join(clusterPath(where), 'keys'), waitMs = 120_000, observer, signal } = options
@@ -89,18 +86,10 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
 export async function findOwnCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   const cluster = await findCluster(hub, options)
   if (isDeclared(hub, cluster.endpoint)) return cluster
-  throw new CommandError('call-wrong', `VAULT_ADDR is not an address of environment ${hub.environment}`, {
-    hint: 'nothing was sent there; unset VAULT_ADDR, or name that address in plenum.yaml',
-    status: 2,
-  })
-}
-
-export async function using<T>(client: VaultClient, work: (client: VaultClient) => Promise<T>): Promise<T> {
-  try {
-    return await work(client)
-  } finally {
-    await client.close()
-  }
+  throw wrongCall(
+    `VAULT_ADDR is not an address of environment ${hub.environment}`,
+    'nothing was sent there; unset VAULT_ADDR, or name that address in plenum.yaml',
+  )
 }
 
 /** A client of this node alone, which repeats nothing. Seals and members belong to no namespace. */
@@ -117,7 +106,7 @@ export function openNode(
 export function readNodeStates(cluster: Pick<FoundCluster, 'endpoint' | 'addresses' | 'signal'>): Promise<NodeState[]> {
   return Promise.all(
     cluster.addresses.map((one) =>
-      using(openNode(cluster, one, noToken, NODE_TIMEOUT_MS), (client) => lookAt(client, cluster.signal)),
+      withClient(openNode(cluster, one, noToken, NODE_TIMEOUT_MS), (client) => lookAt(client, cluster.signal)),
     ),
   )
 }

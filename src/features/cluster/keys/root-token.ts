@@ -22,10 +22,10 @@ import {
   readNodeStates,
   openNode,
   problemsOfNodes,
-  using,
 } from './nodes.ts'
 import { explainWrongShares, type ShareOptions, sharesFrom } from './unseal.ts'
 import { tokensFor } from '../../../core/runtime/connect.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 /** @throws {CommandError | VaultError} */
 export async function firstRootToken(
@@ -51,7 +51,7 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
   for (const api of ['generate-root-token', 'generate-root'] as const) {
     try {
-      const token = await using(openNode(cluster, node.address, tokensAtHand(cluster)), (client) =>
+      const token = await withClient(openNode(cluster, node.address, tokensAtHand(cluster)), (client) =>
         generateRoot(client, api, shares),
       )
       if (token !== undefined) return token
@@ -88,6 +88,8 @@ export async function lookUp(
   { endpoint, signal }: FoundCluster,
   tokens: TokenProvider,
 ): Promise<TokenInfo | undefined> {
-  const info = await using(openClient(endpoint, tokens), (client) => unlessDenied(() => lookupSelf(client, signal)))
+  const info = await withClient(openClient(endpoint, tokens), (client) =>
+    unlessDenied(() => lookupSelf(client, signal)),
+  )
   return info === 'hidden' ? undefined : info
 }

@@ -16,7 +16,8 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { loginName } from '../../people/index.ts'
 import { forgetSession, readSession, saveSession } from '../../../core/runtime/saved-session.ts'
-import { type NodesOptions, findOwnCluster, type FoundCluster, using } from './nodes.ts'
+import { type NodesOptions, findOwnCluster, type FoundCluster } from './nodes.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 export interface SignInOptions extends NodesOptions {
   readonly admin: string
@@ -71,7 +72,7 @@ export async function tryPassword(
   password: Sensitive<string>,
 ): Promise<LoginResult | undefined> {
   try {
-    return await using(openClient(endpoint, noToken), (client) =>
+    return await withClient(openClient(endpoint, noToken), (client) =>
       againAfterLostAnswer(() => loginUser(client, user, password)),
     )
   } catch (error) {
@@ -82,7 +83,7 @@ export async function tryPassword(
 
 /** A token that is refused has ended already. */
 export async function endToken({ endpoint, signal }: FoundCluster, token: Sensitive<string>): Promise<void> {
-  await using(openClient(endpoint, staticToken(token)), (client) =>
+  await withClient(openClient(endpoint, staticToken(token)), (client) =>
     againAfterLostAnswer(() => unlessDenied(() => revokeSelf(client, signal))),
   )
 }

@@ -25,10 +25,10 @@ import {
   readNodeStates,
   type NodeState,
   problemsOfNodes,
-  using,
 } from './nodes.ts'
 import { tokensAtHand } from './root-token.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 export interface ClusterStatus extends Inside, Verdict {
   readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex'>[]
@@ -67,7 +67,9 @@ async function look(cluster: FoundCluster): Promise<ClusterStatus> {
     warnings = [],
     ...inside
   } = isLed
-    ? await using(openClient(endpoint, tokensAtHand(cluster, 'renew')), (client) => lookInside(cluster, client, nodes))
+    ? await withClient(openClient(endpoint, tokensAtHand(cluster, 'renew')), (client) =>
+        lookInside(cluster, client, nodes),
+      )
     : {}
   const verdict = judgeCluster(nodes, inside, Date.now())
   return {

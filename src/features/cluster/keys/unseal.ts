@@ -19,9 +19,9 @@ import {
   openNode,
   problemsOfNodes,
   refuseAny,
-  using,
   watchNodes,
 } from './nodes.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 /** Called once at most, with the number of shares that are still needed. */
 type GiveShares = (needed: number) => Promise<readonly Sensitive<string>[]>
@@ -110,7 +110,7 @@ async function tryAt(
   work: (client: VaultClient) => Promise<void>,
 ): Promise<void> {
   try {
-    await using(openNode(cluster, address), work)
+    await withClient(openNode(cluster, address), work)
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     warn(cluster.observer, `${address}: ${error.message}`, undefined, error.code)

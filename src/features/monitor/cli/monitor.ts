@@ -2,7 +2,7 @@
 import { TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { Monitor } from '../monitor.ts'
 import { setUpMonitor, writeMonitoringFiles } from '../setup.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
@@ -19,10 +19,10 @@ const DAY = 86_400_000
 export function monitor(options: MonitorFlags, screen: Screen): Promise<number> {
   const { once = false, listen, sync = 'none', interval, fullEvery } = options
   if (!once && (options.window < 2 * interval || Math.max(interval, fullEvery) > DAY))
-    throw new CommandError('call-wrong', 'the monitor would miss faults with these times', {
-      hint: '--window must be at least twice --interval; --interval and --full-every may be at most 1d',
-      status: 2,
-    })
+    throw wrongCall(
+      'the monitor would miss faults with these times',
+      '--window must be at least twice --interval; --interval and --full-every may be at most 1d',
+    )
   const hub = openHub(options, screen, 'unchecked')
   if (readCredentials(hub.run.credentials(hub.environment, TIMER.monitor)) === undefined)
     screen.warn("the monitor uses the operator's login, which can end", '`plenum monitor setup` gives it its own')

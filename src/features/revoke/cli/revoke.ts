@@ -1,5 +1,5 @@
 /** `plenum revoke`: revokes, drills, lifts or lists, and says what is left to do. */
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { liftHint } from '../../../core/credentials/revocation-guards.ts'
 import { type Lifted, liftRevocation, listRevocations, type Revocation } from '../lift.ts'
@@ -13,8 +13,7 @@ import { isoSecond } from '../../../base/text/time.ts'
 
 export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
-  const wrong = (text: string) =>
-    new CommandError('call-wrong', text, { hint: 'see `plenum revoke --help`', status: 2 })
+  const wrong = (text: string) => wrongCall(text, 'see `plenum revoke --help`')
   if (atOnce && !lift) throw wrong('--at-once needs --lift')
   if (name === undefined && (drill || lift || yes || since !== undefined))
     throw wrong('name a project, role, person or entry')

@@ -1,6 +1,6 @@
 /** `plenum rotate`: the list, one entry, or all that are due. */
 import { titleOf } from '../../../core/entries/entry.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { listRotations } from '../list.ts'
 import type { RotateOptions } from '../outcome.ts'
@@ -39,8 +39,7 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
 }
 
 function requireFitting({ due, schedule, wait, after, retired, abandon }: RotateFlags, id: string | undefined): void {
-  const wrong = (message: string): CommandError =>
-    new CommandError('call-wrong', message, { hint: '`plenum rotate --help` has examples', status: 2 })
+  const wrong = (message: string): CommandError => wrongCall(message, '`plenum rotate --help` has examples')
   if (due === true && id !== undefined) throw wrong('give an id or --due, not both')
   if (due !== true && schedule !== undefined) throw wrong('--schedule needs --due')
   if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('the id is missing')

@@ -11,7 +11,7 @@ import { resolve } from 'node:path'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { type Core, isStoreFolder, openCore, readKeyFile } from '../../../server/index.ts'
 import { configFolder } from '../../../core/runtime/config-folder.ts'
-import { CommandError, systemHint } from '../../../base/findings/failure.ts'
+import { CommandError, systemHint, wrongCall } from '../../../base/findings/failure.ts'
 import { findRun, nearestHub, noneFrom, shown } from '../../../core/runtime/open-hub.ts'
 import { writeTo } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -111,7 +111,11 @@ async function unseal(core: Core, { key, from }: FoundKey): Promise<void> {
 }
 
 function refuseWrongCall({ dev = false, shares, keyFile }: GenerateRootFlags): void {
-  if (dev) throw wrongCall('a server of --dev has no stored data, so no root token can be made for it')
+  if (dev)
+    throw wrongCall(
+      'a server of --dev has no stored data, so no root token can be made for it',
+      '`plenum server generate-root --help` shows the options',
+    )
   if (shares !== undefined && keyFile !== undefined)
     throw wrongCall('the key is given twice: --shares and --key-file', 'leave one out')
 }
@@ -133,10 +137,6 @@ function noStore(message: string): CommandError {
   return new CommandError('store-missing', message, {
     hint: "name the store's folder with --data, its server's configuration with --config, or its hub with --hub",
   })
-}
-
-function wrongCall(message: string, hint = '`plenum server generate-root --help` shows the options'): CommandError {
-  return new CommandError('call-wrong', message, { hint, status: 2 })
 }
 
 /**

@@ -11,6 +11,7 @@ import { type Details, statusDocument, statusText } from './status-output.ts'
 import type { StatusFlags } from './options.ts'
 import { DEFAULT_ADDRESS, type Endpoint, endpointAt, endpointOf } from '../../../core/runtime/endpoint.ts'
 import { ambientTokens, tokensFor } from '../../../core/runtime/connect.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 interface Target {
   readonly endpoint: Endpoint
@@ -23,7 +24,7 @@ const TOKENLESS: ReadonlySet<string> = new Set(['token-missing', 'operator-crede
 
 export async function serverStatusCommand(options: StatusFlags, screen: Screen): Promise<number> {
   const { endpoint, tokens } = await targetOf(options, screen)
-  const seal = await withClient(endpoint, noToken, (client) => sealStatus(client))
+  const seal = await withClient(clientOf(endpoint, noToken), (client) => sealStatus(client))
   const details = seal.sealed ? ({ kind: 'sealed' } as const) : await detailsOf(endpoint, tokens)
   const report = { address: endpoint.address, source: endpoint.source, seal, details }
   screen.print(statusText(report, screen.paint))
@@ -49,7 +50,7 @@ async function targetOf(options: StatusFlags, screen: Screen): Promise<Target> {
 
 async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promise<Details> {
   try {
-    const status = await withClient(endpoint, tokens(), (client) => serverStatus(client))
+    const status = await withClient(clientOf(endpoint, tokens()), (client) => serverStatus(client))
     return { kind: 'known', status }
   } catch (error) {
     if (error instanceof CommandError && TOKENLESS.has(error.code)) return { kind: 'no-token' }
@@ -67,16 +68,7 @@ const UNKNOWN: Readonly<Partial<Record<VaultError['code'], Exclude<Details['kind
   'vault-sealed': 'sealed',
 }
 
-async function withClient<T>(
-  { connection }: Endpoint,
-  tokens: TokenProvider,
-  work: (client: VaultClient) => Promise<T>,
-): Promise<T> {
-  // No retries by default: the command shows the state at this moment.
-  const client = new VaultClient({ ...connection, maxRetries: connection.maxRetries ?? 0, tokens })
-  try {
-    return await work(client)
-  } finally {
-    await client.close()
-  }
+/** No retries by default: the command shows the state at this moment. */
+function clientOf({ connection }: Endpoint, tokens: TokenProvider): VaultClient {
+  return new VaultClient({ ...connection, maxRetries: connection.maxRetries ?? 0, tokens })
 }

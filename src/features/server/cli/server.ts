@@ -7,7 +7,7 @@ import { isIP } from 'node:net'
 import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
 import { type EmbeddedServer, type LocalServer, startServer, VAULT_VERSION } from '../../../server/index.ts'
 import { enableSecretsEngine, revokeSelf, staticToken, VaultClient } from '../../../vault/index.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { keepHeapModest } from '../../../terminal/heap.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { writeTo } from '../../../terminal/io.ts'
@@ -22,23 +22,21 @@ import { devBanner, startedMessage, type DevSecrets } from './output.ts'
 import { userLockoutOf } from '../../../core/runtime/user-lockout.ts'
 import { readVersion } from '../../../base/system/version.ts'
 import type { ServerFlags } from './options.ts'
+import { withClient } from '../../../vault/with-client.ts'
 
 export async function server(options: ServerFlags, screen: Screen): Promise<number> {
   keepHeapModest()
   const { devTls: withTls = false, devTlsCertDir: folder, devTlsSan: names = [] } = options
   if (!withTls) {
     if (folder === undefined && names.length === 0) return serve(options, undefined, screen)
-    throw new CommandError('call-wrong', `--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} needs --dev-tls`, {
-      hint: 'add --dev-tls',
-      status: 2,
-    })
+    throw wrongCall(`--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} needs --dev-tls`, 'add --dev-tls')
   }
   const unfit = names.find((name) => isIP(name) === 0 && !/^[\w*.-]+$/.test(name))
   if (unfit !== undefined) {
-    throw new CommandError('call-wrong', `--dev-tls-san ${unfit} is neither a DNS name nor an address`, {
-      hint: 'one name each: --dev-tls-san vault.internal --dev-tls-san 10.0.0.7',
-      status: 2,
-    })
+    throw wrongCall(
+      `--dev-tls-san ${unfit} is neither a DNS name nor an address`,
+      'one name each: --dev-tls-san vault.internal --dev-tls-san 10.0.0.7',
+    )
   }
   const devTls = await makeDevTls({ folder, names })
   try {
@@ -194,8 +192,7 @@ async function fillDev(
   first: Sensitive<string>,
   { devRootTokenId: wantedToken, devKvV1 = false }: Pick<ServerFlags, 'devRootTokenId' | 'devKvV1'>,
 ): Promise<Sensitive<string>> {
-  const client = new VaultClient({ address: IN_PROCESS, local, tokens: staticToken(first) })
-  try {
+  return withClient(new VaultClient({ address: IN_PROCESS, local, tokens: staticToken(first) }), async (client) => {
     await enableSecretsEngine(client, 'secret', { type: 'kv', options: { version: devKvV1 ? '1' : '2' } })
     if (wantedToken === undefined) return first
     const token = sensitive(wantedToken)
@@ -203,7 +200,5 @@ async function fillDev(
     await client.request('POST', 'auth/token/create', { body })
     await revokeSelf(client)
     return token
-  } finally {
-    await client.close()
-  }
+  })
 }

@@ -1,5 +1,5 @@
 /** `plenum env`: lists a project's variables, writes them to a file, or prints them. */
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { envText } from '../env-text.ts'
 import { readVariables, writeEnvFile } from '../env.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -8,15 +8,9 @@ import type { EnvFlags } from './options.ts'
 export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options
   if (out !== undefined && options.format === undefined)
-    throw new CommandError('call-wrong', '--out needs --format, because each reader has its own quoting', {
-      hint: 'choose shell, compose or systemd',
-      status: 2,
-    })
+    throw wrongCall('--out needs --format, because each reader has its own quoting', 'choose shell, compose or systemd')
   if (out === undefined && !reveal && options.format !== undefined)
-    throw new CommandError('call-wrong', '--format needs a place for the values', {
-      hint: 'add --out FILE, or --reveal to print them',
-      status: 2,
-    })
+    throw wrongCall('--format needs a place for the values', 'add --out FILE, or --reveal to print them')
   const variables = await readVariables(options, screen)
   if (out !== undefined) {
     writeEnvFile(out, envText(variables, format))

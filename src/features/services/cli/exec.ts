@@ -1,7 +1,7 @@
 /** `plenum exec`: runs a program, and ends as it has ended. */
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
-import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
+import { CommandError, describeFailure, wrongCall } from '../../../base/findings/failure.ts'
 import { execService } from '../exec.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { ExecFlags } from './options.ts'
@@ -13,10 +13,7 @@ const AS_SHELLS: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'ex
 export async function exec(options: ExecFlags, screen: Screen, command: readonly string[]): Promise<number> {
   // Without the dashes, Plenum would take the program's -q or -e for its own.
   if (screen.argv.at(-command.length - 1) !== '--')
-    throw new CommandError('call-wrong', 'the program must stand after --', {
-      hint: 'usage: plenum exec [options] -- COMMAND',
-      status: 2,
-    })
+    throw wrongCall('the program must stand after --', 'usage: plenum exec [options] -- COMMAND')
   // A terminal sends these to both processes.
   const direct = [0, 1, 2].some((stream) => isatty(stream)) ? (['SIGINT', 'SIGQUIT', 'SIGWINCH'] as const) : []
   try {
