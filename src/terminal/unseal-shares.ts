@@ -153,9 +153,8 @@ function readShareFile(path: string): Buffer {
     return readBytes(path, MAX_SHARE_FILE_SIZE)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    const hint = systemHint(cause)
     throw new CommandError('unseal-shares', `the file of unseal shares cannot be read: ${why}`, {
-      ...(hint === undefined ? {} : { hint }),
+      hint: systemHint(cause),
       cause,
     })
   }

@@ -2,7 +2,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { readBackupState } from '../../src/features/backup/model/index.ts'
 import { fetchBackup } from '../../src/features/backup/find.ts'
 import { connect } from '../../src/core/runtime/connect.ts'
 import { findCluster, openNode } from '../../src/features/cluster/keys/nodes.ts'
@@ -17,6 +16,7 @@ import { newPlace, usePlaces, work } from '../support/hub-place.helper.ts'
 import { program } from './node.helper.ts'
 import { startNodes } from './nodes.helper.ts'
 import { withClient } from '../../src/vault/with-client.ts'
+import { readBackupState } from '../../src/core/backups/state.ts'
 
 usePlaces()
 

@@ -1,17 +1,13 @@
-/** Runs an agent from a role's credential folder until it is told to stop. It never reads plenum.yaml. */
+/**
+ * Runs an agent from a role's credential folder until it is told to stop. It never reads plenum.yaml.
+ *
+ * In `model/`, a request passes `requests.ts` (what is allowed), `cache.ts` (what is known, and when to ask) and
+ * `upstream.ts` (Vault). `store.ts` encrypts what is known for the next start.
+ */
 import { existsSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import {
-  AGENT_FILE,
-  type AgentFile,
-  answer,
-  Keeper,
-  type KeeperEvent,
-  openUpstream,
-  parseAgentFile,
-} from './model/index.ts'
 import { readIn } from '../../vault/service-folder.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { findHub } from '../../core/runtime/find-hub.ts'
@@ -21,6 +17,10 @@ import { runFolder } from '../../core/runtime/run-folder.ts'
 import { type AgentPlace, listen } from './listen.ts'
 import { sinceBootMs as now, StoreFile } from './store-file.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
+import { AGENT_FILE, type AgentFile, parseAgentFile } from '../../core/credentials/agent-file.ts'
+import { Keeper, type KeeperEvent } from './model/cache.ts'
+import { answer } from './model/requests.ts'
+import { openUpstream } from './model/upstream.ts'
 
 export interface AgentChoice extends HubOptions, AgentPlace {
   /** The name of a credential folder of the hub. Default: `airflow`. */

@@ -8,11 +8,13 @@ import { createHash, randomBytes } from 'node:crypto'
 import { accessSync, constants, existsSync, readFileSync, rmSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { dirname, join } from 'node:path'
-import { type AgentFile, type Kept, type Moment, openStore, sealStore, storeKey } from './model/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { configFolder } from '../../core/runtime/config-folder.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { writeDurably } from '../../base/system/private-files.ts'
+import type { AgentFile } from '../../core/credentials/agent-file.ts'
+import type { Kept } from './model/cache.ts'
+import { type Moment, openStore, sealStore, storeKey } from './model/store.ts'
 
 export function sinceBootMs(): number {
   return uptime() * 1000

@@ -1,15 +1,5 @@
 /** Finds the place of the backups, lists them, and fetches and decrypts the one that somebody means. */
 import { resolve } from 'node:path'
-import {
-  type Backup,
-  BackupError,
-  findStored,
-  isWhole,
-  listStored,
-  type Destination,
-  readEncrypted,
-  s3Place,
-} from './model/index.ts'
 import { decryptWith } from '../../base/encryption/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
@@ -19,6 +9,11 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { folderPlace } from './folder-destination.ts'
 import type { BackupKeys } from './keys.ts'
 import { decodeLogin } from './snapshot.ts'
+import { isWhole } from './model/archive.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import type { Destination } from './model/destination.ts'
+import { s3Place } from './model/s3.ts'
+import { type Backup, findStored, listStored, readEncrypted } from './model/stored.ts'
 
 export interface BackupPlaceOptions extends OperationOptions {
   /** A folder, or `s3://BUCKET/FOLDER`. */

@@ -1,8 +1,9 @@
 /** Keeps backups in a folder. A write waits for the disk, because older backups are removed next. */
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { BackupError, type Destination } from './model/index.ts'
 import { writeDurably } from '../../base/system/private-files.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import type { Destination } from './model/destination.ts'
 
 export function folderPlace(folder: string): Destination {
   const fail = (error: NodeJS.ErrnoException): never => {

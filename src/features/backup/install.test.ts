@@ -6,11 +6,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import type { Backup } from './model/index.ts'
 import type { FoundCluster } from '../cluster/keys/nodes.ts'
 import { endpointAt } from '../../core/runtime/endpoint.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { serveInstalled } from './install.ts'
+import type { Backup } from './model/stored.ts'
 
 const backup = { name: 'last-night', origin: 'production' } as Backup
 const SEAL = {

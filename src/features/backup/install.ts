@@ -7,7 +7,6 @@
  * - Restored nodes count as serving only when one of them leads. A snapshot names the leader of its time, and until their
  *   own election they pass requests on to that one, which may be production.
  */
-import { type Backup, BackupError, stateWrittenAt } from './model/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import {
   type InitialKeys,
@@ -23,6 +22,9 @@ import type { Fetched } from './find.ts'
 import { wrongShares } from './keys.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import { stateWrittenAt } from '../../core/backups/state.ts'
+import type { Backup } from './model/stored.ts'
 
 type Shares = readonly Sensitive<string>[]
 

@@ -1,6 +1,5 @@
 /** What opens a backup: a recipient's private key for its file, and the server's seal or shares for the snapshot in it. */
 import { join } from 'node:path'
-import { type Backup, BackupError } from './model/index.ts'
 import type { Identities } from '../../base/encryption/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { openKeyFiles } from '../cluster/index.ts'
@@ -8,6 +7,8 @@ import { clusterPath } from '../../core/cluster/folder.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import type { Backup } from './model/stored.ts'
 
 export interface BackupKeys {
   readonly identities?: Identities | undefined

@@ -1,15 +1,11 @@
 /** Keeps the record of backups in Vault. A Vault that takes no writes needs its backup most, so that is only a warning. */
-import {
-  type Backup,
-  BackupError,
-  type BackupState,
-  changeBackupState,
-  type Destination,
-  stateWrittenAt,
-} from './model/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import type { Destination } from './model/destination.ts'
+import { type BackupState, changeBackupState, stateWrittenAt } from '../../core/backups/state.ts'
+import type { Backup } from './model/stored.ts'
 
 type Outcome = { readonly kind: 'taken' | 'proven' } | { readonly kind: 'failed'; readonly code: string }
 

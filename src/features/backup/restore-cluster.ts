@@ -4,7 +4,6 @@
  * Invariant: nodes that somebody else has initialised lose nothing unless `replace` is set, the backup has opened in a
  * scratch server, and what they hold is backed up.
  */
-import { BackupError } from './model/index.ts'
 import { type InitialKeys, staticToken } from '../../vault/index.ts'
 import {
   awaitVoters,
@@ -32,6 +31,7 @@ import { recipientsOf, save } from './take.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { connect, tokensFor } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { BackupError } from '../../core/backups/errors.ts'
 
 const NOTES = [
   "shares, passwords and credentials are those of the backup's time, and what was revoked since is back",

@@ -6,7 +6,6 @@
  */
 import { syncCopies, writeHistory } from '../../core/store/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
-import { BackupError, versionsToWrite } from './model/index.ts'
 import { movedMarks } from '../../hub/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, readVersions, type SecretData } from '../../vault/index.ts'
@@ -20,6 +19,8 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import type { Fetched } from './find.ts'
 import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
 import { withScratch } from './scratch.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import { versionsToWrite } from './model/history.ts'
 
 interface Version {
   readonly version: number

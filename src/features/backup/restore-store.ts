@@ -3,7 +3,6 @@
  * file has opened the backup. The old one stays, under another name.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
-import { BackupError } from './model/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
 import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
@@ -15,6 +14,7 @@ import { keepStores } from '../../core/runtime/stores.ts'
 import type { Fetched } from './find.ts'
 import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
 import { withScratchStore } from './scratch-store.ts'
+import { BackupError } from '../../core/backups/errors.ts'
 
 export async function restoreStore(
   hub: OpenHub,

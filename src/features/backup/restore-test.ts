@@ -1,12 +1,4 @@
 /** Proves a backup: restores it in a scratch server, compares that with the running Vault, and records what came of it. */
-import {
-  type Backup,
-  BackupError,
-  compareMounts,
-  type Destination,
-  stateWrittenAt,
-  writeDescription,
-} from './model/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { sealStatus, type VaultClient } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -18,6 +10,11 @@ import { type BackupKeys, isLocked } from './keys.ts'
 import { record } from './record.ts'
 import { withScratch } from './scratch.ts'
 import { asBackup } from './snapshot.ts'
+import { compareMounts } from './model/compare.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import type { Destination } from './model/destination.ts'
+import { stateWrittenAt } from '../../core/backups/state.ts'
+import { type Backup, writeDescription } from './model/stored.ts'
 
 const FAULTS_SHOWN = 10
 

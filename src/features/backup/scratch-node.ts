@@ -4,7 +4,6 @@
  */
 import { existsSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Backup, BackupError } from './model/index.ts'
 import { scratchConfig } from '../../core/cluster/server-config.ts'
 import {
   generateRoot,
@@ -35,6 +34,8 @@ import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import { tokensFor } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import type { Backup } from './model/stored.ts'
 
 const WAIT_MS = 120_000
 

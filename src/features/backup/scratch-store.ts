@@ -1,6 +1,5 @@
 /** The scratch server for a snapshot of Plenum's own server: in this process's memory, and listening nowhere. */
 import { existsSync } from 'node:fs'
-import type { Backup } from './model/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeShare, Quorum, readKeyFile, readStored, startServer } from '../../server/index.ts'
 import { readSnapshot } from '../../server/snapshot/index.ts'
@@ -10,6 +9,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Fetched } from './find.ts'
 import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
 import { inScratchFolder } from './scratch-folder.ts'
+import type { Backup } from './model/stored.ts'
 
 type Content = Awaited<ReturnType<typeof readStored>>
 type Work<T> = (client: VaultClient) => Promise<T>

@@ -3,7 +3,6 @@
  * today's must not lie in a backup. So a secret_id is made just before the snapshot and destroyed right after it: it
  * then exists in the snapshot alone.
  */
-import { BackupError, backupRole, isWhole, SCRATCH_CIDR } from './model/index.ts'
 import { AUTH_MOUNT } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { destroySecretId, generateSecretId, readRoleId, saveSnapshot, VaultError } from '../../vault/index.ts'
@@ -11,6 +10,9 @@ import type { Credentials } from '../../core/runtime/credential-files.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import { isWhole } from './model/archive.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
 
 /** Logs in as the role `backup` if its files are on this machine and VAULT_TOKEN is not set; otherwise as the operator. */
 export function asBackup<T>(

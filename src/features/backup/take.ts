@@ -4,17 +4,6 @@
  * Invariant: nothing is removed by a run whose backup or proof has failed, and never a backup of another cluster.
  */
 import { existsSync } from 'node:fs'
-import {
-  type Backup,
-  BackupError,
-  backupName,
-  isProofDue,
-  type Destination,
-  removeStored,
-  sha256,
-  store,
-  surplus,
-} from './model/index.ts'
 import { encryptFor, kindOf, readRecipients, type Recipient } from '../../base/encryption/index.ts'
 import { againAfterLostAnswer, sealStatus } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -26,6 +15,11 @@ import { type BackupKeys, isLocked } from './keys.ts'
 import { prove } from './restore-test.ts'
 import { mark, record } from './record.ts'
 import { asBackup, encodeLogin, takeSnapshot } from './snapshot.ts'
+import { sha256 } from './model/archive.ts'
+import { BackupError } from '../../core/backups/errors.ts'
+import type { Destination } from './model/destination.ts'
+import { isProofDue, surplus } from './model/retention.ts'
+import { type Backup, backupName, removeStored, store } from './model/stored.ts'
 
 export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
   /** `age1…`, or files of public age or PGP keys. */

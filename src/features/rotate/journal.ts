@@ -8,7 +8,6 @@ import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { ownFolder } from '../../hub/index.ts'
-import { type Change, type Holder, NEVER_ROTATED, parseRecord, type RotationRecord } from './model/index.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions, VaultError, writeSecret } from '../../vault/index.ts'
 import { type Entry, titleOf } from '../../core/entries/entry.ts'
@@ -16,6 +15,8 @@ import type { Session } from '../../core/entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { isAlive } from '../../core/runtime/server-file.ts'
+import { type Holder, NEVER_ROTATED, parseRecord, type RotationRecord } from './model/record.ts'
+import type { Change } from './model/rotator.ts'
 
 const LEASE_MS = 600_000
 /** The runs of this process that hold a record. */

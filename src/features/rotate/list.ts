@@ -1,7 +1,6 @@
 /** Says for each entry with a rule when it is due, and where its rotation stands. Reads no value. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { RotationRule } from '../../hub/index.ts'
-import type { RotationRecord } from './model/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { declaredEntry, type Entry, isLive } from '../../core/entries/entry.ts'
 import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
@@ -9,6 +8,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { Journal } from './journal.ts'
 import type { Rotation } from './outcome.ts'
 import { isoOrNull } from '../../base/text/time.ts'
+import type { RotationRecord } from './model/record.ts'
 
 /** @throws {CommandError | VaultError} */
 export function listRotations(hub: OpenHub, options: EntryOptions): Promise<Rotation[]> {

@@ -1,9 +1,9 @@
 /** What the operations of rotation take and give. */
 import type { RotationRule } from '../../hub/index.ts'
-import type { Stage } from './model/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { Kind } from '../../core/entries/entry.ts'
 import type { EntryOptions } from '../../core/entries/find.ts'
+import type { Stage } from './model/record.ts'
 
 export interface Rotation {
   readonly kind: Kind

@@ -1,6 +1,5 @@
 /** Rotates one entry or all that are due, goes on with what is unfinished, or gives it up. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ProviderError } from './model/index.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import { inSession, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
@@ -12,6 +11,7 @@ import { rotationOf } from './list.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { type Halt, Stages } from './stages.ts'
 import { readSubject, rotatorOf, type Subject } from './subject.ts'
+import { ProviderError } from './model/rotator.ts'
 
 const UNCHANGED: Halt = { status: 'unchanged', notes: [] }
 const DECLINED: Halt = { status: 'declined', notes: [] }

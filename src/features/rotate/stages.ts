@@ -7,7 +7,6 @@
 import { randomBytes } from 'node:crypto'
 import { generateValue } from '../../core/apply/index.ts'
 import { DEFAULT_RECIPE } from '../../hub/index.ts'
-import { type Change, type OpenRotation, type Stage, STAGES } from './model/index.ts'
 import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import { badValue } from '../../core/entries/change-fields.ts'
 import { isSame } from '../../core/entries/content.ts'
@@ -18,6 +17,8 @@ import type { Journal } from './journal.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
 import { changedMeanwhile, holds, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
+import { type OpenRotation, type Stage, STAGES } from './model/record.ts'
+import type { Change } from './model/rotator.ts'
 
 export type Halt = Pick<Rotated, 'status' | 'notes'>
 

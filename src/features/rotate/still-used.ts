@@ -1,12 +1,13 @@
 /** Says why the old value cannot be retired yet. What is not known counts as a reason. */
 import { lossesOf, readAuditLogs } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
-import { type OpenRotation, Readers } from './model/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
 import type { Session } from '../../core/entries/find.ts'
 import type { RotateOptions } from './outcome.ts'
 import { plural } from '../../base/text/plural.ts'
+import { Readers } from './model/readers.ts'
+import type { OpenRotation } from './model/record.ts'
 
 interface Waiting {
   readonly open: OpenRotation

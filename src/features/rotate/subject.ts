@@ -2,16 +2,6 @@
 import { syncCopies } from '../../core/store/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { mergeMarks, type RotationRule, writtenVersion } from '../../hub/index.ts'
-import {
-  type Change,
-  commandRotator,
-  type Connection,
-  type Credential,
-  databaseRotator,
-  ProviderError,
-  type Rotator,
-  type Written,
-} from './model/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
@@ -20,6 +10,10 @@ import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry
 import { findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
 import { firstMarks, mark } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { commandRotator } from './model/command.ts'
+import { type Connection, databaseRotator } from './model/database.ts'
+import type { Written } from './model/record.ts'
+import { type Change, type Credential, ProviderError, type Rotator } from './model/rotator.ts'
 
 export interface Subject {
   readonly entry: Entry

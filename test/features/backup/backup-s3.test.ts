@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { s3Place } from '../../../src/features/backup/model/index.ts'
 import { makeServerFolder, startServer } from '../../support/database-process.helper.ts'
+import { s3Place } from '../../../src/features/backup/model/s3.ts'
 
 const KEYS = { AWS_ACCESS_KEY_ID: 'backups', AWS_SECRET_ACCESS_KEY: 'planted/s3+key' }
 

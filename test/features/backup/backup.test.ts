@@ -2,7 +2,6 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
-import { compareMounts, readBackupState } from '../../../src/features/backup/model/index.ts'
 import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
 import { lookInto } from '../../../src/core/runtime/embedded.ts'
 import { listBackups, planHub, proveBackup, restoreBackup, silent, takeBackup } from '../../../src/features/index.ts'
@@ -11,6 +10,8 @@ import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { deleteSecretVersion, removeSecret, type VaultClient, writeSecret } from '../../../src/vault/index.ts'
 import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../../support/backup.helper.ts'
 import { goodPlace, keyFile, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
+import { compareMounts } from '../../../src/features/backup/model/compare.ts'
+import { readBackupState } from '../../../src/core/backups/state.ts'
 
 const DAY = 86_400_000
 const entry = 'project_trading_report'

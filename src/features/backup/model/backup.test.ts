@@ -2,8 +2,10 @@
 import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { isProofDue, isWhole, surplus, versionsToWrite } from './index.ts'
 import { bucketUrl } from './s3.ts'
+import { isWhole } from './archive.ts'
+import { versionsToWrite } from './history.ts'
+import { isProofDue, surplus } from './retention.ts'
 
 const proof = { at: 0, entries: 1, versions: 1, changedSince: 0 }
 /** `P` is a proven backup. */
