@@ -42,9 +42,17 @@ it('lets a program exit without reading its input', async () => {
   expect((await sh('exit 0', { input: 'x'.repeat(2 ** 22) })).failure).toBeUndefined()
 })
 
-it('kills a program at the timeout, even one that ignores SIGTERM', async () => {
-  const result = await sh('trap "" TERM; exec sleep 60', { timeoutMs: 100 })
-  expect(result).toMatchObject({ failure: 'took too long', signal: 'SIGKILL' })
+it('stops a program at the timeout', async () => {
+  expect(await sh('exec sleep 60', { timeoutMs: 100 })).toMatchObject({ failure: 'took too long', signal: 'SIGTERM' })
+})
+
+it('lets a stopped program clean up, and kills one that ignores SIGTERM', async () => {
+  // The output trips the limit only once the trap is set.
+  const [polite, deaf] = await Promise.all([
+    sh('trap "exit 7" TERM; echo ready; while :; do sleep 0.05; done', { maxBytes: 1 }),
+    sh('trap "" TERM; echo ready; exec sleep 60', { maxBytes: 1 }),
+  ])
+  expect([polite.status, deaf.signal]).toEqual([7, 'SIGKILL'])
 })
 
 it('returns at the timeout when a child of the program keeps the output open', async () => {

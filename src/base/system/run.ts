@@ -28,7 +28,10 @@ export interface RunResult {
   readonly stderr: string
 }
 
-/** A program that exceeds a limit is killed. A failed run is a result; an abort rejects with the signal's reason. */
+/** How long a program has to clean up between SIGTERM and SIGKILL. */
+const GRACE_MS = 5000
+
+/** A program that exceeds a limit is stopped. A failed run is a result; an abort rejects with the signal's reason. */
 export async function run(program: string, args: readonly string[], options: RunOptions): Promise<RunResult> {
   const { env, cwd, input, timeoutMs, maxBytes = 2 ** 28, stdout = 'pipe', stderr = 'ignore' } = options
   options.signal?.throwIfAborted()
@@ -37,7 +40,9 @@ export async function run(program: string, args: readonly string[], options: Run
   let startError: NodeJS.ErrnoException | undefined
   const stop = (reason: string): void => {
     failure ??= reason
-    child.kill('SIGKILL')
+    if (child.killed) return
+    child.kill()
+    setTimeout(() => child.kill('SIGKILL'), GRACE_MS).unref()
     // Its own children may keep the pipes open.
     for (const stream of child.stdio) stream?.destroy()
   }
