@@ -460,6 +460,12 @@ describe('the check of the server', () => {
     })
     expectNothingSent(unrelated)
   })
+
+  it('sends no server the credentials of an embedded server that is stopped', async () => {
+    await (await plenum.bringUpHere(open({}, 'dev'), 0, HOW)).close()
+    await expect(verify({ VAULT_ADDR: unrelated.address }, 'dev')).rejects.toThrow(UNKNOWN_VAULT)
+    expect(unrelated.received).not.toContain('login')
+  })
 })
 
 describe('the order of logins', () => {

@@ -8,6 +8,7 @@
  * If there are no two IDs to compare, the server has to show VAULT_TOKEN the role ID that this machine holds. If
  * that cannot be asked either, `acceptUnknown` decides.
  */
+import { existsSync } from 'node:fs'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
 import { clusterIdsAt, readClusterId } from '../../vault/cluster-id.ts'
@@ -55,7 +56,9 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   if (isKnown()) return
   if (reported !== undefined && known.length > 0)
     throw wrongCall(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
-  if ((await showsRoleId(hub, endpoint, roles)) ?? (check.acceptUnknown === true && known.length === 0)) return
+  // A stopped embedded server has no ID to report, but its store shows that the environment's Vault is here.
+  const isUnknown = known.length === 0 && !(target.kind === 'embedded' && existsSync(hub.run.vault))
+  if ((await showsRoleId(hub, endpoint, roles)) ?? (isUnknown && check.acceptUnknown === true)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
   throw wrongCall(
     `cannot tell whether VAULT_ADDR leads to the Vault of environment ${environment}; no stored credential was sent`,
