@@ -130,7 +130,7 @@ const config: ViteUserConfig = defineConfig({
           hookTimeout: 60_000,
         },
       },
-      pooled('integration', ['test/{cli,core,features,package,server}/**/*.test.ts']),
+      pooled('integration', ['test/{cli,core,features,package,server}/**/*.test.ts'], { isolate: false }),
       pooled(
         'openbao',
         [
