@@ -68,12 +68,12 @@ export type { ImportOptions, ImportSource } from './import/options.ts'
 export { type ImportOutcome, isImported } from './import/outcome.ts'
 export { forgetCleanUp, listCleanUps, type RecordOptions, undoCleanUp, type UndoOptions } from './import/undo.ts'
 export { type Observer, type OperationEvent, type Person, silent } from '../core/runtime/observer.ts'
-export type { Approve } from '../core/runtime/approve.ts'
 export { type HubOptions, type OpenHub, openHub } from '../core/runtime/open-hub.ts'
 export {
   type Applied,
   applyHub,
   type ApplyHubOptions,
+  type Approve,
   isApplied,
   planHub,
   type PlanHubOptions,

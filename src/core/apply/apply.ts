@@ -8,7 +8,7 @@
  */
 import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
 import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, rolePlaceOf } from '../../hub/index.ts'
-import { type Address, addressOf, type Change, entryMarks, idOf, type Plan, type ResourceKind } from '../plan/index.ts'
+import { type Address, addressOf, type Change, idOf, type Plan, type ResourceKind } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { relocate } from '../store/index.ts'
@@ -95,14 +95,7 @@ function executor(
 ): (change: Change) => Promise<Outcome> {
   const { client, hub, random } = options
   const kv = kvMount(client, hub.vault.mount)
-  const entries: EntryWriter = {
-    kv,
-    client,
-    mount: hub.vault.mount,
-    places: placesOf(hub),
-    random,
-    marksOf: (one) => entryMarks(hub, one),
-  }
+  const entries: EntryWriter = { kv, client, hub, mount: hub.vault.mount, places: placesOf(hub), random }
   /** The version that each moved entry has at its new path. A change of its fields follows that one. */
   const moved = new Map<Address, number>()
   return async (planned) => {

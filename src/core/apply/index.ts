@@ -1,6 +1,6 @@
 /** Reads what Vault has, for the plan, and carries a plan out. */
 export { type ApplyOptions, applyPlan } from './apply.ts'
-export { ApplyError, type ApplyErrorCode } from './errors.ts'
+export { ApplyError } from './errors.ts'
 export { isMarkedPolicy } from './read-access.ts'
 export { readActual } from './read-actual.ts'
 export type { ReadActualOptions } from './read-options.ts'

@@ -4,6 +4,7 @@ import { type Fingerprint, type FingerprintKey, fingerprint } from '../../base/s
 import type { SecretData } from '../../vault/index.ts'
 import type { EntryFolder } from './locate.ts'
 import { sourceField, storedField } from './source.ts'
+import { append } from '../../base/collections/groups.ts'
 
 interface Use {
   readonly kind: EntryKind
@@ -24,10 +25,7 @@ export class SourceBook {
     this.#key = key
     for (const { kind, address, fields } of entries) {
       for (const [name, field] of fields) {
-        if (field.kind !== 'same') continue
-        const uses = this.#uses.get(field.path) ?? []
-        uses.push({ kind, address, name, field: field.field })
-        this.#uses.set(field.path, uses)
+        if (field.kind === 'same') append(this.#uses, field.path, { kind, address, name, field: field.field })
       }
     }
   }

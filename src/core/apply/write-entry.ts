@@ -4,8 +4,8 @@
  *
  * Invariant: nothing is written over a version that the plan did not see.
  */
-import { type CustomMetadata, flattenData, isCopy, mergeMarks, type ResolvedEntry } from '../../hub/index.ts'
-import type { Change } from '../plan/index.ts'
+import { type CustomMetadata, flattenData, type Hub, isCopy, mergeMarks, type ResolvedEntry } from '../../hub/index.ts'
+import { type Change, entryMarks } from '../plan/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import { isLostAnswer, readSecret } from '../../vault/index.ts'
 import { type KvMount, type KvVersion, requireUnchanged, writeMarks, writeVersion } from '../store/index.ts'
@@ -15,8 +15,7 @@ import { entryData, type ValueSources } from './values.ts'
 
 export interface EntryWriter extends ValueSources {
   readonly kv: KvMount
-  /** The custom_metadata of this entry's project, without the version. */
-  readonly marksOf: (resolved: ResolvedEntry) => CustomMetadata
+  readonly hub: Hub
 }
 
 /** Creates or updates. Never rejects. */
@@ -48,9 +47,10 @@ export function markEntry({ cas }: Change, resolved: ResolvedEntry, writer: Entr
     .catch(failed)
 }
 
-async function mark(seen: KvVersion, resolved: ResolvedEntry, { kv, marksOf }: EntryWriter): Promise<Outcome> {
+async function mark(seen: KvVersion, resolved: ResolvedEntry, { kv, hub }: EntryWriter): Promise<Outcome> {
   const { version } = seen
-  await writeMarks(kv, seen, (present) => mergeMarks(isCopy(present) ? {} : present, marksOf(resolved), version))
+  const marks = entryMarks(hub, resolved)
+  await writeMarks(kv, seen, (present) => mergeMarks(isCopy(present) ? {} : present, marks, version))
   return { status: 'applied', version }
 }
 

@@ -175,3 +175,11 @@ class Lines {
     if (this.waiting <= MAX_LINE_LENGTH) this.#parts.push(Buffer.from(chunk.subarray(start)))
   }
 }
+
+/** Names each part of these logs that is lost, and may have held a request. */
+export function lossesOf(logs: readonly AuditLog[], damaged: AuditReading['damaged']): string[] {
+  return [
+    ...logs.filter(({ hasHole }) => hasHole).map(({ name }) => `${name} lacks a rotated file`),
+    ...damaged.map(({ file, lines }) => `${file} has lines that cannot be read: ${lines}`),
+  ]
+}

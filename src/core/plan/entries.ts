@@ -5,8 +5,7 @@
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { type Expected, judgeEntry } from './entry.ts'
-import type { ActualEntry, ActualSource, Address, DesiredEntry, DesiredField } from './plan.ts'
-import type { Judged, Verdict } from './verdict.ts'
+import type { ActualEntry, ActualSource, Address, DesiredEntry, DesiredField, Judged, Verdict } from './plan.ts'
 
 export interface EntryChanges {
   /** What Vault has, by path. */

@@ -14,8 +14,7 @@
 import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { isMarked, OWN_KEYS, WRITTEN_VERSION, writtenVersion } from '../../hub/index.ts'
 import { compareText } from './order.ts'
-import { type ActualEntry, type DesiredEntry, type Drift, type FieldChange } from './plan.ts'
-import type { Verdict } from './verdict.ts'
+import type { ActualEntry, DesiredEntry, Drift, FieldChange, Verdict } from './plan.ts'
 
 /** What a field has to be, with references to other entries followed. */
 export type Expected =

@@ -3,8 +3,7 @@
  * is missing gives the command for it.
  */
 import { idOf } from './address.ts'
-import type { ActualSettings, DesiredSettings, Settings } from './plan.ts'
-import type { Verdict } from './verdict.ts'
+import type { ActualSettings, DesiredSettings, Settings, Verdict } from './plan.ts'
 
 /** `actual.settings.configured` is false when Vault has no configuration for the method. */
 export function judgeForeignMethod(desired: DesiredSettings, actual: ActualSettings | undefined): Verdict {

@@ -18,13 +18,13 @@ import type {
   Blocked,
   Change,
   Desired,
+  Judged,
   Plan,
   PlanOptions,
   Shadow,
 } from './plan.ts'
 import { judgeSettings } from './settings.ts'
 import { groupsOf, standInOf, withPlaces } from './team-folders.ts'
-import type { Judged } from './verdict.ts'
 
 export function makePlan(desired: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
   const groups = groupsOf(desired.filter(isEntry), actual.filter(isEntry))

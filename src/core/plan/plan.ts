@@ -225,3 +225,17 @@ export interface PlanOptions {
    */
   readonly usedByOthers?: ReadonlyMap<string, Address> | undefined
 }
+
+/** The result of comparing one declared thing with what Vault has. */
+export type Verdict =
+  | { readonly kind: 'unchanged' }
+  | { readonly kind: 'change'; readonly change: Change }
+  | { readonly kind: 'drift'; readonly drift: Drift }
+  /** An external entry that does not exist. */
+  | { readonly kind: 'missing' }
+  | { readonly kind: 'blocked'; readonly blocked: Blocked }
+
+export interface Judged {
+  readonly one: Desired
+  readonly verdict: Verdict
+}

@@ -9,9 +9,8 @@
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'
 import { compareText } from './order.ts'
-import type { ActualSettings, Blocked, DesiredSettings, FieldChange, Settings } from './plan.ts'
+import type { ActualSettings, Blocked, DesiredSettings, FieldChange, Settings, Verdict } from './plan.ts'
 import { judgeForeignMethod } from './foreign-method.ts'
-import type { Verdict } from './verdict.ts'
 
 export function judgeSettings(
   desired: DesiredSettings,

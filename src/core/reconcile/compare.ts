@@ -65,17 +65,11 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       const plan = makePlan(desired, actual, { overwrite, shadowing, usedByOthers: usedByOthers(hub.hub, project) })
       return withoutRevoked(plan, actual, observer)
     }
-    if (!partial) {
-      const plan = makePlan(desired, actual, { overwrite, shadowing: shadowsOf(hub.hub, hub.env, hub.files) })
-      if (options.atOnce !== true) requireNoInterruption(hub.hub, plan)
-      return await withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
-    }
     const wanted = new Set<string>(desired.map(({ address }) => address))
-    const plan = makePlan(
-      desired,
-      actual.filter(({ address }) => wanted.has(address)),
-      { overwrite, shadowing: [] },
-    )
-    return await withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
+    const compared = partial ? actual.filter(({ address }) => wanted.has(address)) : actual
+    const shadowing = partial ? [] : shadowsOf(hub.hub, hub.env, hub.files)
+    const plan = makePlan(desired, compared, { overwrite, shadowing })
+    if (!partial && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
+    return withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
   })
 }

@@ -7,11 +7,11 @@ import { executePlan } from './execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../apply/result.ts'
 import { compareWithVault, type ComparisonOptions } from './compare.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
-import type { Approve } from '../runtime/approve.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { publishAfter } from './publish.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
 import { type VaultWork, withVault } from '../runtime/with-vault.ts'
+import type { Endpoint } from '../runtime/endpoint.ts'
 
 export interface PlanHubOptions extends OperationOptions {
   /**
@@ -53,6 +53,9 @@ function wantedOf(
   const resolved = resolveEntries({ ...hub, hub: hubOfProject(hub.hub, project) })
   return { access: accessOfProject(access, project), resolved, project }
 }
+
+/** Asks whether a plan may be carried out on this Vault. Only called if the plan changes something. */
+export type Approve = (plan: Plan, where: Pick<Endpoint, 'kind' | 'address'>) => Promise<boolean>
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve

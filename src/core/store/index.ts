@@ -2,16 +2,8 @@
  * The only code that writes entries, for commands and the web UI alike. It works on a `KvMount` and needs nothing from
  * Node. Callers decide what to write and which marks it gets. test/single-writers.test.ts lists the exceptions.
  */
-export type { KvMount, KvState, KvValue, KvVersion } from '../../vault/kv-mount.ts'
+export type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
 export { type CopyChange, copyUpdate, syncCopies } from './copies.ts'
 export { type History, historyLoss, readHistory, writeHistory } from './history.ts'
 export { relocate } from './relocate.ts'
-export {
-  type DataChange,
-  remove,
-  removeVersions,
-  requireUnchanged,
-  undelete,
-  writeMarks,
-  writeVersion,
-} from './versions.ts'
+export { remove, removeVersions, requireUnchanged, undelete, writeMarks, writeVersion } from './versions.ts'

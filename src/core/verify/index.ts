@@ -5,14 +5,8 @@
  *   arrival        proves an import: compares what the reader gets with what the source had
  *   real-backend   compares the results with what a real Airflow gets
  */
-export {
-  type ArrivalFinding,
-  type ArrivalOptions,
-  type ArrivalOutcome,
-  type ExpectedObject,
-  proveArrival,
-} from './arrival.ts'
-export type { IsolationFinding, Lookup, LookupFinding, LookupOutcome, VerifyReport } from './findings.ts'
+export { type ArrivalFinding, type ArrivalOutcome, type ExpectedObject, proveArrival } from './arrival.ts'
+export type { VerifyReport } from './findings.ts'
 export {
   compareReal,
   parseRealAnswer,
@@ -23,7 +17,7 @@ export {
 } from './real-backend.ts'
 export { type Cause, causesOf, lostOptionCauses } from './real-backend-causes.ts'
 export { REAL_BACKEND_PROGRAM } from './real-backend-program.ts'
-export { findingLines, problemsOf, renderVerify, verifyDocument, type VerifyPaint, verifySums } from './render.ts'
+export { findingLines, problemsOf, renderVerify, verifyDocument, verifySums } from './render.ts'
 export type { RoleFacts } from './refused-login.ts'
 export { Elsewhere, type VerifyOptions, verifyHub } from './verify.ts'
 export { deniedHint } from './hints.ts'

@@ -18,7 +18,7 @@ import { warnOfEndings } from '../../core/credentials/expiry-warnings.ts'
 import { leftAloneOf, type UpReport } from '../../core/reconcile/up-report.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
-import type { Approve } from '../../core/runtime/approve.ts'
+import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]

@@ -187,8 +187,8 @@ async function copyAll(
   const verified: string[] = []
   const failed: Promotion['failed'][number][] = []
   let isDown = false
-  await withStep(to.observer, 'promote', async (onProgress) => {
-    await mapBounded(work, to.client.pace, async (one) => {
+  await withStep(to.observer, 'promote', (onProgress) =>
+    mapBounded(work, to.client.pace, async (one) => {
       if (isDown || to.signal.aborted) return
       const address = addressOfEntry(one.target)
       try {
@@ -200,7 +200,7 @@ async function copyAll(
         failed.push(...describeFailure(error).problems.map((problem) => ({ address, ...problem })))
       }
       onProgress(verified.length + failed.length, work.length)
-    })
-  })
+    }),
+  )
   return { verified: verified.sort(), failed, left: work.length - verified.length - failed.length }
 }
