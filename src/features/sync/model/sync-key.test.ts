@@ -78,13 +78,13 @@ describe('the key of sync', () => {
 
   it('is that of another instance that made it first, with no more rights than that', async () => {
     const client = await clientWith('"create", "read"', 'plenum/g/sync')
-    const request: VaultClient['request'] = async (method, path, options) => {
+    const request = client.request.bind(client)
+    client.request = async (method, path, options) => {
       if (method === 'POST') await put('plenum/g/sync', { key: Buffer.alloc(32, 9).toString('base64') })
-      return client.request(method, path, options)
+      return request(method, path, options)
     }
     try {
-      const late = Object.create(client, { request: { value: request } }) as VaultClient
-      expect(bytes(await keyAt('plenum/g/sync', { client: late }))).toEqual(Buffer.alloc(32, 9))
+      expect(bytes(await keyAt('plenum/g/sync', { client }))).toEqual(Buffer.alloc(32, 9))
     } finally {
       await client.close()
     }
