@@ -32,7 +32,8 @@ const TABLE = parseTable({
     'base/findings node:child_process node:crypto node:fs node:fs/promises node:net node:path node:stream node:timers/promises @peculiar/x509 reflect-metadata',
   'base/text': 'base/sensitive node:fs',
   airflow: 'node:crypto',
-  'airflow/db': 'base/system node:crypto node:fs node:os node:path node:tls mysql2 node-sqlite3-wasm pg',
+  'airflow/db':
+    'airflow base/system node:crypto node:fs node:os node:path node:timers/promises node:tls mysql2 node-sqlite3-wasm pg',
   'airflow/detect': 'airflow',
   vault: 'node:events node:fs/promises node:path node:timers/promises undici',
   server: 'server/*',

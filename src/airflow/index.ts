@@ -13,9 +13,9 @@ export {
   normalizedTypeText,
 } from './connection.ts'
 export { formatConnectionJson, parseConnectionJson } from './connection-json.ts'
-export { AirflowFormatError, type AirflowFormatErrorCode } from './errors.ts'
+export { AirflowFormatError } from './errors.ts'
 export { numbersSurvive } from './exact-numbers.ts'
-export { Fernet, FernetError, type FernetOptions } from './fernet.ts'
+export { Fernet, FernetError } from './fernet.ts'
 export { checkConnectionId, checkVariableKey, connectionEnvName, type IdFinding, variableEnvName } from './ids.ts'
 export {
   type AirflowReading,

@@ -20,6 +20,7 @@
  */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isAtLeast, parseVersion, takesPathLists, versionWarnings } from './versions.ts'
+import { isLoopbackHost } from '../base/text/loopback.ts'
 
 /** Where Airflow finds its Vault, and its secrets there. */
 export interface BackendOptions {
@@ -309,8 +310,7 @@ function ignoredWarnings({ airflowVersion, platform }: SettingsOptions): string[
 
 function transportWarnings(address: string): string[] {
   const { protocol, hostname, host } = parseAddress(address)
-  const local = hostname === 'localhost' || hostname === '[::1]' || /^127(?:\.\d+){3}$/.test(hostname)
-  return protocol === 'https:' || local
+  return protocol === 'https:' || isLoopbackHost(hostname)
     ? []
     : [
         `Airflow would send its credentials to ${host} and get its secrets from there in clear: give Vault a certificate and use https`,

@@ -122,56 +122,36 @@ export function briefVersion(text: string, what: keyof typeof NAMES): string {
 
 /** Warns of what this combination of versions costs or breaks. */
 export function versionWarnings(airflow: string, provider: string): string[] {
-  const pair = {
-    airflow,
-    provider,
-    airflowVersion: parseVersion(airflow, 'airflow'),
-    providerVersion: parseVersion(provider, 'provider'),
-  }
-  return WARNINGS.map((warn) => warn(pair)).filter((text) => text !== undefined)
+  const airflowVersion = parseVersion(airflow, 'airflow')
+  const providerVersion = parseVersion(provider, 'provider')
+  const warnings: string[] = []
+  const needed = isAtLeast(providerVersion, [4, 4, 0])
+    ? '2.11'
+    : isAtLeast(providerVersion, [4, 2, 0])
+      ? '2.10'
+      : undefined
+  if (needed !== undefined && !isAtLeast(airflowVersion, parseVersion(`${needed}.0`, 'airflow')))
+    warnings.push(`provider ${provider} needs Airflow ${needed} or newer`)
+  const { requestsPerLookup } = providerOf(provider)
+  // The Task SDK of 3.0 to 3.3.1 builds a new backend for every look-up.
+  if (isAtLeast(airflowVersion, [3, 0, 0]) && !isAtLeast(airflowVersion, [3, 3, 2]))
+    warnings.push(
+      `Airflow ${airflow} logs in to Vault again for every secret that a task reads, ${requestsPerLookup} requests each time with provider ${provider}; Airflow 3.3.2 with provider 4.8.1 makes 2 for the first and 1 for each other`,
+    )
+  else if (requestsPerLookup !== 2)
+    warnings.push(
+      `provider ${provider} makes 4 requests for the first secret of a process and 2 for each other; from 4.8.1 on it makes 2 and 1`,
+    )
+  const [major, minor, patch] = providerVersion
+  if (major === 4 && minor === 7 && patch === Number.POSITIVE_INFINITY)
+    warnings.push(
+      `provider ${provider} can be 4.7.1, which reads the fields of a connection as they are, or 4.7.2, which reads them as JSON; declare the full version`,
+    )
+  if (!isAtLeast(airflowVersion, [2, 10, 0]))
+    warnings.push(`Airflow ${airflow} is older than those that Plenum is tested with (2.11 and 3.3)`)
+  if (isAtLeast(airflowVersion, [3, 4, 0]))
+    warnings.push(`Airflow ${airflow} is newer than those that Plenum is tested with (2.11 and 3.3)`)
+  if (isAtLeast(providerVersion, [4, 9, 0]))
+    warnings.push(`provider ${provider} is newer than those that Plenum is tested with (4.7 and 4.8)`)
+  return warnings
 }
-
-interface Pair {
-  /** As written. */
-  readonly airflow: string
-  readonly provider: string
-  readonly airflowVersion: Version
-  readonly providerVersion: Version
-}
-
-const WARNINGS: readonly ((pair: Pair) => string | undefined)[] = [
-  ({ provider, airflowVersion, providerVersion }) => {
-    const needed = isAtLeast(providerVersion, [4, 4, 0])
-      ? '2.11'
-      : isAtLeast(providerVersion, [4, 2, 0])
-        ? '2.10'
-        : undefined
-    if (needed === undefined || isAtLeast(airflowVersion, parseVersion(`${needed}.0`, 'airflow'))) return undefined
-    return `provider ${provider} needs Airflow ${needed} or newer`
-  },
-  ({ airflow, provider, airflowVersion }) => {
-    const { requestsPerLookup } = providerOf(provider)
-    // The Task SDK of 3.0 to 3.3.1 builds a new backend for every look-up.
-    if (isAtLeast(airflowVersion, [3, 0, 0]) && !isAtLeast(airflowVersion, [3, 3, 2])) {
-      return `Airflow ${airflow} logs in to Vault again for every secret that a task reads, ${requestsPerLookup} requests each time with provider ${provider}; Airflow 3.3.2 with provider 4.8.1 makes 2 for the first and 1 for each other`
-    }
-    if (requestsPerLookup === 2) return undefined
-    return `provider ${provider} makes 4 requests for the first secret of a process and 2 for each other; from 4.8.1 on it makes 2 and 1`
-  },
-  ({ provider, providerVersion: [major, minor, patch] }) =>
-    major === 4 && minor === 7 && patch === Number.POSITIVE_INFINITY
-      ? `provider ${provider} can be 4.7.1, which reads the fields of a connection as they are, or 4.7.2, which reads them as JSON; declare the full version`
-      : undefined,
-  ({ airflow, airflowVersion }) =>
-    isAtLeast(airflowVersion, [2, 10, 0])
-      ? undefined
-      : `Airflow ${airflow} is older than those that Plenum is tested with (2.11 and 3.3)`,
-  ({ airflow, airflowVersion }) =>
-    isAtLeast(airflowVersion, [3, 4, 0])
-      ? `Airflow ${airflow} is newer than those that Plenum is tested with (2.11 and 3.3)`
-      : undefined,
-  ({ provider, providerVersion }) =>
-    isAtLeast(providerVersion, [4, 9, 0])
-      ? `provider ${provider} is newer than those that Plenum is tested with (4.7 and 4.8)`
-      : undefined,
-]

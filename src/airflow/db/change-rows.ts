@@ -48,12 +48,7 @@ function isSame(now: RawRow | undefined, before: Columns | undefined): boolean {
   return Object.entries(before).every(([name, value]) => now.columns[name] === value)
 }
 
-export function rowChanged({
-  table,
-  rowId,
-  before,
-  after,
-}: Pick<RowChange, 'table' | 'rowId' | 'before' | 'after'>): AirflowDatabaseError {
+export function rowChanged({ table, rowId, before, after }: RowChange): AirflowDatabaseError {
   const key = (before ?? after)?.[table === 'connection' ? 'conn_id' : 'key']
   const name = typeof key === 'string' ? `${table} ${JSON.stringify(key)} (row ${rowId})` : `${table} row ${rowId}`
   const text = before === undefined ? 'is there again' : 'is no longer as it was read'

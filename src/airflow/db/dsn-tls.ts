@@ -46,7 +46,7 @@ export function postgresTls(query: URLSearchParams): TlsWish {
   const ca = root === null || root === '' || system ? undefined : root
   // libpq: with a root certificate `require` checks the chain, and `system` checks everything.
   const mode = system ? 'verify-full' : asked === 'require' && ca !== undefined ? 'verify-ca' : asked
-  return { mode, ca, cert: filled(query.get('sslcert')), key: filled(query.get('sslkey')) }
+  return { mode, ca, cert: query.get('sslcert') || undefined, key: query.get('sslkey') || undefined }
 }
 
 const MYSQL_MODES: ReadonlyMap<string, TlsMode> = new Map([
@@ -58,8 +58,13 @@ const MYSQL_MODES: ReadonlyMap<string, TlsMode> = new Map([
 ])
 
 export function mysqlTls(query: URLSearchParams): TlsWish {
-  const ca = filled(query.get('ssl_ca'))
-  return { mode: mysqlMode(query, ca), ca, cert: filled(query.get('ssl_cert')), key: filled(query.get('ssl_key')) }
+  const ca = query.get('ssl_ca') || undefined
+  return {
+    mode: mysqlMode(query, ca),
+    ca,
+    cert: query.get('ssl_cert') || undefined,
+    key: query.get('ssl_key') || undefined,
+  }
 }
 
 function mysqlMode(query: URLSearchParams, ca: string | undefined): TlsMode {
@@ -77,10 +82,6 @@ function isTrue(query: URLSearchParams, name: string): boolean {
   return /^(?:true|1|yes)$/i.test(query.get(name) ?? '')
 }
 
-function filled(text: string | null): string | undefined {
-  return text === null || text === '' ? undefined : text
-}
-
 function unknownMode(name: string, modes: ReadonlyMap<string, TlsMode>): AirflowDatabaseError {
   return new AirflowDatabaseError(
     'import-dsn',
@@ -91,19 +92,16 @@ function unknownMode(name: string, modes: ReadonlyMap<string, TlsMode>): Airflow
   )
 }
 
-export interface TlsMaterial {
-  readonly ca: string | undefined
-  readonly cert: string | undefined
-  readonly key: string | undefined
+/** The contents of the files that the URL names. @throws {AirflowDatabaseError} 'import-database-tls' */
+export function readTlsFiles({ ca, cert, key }: TlsWish): Partial<Record<'ca' | 'cert' | 'key', string>> {
+  return {
+    ...(ca === undefined ? {} : { ca: readPem('CA', ca) }),
+    ...(cert === undefined ? {} : { cert: readPem('client certificate', cert) }),
+    ...(key === undefined ? {} : { key: readPem('client key', key) }),
+  }
 }
 
-/** @throws {AirflowDatabaseError} 'import-database-tls' */
-export function readTlsFiles({ ca, cert, key }: TlsWish): TlsMaterial {
-  return { ca: readPem('CA', ca), cert: readPem('client certificate', cert), key: readPem('client key', key) }
-}
-
-function readPem(what: string, path: string | undefined): string | undefined {
-  if (path === undefined) return undefined
+function readPem(what: string, path: string): string {
   try {
     return textWithGaps({ bytes: readBytes(path) })
   } catch (cause) {

@@ -15,6 +15,7 @@ import { resolve } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { AirflowDatabaseError } from './errors.ts'
 import { mysqlTls, postgresTls, type TlsWish } from './dsn-tls.ts'
+import { unquote } from '../python-url.ts'
 
 export type DatabaseKind = 'postgres' | 'mysql' | 'sqlite'
 
@@ -180,11 +181,6 @@ export function labelOf(dsn: Dsn): string {
 export function nameOf({ kind, path, port }: Endpoint): string {
   if (kind === 'socket') return `socket ${path}`
   return path.includes(':') ? `[${path}]:${port}` : `${path}:${port}`
-}
-
-/** Python's `unquote`: what is no escape stays as it is. */
-function unquote(text: string): string {
-  return text.replaceAll(/(?:%[0-9a-f]{2})+/gi, (run) => Buffer.from(run.replaceAll('%', ''), 'hex').toString('utf8'))
 }
 
 function spilled(part: string): AirflowDatabaseError {

@@ -6,11 +6,11 @@
  * edited.
  */
 import type { Columns, RawRow } from './database.ts'
+import { FLAGS } from './tables.ts'
 
 export const EMPTIED_DESCRIPTION = 'moved to Vault by Plenum'
 
 const KEPT: ReadonlySet<string> = new Set(['conn_id', 'key', 'conn_type', 'team_id', 'team_name'])
-const FLAGS: ReadonlySet<string> = new Set(['is_encrypted', 'is_extra_encrypted'])
 
 export function emptiedColumns({ columns }: RawRow): Columns {
   return Object.fromEntries(Object.entries(columns).map(([name, value]) => [name, blank(name, value)]))

@@ -7,26 +7,12 @@
  * refused when the row has changed since.
  */
 export { EMPTIED_DESCRIPTION, emptiedColumns, isEmptied } from './emptied-row.ts'
-export type {
-  AirflowDatabase,
-  Columns,
-  DatabaseDescription,
-  DatabaseIdentity,
-  DatabaseOptions,
-  RawRow,
-  RowChange,
-  TableName,
-} from './database.ts'
+export type { AirflowDatabase, Columns, DatabaseIdentity, DatabaseOptions, RawRow, RowChange } from './database.ts'
 export { type DatabaseKind, type DatabaseTarget, parseDsn, type ServerDsn } from './dsn.ts'
 export { mysqlTls, postgresTls } from './dsn-tls.ts'
 export type { Session } from './engine.ts'
 export { AirflowDatabaseError } from './errors.ts'
-export {
-  type AirflowHomeOptions,
-  type AirflowSettingsFound,
-  airflowHomeSettings,
-  type EnvLike,
-} from './home-settings.ts'
-export { NOTIFY_CHANNEL, NOTIFY_SQL } from './notify.ts'
+export { airflowHomeSettings } from './home-settings.ts'
+export { NOTIFY_SQL } from './notify.ts'
 export { openAirflowDatabase } from './open.ts'
 export { onServer } from './statements.ts'

@@ -17,14 +17,10 @@ import { MYSQL } from './sql.ts'
 import type { Shape } from './tables.ts'
 import type { Catalogue } from './catalogue.ts'
 
-export function mysqlEngine(dsn: ServerDsn, attempt: Attempt, timeoutMs: number): ServerEngine {
-  return new MysqlEngine(dsn, { ...attempt, schema: attempt.schema ?? dsn.database }, timeoutMs)
-}
-
 const BEGIN_READ = ['SET TRANSACTION ISOLATION LEVEL REPEATABLE READ', 'START TRANSACTION READ ONLY']
 const BEGIN_WRITE = ['START TRANSACTION']
 
-class MysqlEngine implements ServerEngine {
+export class MysqlEngine implements ServerEngine {
   readonly #dsn: ServerDsn
   readonly #attempt: Attempt
   readonly #timeoutMs: number
@@ -32,7 +28,7 @@ class MysqlEngine implements ServerEngine {
 
   constructor(dsn: ServerDsn, attempt: Attempt, timeoutMs: number) {
     this.#dsn = dsn
-    this.#attempt = attempt
+    this.#attempt = { ...attempt, schema: attempt.schema ?? dsn.database }
     this.#timeoutMs = timeoutMs
   }
 
@@ -136,16 +132,14 @@ class MysqlEngine implements ServerEngine {
 
   #tlsOptions(mode: TlsMode): { ssl?: SslOptions } {
     if (mode === 'disable') return {}
-    const { ca, cert, key } = readTlsFiles(this.#dsn.tls)
+    const files = readTlsFiles(this.#dsn.tls)
     if (mode === 'verify-full' && isAddress(this.#dsn.endpoints[0].path)) throw needsName(this.#attempt)
     const isVerified = mode === 'verify-ca' || mode === 'verify-full'
     return {
       ssl: {
         rejectUnauthorized: isVerified,
         ...(mode === 'verify-full' ? { verifyIdentity: true } : {}),
-        ...(ca === undefined ? {} : { ca }),
-        ...(cert === undefined ? {} : { cert }),
-        ...(key === undefined ? {} : { key }),
+        ...files,
       },
     }
   }

@@ -14,14 +14,13 @@ import type {
   DatabaseOptions,
   RawRow,
   RowChange,
-  TableName,
 } from './database.ts'
 import { type DatabaseTarget, readDsn } from './dsn.ts'
 import type { Engine, DatabaseReader } from './engine.ts'
-import { mysqlEngine } from './mysql.ts'
-import { postgresEngine } from './postgres.ts'
+import { MysqlEngine } from './mysql.ts'
+import { PostgresEngine } from './postgres.ts'
 import { PAGE, selectPage } from './sql.ts'
-import { sqliteEngine } from './sqlite.ts'
+import { SqliteEngine } from './sqlite.ts'
 import { type Shape, shapeOf } from './tables.ts'
 
 const TIMEOUT_MS = 15_000
@@ -49,11 +48,11 @@ function engineOf({ target, access, timeoutMs = TIMEOUT_MS, env }: DatabaseOptio
   const attempt = { label: target.label, access, schema: target.schema }
   switch (dsn.kind) {
     case 'postgres':
-      return postgresEngine(dsn, attempt, timeoutMs)
+      return new PostgresEngine(dsn, attempt, timeoutMs)
     case 'mysql':
-      return mysqlEngine(dsn, attempt, timeoutMs)
+      return new MysqlEngine(dsn, attempt, timeoutMs)
     case 'sqlite':
-      return sqliteEngine(dsn, attempt, timeoutMs, env)
+      return new SqliteEngine({ path: dsn.path, attempt, timeoutMs, env })
   }
 }
 
@@ -90,14 +89,21 @@ class OpenDatabase implements AirflowDatabase {
   }
 
   async readRows(onRows: (rows: readonly RawRow[]) => void, signal?: AbortSignal): Promise<void> {
-    const pages = new Pages(onRows, signal)
-    await this.#inTurn(() =>
+    const stopped = await this.#inTurn(() =>
       this.#engine.read(async (reader) => {
-        const shape = await this.#shapeBy(reader)
-        for (const table of ['connection', 'variable'] as const) await pages.read(table, shape, reader)
+        for await (const rows of pagesOf(await this.#shapeBy(reader), reader)) {
+          try {
+            signal?.throwIfAborted()
+            if (rows.length > 0) onRows(rows)
+          } catch (reason) {
+            // The caller threw or aborted. That is no failure of the database, so the transaction ends normally.
+            return { reason }
+          }
+        }
+        return undefined
       }),
     )
-    pages.throwIfStopped()
+    if (stopped !== undefined) throw stopped.reason
   }
 
   async changeRows(changes: readonly RowChange[]): Promise<void> {
@@ -139,40 +145,16 @@ class OpenDatabase implements AirflowDatabase {
   }
 }
 
-class Pages {
-  readonly #onRows: (rows: readonly RawRow[]) => void
-  readonly #signal: AbortSignal | undefined
-  /** What the caller threw, or why it aborted. This ends the reading normally, as it is no failure of the database. */
-  #stopped: { readonly reason: unknown } | undefined
-
-  constructor(onRows: (rows: readonly RawRow[]) => void, signal: AbortSignal | undefined) {
-    this.#onRows = onRows
-    this.#signal = signal
-  }
-
-  async read(table: TableName, shape: Shape, reader: DatabaseReader): Promise<void> {
+async function* pagesOf(shape: Shape, reader: DatabaseReader): AsyncGenerator<RawRow[]> {
+  for (const table of ['connection', 'variable'] as const) {
     const sql = selectPage(table, shape, reader.dialect)
-    let after = BELOW_ALL_IDS
-    while (this.#stopped === undefined) {
+    for (let after = BELOW_ALL_IDS; ; ) {
       const page = await reader.query(sql, [after])
       const rows = page.map((cells) => rawRow(table, cells, shape, reader.decode))
-      this.#handOn(rows)
+      yield rows
       const last = rows.at(-1)
-      if (last === undefined || rows.length < PAGE) return
+      if (last === undefined || rows.length < PAGE) break
       after = last.rowId
-    }
-  }
-
-  throwIfStopped(): void {
-    if (this.#stopped !== undefined) throw this.#stopped.reason
-  }
-
-  #handOn(rows: readonly RawRow[]): void {
-    try {
-      this.#signal?.throwIfAborted()
-      if (rows.length > 0) this.#onRows(rows)
-    } catch (reason) {
-      this.#stopped = { reason }
     }
   }
 }

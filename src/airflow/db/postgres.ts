@@ -19,13 +19,9 @@ import { postgresCatalogue, postgresIdentity } from './postgres-catalogue.ts'
 import { POSTGRES, POSTGRES_BYTES } from './sql.ts'
 import type { Shape } from './tables.ts'
 
-export function postgresEngine(dsn: ServerDsn, attempt: Attempt, timeoutMs: number): ServerEngine {
-  return new PostgresEngine(dsn, attempt, timeoutMs)
-}
-
 const READ_ONLY = 'BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY'
 
-class PostgresEngine implements ServerEngine {
+export class PostgresEngine implements ServerEngine {
   readonly #dsn: ServerDsn
   readonly #attempt: Attempt
   readonly #timeoutMs: number
@@ -190,14 +186,11 @@ class PostgresEngine implements ServerEngine {
 
   #tlsOptions(mode: TlsMode, host: string): false | ConnectionOptions {
     if (mode === 'disable') return false
-    const { ca, cert, key } = readTlsFiles(this.#dsn.tls)
     return {
       rejectUnauthorized: mode === 'verify-ca' || mode === 'verify-full',
       // Checks the host of the URL. Node itself would check "localhost" when the host is an address.
       checkServerIdentity: (_, cert) => (mode === 'verify-full' ? checkServerIdentity(host, cert) : undefined),
-      ...(ca === undefined ? {} : { ca }),
-      ...(cert === undefined ? {} : { cert }),
-      ...(key === undefined ? {} : { key }),
+      ...readTlsFiles(this.#dsn.tls),
     }
   }
 }

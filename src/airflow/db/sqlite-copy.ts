@@ -11,9 +11,10 @@
  *             transaction under way is rolled back in the copy. Times are only as fine as the kernel's clock, so a file
  *             that was written a moment ago is not copied yet.
  */
-import { closeSync, existsSync, openSync, promises, readSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, promises, readSync, realpathSync, statSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { AirflowDatabaseError } from './errors.ts'
-import { applyJournal, applyWal } from './sqlite-wal.ts'
+import { applyJournal, applyWal, clearWalMark, withFile } from './sqlite-wal.ts'
 
 /** Equal when nothing was written between two looks. */
 export type SourceState = string & { readonly __sourceState: never }
@@ -29,29 +30,28 @@ interface Look {
 
 const SETTLE_MS = 25
 
-export interface CopyOptions {
-  /** The name of the database for people. */
-  readonly label: string
-  /** How long to try again while others write to the database. */
-  readonly patienceMs: number
-  readonly now: () => number
-  readonly sleep: (ms: number) => Promise<void>
-}
-
-/** @throws {AirflowDatabaseError} 'import-database-file', 'import-database-permission', 'import-database-busy' */
-export async function copyDatabase(path: string, copy: string, options: CopyOptions): Promise<SourceState> {
-  const source = realPath(path, options.label)
-  const giveUpAt = options.now() + options.patienceMs
+/**
+ * Tries again for `patienceMs` while others write to the database.
+ * @throws {AirflowDatabaseError} 'import-database-file', 'import-database-permission', 'import-database-busy'
+ */
+export async function copyDatabase(
+  path: string,
+  copy: string,
+  label: string,
+  patienceMs: number,
+): Promise<SourceState> {
+  const source = realPath(path, label)
+  const giveUpAt = Date.now() + patienceMs
   for (;;) {
-    const before = look(source, options.label)
-    const isSettled = before.isWal || options.now() - before.writtenAt > SETTLE_MS
-    if (isSettled && (await isCopied(source, copy, before, options.label))) return before.state
-    if (options.now() > giveUpAt) {
-      throw new AirflowDatabaseError('import-database-busy', `${options.label}: it is written to all the time`, {
+    const before = look(source, label)
+    const isSettled = before.isWal || Date.now() - before.writtenAt > SETTLE_MS
+    if (isSettled && (await isCopied(source, copy, before, label))) return before.state
+    if (Date.now() > giveUpAt) {
+      throw new AirflowDatabaseError('import-database-busy', `${label}: it is written to all the time`, {
         hint: 'try again in a moment, or stop the scheduler for it',
       })
     }
-    await options.sleep(SETTLE_MS)
+    await sleep(SETTLE_MS)
   }
 }
 
@@ -67,7 +67,7 @@ async function isCopied(source: string, copy: string, before: Look, label: strin
   const log = `${source}${before.isWal ? '-wal' : '-journal'}`
   try {
     if (existsSync(log)) (before.isWal ? applyWal : applyJournal)(log, copy)
-    else if (before.isWal) await clearWalMark(copy)
+    else if (before.isWal) clearWalMark(copy)
   } catch (error) {
     // The log was deleted meanwhile, because its transaction has ended.
     if (isSystemError(error, 'ENOENT')) return false
@@ -76,15 +76,6 @@ async function isCopied(source: string, copy: string, before: Look, label: strin
   const after = look(source, label)
   if (after.isWal !== before.isWal) return false
   return before.isWal && before.walHeader !== '' ? after.walHeader === before.walHeader : after.state === before.state
-}
-
-async function clearWalMark(copy: string): Promise<void> {
-  const file = await promises.open(copy, 'r+')
-  try {
-    await file.write(Buffer.of(1, 1), 0, 2, 18)
-  } finally {
-    await file.close()
-  }
 }
 
 const MAGIC = 'SQLite format 3\0'
@@ -111,13 +102,9 @@ function look(source: string, label: string): Look {
 }
 
 function headOf(path: string, bytes: number): Buffer {
-  const file = openSync(path, 'r')
-  try {
-    const buffer = Buffer.alloc(bytes)
-    return buffer.subarray(0, readSync(file, buffer, 0, bytes, 0))
-  } finally {
-    closeSync(file)
-  }
+  const buffer = Buffer.alloc(bytes)
+  const length = withFile(path, 'r', (file) => readSync(file, buffer, 0, bytes, 0))
+  return buffer.subarray(0, length)
 }
 
 function realPath(path: string, label: string): string {

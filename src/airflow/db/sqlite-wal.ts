@@ -19,11 +19,13 @@ const BIG_ENDIAN_SUMS = 0x377f0683
 
 /** Writes the committed pages of `wal` into `copy`, and makes the copy a database without a WAL. */
 export function applyWal(wal: string, copy: string): void {
-  withFile(copy, 'r+', (target) => {
-    withFile(wal, 'r', (source) => applyFrames(source, target))
-    // File format versions, for writing and reading: 1 is "rollback journal", 2 would be "WAL".
-    writeSync(target, Buffer.of(1, 1), 0, 2, 18)
-  })
+  withFile(copy, 'r+', (target) => withFile(wal, 'r', (source) => applyFrames(source, target)))
+  clearWalMark(copy)
+}
+
+/** Sets the file format versions, for writing and reading: 1 is "rollback journal", 2 would be "WAL". */
+export function clearWalMark(copy: string): void {
+  withFile(copy, 'r+', (target) => writeSync(target, Buffer.of(1, 1), 0, 2, 18))
 }
 
 function applyFrames(source: number, target: number): void {
@@ -156,10 +158,10 @@ function readAt(file: number, bytes: number, position: number): Buffer | undefin
   return readSync(file, buffer, 0, bytes, position) === bytes ? buffer : undefined
 }
 
-function withFile(path: string, flags: 'r' | 'r+', work: (file: number) => void): void {
+export function withFile<T>(path: string, flags: 'r' | 'r+', work: (file: number) => T): T {
   const file = openSync(path, flags)
   try {
-    work(file)
+    return work(file)
   } finally {
     closeSync(file)
   }

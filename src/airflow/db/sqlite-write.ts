@@ -13,13 +13,11 @@ import { SQLITE, selectForUpdate } from './sql.ts'
 import type { Shape } from './tables.ts'
 import { run } from '../../base/system/run.ts'
 
-export interface SqliteWriteOptions {
+export interface SqliteFile {
   readonly path: string
   readonly attempt: Attempt
-  /** How long to wait for the lock. */
+  /** How long to wait for others who write to it. */
   readonly timeoutMs: number
-  /** Default: `python3`. */
-  readonly python?: string
   readonly env?: NodeJS.ProcessEnv | undefined
 }
 
@@ -64,12 +62,8 @@ except sqlite3.Error:
  * @throws {AirflowDatabaseError} 'finish-row-changed', 'import-database-busy', 'import-database-permission',
  * 'import-database-python', 'import-database-failed'
  */
-export async function writeSqlite(
-  changes: readonly RowChange[],
-  shape: Shape,
-  options: SqliteWriteOptions,
-): Promise<void> {
-  const { path, attempt, timeoutMs, python = 'python3', env = process.env } = options
+export async function writeSqlite(changes: readonly RowChange[], shape: Shape, options: SqliteFile): Promise<void> {
+  const { path, attempt, timeoutMs, env = process.env } = options
   const job = JSON.stringify({
     path,
     timeout: timeoutMs / 1000,
@@ -81,7 +75,7 @@ export async function writeSqlite(
     })),
   })
   const limit = timeoutMs + SLACK_MS
-  const { stdout } = await run(python, ['-I', '-c', PROGRAM], { env, input: job, timeoutMs: limit })
+  const { stdout } = await run('python3', ['-I', '-c', PROGRAM], { env, input: job, timeoutMs: limit })
   const [, word, index] = /^\{"word": "([a-z]+)", "index": (?:null|(\d+))\}$/.exec(stdout) ?? []
   if (word === undefined) throw noPython(attempt)
   const changed = index === undefined ? undefined : changes[Number(index)]

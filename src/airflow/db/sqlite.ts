@@ -14,18 +14,13 @@ import { join } from 'node:path'
 import type { Database } from 'node-sqlite3-wasm'
 import { type Decode, textDecoder } from './cells.ts'
 import type { RowChange } from './database.ts'
-import type { SqliteDsn } from './dsn.ts'
 import type { Engine, DatabaseReader, Session } from './engine.ts'
-import { type Attempt, failureOf } from './failures.ts'
+import { failureOf } from './failures.ts'
 import { SQLITE } from './sql.ts'
 import { copyDatabase, type SourceState, sourceState } from './sqlite-copy.ts'
-import { writeSqlite } from './sqlite-write.ts'
+import { type SqliteFile, writeSqlite } from './sqlite-write.ts'
 import type { Shape } from './tables.ts'
 import type { Catalogue } from './catalogue.ts'
-
-export function sqliteEngine(dsn: SqliteDsn, attempt: Attempt, timeoutMs: number, env?: NodeJS.ProcessEnv): Engine {
-  return new SqliteEngine(dsn, attempt, timeoutMs, env)
-}
 
 interface Copy {
   readonly folder: string
@@ -34,18 +29,12 @@ interface Copy {
   readonly state: SourceState
 }
 
-class SqliteEngine implements Engine {
-  readonly #path: string
-  readonly #attempt: Attempt
-  readonly #timeoutMs: number
-  readonly #env: NodeJS.ProcessEnv | undefined
+export class SqliteEngine implements Engine {
+  readonly #file: SqliteFile
   #copy: Copy | undefined
 
-  constructor(dsn: SqliteDsn, attempt: Attempt, timeoutMs: number, env?: NodeJS.ProcessEnv) {
-    this.#path = dsn.path
-    this.#attempt = attempt
-    this.#timeoutMs = timeoutMs
-    this.#env = env
+  constructor(file: SqliteFile) {
+    this.#file = file
   }
 
   async read<T>(work: (reader: DatabaseReader) => Promise<T>): Promise<T> {
@@ -58,22 +47,17 @@ class SqliteEngine implements Engine {
         ...session,
         dialect: SQLITE,
         decode,
-        identity: () => Promise.resolve(`sqlite ${realpathSync(this.#path)}`),
+        identity: () => Promise.resolve(`sqlite ${realpathSync(this.#file.path)}`),
         catalogue: () => sqliteCatalogue(session, decode),
       })
     } catch (error) {
       this.#drop()
-      throw failureOf(error, this.#attempt)
+      throw failureOf(error, this.#file.attempt)
     }
   }
 
   change(changes: readonly RowChange[], shape: Shape): Promise<void> {
-    return writeSqlite(changes, shape, {
-      path: this.#path,
-      attempt: this.#attempt,
-      timeoutMs: this.#timeoutMs,
-      env: this.#env,
-    })
+    return writeSqlite(changes, shape, this.#file)
   }
 
   close(): Promise<void> {
@@ -82,18 +66,14 @@ class SqliteEngine implements Engine {
   }
 
   async #freshCopy(): Promise<Copy> {
-    if (this.#copy !== undefined && this.#copy.state === sourceState(this.#path, this.#attempt.label)) return this.#copy
+    const { path, attempt, timeoutMs } = this.#file
+    if (this.#copy !== undefined && this.#copy.state === sourceState(path, attempt.label)) return this.#copy
     this.#drop()
     const folder = mkdtempSync(join(tmpdir(), 'plenum-sqlite-'))
     const file = join(folder, 'airflow.db')
     const handle = openNameless(file)
     try {
-      const state = await copyDatabase(this.#path, file, {
-        label: this.#attempt.label,
-        patienceMs: this.#timeoutMs,
-        now: Date.now,
-        sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
-      })
+      const state = await copyDatabase(path, file, attempt.label, timeoutMs)
       const { Database } = (await import('node-sqlite3-wasm')).default
       const database = new Database(file, { readOnly: true, fileMustExist: true })
       const said = database.get('PRAGMA encoding')?.['encoding']

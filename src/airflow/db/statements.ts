@@ -1,15 +1,15 @@
 /** Runs statements on any PostgreSQL or MySQL server, with the TLS, time limits and errors that Airflow's database gets. */
 import { labelOf, type ServerDsn } from './dsn.ts'
 import type { Session } from './engine.ts'
-import { mysqlEngine } from './mysql.ts'
-import { postgresEngine } from './postgres.ts'
+import { MysqlEngine } from './mysql.ts'
+import { PostgresEngine } from './postgres.ts'
 
 const TIMEOUT_MS = 30_000
 
 /** One connection and one transaction. @throws {AirflowDatabaseError}, which never quotes a statement. */
 export async function onServer<T>(dsn: ServerDsn, work: (session: Session) => Promise<T>): Promise<T> {
   const attempt = { label: labelOf(dsn), access: 'write', schema: undefined } as const
-  const engine = (dsn.kind === 'postgres' ? postgresEngine : mysqlEngine)(dsn, attempt, TIMEOUT_MS)
+  const engine = new (dsn.kind === 'postgres' ? PostgresEngine : MysqlEngine)(dsn, attempt, TIMEOUT_MS)
   try {
     return await engine.write(work)
   } finally {

@@ -4,6 +4,7 @@
  *
  * Invariant: a reason is a fixed text and never repeats the value.
  */
+import { matching } from './setting-shapes.ts'
 
 /** Secrets that may stand anywhere in a longer text. */
 export type SecretContent = 'private-key' | 'url-password'
@@ -49,10 +50,6 @@ const CONTENTS = [
     expression: /:\/\/[^\s/?#@:]*:[^\s/?#@]+@/,
   },
 ] as const satisfies readonly Shape[]
-
-function matching(because: string, expression: RegExp): Shape {
-  return { because, expression }
-}
 
 const SECRETS: readonly Shape[] = [
   matching('the value holds a PGP key', /-----BEGIN PGP PRIVATE KEY BLOCK/),

@@ -52,7 +52,7 @@ function unlessRandom(table: readonly Shape[], text: string): string | undefined
   return because === undefined || [text, ...text.split('/')].some(looksRandom) ? undefined : because
 }
 
-function matching(because: string, expression: RegExp): Shape {
+export function matching(because: string, expression: RegExp): Shape {
   return { because, expression }
 }
 
