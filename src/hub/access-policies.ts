@@ -42,12 +42,8 @@ export function airflowRules(hub: Hub, teams: readonly (string | undefined)[]): 
         }),
       ),
     ),
-    ...[...airflow.options].map(
-      ([option, secret]): PolicyRule => ({
-        path: { exact: `${vault.mount}/data/${vault.projects}/${optionKey(hub, secret)}` },
-        capabilities: ['read'],
-        why: `Airflow's own option ${option}`,
-      }),
+    ...[...airflow.options].map(([option, secret]) =>
+      mayRead(`${vault.mount}/data/${vault.projects}/${optionKey(hub, secret)}`, `Airflow's own option ${option}`),
     ),
   ]
 }
@@ -159,11 +155,7 @@ export function operatorRules(hub: Hub): PolicyRule[] {
       capabilities: ['read', 'sudo'],
       why: 'see which audit devices are on; sudo, as Vault asks for it',
     },
-    {
-      path: { exact: 'sys/plenum/status' },
-      capabilities: ['read'],
-      why: 'how the embedded server does; no other Vault has it',
-    },
+    mayRead('sys/plenum/status', 'how the embedded server does; no other Vault has it'),
   ]
 }
 
@@ -277,6 +269,6 @@ export function entryRules(mount: string, folders: readonly string[], rights: On
   )
 }
 
-function foldersOf({ vault }: Hub): string[] {
+export function foldersOf({ vault }: Hub): string[] {
   return [vault.connections, vault.variables, vault.projects]
 }

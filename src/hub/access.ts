@@ -67,6 +67,11 @@ export function POLICY_MARK(hub: Pick<Hub, 'name'>): string {
   return `# managed by plenum: hub "${hub.name}"`
 }
 
+/** The text of a policy of the hub: its mark, a line that says whom it is for, and the rules. */
+export function markedPolicy(hub: Pick<Hub, 'name'>, holders: string, rules: readonly PolicyRule[]): string {
+  return policyText([POLICY_MARK(hub).replace(/^# /, ''), holders], rules)
+}
+
 /** `target` is the environment's Vault: it decides how Airflow logs in. Default: with AppRole. */
 export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
   const roles = purposesOf(hub).map((purpose): HubRole => {
@@ -84,26 +89,27 @@ export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
   )
   const policies = new Map(roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts, further)] as const))
   for (const one of pipelines) {
-    const header = [POLICY_MARK(hub).replace(/^# /, ''), branchHeading(one)]
-    policies.set(pipelineRole(hub, one, 'plan').name, policyText(header, branchRules(hub, one.project)))
+    policies.set(
+      pipelineRole(hub, one, 'plan').name,
+      markedPolicy(hub, branchHeading(one), branchRules(hub, one.project)),
+    )
   }
   return { authMount: AUTH_MOUNT, policies, roles, pipelineRoles }
 }
 
 /** The policies for the people of one project or all, from name to HCL text. No plan compares them. */
 export function grantPolicies(hub: Hub, project: string | undefined): Map<string, string> {
-  const mark = POLICY_MARK(hub).replace(/^# /, '')
   return new Map(
     grantsOf(hub)
       .filter((grant) => project === undefined || grant.project === project)
       .map((grant) => [
         grantPolicy(hub, grant),
-        policyText([mark, `people who may ${grant.right} ${grant.project ?? 'all projects'}`], grantRules(hub, grant)),
+        markedPolicy(hub, `people who may ${grant.right} ${grant.project ?? 'all projects'}`, grantRules(hub, grant)),
       ]),
   )
 }
 
-function purposesOf({ teams, projects }: Hub): RolePurpose[] {
+export function purposesOf({ teams, projects }: Hub): RolePurpose[] {
   const each = (kind: 'project' | 'team' | 'team-ci'): RolePurpose[] =>
     projects.map(({ name, vaultName }) => ({ kind, project: name, ...(vaultName === undefined ? {} : { vaultName }) }))
   return [
@@ -177,9 +183,8 @@ export function layoutPolicies(hub: Hub): readonly [common: string, shared: stri
 function textOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[], further: readonly string[]): string {
   const [readers, rules] = contentOf(hub, purpose, mounts)
   if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, further, 'read'))
-  if (purpose.kind === 'operator') rules.push(...platformRoleRules(hub, further, 'write'))
-  if (purpose.kind === 'operator') rules.push(...REVOKING_RULES)
-  return policyText([POLICY_MARK(hub).replace(/^# /, ''), readers], rules)
+  if (purpose.kind === 'operator') rules.push(...platformRoleRules(hub, further, 'write'), ...REVOKING_RULES)
+  return markedPolicy(hub, readers, rules)
 }
 
 function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [readers: string, PolicyRule[]] {

@@ -27,7 +27,7 @@ export function decidingPath(hub: Hub, entry: DeclaredEntry, field: string): Wri
   return (override && overridePaths(hub, entry).get(override.environment)) ?? declarationPath(hub, entry)
 }
 
-function keysInProject({ kind, id, project }: Named): string[] {
+export function keysInProject({ kind, id, project }: Named): string[] {
   return [SECTIONS[kind], kind === 'secret' ? id.slice(project.length + 1) : id]
 }
 

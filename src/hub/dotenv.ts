@@ -94,8 +94,9 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
         break
       case 'assignment': {
         const { key, value, expand, lastLine } = statement
-        const lookUp: Lookup = (name) => lookUpIn(name, env, values)
-        const { text: clear, references } = expand ? expandVariables(value, lookUp) : { text: value, references: [] }
+        const { text: clear, references } = expand
+          ? expandVariables(value, env, values)
+          : { text: value, references: [] }
         const before = values.get(key)
         const earlier = before === undefined ? [] : [...before.earlier, before.line]
         values.set(key, { value: sensitive(clear), line, lastLine, earlier, references })
@@ -158,26 +159,21 @@ function readUnquoted(reader: DotenvScanner): string | undefined {
   return line?.replace(/\s+#.*/, '').trimEnd()
 }
 
-type Lookup = (name: string) => { readonly text: string; readonly from: 'environment' | 'file' } | undefined
-
-function lookUpIn(name: string, env: EnvSource, above: ReadonlyMap<string, DotenvValue>): ReturnType<Lookup> {
-  const set = env.get(name)
-  if (set !== undefined) return { text: set, from: 'environment' }
-  const text = above.get(name)?.value.reveal()
-  return text === undefined ? undefined : { text, from: 'file' }
-}
-
 function expandVariables(
   value: string,
-  lookUp: Lookup,
+  env: EnvSource,
+  above: ReadonlyMap<string, DotenvValue>,
 ): { readonly text: string; readonly references: readonly DotenvReference[] } {
   const references: DotenvReference[] = []
   let text = ''
   let behind = 0
   for (const { name, fallback, start, end } of referencesIn(value)) {
-    const found = lookUp(name)
-    const replacement = found?.text ?? fallback ?? ''
-    const from = found?.from ?? (fallback === undefined ? 'nowhere' : 'default')
+    const sources = [
+      ['environment', env.get(name)],
+      ['file', above.get(name)?.value.reveal()],
+      ['default', fallback],
+    ] as const
+    const [from = 'nowhere', replacement = ''] = sources.find(([, found]) => found !== undefined) ?? []
     references.push({ name, from, isEmpty: replacement === '' })
     text += value.slice(behind, start) + replacement
     behind = end

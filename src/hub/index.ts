@@ -25,14 +25,7 @@ export {
   vaultRoles,
 } from './access.ts'
 export type { HubRole, RolePurpose, VaultRole } from './role.ts'
-export {
-  type Declaration,
-  type DeclaredAddition,
-  declareEntries,
-  type DeclareOptions,
-  HubEditError,
-  type ProjectText,
-} from './declare.ts'
+export { type Declaration, type DeclaredAddition, declareEntries, HubEditError } from './declare.ts'
 export { NO_URI, readUri, URI_FIELD, URI_HINT } from './connection-uri.ts'
 export { isOverridden } from './override-merge.ts'
 export { decidingPath, declarationPath, overridePaths, valuePath } from './declaration-path.ts'
@@ -41,7 +34,7 @@ export { renameKey, setValue, writtenAt } from './yaml-edit.ts'
 export { NotEditable } from './yaml-insert.ts'
 export { EXTERNAL_HINT } from './external.ts'
 export { assembleData, flattenData } from './entry-data.ts'
-export { type Dotenv, type DotenvProblem, type DotenvReference, type DotenvValue, parseDotenv } from './dotenv.ts'
+export { type Dotenv, type DotenvValue, parseDotenv } from './dotenv.ts'
 export { type FileSource, type HubFiles, readEnvLayers } from './env-layers.ts'
 export type { EnvSource } from './dotenv.ts'
 export { joinFieldPath, splitFieldPath } from './field-path.ts'
@@ -59,12 +52,11 @@ export type {
   Project,
   Reference,
   ResolvedField,
-  VaultAuth,
   VaultTarget,
   WrittenPlace,
 } from './hub.ts'
 export { describeNoText, type FileContent, readFileValue } from './file-text.ts'
-export { type HubText, MAX_HUB_SIZE, readHubText } from './hub-text.ts'
+export { MAX_HUB_SIZE, readHubText } from './hub-text.ts'
 export { hubJsonSchema, projectJsonSchema } from './json-schema.ts'
 export {
   type EntryPaths,
@@ -107,21 +99,12 @@ export {
   writtenVersion,
 } from './marks.ts'
 export { describeReference, formatHubMessage, formatPosition, unsetVariable } from './messages.ts'
-export {
-  HubReferenceError,
-  type MissingReference,
-  resolveEntries,
-  type ResolvedEntry,
-  resolveEntry,
-  type ResolveOptions,
-  resolveText,
-} from './resolve.ts'
+export { HubReferenceError, resolveEntries, type ResolvedEntry, resolveEntry, resolveText } from './resolve.ts'
 export { accessOfProject, hubOfProject } from './project-part.ts'
 export { centralReader, foldersAsked, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'
 export { BORROWED_FOR } from './team-ci-policy.ts'
 export { placeOfRole, roleIdOf, type RolePlace, rolePlaceOf } from './role-place.ts'
 export { isProjectName, PROJECT_NAME_FORM } from './rules/names.ts'
-export type { WrittenHub } from './written.ts'
 export { KUBERNETES_TOKEN } from './platform-login-schema.ts'
 export { catalogOf } from './catalog.ts'
 export { catalogFolder, catalogPath } from './catalog-format.ts'

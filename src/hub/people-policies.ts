@@ -6,7 +6,7 @@
  *   replace   writes and deletes too
  *   edit      reads values too
  */
-import { entryRules, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
+import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
 import type { Hub } from './hub.ts'
 import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, vaultNameOf } from './layout.ts'
@@ -86,7 +86,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
         capabilities: ['read'],
         why: 'what is declared',
       },
-      ...entryRules(vault.mount, [vault.connections, vault.variables, vault.projects], rights),
+      ...entryRules(vault.mount, foldersOf(hub), rights),
       ...accessRules(hub),
     ]
   }
@@ -144,14 +144,13 @@ function groupRules(hub: Hub): PolicyRule[] {
 
 /** What the operator needs beyond plan and apply: for the web page, and to give people access. */
 export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
-  const { mount, connections, variables, projects } = hub.vault
   const patch = (['data', 'metadata'] as const).map((api) => ({
     api,
     capabilities: ['patch'] as const,
     why: 'change single fields',
   }))
   return [
-    ...entryRules(mount, [connections, variables, projects], [...WITHOUT_VALUES, ...patch]),
+    ...entryRules(hub.vault.mount, foldersOf(hub), [...WITHOUT_VALUES, ...patch]),
     ...groupRules(hub),
     {
       path: { exact: `sys/auth/${peopleMount(hub)}` },

@@ -4,7 +4,7 @@
  * Whoever can push a branch decides what its job does. So `plan` reads metadata, and neither reads nor writes a value.
  * `apply` has the policy of CI, or of the team's CI, and admits only a push or a start by hand on the one branch.
  */
-import { entryRules, namePrefix } from './access-policies.ts'
+import { entryRules, foldersOf, namePrefix } from './access-policies.ts'
 import type { VaultRole } from './role.ts'
 import type { DeclaredPipeline, Hub, Pipeline, PipelineScope, VaultTarget } from './hub.ts'
 import { foldersOfProject, vaultNameOf } from './layout.ts'
@@ -89,7 +89,7 @@ export function isPipelineRole(hub: Hub, name: string): boolean {
 }
 
 export function branchRules(hub: Hub, project: string | undefined): PolicyRule[] {
-  const { mount, connections, variables, projects } = hub.vault
-  const folders = project === undefined ? [connections, variables, projects] : foldersOfProject(hub, project)
+  const { mount } = hub.vault
+  const folders = project === undefined ? foldersOf(hub) : foldersOfProject(hub, project)
   return entryRules(mount, folders, [{ api: 'metadata', capabilities: ['read'], why: 'versions and marks, no value' }])
 }

@@ -8,7 +8,7 @@
  */
 import type { Json } from '../base/sensitive/index.ts'
 import type { PlatformLogin } from './hub.ts'
-import type { WrittenPlatformLogin, WrittenTexts } from './written.ts'
+import type { WrittenPlatformLogin } from './written.ts'
 
 /** `rules/airflow-auth.ts` refuses one that is empty or has both kinds. */
 export function platformLogin({ kubernetes, jwt }: WrittenPlatformLogin): PlatformLogin | undefined {
@@ -19,7 +19,7 @@ export function platformLogin({ kubernetes, jwt }: WrittenPlatformLogin): Platfo
   if (jwt === undefined) return undefined
   const { mount, audience, subject, claims = {}, token_file: tokenFile } = jwt
   const bound = Object.entries({ ...claims, ...(subject === undefined ? {} : { sub: subject }) })
-  return { kind: 'jwt', mount, tokenFile, audience, claims: new Map(bound.map(([name, one]) => [name, listOf(one)])) }
+  return { kind: 'jwt', mount, tokenFile, audience, claims: new Map(bound.map(([name, one]) => [name, [one].flat()])) }
 }
 
 export function teamLogins(written: Readonly<Record<string, WrittenPlatformLogin>>): Map<string, PlatformLogin> {
@@ -50,10 +50,6 @@ function covers(pattern: string, name: string): boolean {
   const text = pattern.replaceAll(/^\*|\*$/g, '')
   if (pattern.startsWith('*')) return pattern.endsWith('*') ? name.includes(text) : name.endsWith(text)
   return pattern.endsWith('*') ? name.startsWith(text) : name === text
-}
-
-function listOf(written: WrittenTexts): readonly string[] {
-  return typeof written === 'string' ? [written] : written
 }
 
 type Admission = PlatformLogin | Omit<Extract<PlatformLogin, { kind: 'jwt' }>, 'mount' | 'tokenFile'>

@@ -17,6 +17,7 @@ import type { DeclaredEntry, Hub, Position, Reference, ResolvedField } from './h
 import type { CustomMetadata } from './marks.ts'
 import { dottedPath, formatPosition, unsetVariable } from './messages.ts'
 import { parsePort, PORT_TEXT } from './port.ts'
+import { keysInProject } from './declaration-path.ts'
 
 export interface ResolveOptions {
   readonly hub: Hub
@@ -140,7 +141,8 @@ function resolveField(
 }
 
 function placeOf(entry: DeclaredEntry, field: string): Pick<MissingReference, 'at' | 'path'> {
-  return { at: entry.at, path: pathOf(entry, field) }
+  const below = entry.kind === 'variable' ? [] : splitFieldPath(field)
+  return { at: entry.at, path: dottedPath(['projects', entry.project, ...keysInProject(entry), ...below]) }
 }
 
 /**
@@ -197,17 +199,6 @@ function layersOf(options: ResolveOptions): EnvLayers {
 
 function missingOf(reference: ReadReference): { readonly kind: 'env' | 'file'; readonly name: string } {
   return reference.kind === 'env' ? { kind: 'env', name: reference.name } : { kind: 'file', name: reference.path }
-}
-
-const SECTIONS: Readonly<Record<DeclaredEntry['kind'], string>> = {
-  connection: 'connections',
-  variable: 'variables',
-  secret: 'secrets',
-}
-
-function pathOf({ kind, project, id }: DeclaredEntry, field: string): string {
-  const name = kind === 'secret' ? id.slice(project.length + 1) : id
-  return dottedPath(['projects', project, SECTIONS[kind], name, ...(kind === 'variable' ? [] : splitFieldPath(field))])
 }
 
 function describe({ kind, name, at, path, reason }: MissingReference, hub: Hub): string {

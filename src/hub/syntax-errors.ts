@@ -5,12 +5,7 @@
 import type { ErrorCode } from 'yaml'
 import type { Complaint } from './messages.ts'
 
-interface SyntaxMessage {
-  readonly text: string
-  readonly hint?: string
-}
-
-const MESSAGES: Readonly<Record<ErrorCode, SyntaxMessage>> = {
+const MESSAGES: Readonly<Record<ErrorCode, Omit<Complaint, 'code'>>> = {
   ALIAS_PROPS: { text: 'an alias cannot have an anchor or a tag of its own' },
   BAD_ALIAS: {
     text: 'this alias is not written correctly, or has no anchor above it',

@@ -3,7 +3,7 @@
  * them into a `Hub`; nothing after it reads them.
  */
 import type { AgentRule } from './agent-schema.ts'
-import type { Pipeline } from './hub.ts'
+import { type Hub, type Pipeline } from './hub.ts'
 import type { Json } from '../base/sensitive/index.ts'
 import type { FileEncoding, LastNewline } from './file-text.ts'
 
@@ -22,9 +22,6 @@ type WrittenFile =
 
 export type WrittenText = string | WrittenReference | { readonly literal: string }
 
-/** References, literals of any shape and `{ literal: … }`: told apart by `readValue`. */
-export type WrittenJson = Json
-
 export interface WrittenSharing {
   readonly shared?: boolean | undefined
   readonly share_with?: readonly string[] | undefined
@@ -32,7 +29,7 @@ export interface WrittenSharing {
 
 export interface WrittenConnection extends WrittenSharing {
   readonly external?: true | undefined
-  readonly rotate?: WrittenJson | undefined
+  readonly rotate?: Json | undefined
   readonly uri?: WrittenCredential | undefined
   readonly conn_type?: string | undefined
   readonly description?: WrittenText | undefined
@@ -41,17 +38,18 @@ export interface WrittenConnection extends WrittenSharing {
   readonly password?: WrittenReference | undefined
   readonly schema?: WrittenText | undefined
   readonly port?: number | string | WrittenReference | undefined
-  readonly extra?: Readonly<Record<string, WrittenJson>> | undefined
+  readonly extra?: Readonly<Record<string, Json>> | undefined
 }
 
 /** References by field, and perhaps `rotate`; or `external` alone. */
-export type WrittenSecret = Readonly<Record<string, WrittenJson>>
+export type WrittenSecret = Readonly<Record<string, Json>>
 
+/** The values of `extra` and of variables are references or literals of any shape: `readValue` tells them apart. */
 export interface WrittenProject {
   readonly owner?: string | undefined
   readonly vault_name?: string | undefined
   readonly connections?: Readonly<Record<string, WrittenConnection>> | undefined
-  readonly variables?: Readonly<Record<string, WrittenJson>> | undefined
+  readonly variables?: Readonly<Record<string, Json>> | undefined
   readonly secrets?: Readonly<Record<string, WrittenSecret>> | undefined
 }
 
@@ -122,12 +120,7 @@ export interface WrittenHub {
     readonly provider: string
     readonly options?: Readonly<Record<string, string>> | undefined
   }
-  readonly vault: {
-    readonly mount: string
-    readonly connections: string
-    readonly variables: string
-    readonly projects: string
-  }
+  readonly vault: Hub['vault']
   readonly teams?: 'together' | 'moving' | 'apart' | undefined
   readonly env_files: readonly string[]
   readonly environments: Readonly<Record<string, WrittenEnvironment>>

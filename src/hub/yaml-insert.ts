@@ -13,7 +13,7 @@ import { isAlias, isMap, isScalar, type LineCounter, type Node, type Pair, type 
 import { keyText } from './node-index.ts'
 import { quotedKey } from './yaml-quote.ts'
 import { parseText } from './document.ts'
-import { lineEndOf, splice } from '../base/text/edit.ts'
+import { appendLine, lineEndOf, splice } from '../base/text/edit.ts'
 
 /** The keys to add. A text is the value exactly as it is to be written. */
 export type Branch = ReadonlyMap<string, Branch | string>
@@ -68,8 +68,7 @@ class Inserter {
 
   /** For a text without anything but comments: the keys come below them. */
   #intoNothing(branch: Branch): string {
-    const head = this.#text === '' || this.#text.endsWith('\n') ? this.#text : this.#text + this.#eol
-    return head + this.#blockLines(branch, 0).slice(this.#eol.length) + this.#eol
+    return appendLine(this.#text, this.#blockLines(branch, 0).slice(this.#eol.length))
   }
 
   /** Adds keys inside of the existing ones first, so that they end up before the new keys of this mapping. */

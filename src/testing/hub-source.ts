@@ -10,7 +10,6 @@ import { join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import {
   type DeclaredEntry,
-  type FileContent,
   formatHubMessage,
   type Hub,
   type HubFiles,
@@ -120,8 +119,9 @@ export function resolveHub(hub: Hub, { env = {}, files = {}, missing = 'placehol
       value instanceof Uint8Array ? value : textIn(value),
     ]),
   )
+  const sources = { hub, env: variables, files: { read: (path: string) => contents.get(path) } }
   try {
-    return filled(resolveEntries(sourcesOf(hub, variables, contents)), missing)
+    return filled(resolveEntries(sources), missing)
   } catch (error) {
     if (!(error instanceof HubReferenceError) || missing === 'error') throw error
     const [ports, uris] = [sourcesOfField(hub, 'port'), sourcesOfField(hub, 'uri')]
@@ -135,15 +135,7 @@ export function resolveHub(hub: Hub, { env = {}, files = {}, missing = 'placehol
           : text
       ;(kind === 'env' ? variables : contents).set(name, value)
     }
-    return filled(resolveEntries(sourcesOf(hub, variables, contents)), missing)
-  }
-}
-
-function sourcesOf(hub: Hub, variables: ReadonlyMap<string, string>, contents: ReadonlyMap<string, FileContent>) {
-  return {
-    hub,
-    env: { get: (name: string) => variables.get(name) },
-    files: { read: (path: string) => contents.get(path) },
+    return filled(resolveEntries(sources), missing)
   }
 }
 

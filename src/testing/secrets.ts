@@ -54,15 +54,15 @@ export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): M
   }
   for (const [id, written] of Object.entries(connections)) {
     accept(id, checkConnectionId(id))
-    add(pathOf('connection', id), storedConnection(connectionOf(id, written)).map(copied))
+    add(pathOf('connection', id), storedConnection(connectionOf(id, written)))
   }
   for (const [key, value] of Object.entries(variables)) {
     accept(key, checkVariableKey(key))
-    add(pathOf('variable', key), storedVariable(textOf(value)).map(copied))
+    add(pathOf('variable', key), storedVariable(textOf(value)))
   }
   for (const [key, value] of Object.entries(configs)) {
     accept(key, checkVariableKey(key))
-    add(`${CONFIG_PATH}/${key}`, storedVariable(textOf(value)).map(copied))
+    add(`${CONFIG_PATH}/${key}`, storedVariable(textOf(value)))
   }
   for (const [path, data] of Object.entries(kv)) {
     if (path.split('/').includes('')) throw refused(path, 'a path is names joined by "/", without one at either end')
@@ -96,10 +96,6 @@ function clearOf(written: Written): Json {
   if (written instanceof Sensitive) return written.reveal()
   if (Array.isArray(written)) return written.map(clearOf)
   return typeof written === 'object' && written !== null ? clearRecord(written as WrittenRecord) : written
-}
-
-function copied(data: Readonly<Record<string, Json>>): Record<string, Json> {
-  return { ...data }
 }
 
 function refused(name: string, why: string): TestServerError {

@@ -24,11 +24,12 @@ import { Deadline } from './deadline.ts'
 import { type VaultCall, type VaultEffect, VaultError, type VaultMethod } from './errors.ts'
 import { explainFailure } from './failures.ts'
 import { LocalCarrier } from './local.ts'
+import type { LoginTransport } from './login.ts'
 import { CONNECTIONS, fixedPace } from './paces.ts'
 import { prepare, type Prepared, redactorFor, type Sender } from './prepared.ts'
 import { isSealed, isTooLarge, judgeAnswer, type Redact, type VaultAnswer } from './refusals.ts'
 import { isBeforeEffect, isLeaderless, isRetryable, isSettingUp, Patience, retryDelay } from './retry.ts'
-import { type LoginTransport, NO_TOKEN, type TokenProvider } from './token-providers.ts'
+import { NO_TOKEN, type TokenProvider } from './token-providers.ts'
 import { type Answered, type Carrier, ExchangeError, Transport } from './transport.ts'
 
 /** A request with the address of the node that it goes to. */

@@ -34,15 +34,15 @@ export class Field {
   }
 
   record(): JsonRecord {
-    return isRecord(this.#value) ? this.#value : this.#refuse('an object')
+    return isRecord(this.#value) ? this.#value : this.refuse('an object')
   }
 
   string(): string {
-    return typeof this.#value === 'string' ? this.#value : this.#refuse('a string')
+    return typeof this.#value === 'string' ? this.#value : this.refuse('a string')
   }
 
   boolean(): boolean {
-    return typeof this.#value === 'boolean' ? this.#value : this.#refuse('true or false')
+    return typeof this.#value === 'boolean' ? this.#value : this.refuse('true or false')
   }
 
   /** A whole number from 0 that JavaScript holds exactly. */
@@ -50,12 +50,12 @@ export class Field {
     const value = this.#value
     return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
       ? value
-      : this.#refuse('a whole number')
+      : this.refuse('a whole number')
   }
 
   items(): Field[] {
     const value = this.#value
-    if (!isArray(value)) return this.#refuse('an array')
+    if (!isArray(value)) return this.refuse('an array')
     return value.map((item, index) => new Field(item, this.#call, `${this.#name}.${index}`))
   }
 
@@ -73,15 +73,11 @@ export class Field {
   time(): number {
     const text = this.string()
     const ms = /^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text) : Number.NaN
-    return Number.isNaN(ms) ? this.#refuse('a moment such as 2026-01-31T12:00:00Z') : ms
+    return Number.isNaN(ms) ? this.refuse('a moment such as 2026-01-31T12:00:00Z') : ms
   }
 
-  /** Throws the error for a value that fails a check of the caller. */
+  /** Throws the error for a value that fails a check, here or in the caller. */
   refuse(expected: string): never {
-    return this.#refuse(expected)
-  }
-
-  #refuse(expected: string): never {
     const { method, path, address } = this.#call
     const field = this.#name === '' ? 'the answer' : `field ${this.#name} of the answer`
     const found = describe(this.#value)

@@ -73,11 +73,6 @@ const CLOSED: ReadonlySet<string> = new Set(['UND_ERR_DESTROYED', 'UND_ERR_CLOSE
  * address is wrong, such as `VAULT_ADDR`.
  */
 export function explainFailure(cause: unknown, sent: boolean, place = 'the address'): Failure {
-  const failure = explain(cause, sent)
-  return { ...failure, text: failure.text.replace(PLACE, () => place) }
-}
-
-function explain(cause: unknown, sent: boolean): Failure {
   const code = codeOf(cause)
   const tls = lookUp(TLS, code)
   if (tls !== undefined) return { code: 'vault-tls', text: told(code, tls), retryable: false, beforeEffect: true }
@@ -86,10 +81,11 @@ function explain(cause: unknown, sent: boolean): Failure {
     return { code: 'vault-tls', text, retryable: false, beforeEffect: true }
   }
   if (code.startsWith('HPE_')) {
-    const text = told(code, `what answers there does not speak HTTP/1.1; check the port in ${PLACE}`)
+    const text = told(code, `what answers there does not speak HTTP/1.1; check the port in ${place}`)
     return { code: 'vault-malformed-answer', text, retryable: false, beforeEffect: false }
   }
-  const text = lookUp(CONNECTION, code) ?? `${messageOf(cause)}; check the server and ${PLACE}`
+  const text =
+    lookUp(CONNECTION, code)?.replace(PLACE, () => place) ?? `${messageOf(cause)}; check the server and ${place}`
   const beforeEffect = !sent || NEVER_CONNECTED.has(code)
   return { code: 'vault-unreachable', text: told(code, text), retryable: !CLOSED.has(code), beforeEffect }
 }

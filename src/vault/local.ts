@@ -1,5 +1,5 @@
 /** Lets a client talk to a server in its own process: the same requests and answers as over HTTP, without sockets. */
-import { type Answered, type Carrier, type Exchange, ExchangeError } from './transport.ts'
+import { type Answered, type Carrier, type Exchange, ExchangeError, type TransportOptions } from './transport.ts'
 
 /** A server that answers HTTP requests given as objects. Never rejects. */
 export interface LocalServer {
@@ -9,11 +9,7 @@ export interface LocalServer {
   }>
 }
 
-export interface LocalOptions {
-  readonly maxResponseBytes: number
-  /** A clock in ms. It may start anywhere: only differences count. */
-  readonly now: () => number
-}
+type LocalOptions = Pick<TransportOptions, 'maxResponseBytes' | 'now'>
 
 export class LocalCarrier implements Carrier {
   readonly #server: LocalServer

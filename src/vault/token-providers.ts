@@ -17,8 +17,6 @@ import {
   type PlatformCredentials,
 } from './login.ts'
 
-export type { LoginTransport } from './login.ts'
-
 export interface TokenProvider {
   /** Returns the current token; logs in when needed. With an empty token the client sends none. */
   token(login: LoginTransport): Promise<Sensitive<string>>

@@ -6,7 +6,7 @@
  * place, a name, the nearest spelling. `docs/errors.md` is made from the catalogue, and the command line takes its
  * hints from it. Pure, and imports no other folder of Plenum.
  */
-export { explain, type Explanation, type FindingCode } from './catalogue.ts'
+export { explain, type FindingCode } from './catalogue.ts'
 export type { FilePlace, Finding } from './finding.ts'
 export { githubAnnotation } from './github-annotation.ts'
 export type { HubMessageCode } from './hub.ts'

@@ -1,9 +1,8 @@
 /** Rule: an agent's times are usable, and each port belongs to one role that only reads. */
 import { durationMs } from '../../base/text/index.ts'
-import { shortRoleName } from '../access.ts'
-import type { RolePurpose } from '../role.ts'
-import type { Hub } from '../hub.ts'
+import { purposesOf, shortRoleName } from '../access.ts'
 import type { RuleContext } from './rule.ts'
+import { isReader } from '../readers.ts'
 
 export function checkAgent({ draft: { hub }, document, findings }: RuleContext): void {
   for (const [name, { agent }] of hub.environments) {
@@ -17,7 +16,9 @@ export function checkAgent({ draft: { hub }, document, findings }: RuleContext):
     if (refresh < 1000) complain(['refresh'], 'refresh must be a second or longer', 'for example  refresh: 1m')
     if ((durationMs(agent.outage) ?? -1) < refresh)
       complain(['outage'], 'outage must be a time at least as long as refresh', 'for example  outage: 24h')
-    const roles = readingRoles(hub)
+    const roles = purposesOf(hub)
+      .filter((purpose) => isReader(purpose) || purpose.kind === 'project')
+      .map((purpose) => shortRoleName({ purpose }))
     const taken = new Set<number>()
     for (const [role, port] of Object.entries(agent.ports)) {
       if (!roles.includes(role))
@@ -26,12 +27,4 @@ export function checkAgent({ draft: { hub }, document, findings }: RuleContext):
       taken.add(port)
     }
   }
-}
-
-function readingRoles({ teams, projects }: Hub): string[] {
-  const each = (kind: 'team' | 'project'): RolePurpose[] =>
-    projects.map(({ name, vaultName = name }) => ({ kind, project: vaultName }))
-  const common: RolePurpose[] = teams === 'apart' ? [] : [{ kind: 'airflow' }]
-  const apart: RolePurpose[] = teams === undefined ? [] : [{ kind: 'shared' }, ...each('team')]
-  return [...common, ...apart, ...each('project')].map((purpose) => shortRoleName({ purpose }))
 }

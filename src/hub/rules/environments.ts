@@ -4,7 +4,7 @@
  */
 import { isLoopbackHost } from '../../base/text/index.ts'
 import { clearSecret } from '../clear-secret.ts'
-import type { Reference, VaultTarget } from '../hub.ts'
+import type { Reference, VaultAuth } from '../hub.ts'
 import type { Complaint, DocPath, Findings } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
 import { formComplaint } from './vault-paths.ts'
@@ -53,9 +53,7 @@ const NOT_EMBEDDED: Complaint = {
   hint: 'remove listen, or write vault: embedded',
 }
 
-type Auth = Extract<VaultTarget, { kind: 'remote' }>['auth']
-
-function checkAuth(auth: Auth, target: DocPath, isWritten: boolean, findings: Findings): void {
+function checkAuth(auth: VaultAuth, target: DocPath, isWritten: boolean, findings: Findings): void {
   const path = [...target, 'auth']
   switch (auth.kind) {
     case 'ambient':

@@ -8,26 +8,15 @@ import type { DraftEntry } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
 
 export function checkIds({ draft, findings }: RuleContext): void {
-  for (const entry of draft.entries) {
-    const spot = { path: entry.path, on: 'key' } as const
-    const finding = findingOf(entry)
-    if (finding !== undefined) findings[finding.severity](spot, finding.complaint)
+  for (const { entry, path } of draft.entries) {
+    const spot = { path, on: 'key' } as const
+    // The id as it is written: for a secret, `entry.id` has the project in front.
+    const id = String(path.at(-1))
+    const finding = entry.kind === 'secret' ? undefined : CHECKS[entry.kind](id)
+    const own = finding?.severity === 'error' ? undefined : pathComplaint(entry.kind, id)
+    if (own !== undefined) findings.error(spot, own)
+    else if (finding !== undefined) findings[finding.severity](spot, { code: 'hub-id', ...finding })
   }
-}
-
-interface IdFinding {
-  readonly severity: 'error' | 'warning'
-  readonly complaint: Complaint
-}
-
-function findingOf({ entry, path }: DraftEntry): IdFinding | undefined {
-  // The id as it is written: for a secret, `entry.id` has the project in front.
-  const id = String(path.at(-1))
-  const finding = entry.kind === 'secret' ? undefined : CHECKS[entry.kind](id)
-  if (finding?.severity === 'error') return { severity: 'error', complaint: { code: 'hub-id', ...finding } }
-  const own = pathComplaint(entry.kind, id)
-  if (own !== undefined) return { severity: 'error', complaint: own }
-  return finding === undefined ? undefined : { severity: 'warning', complaint: { code: 'hub-id', ...finding } }
 }
 
 const CHECKS = { connection: checkConnectionId, variable: checkVariableKey } as const

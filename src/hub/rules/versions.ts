@@ -11,13 +11,8 @@ export function checkVersions({ draft, findings }: RuleContext): void {
     const spot = { path: ['airflow', key], on: 'value' } as const
     if (!/^\d{1,4}\.\d{1,4}(?:\.\d{1,4})?$/.test(written)) findings.error(spot, MALFORMED[key])
     else if (!IS_SUPPORTED[key](written)) findings.error(spot, TOO_OLD[key])
-    else if (!IS_KNOWN[key](line(written))) findings.warning(spot, UNKNOWN[key])
+    else if (!IS_KNOWN[key](written.split('.').map(Number))) findings.warning(spot, UNKNOWN[key])
   }
-}
-
-/** Without the patch: 3.3 of 3.3.2. */
-function line(version: string): string {
-  return version.split('.').slice(0, 2).join('.')
 }
 
 /**
@@ -27,15 +22,10 @@ function line(version: string): string {
 const KNOWN_AIRFLOW = { 2: 11, 3: 3 } as const
 const NEWEST_PROVIDER = { major: 4, minor: 8 } as const
 
-const IS_KNOWN: Readonly<Record<Key, (line: string) => boolean>> = {
-  version: (line) => {
-    const [major = 0, minor = 0] = line.split('.').map(Number)
-    return (major === 2 || major === 3) && minor <= KNOWN_AIRFLOW[major]
-  },
-  provider: (line) => {
-    const [major = 0, minor = 0] = line.split('.').map(Number)
-    return major < NEWEST_PROVIDER.major || (major === NEWEST_PROVIDER.major && minor <= NEWEST_PROVIDER.minor)
-  },
+const IS_KNOWN: Readonly<Record<Key, (version: readonly number[]) => boolean>> = {
+  version: ([major = 0, minor = 0]) => (major === 2 || major === 3) && minor <= KNOWN_AIRFLOW[major],
+  provider: ([major = 0, minor = 0]) =>
+    major < NEWEST_PROVIDER.major || (major === NEWEST_PROVIDER.major && minor <= NEWEST_PROVIDER.minor),
 }
 
 const IS_SUPPORTED: Readonly<Record<Key, (version: string) => boolean>> = {

@@ -5,7 +5,6 @@ export {
   invalidCredentials,
   invalidRequest,
   LogicalError,
-  type LogicalErrorCode,
   type LoginFlaw,
   permissionDenied,
   unsupportedOperation,
@@ -18,7 +17,6 @@ export type {
   AuthBlock,
   AuthGrant,
   Backend,
-  Handle,
   JsonObject,
   JsonValue,
   LoginName,
@@ -31,4 +29,4 @@ export type {
 } from './logical.ts'
 export { declaredNames, parameterWarnings, warned } from './parameter-warnings.ts'
 export { pathTemplates } from './path-templates.ts'
-export { type Handler, NAME, type PathParameters, type Route, router } from './routes.ts'
+export { NAME, type PathParameters, type Route, router } from './routes.ts'

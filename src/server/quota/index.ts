@@ -1,1 +1,1 @@
-export { type RateLimitConfig, type RateLimitRule, RateLimits, rulePath, type Verdict } from './rate-limits.ts'
+export { RateLimits, type Verdict } from './rate-limits.ts'

@@ -1,4 +1,4 @@
-export { StorageClosedError, StoreError, type StoreErrorCode } from './errors.ts'
+export { StoreError, type StoreErrorCode } from './errors.ts'
 export { freeBytes } from './files.ts'
 export { isStoreFolder } from './folder.ts'
 export { openLmdbStorage } from './lmdb.ts'
@@ -9,7 +9,7 @@ export { OLDEST_STORE_VERSION, STORE_VERSION } from './folder.ts'
 export { keysBelow, type Page, pageOf, scanPage, keysInSlices } from './page.ts'
 export { inSlices, listInSlices, namesInSlices, sortInSlices } from './in-slices.ts'
 export { readStored } from './stored.ts'
-export { stageStorage, type StagedStorage } from './staged.ts'
+export { stageStorage } from './staged.ts'
 export {
   checkKey,
   checkPrefix,
