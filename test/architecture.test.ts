@@ -46,7 +46,7 @@ const TABLE = parseTable({
   'server/config': 'server/hcl server/http server/logical node:net',
   'server/core': 'server/* node:crypto node:os node:path',
   'server/engines': 'lru-cache quick-lru',
-  'server/engines/system': 'server/policy',
+  'server/engines/system': 'server/policy server/quota server/seal server/token',
   'server/hcl': '',
   'server/http':
     'server/core server/logical node:buffer node:fs node:http node:http2 node:https node:net node:stream node:tls',

@@ -3,7 +3,7 @@
  * them into a `Hub`; nothing after it reads them.
  */
 import type { AgentRule } from './agent-schema.ts'
-import { type Hub, type Pipeline } from './hub.ts'
+import type { Hub, Pipeline } from './hub.ts'
 import type { Json } from '../base/sensitive/index.ts'
 import type { FileEncoding, LastNewline } from './file-text.ts'
 

@@ -8,6 +8,7 @@
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
 import { sumUnits } from '../base/text/duration.ts'
+import { parseBoolean } from '../base/text/boolean.ts'
 
 export interface VaultEnvironment {
   readonly address: string | undefined
@@ -45,15 +46,10 @@ export function readVaultEnvironment(env: NodeJS.ProcessEnv): VaultEnvironment {
   }
 }
 
-/** Go's ParseBool and nothing more: `VAULT_SKIP_VERIFY=no` is an error, not a yes. */
-const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
-  ...['1', 't', 'T', 'TRUE', 'true', 'True'].map((text): [string, boolean] => [text, true]),
-  ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((text): [string, boolean] => [text, false]),
-])
-
+/** `VAULT_SKIP_VERIFY=no` is an error, not a yes. */
 function parseBool(name: string, text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined
-  const value = BOOLEANS.get(text)
+  const value = parseBoolean(text)
   if (value === undefined) throw unparsable(name, 'true or false (or 1, 0, t, f)')
   return value
 }

@@ -5,15 +5,13 @@
  */
 import type { Position, SyntaxEntry, SyntaxNode, SyntaxObject } from '../hcl/index.ts'
 import { parseDurationSeconds } from '../../base/text/duration.ts'
+import { parseBoolean } from '../../base/text/boolean.ts'
 
 export interface ConfigProblem {
   readonly line: number
   readonly column: number
   readonly message: string
 }
-
-const TRUE: ReadonlySet<string> = new Set(['1', 't', 'T', 'TRUE', 'true', 'True'])
-const FALSE: ReadonlySet<string> = new Set(['0', 'f', 'F', 'FALSE', 'false', 'False'])
 
 export class Section {
   readonly at: Position
@@ -61,9 +59,7 @@ export class Section {
     const node = this.#one(key)
     if (node === undefined) return undefined
     if (node.kind === 'boolean') return node.value
-    const text = plain(node) ?? ''
-    if (TRUE.has(text)) return true
-    return FALSE.has(text) ? false : this.refuse(`${key} must be true or false`, node.at)
+    return parseBoolean(plain(node) ?? '') ?? this.refuse(`${key} must be true or false`, node.at)
   }
 
   /** In seconds. */

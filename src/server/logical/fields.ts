@@ -7,6 +7,11 @@
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import { invalidRequest, type LogicalError } from './errors.ts'
 import { parseDurationSeconds } from '../../base/text/duration.ts'
+import { parseBoolean } from '../../base/text/boolean.ts'
+
+export function isGiven(data: JsonObject, name: string): boolean {
+  return data[name] !== undefined && data[name] !== null
+}
 
 /** A string; a number or boolean as its text. */
 export function stringField(data: JsonObject, name: string): string | undefined {
@@ -14,17 +19,12 @@ export function stringField(data: JsonObject, name: string): string | undefined 
   return value === undefined ? undefined : (scalarText(value) ?? refuse(name, 'expected a string'))
 }
 
-const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
-  ...['1', 't', 'T', 'TRUE', 'true', 'True'].map((text) => [text, true] as const),
-  ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((text) => [text, false] as const),
-])
-
 /** A boolean, 0 or 1, or a text that Go takes for one; an empty text is false, as in Vault. */
 export function boolField(data: JsonObject, name: string): boolean | undefined {
   const value = fieldOf(data, name)
   if (value === undefined) return undefined
   if (value === '') return false
-  return BOOLEANS.get(scalarText(value) ?? '') ?? refuse(name, 'expected a boolean')
+  return parseBoolean(scalarText(value) ?? '') ?? refuse(name, 'expected a boolean')
 }
 
 /** A whole number, or its decimal text; an empty text is 0, as in Vault (`?version=`). */

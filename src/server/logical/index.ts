@@ -29,4 +29,4 @@ export type {
 } from './logical.ts'
 export { declaredNames, parameterWarnings, warned } from './parameter-warnings.ts'
 export { pathTemplates } from './path-templates.ts'
-export { NAME, type PathParameters, type Route, router } from './routes.ts'
+export { isKeyPath, NAME, type PathParameters, type Route, router } from './routes.ts'

@@ -4,9 +4,9 @@
  * Invariant: warnings hold names, never values: they stand in the audit log in clear. An answer without a body stays one:
  * no client sees 200 where it expects 204, or 404 with an envelope where it expects one without.
  */
-import type { JsonObject } from '../../base/json/json.ts'
 import { type Description, PAGE_FIELDS } from './declared-fields.ts'
 import type { LogicalRequest, LogicalResponse } from './logical.ts'
+import { isGiven } from './fields.ts'
 
 const NOTHING: readonly string[] = []
 
@@ -74,10 +74,6 @@ function hasPlace(response: LogicalResponse): boolean {
     case 'accepted':
       return false
   }
-}
-
-function isGiven(data: JsonObject, name: string): boolean {
-  return Object.hasOwn(data, name) && data[name] !== null
 }
 
 function told(what: string, names: string[]): string[] {

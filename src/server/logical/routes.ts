@@ -24,6 +24,11 @@ export interface Route extends Description {
 /** The name of a role, user or key in a URL: no slash, may not end in `-` or `.`. */
 export const NAME: string = String.raw`\w(?:(?:[\w.-]+)?\w)?`
 
+/** The root and the folders of an engine hold secrets and are none. */
+export function isKeyPath(path: string): boolean {
+  return path !== '' && !path.endsWith('/')
+}
+
 export function router(routes: readonly Route[]): Handle {
   const table = routes.map((route) => ({
     pattern: new RegExp(`^(?:${route.pattern.source})$`, route.pattern.flags),

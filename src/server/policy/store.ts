@@ -25,6 +25,7 @@ import { normalizePolicyName, parsePolicy } from './parse.ts'
 import type { Policy } from './policy.ts'
 import { PolicySyntaxError } from './syntax-error.ts'
 import type { TemplateSubject } from './template.ts'
+import { parseRecord } from '../../base/json/index.ts'
 
 /** What lies in the store cannot be read as a policy. No request is decided by guessing what it said. */
 export class StoredPolicyError extends Error {
@@ -238,17 +239,7 @@ function parseStored(stored: StoredPolicy): Policy {
 }
 
 function decodeStored(name: string, bytes: Uint8Array): string {
-  const stored = parseDocument(Buffer.from(bytes).toString('utf8'))
-  if (typeof stored === 'object' && stored !== null && 'version' in stored && 'text' in stored) {
-    if (stored.version === 1 && typeof stored.text === 'string') return stored.text
-  }
+  const { version, text } = parseRecord(Buffer.from(bytes).toString('utf8')) ?? {}
+  if (version === 1 && typeof text === 'string') return text
   throw new StoredPolicyError(`stored policy ${JSON.stringify(name)} is not of format version 1: write it again`)
-}
-
-function parseDocument(json: string): unknown {
-  try {
-    return JSON.parse(json)
-  } catch {
-    return undefined
-  }
 }

@@ -1,1 +1,1 @@
-export { RateLimits, type Verdict } from './rate-limits.ts'
+export { type RateLimitRule, RateLimits, type Verdict } from './rate-limits.ts'

@@ -7,6 +7,7 @@
 import type { Fields } from '../logical/declared-fields.ts'
 import type { JsonObject } from '../logical/logical.ts'
 import { showTokenSettings, TOKEN_FIELDS, type TokenSettings } from './token-settings.ts'
+import { isGiven } from '../logical/fields.ts'
 
 /** From the old name to the new one: `{ policies: 'token_policies' }`. */
 export type OldNames<Old extends string> = Readonly<Record<Old, `token_${string}`>>
@@ -56,8 +57,4 @@ export function showOldNames<Old extends string>(
     .filter(([old]) => used[old])
     .map(([old, name]) => [old, shown[name] ?? null] as const)
   return Object.fromEntries(values.filter(([, value]) => value !== 0 && !(Array.isArray(value) && value.length === 0)))
-}
-
-function isGiven(data: JsonObject, name: string): boolean {
-  return data[name] !== undefined && data[name] !== null
 }

@@ -4,7 +4,7 @@
  * It issues no token: a login is granted here and made into a token by the pipeline (S19). Secret-ids are stored as
  * HMAC only; tokens are renewed on the terms that the role has by then.
  */
-import { type Backend, internalError, type LogicalResponse, router } from '../../logical/index.ts'
+import { type Backend, internalError, router } from '../../logical/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import type { LeaseTtl, TokenStore } from '../../token/index.ts'
 import { createLogin, LOGIN_FIELDS, roleIdOf } from './login.ts'
@@ -12,6 +12,7 @@ import { roleExists, roleRoutes } from './role-routes.ts'
 import { RoleStore } from './role-store.ts'
 import { secretIdRoutes } from './secret-id-routes.ts'
 import { SecretIdStore } from './secret-id-store.ts'
+import { tidyHandler } from '../tidy.ts'
 
 export interface AppRoleOptions {
   /** A view of its own. */
@@ -30,7 +31,7 @@ export interface AppRoleOptions {
 export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoint }: AppRoleOptions): Backend {
   const roles = new RoleStore(storage, random)
   const secretIds = new SecretIdStore({ storage, now, salt: () => roles.salt() })
-  let tidying = false
+  const tidy = tidyHandler(() => secretIds.tidy(new Set(roles.all().map(({ folder }) => folder))))
 
   tokens.onRenewal(mountPoint, ({ meta }) => {
     const name = meta?.['role_name'] ?? ''
@@ -39,17 +40,6 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
     const { ttl, maxTtl, period } = role.token
     return { ttl, maxTtl, period, mount: leaseTtl() }
   })
-
-  async function tidy(): Promise<LogicalResponse> {
-    if (tidying) return { kind: 'accepted', warnings: ['Tidy operation already in progress.'] }
-    tidying = true
-    try {
-      await secretIds.tidy(new Set(roles.all().map(({ folder }) => folder)))
-    } finally {
-      tidying = false
-    }
-    return { kind: 'accepted', warnings: ['Tidy operation successfully started.'] }
-  }
 
   return {
     type: 'approle',

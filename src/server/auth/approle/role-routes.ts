@@ -1,5 +1,5 @@
 /** `role` and `role/:name` with its single settings. */
-import { stringField } from '../../logical/fields.ts'
+import { isGiven, stringField } from '../../logical/fields.ts'
 import {
   type Field,
   type Fields,
@@ -90,7 +90,7 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
       operations: {
         read: read(setting.show, setting.warnings),
         update: ({ data }, parameters) => {
-          const given = setting.fields.filter((field) => data[field] !== undefined && data[field] !== null)
+          const given = setting.fields.filter((field) => isGiven(data, field))
           if (roles.get(roleName(parameters)) === undefined) throw unsupportedPath()
           if (given.length === 0) throw invalidRequest(`missing ${setting.missing}`)
           return change(roleName(parameters), Object.fromEntries(given.map((field) => [field, data[field] ?? null])))
@@ -158,17 +158,12 @@ interface Setting {
   readonly warnings?: readonly string[]
 }
 
-function cidrsOrNull(cidrs: readonly string[]): string[] | null {
-  return cidrs.length === 0 ? null : [...cidrs]
-}
-
-function shown(role: Role, ...fields: readonly string[]): JsonObject {
-  const all = showRole(role)
-  return Object.fromEntries(fields.map((field) => [field, all[field] ?? null]))
+function shown(role: Role, field: string): JsonObject {
+  return { [field]: showRole(role)[field] ?? null }
 }
 
 /** A setting whose path is its field's name with hyphens. */
-function plain(field: string, reset: number | boolean): Setting {
+function plain(field: string, reset: number | boolean | []): Setting {
   return { fields: [field], missing: field, show: (role) => shown(role, field), reset: { [field]: reset } }
 }
 
@@ -193,22 +188,12 @@ const SETTINGS: Readonly<Record<string, Setting>> = {
     show: (role) => ({ ...shown(role, 'token_period'), ...pick(showDeprecated(role), 'period') }),
     reset: { token_period: 0 },
   },
-  'secret-id-bound-cidrs': {
-    fields: ['secret_id_bound_cidrs'],
-    missing: 'secret_id_bound_cidrs',
-    show: (role) => shown(role, 'secret_id_bound_cidrs'),
-    reset: { secret_id_bound_cidrs: [] },
-  },
-  'token-bound-cidrs': {
-    fields: ['token_bound_cidrs'],
-    missing: 'token_bound_cidrs',
-    show: (role) => shown(role, 'token_bound_cidrs'),
-    reset: { token_bound_cidrs: [] },
-  },
+  'secret-id-bound-cidrs': plain('secret_id_bound_cidrs', []),
+  'token-bound-cidrs': plain('token_bound_cidrs', []),
   'bound-cidr-list': {
     fields: ['bound_cidr_list'],
     missing: 'bound_cidr_list',
-    show: (role) => ({ bound_cidr_list: cidrsOrNull(role.secretIdBoundCidrs) }),
+    show: (role) => ({ bound_cidr_list: showRole(role)['secret_id_bound_cidrs'] ?? null }),
     reset: { bound_cidr_list: [] },
     warnings: [
       'The "bound_cidr_list" field is deprecated and will be removed. Please use "secret_id_bound_cidrs" instead.',

@@ -11,20 +11,14 @@ import {
   type PathParameters,
   type Route,
 } from '../../logical/index.ts'
-import type { LeaseTtl } from '../../token/index.ts'
 import { newUuid } from './keyed-name.ts'
 import type { Role } from './role.ts'
-import { ROLE_NAME, roleName } from './role-routes.ts'
-import type { RoleStore } from './role-store.ts'
+import { ROLE_NAME, roleName, type RoleRoutesOptions } from './role-routes.ts'
 import { planSecretId, SECRET_ID_FIELDS, showSecretId } from './secret-id.ts'
-import type { FoundSecretId, SecretIdStore } from './secret-id-store.ts'
+import type { FoundSecretId } from './secret-id-store.ts'
 
-export interface SecretIdRoutesOptions {
-  readonly roles: RoleStore
-  readonly secretIds: SecretIdStore
+export interface SecretIdRoutesOptions extends RoleRoutesOptions {
   readonly now: () => number
-  readonly random: (bytes: number) => Buffer
-  readonly leaseTtl: () => LeaseTtl
 }
 
 const MAX_SECRET_ID = 4096

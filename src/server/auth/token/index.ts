@@ -24,6 +24,7 @@ import { CREATION_FIELDS, planCreation } from './create.ts'
 import { lookupData } from './lookup.ts'
 import { ROLE_NAME, tokenRoleExists, tokenRoleRoutes } from './role-routes.ts'
 import { TokenRoleStore } from './role-store.ts'
+import { tidyHandler } from '../tidy.ts'
 
 export interface TokenBackendOptions {
   readonly tokens: TokenStore
@@ -50,7 +51,7 @@ const NEEDS_SUDO = /^(?:revoke-orphan|accessors|tidy)(?:\/.*)?$/
 export function createTokenBackend(options: TokenBackendOptions): Backend {
   const { tokens, storage, policies, now, leaseTtl, entityOf } = options
   const roles = new TokenRoleStore(storage)
-  let tidying = false
+  const tidy = tidyHandler(() => tokens.tidy())
 
   tokens.onRenewal(MOUNT_POINT, ({ creationTtl, period, role: name }) => {
     const role = name === '' ? undefined : roles.get(name)
@@ -116,17 +117,6 @@ export function createTokenBackend(options: TokenBackendOptions): Backend {
 
   function lookupSelf(request: LogicalRequest): LogicalResponse {
     return { kind: 'data', data: lookupData(callerOf(request), request.clientToken, now()) }
-  }
-
-  async function tidy(): Promise<LogicalResponse> {
-    if (tidying) return { kind: 'accepted', warnings: ['Tidy operation already in progress.'] }
-    tidying = true
-    try {
-      await tokens.tidy()
-    } finally {
-      tidying = false
-    }
-    return { kind: 'accepted', warnings: ['Tidy operation successfully started.'] }
   }
 
   return {

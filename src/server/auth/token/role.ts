@@ -10,7 +10,7 @@
  * `role-policies.ts`.
  */
 import { parseCidrs } from '../../logical/cidr.ts'
-import { boolField, durationField, intField, stringField, stringListField } from '../../logical/fields.ts'
+import { boolField, durationField, intField, isGiven, stringField, stringListField } from '../../logical/fields.ts'
 import { type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { type LeaseTtl, sanitizePolicies } from '../../token/index.ts'
 
@@ -197,9 +197,8 @@ interface Renamed {
 /** A setting that is now called `token_<old>`; the new name wins. */
 function renamed(data: JsonObject, old: string): Renamed {
   const field = `token_${old}`
-  const isGiven = (name: string): boolean => data[name] !== undefined && data[name] !== null
-  if (!isGiven(old)) return { field, deprecated: isGiven(field) ? false : undefined, warnings: [] }
-  if (!isGiven(field)) return { field: old, deprecated: true, warnings: [] }
+  if (!isGiven(data, old)) return { field, deprecated: isGiven(data, field) ? false : undefined, warnings: [] }
+  if (!isGiven(data, field)) return { field: old, deprecated: true, warnings: [] }
   const warning = `Both '${field}' and deprecated '${old}' value supplied, ignoring the deprecated value`
   return { field, deprecated: false, warnings: [warning] }
 }

@@ -1,5 +1,5 @@
 /** `users`, `users/:name` and its password and policies. */
-import { stringField } from '../../logical/fields.ts'
+import { isGiven, stringField } from '../../logical/fields.ts'
 import {
   internalError,
   invalidRequest,
@@ -145,7 +145,7 @@ function passwordOf(data: JsonObject): string | undefined {
 
 /** Left out silently, it would leave a user whose password is not the one that was meant. */
 function refuseHash(data: JsonObject): void {
-  if (data['password_hash'] !== undefined && data['password_hash'] !== null)
+  if (isGiven(data, 'password_hash'))
     throw invalidRequest('password_hash is not available here: set the password itself')
 }
 

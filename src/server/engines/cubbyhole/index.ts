@@ -12,6 +12,7 @@ import { type JsonObject, parseJson, stringifyJson } from '../../../base/json/in
 import {
   type Backend,
   invalidRequest,
+  isKeyPath,
   type LogicalRequest,
   type LogicalResponse,
   type PathShape,
@@ -121,9 +122,4 @@ function ownerOf(caller: TokenEntry | undefined): TokenEntry {
   if (caller === undefined) throw permissionDenied()
   if (caller.type === 'service') return caller
   throw invalidRequest('cubbyhole operations are only supported by "service" type tokens')
-}
-
-/** The root and the folders hold secrets and are none. */
-function isKeyPath(path: string): boolean {
-  return path !== '' && !path.endsWith('/')
 }

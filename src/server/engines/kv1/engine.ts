@@ -14,6 +14,7 @@ import { pageFields } from '../../logical/paging.ts'
 import {
   type Backend,
   invalidRequest,
+  isKeyPath,
   LogicalError,
   type LogicalRequest,
   type LogicalResponse,
@@ -141,9 +142,4 @@ function ownDuration(data: JsonObject): number | undefined {
     if (error instanceof LogicalError) return undefined
     throw error
   }
-}
-
-/** The root and the folders hold secrets and are none. */
-function isKeyPath(path: string): boolean {
-  return path !== '' && !path.endsWith('/')
 }

@@ -1,6 +1,7 @@
 /** Versions, keys and settings as the API shows them. Members in the order in which Vault sorts them. */
 import type { JsonObject } from '../../../base/json/index.ts'
 import type { KeyMetadata, MountConfig } from './versions.ts'
+import { goDuration } from '../../logical/duration.ts'
 
 /** `undefined` for a version that the key does not have. */
 export function versionAnswer(meta: KeyMetadata, version: number): JsonObject | undefined {
@@ -54,11 +55,7 @@ export function object(members: JsonObject): JsonObject {
 
 /** As Go writes whole seconds: `0s`, `45s`, `30m0s`, `768h0m0s`, `-1s`. */
 export function durationText(seconds: number): string {
-  const size = Math.abs(seconds)
-  const hours = Math.floor(size / 3600)
-  const minutes = Math.floor((size % 3600) / 60)
-  const parts = hours > 0 ? `${hours}h${minutes}m` : minutes > 0 ? `${minutes}m` : ''
-  return `${seconds < 0 ? '-' : ''}${parts}${size % 60}s`
+  return `${seconds < 0 ? '-' : ''}${goDuration(Math.abs(seconds))}`
 }
 
 function customMetadataAnswer({ customMetadata }: KeyMetadata): JsonObject | null {

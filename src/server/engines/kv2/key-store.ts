@@ -25,6 +25,7 @@ import {
   valueKey,
 } from './codec.ts'
 import { type KeyMetadata, storedVersions, type Transition } from './versions.ts'
+import { isKeyPath } from '../../logical/index.ts'
 
 export interface KeyState {
   readonly meta: KeyMetadata
@@ -166,11 +167,6 @@ export class KeyStore {
     this.#states.set(path, fuller)
     return { state: fuller, document }
   }
-}
-
-/** The root and the folders hold keys and are none. */
-function isKeyPath(path: string): boolean {
-  return path !== '' && !path.endsWith('/')
 }
 
 function contradiction(path: string): KvStorageError {

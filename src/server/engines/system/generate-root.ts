@@ -1,7 +1,8 @@
 /** `sys/generate-root`. Raw JSON, as Vault answers it; unlike Vault's, it needs a token with sudo (S16). */
 import { type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
-import type { RootGenerationPort, RootGenerationView } from './host.ts'
+import type { RootGenerationStatus } from '../../seal/index.ts'
+import type { RootGenerationPort } from './host.ts'
 import { SHARE_FIELDS, shareOf } from './rekey.ts'
 
 export function generateRootRoutes(generation: RootGenerationPort): Route[] {
@@ -46,7 +47,7 @@ export function generateRootRoutes(generation: RootGenerationPort): Route[] {
   ]
 }
 
-function answer(view: RootGenerationView, more: JsonObject = {}): LogicalResponse {
+function answer(view: RootGenerationStatus, more: JsonObject = {}): LogicalResponse {
   const { nonce, started, progress, required, otpLength, pgpFingerprint } = view
   const data = {
     nonce,

@@ -1,12 +1,14 @@
 /**
  * What the system backend asks of the core. An interface, so that `sys/` can be read and tested without one.
  */
-import type { JsonObject, LoginName, TokenEntry, WrapInfo } from '../../logical/index.ts'
+import type { JsonObject, LoginName, TokenEntry } from '../../logical/index.ts'
 import type { UserLockoutConfig } from '../../logical/user-lockout.ts'
+import type { RateLimits } from '../../quota/index.ts'
+import type { PgpRecipient, Rekey, RootGeneration, RootGenerationStatus, ShareBackup } from '../../seal/index.ts'
+import type { LeaseTtl, TokenLeases, WrappingTokens } from '../../token/index.ts'
 import type { FactsPort } from './facts.ts'
 import type { ConfigPort } from './config.ts'
 import type { LoggersPort } from './loggers.ts'
-import type { QuotasPort } from './quotas.ts'
 
 /** What can be tuned of a mount. TTLs in seconds, 0 inherits. */
 export interface MountConfig {
@@ -74,34 +76,11 @@ export interface AuditPort {
   hash(path: string, input: string): string | undefined
 }
 
-/** An answer that lies wrapped. `creationTtl` in seconds, `creationTime` in unix milliseconds. */
-export interface WrappedAnswer {
-  readonly status: number
-  readonly body: string
-  readonly creationPath: string
-  readonly creationTtl: number
-  readonly creationTime: number
-}
+export type WrappingPort = Pick<WrappingTokens, 'rewrap' | 'find' | 'take' | 'takeSpent'>
 
-export interface WrappingPort {
-  /** Ends the token, and gives another that holds its answer for `ttl` seconds at most; 0: as long as before. */
-  rewrap(token: string, ttl: number): Promise<WrapInfo | undefined>
-  /** Spends nothing. `undefined` for everything but a wrapping token that still holds its answer. */
-  find(token: string): WrappedAnswer | undefined
-  /** Ends the token. */
-  take(token: string): Promise<WrappedAnswer | undefined>
-  /** For a caller that has spent the token by calling with it. */
-  takeSpent(caller: TokenEntry): WrappedAnswer | undefined
-}
+export type QuotasPort = Pick<RateLimits, 'config' | 'list' | 'get' | 'put' | 'delete' | 'configure'>
 
-export interface LeasePort {
-  find(leaseId: string): TokenEntry | undefined
-  /** `prefix` is empty or ends in `/`. */
-  namesBelow(prefix: string): Promise<readonly string[]>
-  revoke(leaseId: string): Promise<void>
-  revokeBelow(prefix: string): Promise<void>
-  tidy(): Promise<void>
-}
+export type LeasePort = Pick<TokenLeases, 'find' | 'namesBelow' | 'revoke' | 'revokeBelow' | 'tidy'>
 
 export interface ToolsPort {
   random(bytes: number): Buffer
@@ -158,89 +137,18 @@ export interface RotationView {
   readonly interval: number
 }
 
-/** Rekeying (`server/seal/rekey.ts`). All methods throw Vault's refusals. */
-export interface RekeyPort {
-  status(): RekeyView
+/** All methods throw Vault's refusals. */
+export interface RekeyPort extends Rekey {
   /** One a key, in their order. */
-  readPgpKeys(keys: readonly string[]): Promise<readonly PgpRecipientView[]>
-  start(options: {
-    readonly shares: number
-    readonly threshold: number
-    readonly verify: boolean
-    readonly pgp: { readonly recipients: readonly PgpRecipientView[]; readonly backup: boolean } | undefined
-  }): RekeyView
-  cancel(): void
-  submit(
-    share: string,
-    nonce: string,
-  ): Promise<
-    | { readonly kind: 'progress'; readonly status: RekeyView }
-    | {
-        readonly kind: 'complete'
-        readonly nonce: string
-        /** Whoever shows them overwrites them. */
-        readonly keys: readonly Buffer[]
-        readonly verificationNonce: string
-        readonly pgpFingerprints: readonly string[] | undefined
-        readonly backup: boolean
-      }
-  >
-  verification(): VerificationView
-  verify(
-    share: string,
-    nonce: string,
-  ): Promise<
-    | { readonly kind: 'progress'; readonly status: VerificationView }
-    | { readonly kind: 'complete'; readonly nonce: string }
-  >
-  restartVerification(): VerificationView
-  /** Encrypted shares in hexadecimal, by fingerprint; `undefined` when none are kept. */
-  backup(): { readonly nonce: string; readonly keys: Readonly<Record<string, readonly string[]>> } | undefined
+  readPgpKeys(keys: readonly string[]): Promise<readonly PgpRecipient[]>
+  /** `undefined` when no shares are kept. */
+  backup(): ShareBackup | undefined
   forgetBackup(): Promise<void>
 }
 
-/** A PGP key that may be encrypted for. */
-export interface PgpRecipientView {
-  readonly fingerprint: string
-  encrypt(plain: Buffer): Promise<Buffer>
-}
-
-export interface VerificationView {
-  readonly started: boolean
-  readonly nonce: string
-  readonly shares: number
-  readonly threshold: number
-  readonly progress: number
-}
-
-export interface RekeyView extends VerificationView {
-  readonly required: number
-  readonly verificationRequired: boolean
-  /** Empty while there is nothing to verify. */
-  readonly verificationNonce: string
-  readonly pgpFingerprints: readonly string[] | undefined
-  readonly backup: boolean
-}
-
-/** A root token for a quorum of shares (`server/seal/root-generation.ts`). All methods throw Vault's refusals. */
-export interface RootGenerationPort {
-  status(): RootGenerationView
-  start(otp: string | undefined): RootGenerationView & { readonly otp: string }
-  startFor(pgpKey: string): Promise<RootGenerationView>
-  cancel(): void
-  submit(
-    share: string,
-    nonce: string,
-  ): Promise<RootGenerationView & { readonly complete: boolean; readonly encodedToken: string }>
-}
-
-export interface RootGenerationView {
-  readonly started: boolean
-  readonly nonce: string
-  readonly progress: number
-  readonly required: number
-  readonly otpLength: number
-  readonly pgpFingerprint: string
+/** Takes a PGP key as text. All methods throw Vault's refusals. */
+export interface RootGenerationPort extends Omit<RootGeneration, 'startFor'> {
+  startFor(pgpKey: string): Promise<RootGenerationStatus>
 }
 
 export interface SnapshotsPort {
@@ -286,7 +194,7 @@ export interface SystemHost {
   /** `undefined` where the program keeps no log. */
   readonly loggers: LoggersPort | undefined
   /** System-wide lease TTLs in seconds, for tuning reads. */
-  readonly leaseTtl: { readonly default: number; readonly max: number }
+  readonly leaseTtl: LeaseTtl
   tokenByText(token: string): TokenEntry | undefined
   tokenByAccessor(accessor: string): TokenEntry | undefined
   /** Sorted; `['root']`, `['deny']`, or what the policies allow. */

@@ -14,13 +14,7 @@ import {
 } from '../../logical/index.ts'
 import { formatInstant } from '../../logical/duration.ts'
 import { stringField } from '../../logical/fields.ts'
-import type { LeasePort } from './host.ts'
-
-export interface LeaseSurroundings {
-  readonly leases: LeasePort
-  /** Unix milliseconds. */
-  readonly now: () => number
-}
+import type { LeasePort, SystemHost } from './host.ts'
 
 /** Whoever may end or see what others have. */
 export const LEASE_SUDO: RegExp =
@@ -31,7 +25,7 @@ const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease that
 const PREFIX: Field = { type: 'string', in: 'path', about: 'The path that made the leases, or the beginning of it.' }
 const TYPE: Field = { type: 'string', in: 'query', about: '`irrevocable`, the only one that can be asked for.' }
 
-export function leaseRoutes({ leases, now }: LeaseSurroundings): Route[] {
+export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   return [
     {
       pattern: /leases/,

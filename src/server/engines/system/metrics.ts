@@ -12,6 +12,7 @@ import {
 import type { DurationSummary } from '../../logical/durations.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { FactsPort, TokenCount } from './facts.ts'
+import { labelsText } from '../../../base/text/exposition.ts'
 
 interface Named {
   /** With dots, as in Vault's JSON. */
@@ -50,20 +51,11 @@ export function metricsRoutes(facts: FactsPort, now: () => number): Route[] {
 }
 
 function metricsOf(facts: FactsPort, { stored, expiring }: TokenCount): readonly Metric[] {
-  const gauge = (name: string, help: string, value: number, labels = {}): Metric => ({
-    kind: 'gauge',
-    name,
-    help,
-    value,
-    labels,
-  })
-  const counter = (name: string, help: string, value: number, labels = {}): Metric => ({
-    kind: 'counter',
-    name,
-    help,
-    value,
-    labels,
-  })
+  const valueOf =
+    (kind: 'gauge' | 'counter') =>
+    (name: string, help: string, value: number, labels = {}): Metric => ({ kind, name, help, value, labels })
+  const gauge = valueOf('gauge')
+  const counter = valueOf('counter')
   const summary = (name: string, help: string, of: DurationSummary): Metric => ({
     kind: 'summary',
     name,
@@ -158,15 +150,10 @@ export function inPrometheus(metrics: readonly Metric[]): string {
       for (const share of QUANTILES) lines.push(`${name}{quantile="${share}"} ${lately.quantile(share)}`)
       lines.push(`${name}_sum ${sum}`, `${name}_count ${count}`)
     } else {
-      const pairs = Object.entries(metric.labels).map(([label, text]) => `${label}="${escaped(text)}"`)
-      lines.push(`${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${metric.value}`)
+      lines.push(`${name}${labelsText(metric.labels)} ${metric.value}`)
     }
   }
   return `${lines.join('\n')}\n`
 }
 
 const QUANTILES = [0.5, 0.9, 0.99]
-
-function escaped(text: string): string {
-  return text.replaceAll('\\', String.raw`\\`).replaceAll('"', String.raw`\"`).replaceAll('\n', String.raw`\n`)
-}

@@ -6,14 +6,9 @@
  */
 import { type Field, type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { boolField, durationField, objectField, stringField, stringListField } from '../../logical/fields.ts'
+import type { LeaseTtl } from '../../token/index.ts'
 import type { MountConfig, MountView } from './host.ts'
 import { readUserLockout, showUserLockout } from './user-lockout.ts'
-
-/** System-wide TTLs in seconds. */
-interface SystemTtl {
-  readonly default: number
-  readonly max: number
-}
 
 export type MountFamily = 'secret' | 'auth'
 
@@ -78,7 +73,7 @@ export function tuningFields(family: MountFamily): Fields {
 type NewMount = Omit<MountView, 'accessor' | 'uuid'>
 
 /** What a request to enable asks for. @throws {LogicalError} 400 for a field of a wrong type, and TTLs that contradict */
-export function newMount(path: string, data: JsonObject, family: MountFamily, system: SystemTtl): NewMount {
+export function newMount(path: string, data: JsonObject, family: MountFamily, system: LeaseTtl): NewMount {
   const named = stringField(data, 'type') ?? ''
   if (named === '') throw invalidRequest('backend type must be specified as a string')
   const options = optionsOf(data)
@@ -113,7 +108,7 @@ export function tuned(
   view: MountView,
   data: JsonObject,
   family: MountFamily,
-  system: SystemTtl,
+  system: LeaseTtl,
 ): Pick<MountView, 'description' | 'config' | 'options'> {
   if (view.type === 'token' && data['token_type'] !== undefined)
     throw invalidRequest("'token_type' cannot be set for 'token' or 'ns_token' auth mounts")
@@ -129,7 +124,7 @@ function lockoutOf({ type, config }: MountView, data: JsonObject): Pick<MountCon
   return userLockout === undefined ? {} : { userLockout }
 }
 
-function changedConfig(before: MountConfig, data: JsonObject, family: MountFamily, system: SystemTtl): MountConfig {
+function changedConfig(before: MountConfig, data: JsonObject, family: MountFamily, system: LeaseTtl): MountConfig {
   // `system` as a value gives a TTL back to the system.
   const ttl = (name: string, now: number) => (data[name] === 'system' ? 0 : (durationField(data, name) ?? now))
   const defaultLeaseTtl = ttl('default_lease_ttl', before.defaultLeaseTtl)
@@ -150,7 +145,7 @@ function changedConfig(before: MountConfig, data: JsonObject, family: MountFamil
   }
 }
 
-function checkTtls(defaultTtl: number, maxTtl: number, system: SystemTtl): void {
+function checkTtls(defaultTtl: number, maxTtl: number, system: LeaseTtl): void {
   const max = maxTtl === 0 ? system.max : maxTtl
   if (defaultTtl > max) {
     throw invalidRequest(
@@ -212,7 +207,7 @@ function shownConfig(config: MountConfig): JsonObject {
 }
 
 /** Effective TTLs, as against the raw ones of `mountObject`. */
-export function tuningObject(view: MountView, system: SystemTtl): JsonObject {
+export function tuningObject(view: MountView, system: LeaseTtl): JsonObject {
   const { config, options } = view
   const max = config.maxLeaseTtl === 0 ? system.max : config.maxLeaseTtl
   return {

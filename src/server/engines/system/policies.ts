@@ -13,6 +13,10 @@ const NAME: Field = { type: 'string', in: 'path', about: 'The name of the policy
 const POLICY: Field = { type: 'string', about: 'The policy, in HCL or JSON.' }
 
 export function policyRoutes(policies: PolicyStore): Route[] {
+  const read = (name: string, field: 'policy' | 'rules'): LogicalResponse => {
+    const policy = policies.get(name)
+    return policy === undefined ? { kind: 'none' } : { kind: 'data', data: { name: policy.name, [field]: policy.text } }
+  }
   const remove = async (name: string): Promise<LogicalResponse> => {
     await policies.delete(name)
     return { kind: 'none' }
@@ -25,12 +29,7 @@ export function policyRoutes(policies: PolicyStore): Route[] {
       about: 'A policy: who has it may do what its rules allow.',
       fields: { name: NAME, policy: POLICY },
       operations: {
-        read: (_, { name = '' }) => {
-          const policy = policies.get(name)
-          return policy === undefined
-            ? { kind: 'none' }
-            : { kind: 'data', data: { name: policy.name, policy: policy.text } }
-        },
+        read: (_, { name = '' }) => read(name, 'policy'),
         update: (request, { name = '' }) => write(policies, name, request, ['policy']),
         delete: (_, { name = '' }) => remove(name),
       },
@@ -53,12 +52,7 @@ export function policyRoutes(policies: PolicyStore): Route[] {
         rules: { type: 'string', about: 'The older name of policy.', deprecated: true },
       },
       operations: {
-        read: (_, { name = '' }) => {
-          const policy = policies.get(name)
-          return policy === undefined
-            ? { kind: 'none' }
-            : { kind: 'data', data: { name: policy.name, rules: policy.text } }
-        },
+        read: (_, { name = '' }) => read(name, 'rules'),
         update: (request, { name = '' }) => write(policies, name, request, ['policy', 'rules']),
         delete: (_, { name = '' }) => remove(name),
       },

@@ -7,33 +7,8 @@ import {
   type Route,
 } from '../../logical/index.ts'
 import { boolField, durationField, numberField, stringField, stringListField } from '../../logical/fields.ts'
-import type { SystemHost } from './host.ts'
-
-/** A rule as the core keeps it. `path` is the mount's path and what follows it. */
-export interface QuotaView {
-  readonly name: string
-  readonly mount: string
-  readonly suffix: string
-  readonly rate: number
-  readonly intervalSeconds: number
-  readonly blockIntervalSeconds: number
-}
-
-export interface QuotaConfigView {
-  readonly exemptPaths: readonly string[]
-  readonly auditRefusals: boolean
-  readonly responseHeaders: boolean
-}
-
-export interface QuotasPort {
-  readonly config: QuotaConfigView
-  /** Sorted by name. */
-  list(): readonly QuotaView[]
-  get(name: string): QuotaView | undefined
-  put(rule: QuotaView): Promise<void>
-  delete(name: string): Promise<void>
-  configure(change: (now: QuotaConfigView) => QuotaConfigView): Promise<void>
-}
+import type { RateLimitRule } from '../../quota/index.ts'
+import type { QuotasPort, SystemHost } from './host.ts'
 
 export function quotaRoutes(host: SystemHost): Route[] {
   const { quotas } = host
@@ -108,7 +83,7 @@ async function configure(quotas: QuotasPort, { data }: LogicalRequest): Promise<
   return { kind: 'none' }
 }
 
-function ruleOf(host: SystemHost, name: string, data: JsonObject): QuotaView {
+function ruleOf(host: SystemHost, name: string, data: JsonObject): RateLimitRule {
   const rate = numberField(data, 'rate') ?? 0
   if (!(rate > 0)) throw invalidRequest("'rate' is invalid")
   const intervalSeconds = durationField(data, 'interval') ?? 0
@@ -123,7 +98,7 @@ function ruleOf(host: SystemHost, name: string, data: JsonObject): QuotaView {
   }
 }
 
-function placeOf(host: SystemHost, path: string): Pick<QuotaView, 'mount' | 'suffix'> {
+function placeOf(host: SystemHost, path: string): Pick<RateLimitRule, 'mount' | 'suffix'> {
   if (path === '') return { mount: '', suffix: '' }
   const mount = host.mountOf(path)?.fullPath
   if (mount === undefined) throw invalidRequest(`invalid mount path ${JSON.stringify(path)}`)
@@ -131,7 +106,7 @@ function placeOf(host: SystemHost, path: string): Pick<QuotaView, 'mount' | 'suf
 }
 
 /** These keys and no others: hvac compares the whole answer. */
-function shown(rule: QuotaView): JsonObject {
+function shown(rule: RateLimitRule): JsonObject {
   return {
     type: 'rate-limit',
     name: rule.name,

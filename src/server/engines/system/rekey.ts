@@ -12,7 +12,8 @@ import {
   type Route,
 } from '../../logical/index.ts'
 import { boolField, intField, stringField, stringListField } from '../../logical/fields.ts'
-import type { RekeyPort, RekeyView, VerificationView } from './host.ts'
+import type { RekeyStatus, RekeyStep, VerificationStatus } from '../../seal/index.ts'
+import type { RekeyPort } from './host.ts'
 
 /** What `shareOf` reads. */
 export const SHARE_FIELDS: Fields = {
@@ -93,7 +94,7 @@ export function shareOf({ data }: LogicalRequest): [share: string, nonce: string
   return [share, stringField(data, 'nonce') ?? '']
 }
 
-async function start(rekey: RekeyPort, data: JsonObject): Promise<RekeyView> {
+async function start(rekey: RekeyPort, data: JsonObject): Promise<RekeyStatus> {
   const pgpKeys = stringListField(data, 'pgp_keys') ?? []
   const shares = intField(data, 'secret_shares') ?? 0
   const backup = boolField(data, 'backup') ?? false
@@ -127,11 +128,11 @@ function noRecoveryKeys(): never {
   throw invalidRequest('recovery rekeying not supported')
 }
 
-function verificationOf({ nonce, started, threshold, shares, progress }: VerificationView): JsonObject {
+function verificationOf({ nonce, started, threshold, shares, progress }: VerificationStatus): JsonObject {
   return { nonce, started, t: threshold, n: shares, progress }
 }
 
-function statusOf(view: RekeyView): JsonObject {
+function statusOf(view: RekeyStatus): JsonObject {
   return {
     ...verificationOf(view),
     required: view.required,
@@ -143,19 +144,8 @@ function statusOf(view: RekeyView): JsonObject {
 }
 
 /** The one place where shares become text: it is what the caller is to get. */
-function newShares({
-  nonce,
-  keys,
-  verificationNonce,
-  pgpFingerprints,
-  backup,
-}: {
-  readonly nonce: string
-  readonly keys: readonly Buffer[]
-  readonly verificationNonce: string
-  readonly pgpFingerprints: readonly string[] | undefined
-  readonly backup: boolean
-}): JsonObject {
+function newShares(step: Extract<RekeyStep, { kind: 'complete' }>): JsonObject {
+  const { nonce, keys, verificationNonce, pgpFingerprints, backup } = step
   const data = {
     nonce,
     complete: true,
