@@ -10,7 +10,7 @@ import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
 import { planComposeService, writeClusterFiles } from '../cluster/index.ts'
 import { readText } from '../../core/cluster/folder.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { addressAt, portFor } from '../../core/runtime/ports.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
@@ -55,10 +55,7 @@ export async function chooseWay(
   const up = environment === 'dev' ? 'plenum up' : `plenum up -e ${environment}`
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
-    throw new CommandError('call-wrong', '--vault and --listen are for a compose project without a Vault of its own', {
-      hint: 'leave them out',
-      status: 2,
-    })
+    throw wrongCall('--vault and --listen are for a compose project without a Vault of its own', 'leave them out')
   const declare = (old: string): string => {
     const text =
       hasContainers && target.containers !== true ? withEnvironment(old, [environment, 'containers'], true) : old

@@ -19,6 +19,7 @@ import { isFreshExport } from './database.ts'
 import type { ChosenEntries } from './entries.ts'
 import type { Project } from './project.ts'
 import { lineEndOf } from '../../base/text/edit.ts'
+import { append } from '../../base/collections/groups.ts'
 
 /** Returns the ids of the connections and variables that stay in a file too. Remarks say why. */
 export function removeLeftovers(
@@ -77,8 +78,7 @@ function byFile(
   const moved = new Set(selection.entries.flatMap(({ origins }) => origins))
   const files = new Map<string, FoundEntry[]>()
   for (const found of readings.flatMap((one) => (one.source === wanted ? one.found : [])))
-    if ('file' in found.origin.place)
-      files.set(found.origin.place.file, [...(files.get(found.origin.place.file) ?? []), found])
+    if ('file' in found.origin.place) append(files, found.origin.place.file, found)
   return { files, isMoved: ({ origin }) => moved.has(origin) }
 }
 

@@ -7,7 +7,7 @@ import { leadsToHub } from './model/wiring.ts'
 import { withoutComments } from '../../sources/clean-up/index.ts'
 import { chosenComposeFiles, readContainers } from '../../sources/read/index.ts'
 import { type FolderFiles, projectFiles } from '../doctor/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { filesNamed } from '../import/index.ts'
 import { nearestHub } from '../../core/runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
@@ -45,7 +45,7 @@ function namedDeployment(folder: string, named: readonly string[], env: EnvSourc
     return { kind: 'compose', home: posix.dirname(files[0] ?? ''), files, isNamed: true }
   const message =
     wrong === undefined ? `${named.join(', ')} starts no Airflow` : `${wrong} is not a file in ${resolve(folder)}`
-  throw new CommandError('call-wrong', message, { hint: "give --file the project's compose file", status: 2 })
+  throw wrongCall(message, "give --file the project's compose file")
 }
 
 function astroProjects({ paths }: FolderFiles): Deployment[] {

@@ -13,7 +13,7 @@ import type { DeclaredEntry } from '../../hub/index.ts'
 import type { FoundEntry, Reading, SpellingRules } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, VaultError } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import {
   type ImportHub,
   type ImportOptions,
@@ -73,10 +73,10 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const { examination, facts } = await examineWithFacts({ folder: path, processEnv: options.processEnv })
   const first = new Project(path, deployment, options)
   if (options.wired === true && !existsSync(first.at(HUB_FILE)))
-    throw new CommandError('call-wrong', `there is no ${HUB_FILE} yet, so Airflow cannot be reading its Vault`, {
-      hint: 'run `plenum adopt --skip wiring`, give Airflow what `plenum airflow config` prints, and then use --wired',
-      status: 2,
-    })
+    throw wrongCall(
+      `there is no ${HUB_FILE} yet, so Airflow cannot be reading its Vault`,
+      'run `plenum adopt --skip wiring`, give Airflow what `plenum airflow config` prints, and then use --wired',
+    )
   const accepted = acceptedEntries(examination.silenced, first.settings).map(({ pattern }) => pattern)
   const asGiven: ImportOptions = {
     ...options,
@@ -207,8 +207,8 @@ async function readStored(
 /** In such a project VAULT_ADDR mostly names the dev server, which would take the secrets and the undo record with it. */
 export function requireOwnVault({ target, env }: OpenHub): void {
   if (target.kind === 'remote' || (env.get('VAULT_ADDR') ?? '') === '') return
-  throw new CommandError('call-wrong', 'VAULT_ADDR is set, and plenum.yaml does not name that Vault', {
-    hint: 'unset VAULT_ADDR, or add its Vault to the environments of plenum.yaml and choose it with -e',
-    status: 2,
-  })
+  throw wrongCall(
+    'VAULT_ADDR is set, and plenum.yaml does not name that Vault',
+    'unset VAULT_ADDR, or add its Vault to the environments of plenum.yaml and choose it with -e',
+  )
 }

@@ -5,7 +5,7 @@ import { FinishError, type FinishPorts, listUndo, undoFinish, type Unsettled } f
 import type { Hunk } from '../../sources/clean-up/text-edit.ts'
 import { readUndo } from '../../sources/clean-up/undo-store.ts'
 import { portsOf, removeRecord } from '../import/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { HUB_FILE, openHub, shown as shownPath, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
@@ -46,10 +46,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
   const hub = openHub({ ...options, hub: path }, observer, 'unchecked')
   requireOwnVault(hub)
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) !== undefined)
-    throw new CommandError('call-wrong', `the embedded server runs, and may lose its ${HUB_FILE}`, {
-      hint: 'stop it first: `plenum down`',
-      status: 2,
-    })
+    throw wrongCall(`the embedded server runs, and may lose its ${HUB_FILE}`, 'stop it first: `plenum down`')
   return withVault({
     hub,
     port: 0,

@@ -3,7 +3,7 @@ import { existsSync, lstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { baselineText, type DoctorFinding, withoutKnown } from './model/index.ts'
 import { decodeText, readBytes } from '../../base/text/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 
 export interface BaselineOptions {
@@ -19,11 +19,7 @@ export function applyBaseline(
   { baseline, writeBaseline = false }: BaselineOptions,
 ): { readonly findings: readonly DoctorFinding[]; readonly file?: string } {
   if (baseline === false) {
-    if (writeBaseline)
-      throw new CommandError('call-wrong', '--write-baseline cannot be used with --no-baseline', {
-        hint: 'leave one of them out',
-        status: 2,
-      })
+    if (writeBaseline) throw wrongCall('--write-baseline cannot be used with --no-baseline', 'leave one of them out')
     return { findings }
   }
   const file = baseline ?? join(folder, 'plenum-baseline.json')

@@ -30,12 +30,12 @@ import { portsOf, storeOf } from './clean-up-places.ts'
 import { declaredEntries } from './declared-entries.ts'
 import { openText } from './files.ts'
 import { changesByFinish } from './finish-lookups.ts'
-import { proofOf } from './import.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import { findReaders, type FoundReaders } from './readers.ts'
 import { openImport } from './selection.ts'
 import type { OpenedImport } from './opened-import.ts'
 import { databaseOfSource, openForWriting } from './sources.ts'
+import { proveImport } from './plan-and-verify.ts'
 
 export type CleanUpEvent =
   /**
@@ -140,7 +140,7 @@ async function cleanUpNow(
   const { options, observer, signal, tell, approve } = asked
   const { entries } = opened.selection
   const { hub } = opened.hub.declaring(entries)
-  const proof = await proofOf(hub, entries, { endpoint, observer, signal })
+  const proof = await proveImport(hub, entries, { endpoint, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)
   try {

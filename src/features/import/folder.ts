@@ -86,7 +86,7 @@ export function filesOfFolder(
   )
   const isOurs = (name: string): boolean => !ofOthers.has(name)
   const containers = [...compose, ...pick(DOCKERFILE), ...devcontainers(folder, names)]
-  const found: readonly { readonly source: TextSource; readonly files: readonly string[] }[] = [
+  const found: FolderFiles['texts'] = [
     { source: 'env-file', files: env.filter(isOurs) },
     { source: 'compose', files: containers },
     { source: 'airflow-export', files: pick(EXPORT) },

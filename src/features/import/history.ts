@@ -10,7 +10,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { type DeclaredEntry, type Hub, mergeMarks, SOURCE } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import { type Address, addressOf, entryMarks } from '../../core/plan/index.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import {
   type History as EntryHistory,
   historyLoss,
@@ -35,12 +35,15 @@ export function historyOf({ history, settings }: VaultReading): History {
 /** The key in custom_metadata with the number of versions. It is removed when all of them are written. */
 const PLANNED = 'plenum-import-versions'
 
+export interface HistoryOptions extends OperationOptions {
+  readonly client: VaultClient
+  readonly history: History
+}
+
 export async function importHistory(
-  client: VaultClient,
   hub: Hub,
   entries: readonly ImportedEntry[],
-  history: History,
-  signal: AbortSignal,
+  { client, history, signal }: HistoryOptions,
 ): Promise<void> {
   const wanted = withHistory(hub, entries, history)
   const kv = kvMount(client, hub.vault.mount, { signal })
@@ -51,11 +54,7 @@ export async function importHistory(
 export async function reportLosses(
   hub: Hub,
   entries: readonly ImportedEntry[],
-  {
-    client,
-    history,
-    observer,
-  }: { readonly client: VaultClient; readonly history: History; readonly observer: Observer },
+  { client, history, observer }: HistoryOptions,
 ): Promise<void> {
   const kv = kvMount(client, hub.vault.mount)
   await mapBounded(withHistory(hub, entries, history), client.pace, async ({ entry, versions, settings }) => {
@@ -69,11 +68,9 @@ export async function reportLosses(
  * import all the same.
  */
 export async function begunHistory(
-  client: VaultClient,
   hub: Hub,
   entries: readonly ImportedEntry[],
-  history: History,
-  signal: AbortSignal,
+  { client, history, signal }: HistoryOptions,
 ): Promise<ReadonlySet<Address>> {
   const wanted = withHistory(hub, entries, history)
   const begun = await mapBounded(wanted, client.pace, async ({ entry, versions }): Promise<readonly Address[]> => {

@@ -3,18 +3,15 @@
  * and proves that everything arrives.
  */
 import { existsSync } from 'node:fs'
-import { accessOf } from '../../hub/index.ts'
-import type { ImportedEntry } from '../../sources/read/index.ts'
 import { encodeLike, readBytes } from '../../base/text/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
 import { type OpenHub, readHubFile, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
-import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { publishAfter } from '../../core/reconcile/publish.ts'
 import { leftAloneOf } from '../../core/reconcile/up-report.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -85,7 +82,7 @@ export async function importEntries(
         await publishAfter(hub.hub, plan, applied, planning)
       // The proof is made with the readers' own credentials; a hub that was just made has none yet.
       await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
-      const proof = await proofOf(hub, arrived, { endpoint, observer, signal })
+      const proof = await proveImport(hub, arrived, { endpoint, observer, signal })
       return { applied, leftAlone, proof }
     },
   })
@@ -104,17 +101,9 @@ export async function checkImport(
     port,
     observer,
     isLook: true,
-    work: (endpoint) => proofOf(hub, entries, { endpoint, observer, signal }),
+    work: (endpoint) => proveImport(hub, entries, { endpoint, observer, signal }),
   })
   return { applied: NOTHING_DONE, leftAlone: [], proof }
-}
-
-export async function proofOf(
-  hub: OpenHub,
-  entries: readonly ImportedEntry[],
-  { endpoint, observer, signal }: Pick<ImportRunOptions, 'observer' | 'signal'> & { readonly endpoint: Endpoint },
-): Promise<ImportOutcome['proof']> {
-  return proveImport(hub, entries, { access: accessOf(hub.hub, hub.target), endpoint, observer, signal })
 }
 
 /**
@@ -127,13 +116,12 @@ async function afterHistory(
   planned: ImportPlan,
   options: PlanImportOptions,
 ): Promise<ImportPlan> {
-  const { client, history, signal } = options
-  if (history.size === 0) return planned
+  if (options.history.size === 0) return planned
   const settings = planned.plan.changes.filter(({ kind }) => kind === 'mount')
   if (settings.length > 0) await apply(hub, { ...planned, plan: { ...planned.plan, changes: settings } }, options)
   const creates = new Set(planned.plan.changes.flatMap(({ kind, address }) => (kind === 'mount' ? [] : [address])))
   const entries = selection.entries.filter(({ kind, id }) => creates.has(`${kind}:${id}`))
-  await importHistory(client, hub.hub, entries, history, signal)
+  await importHistory(hub.hub, entries, options)
   return planImport(hub, selection.entries, options)
 }
 
@@ -179,10 +167,10 @@ function requireSame({ file, before }: ChangedFile): void {
 function requireOneFile({ changed }: Declared, { out }: ImportRunOptions): void {
   if (out === undefined || changed.length <= 1) return
   const files = changed.map(({ file }) => shown(file)).join(', ')
-  throw new CommandError('call-wrong', `--out takes one file, and these declarations belong into several: ${files}`, {
-    hint: 'import one project after the other with --only, or leave --out away',
-    status: 2,
-  })
+  throw wrongCall(
+    `--out takes one file, and these declarations belong into several: ${files}`,
+    'import one project after the other with --only, or leave --out away',
+  )
 }
 
 function interrupted({ done, left, notDone }: ApplyResult): CommandError {

@@ -1,7 +1,7 @@
 /** Opens the Vault that `plenum import vault --from-address` reads. It never gets a token of the hub's own Vault. */
 import { readBytes, textWithGaps } from '../../base/text/index.ts'
 import { fileToken, newPace, VaultClient } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import type { ImportOptions } from './options.ts'
 import { reading } from './reading.ts'
 
@@ -10,10 +10,10 @@ export async function otherVault(options: ImportOptions): Promise<VaultClient | 
   const { fromAddress, fromTokenFile, fromCaCert, fromNamespace } = options
   if (fromAddress === undefined) return undefined
   if (fromTokenFile === undefined)
-    throw new CommandError('call-wrong', '--from-address needs --from-token-file', {
-      hint: 'a file that holds a token of that Vault; ~/.vault-token is one when you are logged in there',
-      status: 2,
-    })
+    throw wrongCall(
+      '--from-address needs --from-token-file',
+      'a file that holds a token of that Vault; ~/.vault-token is one when you are logged in there',
+    )
   return new VaultClient({
     address: fromAddress,
     tokens: fileToken(fromTokenFile),

@@ -25,7 +25,7 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
-import { begunHistory, type History } from './history.ts'
+import { begunHistory, type HistoryOptions } from './history.ts'
 import { type OperationOptions, withStep } from '../../core/runtime/observer.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
@@ -58,7 +58,7 @@ export async function planImport(
     signal,
     partial: true,
   })
-  const begun = await begunHistory(client, hub.hub, entries, history, signal)
+  const begun = await begunHistory(hub.hub, entries, { client, history, observer, signal })
   return { plan: goingOn(plan, begun), access, resolved }
 }
 
@@ -78,9 +78,7 @@ function goingOn(plan: Plan, begun: ReadonlySet<Address>): Plan {
   }
 }
 
-export interface PlanImportOptions extends OperationOptions {
-  readonly client: VaultClient
-  readonly history: History
+export interface PlanImportOptions extends HistoryOptions {
   readonly overwrite: boolean
 }
 
@@ -125,17 +123,13 @@ function resolvedEntries(declared: DeclaredEntries, entries: readonly ImportedEn
   })
 }
 
-export interface ProveOptions extends OperationOptions {
-  readonly access: HubAccess
-  readonly endpoint: Endpoint
-}
-
 /** Reads every object back with the role that reads it in practice, and compares it with the source. */
 export async function proveImport(
   hub: OpenHub,
   entries: readonly ImportedEntry[],
-  { access, endpoint, observer, signal }: ProveOptions,
+  { endpoint, observer, signal }: OperationOptions & { readonly endpoint: Endpoint },
 ): Promise<readonly ArrivalFinding[]> {
+  const access = accessOf(hub.hub, hub.target)
   const declared = declaredEntries(hub.hub)
   const objects = entries.flatMap(({ kind, id, project, data }): ExpectedObject[] => {
     const path = declared.get(addressOf(kind, id))?.path

@@ -23,7 +23,7 @@ import {
   type SpellingRules,
 } from '../../sources/read/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { dagFiles, dagsAtHand } from './dags.ts'
@@ -181,10 +181,6 @@ function preferred({ prefer }: ImportOptions): SourceKind | undefined {
   const known = SOURCE_KINDS.find((kind) => kind === prefer)
   if (known !== undefined) return known
   throw wrongCall(`--prefer ${prefer} is not a source`, `it is one of ${SOURCE_KINDS.join(', ')}`)
-}
-
-function wrongCall(message: string, hint: string): CommandError {
-  return new CommandError('call-wrong', message, { hint, status: 2 })
 }
 
 async function readOtherVault(

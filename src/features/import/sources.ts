@@ -197,12 +197,9 @@ function withDotenv(files: readonly TextFile[], options: ProcessEnvOptions): Env
   const env = envSourceOf(options)
   const layers = files.map((file) => parseDotenv(decodeText(file).text, env).values)
   return {
-    get: (name) => env.get(name) ?? layers.map((values) => values.get(name)?.value.reveal()).find(isThere),
+    get: (name) =>
+      env.get(name) ?? layers.map((values) => values.get(name)?.value.reveal()).find((value) => value !== undefined),
   }
-}
-
-function isThere(value: string | undefined): value is string {
-  return value !== undefined
 }
 
 function keysIn(path: string): Sensitive<string> {

@@ -2,7 +2,7 @@
 import { fallsBackOnMachine, namesSecret, objectOfName, type Use } from '../../sources/dags/index.ts'
 import type { Definition } from '../doctor/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
-import { append } from '../../base/collections/groups.ts'
+import { groupBy } from '../../base/collections/groups.ts'
 
 export type Defined = Pick<Definition, 'kind' | 'id' | 'store'>
 
@@ -28,11 +28,9 @@ export function joinUses(all: readonly Use[], { definitions, hasHub, valueless }
   const uses = all
     .map((use) => (use.kind === 'environment' ? { ...use, ...objectOfName(use.id) } : use))
     .filter(({ kind, id }) => kind !== 'environment' || namesSecret(id))
-  const places = new Map<string, Use[]>()
-  for (const use of uses) append(places, keyOf(use), use)
+  const places = groupBy(uses, keyOf)
   // The environment answers for every spelling of an id.
-  const spellings = new Map<string, Defined[]>()
-  for (const one of definitions) append(spellings, keyOf(one).toLowerCase(), one)
+  const spellings = groupBy(definitions, (one) => keyOf(one).toLowerCase())
   const exact = [...uses, ...definitions.filter(({ store }) => store !== 'environment')]
   const spelled = new Set(exact.map((one) => keyOf(one).toLowerCase()))
   const rows = new Map(

@@ -14,6 +14,7 @@ import { type ComposeItems, composeItems, type Item } from './compose-items.ts'
 import { edited, type TextRemovals, type Kept, type Target } from './dotenv-edit.ts'
 import { flowEdits } from './flow-edit.ts'
 import { lastAtMost, movedComment, onOneLine, type TextEdit, type TextMode } from './text-edit.ts'
+import { groupBy } from '../../base/collections/groups.ts'
 
 export interface PlacedTarget extends Target {
   /** From 1, both included. */
@@ -106,11 +107,7 @@ function takeAnchors({ uses }: ComposeItems, going: Map<Item, Target>, lineOf: (
 }
 
 function isGoing(going: ReadonlyMap<Item, Target>, offset: number): boolean {
-  return [...going.keys()].some((item) => isWithin(item, offset))
-}
-
-function isWithin({ start, end }: Item, offset: number): boolean {
-  return offset >= start && offset < end
+  return [...going.keys()].some(({ start, end }) => offset >= start && offset < end)
 }
 
 /** Undefined when a collection loses all its entries and there is no place to write `{}` or `[]`. */
@@ -121,9 +118,8 @@ function editsOf(
   mode: TextMode,
 ): TextEdit[] | undefined {
   const edits: TextEdit[] = []
-  for (const collection of new Set([...going.keys()].map((item) => item.collection))) {
-    const items = [...going].filter(([item]) => item.collection === collection)
-    if (items[0]?.[0].flowStart !== undefined) {
+  for (const [collection, items] of groupBy(going, ([item]) => item.collection)) {
+    if (items[0][0].flowStart !== undefined) {
       edits.push(...flowEdits(text, items, mode === 'comment'))
       continue
     }
@@ -131,7 +127,7 @@ function editsOf(
     if (items.length < collection.items.length) continue
     const at = emptyAt.get(collection)
     if (at === undefined) return undefined
-    edits.push(emptied(text, at, isMap(collection) ? ' {}' : ' []', items[0]?.[0].name ?? ''))
+    edits.push(emptied(text, at, isMap(collection) ? ' {}' : ' []', items[0][0].name))
   }
   return edits
 }

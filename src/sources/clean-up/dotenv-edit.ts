@@ -11,6 +11,8 @@ import { parseDotenv } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { type Statement, statementsOf } from './dotenv-statements.ts'
 import { movedComment, onOneLine, type TextEdit, type TextMode } from './text-edit.ts'
+import { groupBy } from '../../base/collections/groups.ts'
+import { splice } from '../../base/text/edit.ts'
 
 /** A variable to remove, and the path in Vault at which its value is now. */
 export interface Target {
@@ -117,13 +119,11 @@ function isSafe(
 
 export function edited(text: string, edits: readonly TextEdit[]): string {
   const ordered = [...edits].sort((a, b) => b.start - a.start || b.end - a.end)
-  return ordered.reduce((rest, { start, end, text: put }) => rest.slice(0, start) + put + rest.slice(end), text)
+  return ordered.reduce((rest, { start, end, text: put }) => splice(rest, start, end, put), text)
 }
 
 function repeated(statements: readonly Statement[]): string[] {
-  const counts = new Map<string, number>()
-  for (const { name } of statements) counts.set(name, (counts.get(name) ?? 0) + 1)
-  return [...counts].flatMap(([name, count]) =>
+  return [...groupBy(statements, ({ name }) => name)].flatMap(([name, { length: count }]) =>
     count === 1
       ? []
       : [

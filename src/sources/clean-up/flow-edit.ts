@@ -20,7 +20,7 @@ export function flowEdits(
 ): TextEdit[] {
   const [first] = going
   if (first === undefined) return []
-  const [{ collection }] = going[0] ?? first
+  const [{ collection }] = first
   const [from = 0, to = 0] = collection.range ?? []
   const indices = new Set(going.map(([item]) => item.index))
   const comments = withComments ? going.map(([item, target]) => commentAbove(text, item, target)) : []

@@ -27,7 +27,6 @@ export {
   type AirflowProcess,
   caselessKey,
   isSameData,
-  type Lookup,
   type LookupChange,
   lookupChanges,
   resultOf,
@@ -35,24 +34,13 @@ export {
   storeOf,
 } from './lookups.ts'
 export { isTest, readingCode, withoutComments } from './reading-code.ts'
-export { FinishError, type FinishErrorCode } from './errors.ts'
+export { FinishError } from './errors.ts'
 export type { FileAccess } from './file-access.ts'
-export type {
-  ByHand,
-  FileEdit,
-  FinishInput,
-  FinishPlan,
-  FinishRows,
-  FinishTexts,
-  LeftPlace,
-  LeftReason,
-} from './finish-plan.ts'
+export type { ByHand, FileEdit, FinishPlan, FinishRows, LeftPlace } from './finish-plan.ts'
 export { filesToEdit, planFinish } from './plan.ts'
 export type { Readers } from './finish-plan.ts'
-export { readAllRows, type RowEdit, type RowReading, type RowStore } from './rows.ts'
-export type { TextMode } from './text-edit.ts'
+export { readAllRows } from './rows.ts'
 export { undoFinish, type UndoOutcome } from './undo.ts'
-export type { RecordOptions } from './undo-record.ts'
 export {
   forgetUndo,
   listUndo,

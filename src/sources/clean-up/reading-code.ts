@@ -1,10 +1,5 @@
 /** Tells code that reads a name from text that only mentions it: comments, tests and files of other deployments. Pure. */
-
-interface Text {
-  /** Relative to the project. */
-  readonly path: string
-  readonly text: string
-}
+import type { CodeFile } from '../dags/index.ts'
 
 const TEST =
   /(?:^|\/)(?:tests?\/|(?:test_[^/]*|[^/]*_test|conftest)\.py$|(?:pytest|tox)\.ini$|pyproject\.toml$|setup\.cfg$)/
@@ -19,17 +14,17 @@ const DEPLOYS: readonly RegExp[] = [
 const IN_CODE_FOLDER = /(?:^|\/)(?:dags|plugins|include)\//
 
 /** Airflow parses a file in its DAG folder whatever its name is. */
-export function isTest({ path, text }: Text): boolean {
+export function isTest({ path, text }: CodeFile): boolean {
   return TEST.test(path) && !/\bDAG\(|@dag\b/.test(IN_CODE_FOLDER.test(path) ? text : '')
 }
 
-function isOtherDeployment({ path, text }: Text): boolean {
+function isOtherDeployment({ path, text }: CodeFile): boolean {
   if (IN_CODE_FOLDER.test(path) || path.endsWith('.py')) return false
   return DEPLOYS.some((pattern) => pattern.test(path)) || (/\.ya?ml$/.test(path) && /^apiVersion:/m.test(text))
 }
 
 /** The files that may read Airflow's environment, without their comments. */
-export function readingCode(files: readonly Text[]): Text[] {
+export function readingCode(files: readonly CodeFile[]): CodeFile[] {
   return files
     .filter((file) => !isTest(file) && !isOtherDeployment(file))
     .map(({ path, text }) => ({ path, text: withoutComments(path, text) }))

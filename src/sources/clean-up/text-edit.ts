@@ -70,12 +70,7 @@ export function hunksOf(file: TextFile, edits: readonly TextEdit[]): Hunk[] {
   return hunks
 }
 
-interface Piece {
-  readonly name: string
-  readonly start: number
-  readonly end: number
-  readonly text: string
-}
+type Piece = Omit<TextEdit, 'minus' | 'plus'>
 
 /** Collects the first edits that touch the same or adjacent lines, with the whole lines around them. */
 function gather(bytes: string, pieces: readonly Piece[]) {

@@ -23,6 +23,7 @@ import {
 import { FinishError } from './errors.ts'
 import type { FinishPlan } from './finish-plan.ts'
 import { type Hunk, linesOf } from './text-edit.ts'
+import { isJsonObject } from '../../airflow/index.ts'
 
 /** How many lines above and below a hunk must be unchanged for its place to be recognised. */
 const CONTEXT_LINES = 2
@@ -248,7 +249,7 @@ class RecordParser {
 
   constructor(value: Json | undefined, name: string) {
     this.#name = name
-    this.#record = isObject(value) ? value : this.refuse()
+    this.#record = isJsonObject(value) ? value : this.refuse()
   }
 
   has(key: string): boolean {
@@ -283,7 +284,7 @@ class RecordParser {
   columns(key: string): Columns | undefined {
     const value = this.#record[key]
     if (value === null) return undefined
-    if (!isObject(value)) return this.refuse(key)
+    if (!isJsonObject(value)) return this.refuse(key)
     const entries = Object.entries(value).map(([name, one]): [string, Columns[string]] =>
       one === null || typeof one !== 'object' ? [name, one] : this.refuse(key),
     )
@@ -296,10 +297,6 @@ class RecordParser {
       hint: 'older versions of it may still lie in Vault',
     })
   }
-}
-
-function isObject(value: Json | undefined): value is { readonly [key: string]: Json } {
-  return typeof value === 'object' && value !== null && !isList(value)
 }
 
 function isList(value: Json | undefined): value is readonly Json[] {

@@ -1,17 +1,11 @@
 /** What DAG code does with connections, variables and secrets, as plain data. It holds names and places, never values. */
+import type { FilePlace } from '../../base/findings/index.ts'
 
 export interface CodeFile {
   /** Relative to the project, with `/`. */
   readonly path: string
   /** It is not kept, so it may be a getter that reads the file. */
   readonly text: string
-}
-
-export interface CodePlace {
-  readonly file: string
-  /** From 1, as is the column. */
-  readonly line: number
-  readonly column: number
 }
 
 /** Offsets in the text of a file. */
@@ -21,7 +15,7 @@ export interface TextSpan {
   readonly end: number
 }
 
-export interface Step extends CodePlace {
+export interface Step extends FilePlace {
   /** Whether it runs each time that Airflow loads a DAG file. */
   readonly atParseTime: boolean
 }
@@ -73,5 +67,5 @@ export interface DagFacts {
   readonly leaks: readonly Leak[]
   readonly clients: readonly OwnClient[]
   /** The first syntax error of each file that has one. The rest of such a file is read as far as possible. */
-  readonly unparsed: readonly CodePlace[]
+  readonly unparsed: readonly FilePlace[]
 }

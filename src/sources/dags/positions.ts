@@ -1,8 +1,8 @@
 /** Turns offsets in a file into lines and columns. */
 import { LineCounter } from 'yaml'
-import type { CodePlace } from './facts.ts'
+import type { FilePlace } from '../../base/findings/index.ts'
 
-export function placesIn(file: string, text: string): (at: number) => CodePlace {
+export function placesIn(file: string, text: string): (at: number) => FilePlace {
   const lines = new LineCounter()
   lines.addNewLine(0)
   for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) lines.addNewLine(end + 1)

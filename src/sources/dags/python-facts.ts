@@ -2,7 +2,7 @@
  * Gathers the facts of one Python file, each with the scope that it stands in, and which scopes each scope sets off.
  * Whether a scope runs at parse time or as a task is only known when all files are read.
  */
-import type { CodePlace, Leak, OwnClient, Use } from './facts.ts'
+import type { Leak, OwnClient, Use } from './facts.ts'
 import { argument, beside, type Follower, type Value } from './follow.ts'
 import { isId, takesConnection } from './names.ts'
 import { accessesOf, createdBy, lastOf, namedBy, namedIn, type Reference, storeOf } from './references.ts'
@@ -13,6 +13,7 @@ import { isTemplated } from './operators.ts'
 import { mentionsInJinja } from './templates.ts'
 import { wrappedBy } from './wrappers.ts'
 import { append } from '../../base/collections/groups.ts'
+import type { FilePlace } from '../../base/findings/index.ts'
 
 type InScope<T> = Omit<T, 'atParseTime' | 'dags'> & { readonly scope: string }
 
@@ -30,7 +31,7 @@ export interface PythonFacts {
 const LOGS =
   /^(?:print|(?:pprint\.)?pprint)$|log(?:ger|ging)?(?:\(\))?\.(?:debug|info|warn|warning|error|exception|critical|log)$/i
 
-export function pythonFacts(code: Follower, module: Module, placeOf: (at: number) => CodePlace): PythonFacts {
+export function pythonFacts(code: Follower, module: Module, placeOf: (at: number) => FilePlace): PythonFacts {
   const facts: PythonFacts = { uses: [], leaks: [], clients: [], runs: new Map(), tasks: [], dags: [] }
   const keys = new Map<Expression, string[]>()
   for (const scope of module.scopes) new Gatherer(code, scope, facts, keys, placeOf).gather()
@@ -46,14 +47,14 @@ class Gatherer {
   readonly #facts: PythonFacts
   /** By the read of a variable: the keys that are taken from it, anywhere in the file. */
   readonly #keys: Map<Expression, string[]>
-  readonly #place: (at: number) => CodePlace & { readonly scope: string }
+  readonly #place: (at: number) => FilePlace & { readonly scope: string }
 
   constructor(
     code: Follower,
     scope: Scope,
     facts: PythonFacts,
     keys: Map<Expression, string[]>,
-    placeOf: (at: number) => CodePlace,
+    placeOf: (at: number) => FilePlace,
   ) {
     this.#code = code
     this.#here = { it: UNKNOWN, scope }

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { LRUCache } from 'lru-cache'
-import type { CodeFile, CodePlace } from './facts.ts'
+import type { CodeFile } from './facts.ts'
 import { Follower } from './follow.ts'
 import { pythonParser } from './parser.ts'
 import { placesIn } from './positions.ts'
@@ -11,6 +11,7 @@ import { type PythonFacts, pythonFacts } from './python-facts.ts'
 import { type Module, moduleOf } from './scopes.ts'
 import { moduleFinder, type Survey } from './survey.ts'
 import { firstError, syntaxOf } from './syntax.ts'
+import type { FilePlace } from '../../base/findings/index.ts'
 
 /** Up to this many files all are parsed, so that each syntax error is told, and a thread is not worth its start. */
 const FEW_FILES = 500
@@ -57,7 +58,7 @@ interface Parsed extends Module {
 
 export interface ReadFile extends PythonFacts {
   readonly top: string
-  readonly error: CodePlace | undefined
+  readonly error: FilePlace | undefined
 }
 
 export async function readShare({ files, wanted, imported, airflowModules }: Share): Promise<Map<string, ReadFile>> {

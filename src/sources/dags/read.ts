@@ -2,11 +2,12 @@
  * Reads the DAG code of a project into facts, one file after the other. Parse time is whatever can be reached, by calls
  * and imports, from the top of a file that Airflow loads.
  */
-import type { CodeFile, CodePlace, DagFacts, Use } from './facts.ts'
+import type { CodeFile, DagFacts, Use } from './facts.ts'
 import { placesIn } from './positions.ts'
 import { readPython } from './read-python.ts'
 import { IN_DAG_FOLDER, reachable, survey } from './survey.ts'
 import { isYamlDag, mentionsInJinja, readYamlDag } from './templates.ts'
+import type { FilePlace } from '../../base/findings/index.ts'
 
 export function isCodeFile(path: string): boolean {
   return /\.(?:py|ya?ml|sql|hql|sh|json|html|j2|jinja2?)$/.test(path)
@@ -41,7 +42,7 @@ export async function readDagCode(given: Iterable<CodeFile>): Promise<DagFacts> 
   }
 }
 
-function readOther(file: CodeFile): { readonly uses: Use[]; readonly error?: CodePlace | undefined } {
+function readOther(file: CodeFile): { readonly uses: Use[]; readonly error?: FilePlace | undefined } {
   const { path } = file
   const isYaml = /\.ya?ml$/.test(path)
   const isTemplate = IN_DAG_FOLDER.test(path) || /(?:^|\/)include\/|\.sql$/.test(path)

@@ -3,6 +3,7 @@
  * that each makes when it runs. Defaults and decorators belong to the scope around their function, as they do in Python.
  */
 import { part, type Syntax } from './syntax.ts'
+import { append } from '../../base/collections/groups.ts'
 
 /** `at` is an offset in the file. */
 export type Expression =
@@ -73,9 +74,7 @@ export class Scope {
   }
 
   bind(name: string, value: Expression, at: number): void {
-    const earlier = this.bindings.get(name)
-    if (earlier === undefined) this.bindings.set(name, [{ name, value, at }])
-    else earlier.push({ name, value, at })
+    append(this.bindings, name, { name, value, at })
   }
 }
 

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { assignProject, type ProjectRules, projectAssigner } from './assign.ts'
+import { type ProjectRules, projectAssigner } from './assign.ts'
 import type { ImportError } from './found.ts'
 
 const NONE: ProjectRules = { rules: [], map: [], projects: [], mentions: new Map(), holding: 'unassigned' }
 const PROJECTS = ['trading', 'trading-eu', 'risk', 'market-analysis']
+
+const assignProject = (id, kind, rules) => projectAssigner(rules)(id, kind)
 
 function assigned(
   id: string,

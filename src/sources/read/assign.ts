@@ -42,10 +42,6 @@ export type Assignment = { readonly project: string } & (
 /** `aliases`: other spellings of the id, which rules may name as well. */
 export type Assigner = (id: string, kind: FoundKind, ...aliases: readonly string[]) => Assignment
 
-export function assignProject(id: string, kind: FoundKind, rules: ProjectRules): Assignment {
-  return projectAssigner(rules)(id, kind)
-}
-
 /**
  * Prepares the rules once, for many ids.
  * @throws {ImportError} 'import-project-name' for a project that no hub can declare.

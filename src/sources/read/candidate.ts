@@ -13,9 +13,9 @@ import type { Finding, FoundEntry, Note } from './found.ts'
 import { notAValue, notAValueFinding, standInOf } from './not-a-value.ts'
 import { isExact, matches, splitPattern } from './patterns.ts'
 import {
-  type Because,
-  ENV_SECRET,
   type EntryKind,
+  ENV_SECRET,
+  type ImportedEntry,
   type LeftOut,
   type NameClass,
   type SelectOptions,
@@ -23,11 +23,7 @@ import {
 import type { Speller, Spelling } from './spelling.ts'
 
 /** The entry in Vault that a found object becomes, or of which it becomes a field. */
-export interface Target {
-  readonly id: string
-  readonly project: string
-  readonly because: Because
-  readonly reason: string
+export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
   /** Notes that say why its id is spelled like this. */
   readonly notes: readonly Note[]
 }

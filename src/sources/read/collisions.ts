@@ -7,15 +7,10 @@
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { flattenData } from '../../hub/index.ts'
-import {
-  type Fingerprint,
-  type FingerprintKey,
-  fingerprint,
-  type Json,
-  type Sensitive,
-} from '../../base/sensitive/index.ts'
+import { type Fingerprint, type FingerprintKey, fingerprint, type Sensitive } from '../../base/sensitive/index.ts'
 import type { Origin, SourceKind } from './found.ts'
 import type { Declared, EntryKind } from './selection.ts'
+import { groupBy } from '../../base/collections/groups.ts'
 
 /** What can be compared: a candidate, or an entry put together from several. */
 export interface Comparable {
@@ -43,7 +38,7 @@ export function settle<T extends Comparable>(
   key: FingerprintKey,
 ): Settled<T> {
   if (items.length === 1) return { kind: 'same', kept: items }
-  const marks = new Map<T, Fingerprint>(items.map((item) => [item, fingerprint(asJson(item.data), key)]))
+  const marks = new Map<T, Fingerprint>(items.map((item) => [item, fingerprint(item.data, key)]))
   const marksOf = (some: readonly T[]): Set<Fingerprint | undefined> => new Set(some.map((item) => marks.get(item)))
   if (marksOf(items).size === 1) return { kind: 'same', kept: items }
   const preferred = items.filter(({ origins }) => origins.some(({ source }) => source === prefer))
@@ -62,18 +57,11 @@ export function settle<T extends Comparable>(
 
 function differingFields(items: readonly Comparable[], key: FingerprintKey): string[] {
   const all = items.map(({ kind, data }) => {
-    const fields = flattenData(
-      kind,
-      data.map((clear): Record<string, Json> => ({ ...clear })),
-    )
+    const fields = flattenData(kind, data)
     return new Map([...fields].map(([name, value]) => [name, fingerprint(value, key)]))
   })
   const names = new Set(all.flatMap((fields) => [...fields.keys()]))
   return [...names].filter((name) => new Set(all.map((fields) => fields.get(name))).size > 1).sort()
-}
-
-function asJson(data: Sensitive<JsonObject>): Sensitive<Json> {
-  return data.map((clear): Json => clear)
 }
 
 export interface Obstacle {
@@ -100,11 +88,7 @@ export function obstaclesOf(
   const claimed = claims.map(({ kind, ids }) => ids.map((id) => addressOf({ kind, id })))
   const present = new Set(claimed.flat())
   const known = new Set([...present, ...declared.keys()])
-  const byCase = new Map<string, string[]>()
-  for (const address of known) {
-    const lower = address.toLowerCase()
-    byCase.set(lower, [...(byCase.get(lower) ?? []), address])
-  }
+  const byCase = groupBy(known, (address) => address.toLowerCase())
   const aboveDeclared = new Set([...declared.keys()].flatMap(above))
   const obstacles = new Map<string, Obstacle>()
   for (const own of claimed) {

@@ -10,6 +10,7 @@
  */
 import { relative, sep } from 'node:path'
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
+import { append } from '../../base/collections/groups.ts'
 
 export interface DagFile {
   /** Absolute. */
@@ -52,11 +53,7 @@ class IdIndex {
   constructor(ids: readonly string[]) {
     this.#ids = new Set(ids)
     for (const id of this.#ids) {
-      for (const name of [connectionEnvName(id), variableEnvName(id)]) {
-        const there = this.#byEnvName.get(name)
-        if (there === undefined) this.#byEnvName.set(name, [id])
-        else there.push(id)
-      }
+      for (const name of [connectionEnvName(id), variableEnvName(id)]) append(this.#byEnvName, name, id)
     }
     this.#longest = ids.reduce((most, { length }) => Math.max(most, length), 0)
   }

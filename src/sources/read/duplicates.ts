@@ -49,10 +49,7 @@ interface Part {
 }
 
 function partsOf({ kind, id, data }: Named): Part[] {
-  const fields = flattenData(
-    kind === 'name' ? 'variable' : kind,
-    data.map((clear): Record<string, Json> => ({ ...clear })),
-  )
+  const fields = flattenData(kind === 'name' ? 'variable' : kind, data)
   return [...fields].flatMap(([field, value]): Part[] => {
     const isOne = kind === 'variable' || kind === 'name'
     const isSecret = kind === 'secret' || isSecretName(isOne ? id : field)

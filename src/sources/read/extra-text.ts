@@ -2,8 +2,7 @@
  * Decides how the `extra` of a connection is stored, from its text: as an object, or as the text itself where
  * JavaScript would change its numbers (`airflow/exact-numbers.ts`). Airflow reads both.
  */
-import { type JsonObject, numbersSurvive } from '../../airflow/index.ts'
-import type { Json } from '../../base/sensitive/index.ts'
+import { type JsonObject, numbersSurvive, parseJsonText } from '../../airflow/index.ts'
 import { isTooDeep } from '../../base/text/index.ts'
 
 export type ExtraReading =
@@ -15,20 +14,11 @@ export type ExtraReading =
 
 export function readExtra(text: string): ExtraReading {
   if (text.trim() === '') return { kind: 'none' }
-  const parsed = parse(text)
+  const parsed = parseJsonText(text)
   if (parsed === undefined) return { kind: 'refused', why: 'text' }
   const { value } = parsed
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return { kind: 'refused', why: 'json' }
   if (isTooDeep(value)) return { kind: 'refused', why: 'deep' }
   if (Object.keys(value).length === 0) return { kind: 'none' }
   return numbersSurvive(text) ? { kind: 'object', value: value as JsonObject } : { kind: 'text', value: text }
-}
-
-function parse(text: string): { readonly value: Json } | undefined {
-  try {
-    return { value: JSON.parse(text) as Json }
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
-  }
 }

@@ -13,6 +13,9 @@ import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type { Finding }
 
+/** A finding without its place and its object. */
+export type Problem = Pick<Finding, 'severity' | 'code' | 'text' | 'hint'>
+
 /** The sources as `plenum import` names them, in the order of its help. */
 export const SOURCE_KINDS = [
   'airflow-db',

@@ -5,6 +5,7 @@
  * Invariant: a number keeps every digit it is written with, though Go may keep fewer.
  */
 import type { YamlScalar } from './located-tree.ts'
+import type { Note } from './found.ts'
 
 export type GoYaml = 'v2' | 'v3'
 
@@ -15,6 +16,12 @@ export type GoScalar =
   | { readonly kind: 'number'; readonly text: string; readonly isExact: boolean }
   | { readonly kind: 'time' }
   | { readonly kind: 'text' }
+
+/** The text that such a program passes on for a scalar. */
+export interface ScalarText {
+  readonly text: string
+  readonly notes: readonly Note[]
+}
 
 const TEXT: GoScalar = { kind: 'text' }
 

@@ -8,22 +8,13 @@
  *   importReport    the same as plain data, for people and programs
  */
 export { createRowReader, readAirflowDatabase, type RowReader } from './airflow-db/index.ts'
-export { type AirflowExportOptions, readAirflowExport } from './airflow-export/index.ts'
+export { readAirflowExport } from './airflow-export/index.ts'
 export { readAirflowSettings } from './airflow-settings/index.ts'
-export {
-  type Assigner,
-  type Assignment,
-  assignProject,
-  projectAssigner,
-  type ProjectRule,
-  type ProjectRules,
-  requireProjectName,
-} from './assign.ts'
-export type { NameClassifier } from './candidate.ts'
+export { projectAssigner, type ProjectRules } from './assign.ts'
 export { type ChosenVersions, chooseVersions } from './chosen-versions.ts'
 export { chosenComposeFiles } from './compose/chosen-files.ts'
 export { type Container, readContainers } from './compose/containers.ts'
-export { type ComposeOptions, readCompose } from './compose/index.ts'
+export { readCompose } from './compose/index.ts'
 export { readServices, type ServiceReader } from './compose/services.ts'
 export { type DagFile, mentionsOf } from './dag-mentions.ts'
 export { askedSpellings } from './dag-spellings.ts'
@@ -33,37 +24,20 @@ export {
   type Finding,
   type FoundEntry,
   ImportError,
-  type Note,
   type Origin,
-  type ValueLocation,
   type Reading,
   SOURCE_KINDS,
   type SourceKind,
 } from './found.ts'
 export { readHelm } from './helm/index.ts'
-export { type FoundKind, matches } from './patterns.ts'
 export { parseProjectMap } from './project-map.ts'
 export { renderReportMarkdown } from './report-markdown.ts'
-export { type RenderReportOptions, renderReport, type ReportPaint } from './report-text.ts'
-export { type ImportReport, importReport, type ReportCounts, type ReportedEntry } from './report.ts'
+export { renderReport } from './report-text.ts'
+export { type ImportReport, importReport } from './report.ts'
 export { requiredVersions } from './detected-version.ts'
 export type { DetectedVersion } from './found.ts'
 export { selectObjects } from './select.ts'
-export {
-  type Because,
-  CLASSES,
-  type Collision,
-  type Declared,
-  type Duplicate,
-  ENV_SECRET,
-  type EntryKind,
-  type ImportedEntry,
-  type LeftOut,
-  type LeftOutReason,
-  type NameClass,
-  type SelectOptions,
-  type Selection,
-} from './selection.ts'
+export { CLASSES, ENV_SECRET, type ImportedEntry, type NameClass, type Selection } from './selection.ts'
 export type { SpellingRules } from './selection.ts'
-export { type OlderVersion, readVaultSource, type VaultReading } from './vault/index.ts'
-export { type DecodedText, decodeText, type TextFile, type TextFiles } from './text-files.ts'
+export { readVaultSource, type VaultReading } from './vault/index.ts'
+export { decodeText, type TextFile, type TextFiles } from './text-files.ts'

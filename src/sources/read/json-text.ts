@@ -2,7 +2,7 @@
  * Writes the tree of `located-tree.ts` as JSON text in which numbers keep every digit, which `JSON.stringify` cannot
  * do.
  */
-import type { YamlNode, YamlScalar } from './located-tree.ts'
+import type { YamlNode } from './located-tree.ts'
 
 /** Gives the JSON of an unquoted scalar: a number, true, false or null. `undefined`: it is a text and gets quotes. */
 export type PlainReading = (text: string) => string | undefined
@@ -16,14 +16,10 @@ export function jsonPlain(text: string): string {
 export function compactJson(node: YamlNode, plain: PlainReading): string {
   switch (node.kind) {
     case 'scalar':
-      return scalarJson(node, plain, (text) => JSON.stringify(text))
+      return (node.isPlain ? plain(node.text) : undefined) ?? JSON.stringify(node.text)
     case 'list':
       return `[${node.items.map((item) => compactJson(item.node, plain)).join(',')}]`
     case 'map':
       return `{${[...node.entries].map(([key, item]) => `${JSON.stringify(key)}:${compactJson(item.node, plain)}`).join(',')}}`
   }
-}
-
-function scalarJson({ text, isPlain }: YamlScalar, plain: PlainReading, quote: (text: string) => string): string {
-  return (isPlain ? plain(text) : undefined) ?? quote(text)
 }

@@ -7,17 +7,11 @@
  */
 import { DEEPEST } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
-import type { Span, YamlItem, YamlNode, YamlScalar } from './located-tree.ts'
-
-export interface LocatedJsonOptions {
-  /** The file's name as people know it, for findings. */
-  readonly shown: string
-  readonly text: string
-  readonly findings: Finding[]
-}
+import type { LocatedOptions, Span, YamlItem, YamlNode, YamlScalar } from './located-tree.ts'
+import { parseJsonText } from '../../airflow/index.ts'
 
 /** Undefined when the text is not JSON; a finding says where it goes wrong. */
-export function readLocatedJson({ shown, text, findings }: LocatedJsonOptions): YamlNode | undefined {
+export function readLocatedJson({ shown, text, findings }: LocatedOptions): YamlNode | undefined {
   const reader = new JsonReader(text)
   try {
     const node = reader.readAll()
@@ -69,10 +63,7 @@ const FOREIGN = [
   ['```', 'this is the ``` of Markdown, which is no part of the JSON'],
 ] as const
 
-interface Point {
-  readonly line: number
-  readonly column: number
-}
+type Point = Pick<Span, 'line' | 'column'>
 
 class JsonReader {
   readonly duplicates: { readonly line: number; readonly first: number }[] = []
@@ -167,8 +158,9 @@ class JsonReader {
       let first = end
       while (this.#text.charAt(first - 1) === '\\') first -= 1
       if ((end - first) % 2 === 1) continue
-      const value = parseString(this.#text.slice(start, end + 1))
-      if (value === undefined) throw this.#problem('a text holds a line break or an escape that JSON does not have')
+      const value = parseJsonText(this.#text.slice(start, end + 1))?.value
+      if (typeof value !== 'string')
+        throw this.#problem('a text holds a line break or an escape that JSON does not have')
       this.#offset = end + 1
       return value
     }
@@ -219,14 +211,4 @@ function breakAfter(text: string, offset: number): number {
 
 function scalar(text: string, isPlain: boolean): YamlScalar {
   return { kind: 'scalar', text, isPlain, tag: undefined }
-}
-
-function parseString(token: string): string | undefined {
-  try {
-    const value: unknown = JSON.parse(token)
-    return typeof value === 'string' ? value : undefined
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
-  }
 }

@@ -2,6 +2,7 @@
  * The tree into which YAML and JSON files are parsed. Every entry knows its lines, and scalars stay as they are
  * written.
  */
+import type { Finding } from './found.ts'
 
 export interface Span {
   readonly line: number
@@ -36,3 +37,10 @@ export interface YamlList {
 }
 
 export type YamlNode = YamlScalar | YamlMap | YamlList
+
+export interface LocatedOptions {
+  /** The file's name as people know it, for findings. */
+  readonly shown: string
+  readonly text: string
+  readonly findings: Finding[]
+}

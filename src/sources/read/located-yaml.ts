@@ -23,14 +23,10 @@ import {
 } from 'yaml'
 import { DEEPEST, noBreakSpace } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
-import type { Span, YamlItem, YamlMap, YamlNode } from './located-tree.ts'
+import type { LocatedOptions, Span, YamlItem, YamlMap, YamlNode } from './located-tree.ts'
 import { encodingErrorOf } from './encoding-errors.ts'
 
-export interface LocatedYamlOptions {
-  /** The file's name as people know it, for findings. */
-  readonly shown: string
-  readonly text: string
-  readonly findings: Finding[]
+export interface LocatedYamlOptions extends LocatedOptions {
   /**
    * Whether a key may stand without a colon. Compose files have such keys for variables that are passed on from the
    * environment. Elsewhere they are findings and not in the tree: mostly they are the rest of a value that has a comma.
@@ -205,14 +201,12 @@ function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   for (let depth = from; level.length > 0; depth += 1) {
     if (depth > DEEPEST) return level[0]?.offset
     level = level.flatMap((token) =>
-      'items' in token ? token.items.flatMap(({ key, value }) => [key, value].filter(isThere)) : [],
+      'items' in token
+        ? token.items.flatMap(({ key, value }) => [key, value].filter((one) => one !== null && one !== undefined))
+        : [],
     )
   }
   return undefined
-}
-
-function isThere(token: CST.Token | null | undefined): token is CST.Token {
-  return token !== null && token !== undefined
 }
 
 /** A node, and how many nodes it has with every alias written out. */

@@ -9,7 +9,7 @@ import type { FoundEntry } from './found.ts'
 
 export type FoundKind = FoundEntry['kind']
 
-const KINDS: readonly FoundKind[] = ['connection', 'variable', 'secret', 'name']
+export const KINDS: readonly FoundKind[] = ['connection', 'variable', 'secret', 'name']
 
 export function matches(pattern: string, id: string, kind: FoundKind): boolean {
   const { only, text } = splitPattern(pattern)

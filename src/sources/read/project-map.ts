@@ -15,18 +15,13 @@ import { isMap, isScalar, type Pair } from 'yaml'
 import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import type { ProjectRule } from './assign.ts'
 import { ImportError } from './found.ts'
-import { isTable, mapRows } from './map-table.ts'
+import { isTable, type MapRow, mapRows } from './map-table.ts'
 import { encodingErrorOf } from './encoding-errors.ts'
 import { noBreakSpace } from '../../base/text/index.ts'
 import { decodeText, type TextFile } from './text-files.ts'
 import { parseText } from '../../hub/document.ts'
 
-interface Line {
-  readonly pattern: string
-  readonly project: string
-  /** From 1. */
-  readonly line: number
-}
+type Line = MapRow & ProjectRule
 
 /** @throws {ImportError} 'import-project-map', with the line. */
 export function parseProjectMap(file: TextFile): readonly ProjectRule[] {
@@ -86,6 +81,5 @@ function plainText(node: unknown): string | undefined {
 }
 
 function refused(file: TextFile, line: number, what: string, hint?: string): ImportError {
-  const options = hint === undefined ? {} : { hint }
-  return new ImportError('import-project-map', `${file.shown}:${line}: ${what}`, options)
+  return new ImportError('import-project-map', `${file.shown}:${line}: ${what}`, { hint })
 }

@@ -5,29 +5,13 @@
  * Invariant: it holds no value, no description and no digest. Its counts add up: `found` is `taken` (what became part
  * of an entry) plus everything that was left out, for whatever reason.
  */
-import type { Finding, Note, Reading, SourceKind } from './found.ts'
-import {
-  type Because,
-  type Collision,
-  type Duplicate,
-  type EntryKind,
-  LEFT_OUT_REASONS,
-  type LeftOut,
-  type LeftOutReason,
-  type Selection,
-} from './selection.ts'
+import type { Finding, Reading, SourceKind } from './found.ts'
+import { type ImportedEntry, LEFT_OUT_REASONS, type LeftOutReason, type Selection } from './selection.ts'
 import { placesOnce } from './dedupe.ts'
 
-export interface ReportedEntry {
-  readonly kind: EntryKind
-  readonly id: string
-  readonly project: string
-  readonly because: Because
-  /** Why the entry goes to this project, for people. */
-  readonly reason: string
+export interface ReportedEntry extends Pick<ImportedEntry, 'kind' | 'id' | 'project' | 'because' | 'reason' | 'notes'> {
   /** The places where it was found. All of them have the same value. */
   readonly where: readonly string[]
-  readonly notes: readonly Note[]
 }
 
 export interface ReportCounts {
@@ -46,7 +30,7 @@ export interface ReportCounts {
   readonly otherFindings: number
 }
 
-export interface ImportReport {
+export interface ImportReport extends Pick<Selection, 'leftOut' | 'collisions' | 'duplicates' | 'findings'> {
   /** New members may come; what is here keeps its meaning as long as this is 1. */
   readonly formatVersion: 1
   readonly sources: readonly {
@@ -57,10 +41,6 @@ export interface ImportReport {
   }[]
   readonly counts: ReportCounts
   readonly entries: readonly ReportedEntry[]
-  readonly leftOut: readonly LeftOut[]
-  readonly collisions: readonly Collision[]
-  readonly duplicates: readonly Duplicate[]
-  readonly findings: readonly Finding[]
 }
 
 export function importReport(readings: readonly Reading[], selection: Selection): ImportReport {

@@ -4,11 +4,12 @@
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import type { Candidate, Target } from './candidate.ts'
+import type { Candidate } from './candidate.ts'
 import { addressOf, type Comparable } from './collisions.ts'
 import { entryMetadata } from './entry-metadata.ts'
 import type { Note } from './found.ts'
 import type { ImportedEntry } from './selection.ts'
+import { groupBy } from '../../base/collections/groups.ts'
 
 export interface Unit extends Comparable {
   /** An environment variable that is still to become a field of the entry. */
@@ -45,15 +46,9 @@ export function joined(first: Unit, rest: readonly Unit[]): Unit {
 
 /** Joins all units that are fields of one secret. */
 export function gathered(units: readonly Unit[]): Unit[] {
-  const whole: Unit[] = []
-  const secrets = new Map<string, { readonly first: Unit; readonly rest: Unit[] }>()
-  for (const unit of units) {
-    const secret = secrets.get(unit.id)
-    if (unit.field === undefined) whole.push(unit)
-    else if (secret === undefined) secrets.set(unit.id, { first: unit, rest: [] })
-    else secret.rest.push(unit)
-  }
-  const made = [...secrets.values()].map(({ first, rest }): Unit => {
+  const whole = units.filter(({ field }) => field === undefined)
+  const fields = units.filter(({ field }) => field !== undefined)
+  const made = [...groupBy(fields, ({ id }) => id).values()].map(([first, ...rest]): Unit => {
     return { ...joined(first, rest), field: undefined, data: fieldsOf([first, ...rest]) }
   })
   return [...whole, ...made]
@@ -70,15 +65,8 @@ export function placesOf(units: readonly Unit[]): string[] {
 
 /** The entries of a unit: one for each spelling of its id, with the places that need this spelling. */
 export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
-  const parts = new Map<string, [Part, ...Part[]]>()
-  for (const member of members) {
-    for (const target of member.targets) {
-      const group = parts.get(target.id)
-      if (group === undefined) parts.set(target.id, [{ member, target }])
-      else group.push({ member, target })
-    }
-  }
-  return [...parts].map(([id, group]) => {
+  const parts = members.flatMap((member) => member.targets.map((target) => ({ member, target })))
+  return [...groupBy(parts, ({ target }) => target.id)].map(([id, group]) => {
     const [{ target }] = group
     const { project, because, reason } = target
     const all = group.map(({ member }) => member.found)
@@ -88,11 +76,6 @@ export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
     const origins = all.map(({ origin }) => origin)
     return { kind, id, project, because, reason, data, metadata, origins, notes: [...unique.values()] }
   })
-}
-
-interface Part {
-  readonly member: Candidate
-  readonly target: Target
 }
 
 function notesOf({ field, found }: Candidate): readonly Note[] {

@@ -21,6 +21,8 @@ import type { Collision, EntryKind, LeftOut, LeftOutReason, SelectOptions, Selec
 import { spellerOf } from './spelling.ts'
 import { dedupe } from './dedupe.ts'
 import { entriesOf, gathered, idsOf, joined, nameOf, placesOf, type Unit, unitOf } from './same-value.ts'
+import { append, groupBy } from '../../base/collections/groups.ts'
+import { KINDS } from './patterns.ts'
 
 /** @throws {ImportError} 'import-project-name' for a rule whose project no hub can declare. */
 export function selectObjects(
@@ -114,10 +116,7 @@ class Selector {
     const groups = new Map<string, Unit[]>()
     for (const unit of units) {
       const [{ found }] = unit.members
-      if (found.kind !== 'name' || found.origin.source !== 'compose') continue
-      const group = groups.get(nameOf(unit))
-      if (group === undefined) groups.set(nameOf(unit), [unit])
-      else group.push(unit)
+      if (found.kind === 'name' && found.origin.source === 'compose') append(groups, nameOf(unit), unit)
     }
     const left = [...groups.values()].filter(
       (group) => settle(group, undefined, this.#options.key).kind === 'different',
@@ -129,14 +128,8 @@ class Selector {
 
   /** Makes one unit of each name: units with the same value are joined, names with several values are left out. */
   #settle(units: readonly Unit[]): Unit[] {
-    const groups = new Map<string, [Unit, ...Unit[]]>()
     const spellings = spellingsOf(units)
-    for (const unit of units) {
-      const name = spellings.get(nameOf(unit)) ?? nameOf(unit)
-      const group = groups.get(name)
-      if (group === undefined) groups.set(name, [unit])
-      else group.push(unit)
-    }
+    const groups = groupBy(units, (unit) => spellings.get(nameOf(unit)) ?? nameOf(unit))
     return [...groups.values()].flatMap((group): Unit[] => {
       const settled = settle(group, this.#options.prefer, this.#options.key)
       if (settled.kind === 'different') this.#collide(group, settled.fields)
@@ -229,7 +222,7 @@ function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
   for (const unit of units) {
     const team = unit.members.map(({ found }) => found.team).find((one) => one !== undefined)
     if (team !== undefined && !(areApart && unit.members[0].targets[0].project === team.toLowerCase()))
-      teams.set(team, [...(teams.get(team) ?? []), unit])
+      append(teams, team, unit)
   }
   return [...teams].map(([team, ofTeam]): Finding => {
     const [where = ''] = placesOf(ofTeam)
@@ -278,7 +271,6 @@ function inOrder(units: readonly Unit[]): Unit[] {
   return [...units].sort((a, b) => ORDER[a.kind] - ORDER[b.kind])
 }
 
-const KINDS = ['connection', 'variable', 'secret', 'name'] as const
 const ENV_FORM = /^AIRFLOW_(?:CONN|VAR)_/
 
 /**

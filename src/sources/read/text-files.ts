@@ -1,6 +1,6 @@
 /** Files in the form in which importers get them. Importers never read the disk themselves: their callers do. */
 import { isUtf16 } from '../../base/text/index.ts'
-import type { ValueLocation } from './found.ts'
+import type { Reading, SourceKind, ValueLocation } from './found.ts'
 
 export { type DecodedText, decodeText } from '../../base/text/index.ts'
 
@@ -26,4 +26,23 @@ export function placeOfLines(
   lines: Omit<Extract<ValueLocation, { kind: 'lines' }>, 'kind' | 'file'>,
 ): ValueLocation {
   return isUtf16(file) ? { kind: 'file', file: file.path } : { kind: 'lines', file: file.path, ...lines }
+}
+
+/** What one file holds. */
+export type FileContent = Pick<Reading, 'found' | 'findings' | 'facts'>
+
+/** The reading of a source whose files are read one by one. */
+export function readEach(
+  source: SourceKind,
+  files: readonly TextFile[],
+  read: (file: TextFile) => FileContent,
+): Reading {
+  const contents = files.map((file) => read(file))
+  return {
+    source,
+    label: files.map(({ shown }) => shown).join(', '),
+    facts: contents.flatMap(({ facts }) => facts),
+    found: contents.flatMap(({ found }) => found),
+    findings: contents.flatMap(({ findings }) => findings),
+  }
 }

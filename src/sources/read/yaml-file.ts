@@ -36,3 +36,25 @@ export function readYamlFile(file: TextFile, findings: Finding[]): YamlFile {
 export function isBroken({ badLines }: YamlFile, { line, lastLine }: Pick<Span, 'line' | 'lastLine'>): boolean {
   return badLines.some((bad) => bad >= line && bad <= lastLine)
 }
+
+/** An entry of a file. */
+export interface YamlSpot {
+  readonly file: YamlFile
+  readonly span: Span
+}
+
+export function placedAt({ file, span }: YamlSpot): string {
+  return `${file.shown}:${span.line}:${span.column}`
+}
+
+/** The finding for an entry that `isBroken`. */
+export function brokenFinding(spot: YamlSpot, id: string | undefined): Finding {
+  return {
+    severity: 'error',
+    code: 'import-not-text',
+    where: placedAt(spot),
+    id: id === '' || id?.includes('\uFFFD') === true ? undefined : id,
+    text: 'a line of it is not UTF-8; it is not imported',
+    hint: 'save the file as UTF-8',
+  }
+}

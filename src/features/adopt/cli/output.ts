@@ -5,6 +5,7 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
+import { append } from '../../../base/collections/groups.ts'
 
 /** How many files, remarks, or commands of one step are shown without `--all`. */
 const MAX_LINES = 12
@@ -40,7 +41,7 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
     )
   const places = new Map<string, string[]>()
   for (const { where, text, isDetail } of remarks)
-    if (isDetail !== true && where !== 'wiring') places.set(text, [...(places.get(text) ?? []), where])
+    if (isDetail !== true && where !== 'wiring') append(places, text, where)
   const said = [...places].map(([text, where]) => `${someOf(where)}: ${text}`)
   for (const line of capped(said, false, 8)) screen.say(visible(`! ${line}`))
   const details = new Set(remarks.flatMap(({ where, isDetail }) => (isDetail === true ? where : []))).size

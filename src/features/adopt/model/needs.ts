@@ -3,6 +3,7 @@ import type { EditOptions, NeededEntry, ValueSource } from '../../../sources/dag
 import type { FoundEntry, ImportedEntry, Reading } from '../../../sources/read/index.ts'
 import { type Json, sensitive } from '../../../base/sensitive/index.ts'
 import { textOf } from './compose.ts'
+import { append } from '../../../base/collections/groups.ts'
 
 export class OldValues {
   readonly #environment = new Map<string, FoundEntry[]>()
@@ -18,8 +19,7 @@ export class OldValues {
     const imported = new Set(entries.flatMap(({ origins }) => origins.map(({ where }) => where)))
     for (const one of readings.flatMap(({ found }) => found)) {
       const name = one.kind === 'name' ? one.id : imported.has(one.origin.where) ? one.environmentName : undefined
-      if (name !== undefined && reachesAirflow(name, one))
-        this.#environment.set(name, [...(this.#environment.get(name) ?? []), one])
+      if (name !== undefined && reachesAirflow(name, one)) append(this.#environment, name, one)
     }
   }
 

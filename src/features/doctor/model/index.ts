@@ -5,7 +5,7 @@
  */
 export { definitionsIn, foldersOf, prefixOf } from './backends.ts'
 export { baselineText, withoutKnown } from './baseline.ts'
-export type { Definition, Facts, ProjectFiles, VaultSecret, Written } from './facts.ts'
+export type { Definition, Facts, ProjectFiles, VaultSecret } from './facts.ts'
 export { gatherFacts, hasAirflow } from './gather.ts'
 export { groupFindings } from './groups.ts'
 export { inOrder, LEVELS } from './order.ts'

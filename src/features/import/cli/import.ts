@@ -32,13 +32,8 @@ export async function importCommand(
   const mode = modeOf(options)
   checkReportFile(options)
   keepHeapTight()
-  if (mode === 'finish' || mode === 'undo') {
-    const command =
-      mode === 'finish'
-        ? (await import('./import-finish.ts')).finishCommand
-        : (await import('./import-undo.ts')).undoCommand
-    return command(source, options, screen, paths)
-  }
+  if (mode === 'finish') return (await import('./import-finish.ts')).finishCommand(source, options, screen, paths)
+  if (mode === 'undo') return (await import('./import-undo.ts')).undoCommand(source, options, screen, paths)
   return interruptible(async (signal) => {
     const opened = await openImport(source, paths, options, screen, signal)
     const report = tellSelection(opened, options, screen)

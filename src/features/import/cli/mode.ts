@@ -1,5 +1,5 @@
 /** Finds out which of its four jobs `plenum import` has to do, and refuses options that contradict each other. */
-import { CommandError } from '../../../base/findings/failure.ts'
+import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { ImportOptions } from '../options.ts'
 
 export type ImportMode = 'import' | 'check' | 'finish' | 'undo'
@@ -21,15 +21,9 @@ export function modeOf({ check, finish, moved, undo, list, forget, restored }: I
 }
 
 function belongsTo(one: string, other: string): CommandError {
-  return new CommandError('call-wrong', `--${one} belongs to --${other}`, {
-    hint: `write --${other} before it`,
-    status: 2,
-  })
+  return wrongCall(`--${one} belongs to --${other}`, `write --${other} before it`)
 }
 
 function twoThings(one: string, other: string): CommandError {
-  return new CommandError('call-wrong', `--${one} and --${other} are two different things`, {
-    hint: 'do one after the other',
-    status: 2,
-  })
+  return wrongCall(`--${one} and --${other} are two different things`, 'do one after the other')
 }

@@ -35,10 +35,7 @@ export function proofLines(proof: readonly ArrivalFinding[], paint: Paint): stri
   return problemLines(problems, paint.bad('x'), paint)
 }
 
-interface OutcomeText {
-  readonly text: string
-  readonly hint: string | undefined
-}
+type OutcomeText = Omit<AddressProblem, 'address'>
 
 const OUTCOME_TEXTS: {
   readonly [Kind in ArrivalOutcome['kind']]: (

@@ -1,7 +1,7 @@
 /** The report of an import: on the screen, as the document of `--json`, and as a file. It has no secret value. */
 import { extname } from 'node:path'
 import { type ImportReport, importReport, renderReport, renderReportMarkdown } from '../../../sources/read/index.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../../base/system/public-files.ts'
 import { PLAIN, type Screen } from '../../../terminal/screen.ts'
@@ -42,10 +42,7 @@ const WRITERS: Readonly<Record<string, Writer>> = {
  */
 export function checkReportFile({ report }: ImportOptions): void {
   if (report === undefined || WRITERS[extname(report)] !== undefined) return
-  throw new CommandError('call-wrong', `--report ${report} has an ending that is no form of a report`, {
-    hint: 'end it in .json, .md or .txt',
-    status: 2,
-  })
+  throw wrongCall(`--report ${report} has an ending that is no form of a report`, 'end it in .json, .md or .txt')
 }
 
 export function writeReport(

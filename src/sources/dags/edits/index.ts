@@ -13,7 +13,7 @@ import { mayMean, type Outcome, type Ready, survey } from './survey.ts'
 import type { CodeEdits, EditOptions, NeededEntry, ReadPlace } from './contract.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
-export type { CodeEdits, EditOptions, NeededEntry, NeededField, ValueSource } from './contract.ts'
+export type { CodeEdits, EditOptions, NeededEntry, ValueSource } from './contract.ts'
 
 /** Names that libraries and programs take from the environment by themselves. */
 export const READ_BY_OTHERS: RegExp =

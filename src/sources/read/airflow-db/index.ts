@@ -3,4 +3,4 @@
  * them and turns them into connections and variables.
  */
 export { readAirflowDatabase } from './read-database.ts'
-export { createRowReader, type RowReader, type RowReading, rowPlace } from './row-reader.ts'
+export { createRowReader, type RowReader } from './row-reader.ts'

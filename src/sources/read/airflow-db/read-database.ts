@@ -22,17 +22,13 @@ export async function readAirflowDatabase(
       else blanked += 1
     }
   }, signal)
+  const moved = blanked === 0 ? [] : [`${plural(blanked, 'row was', 'rows were')} moved to Vault before`]
   return {
     source: 'airflow-db',
     label: database.target.label,
-    facts: [...facts, rows.fact, ...blankedFact(blanked)],
+    facts: [...facts, rows.fact, ...moved],
     versions: [{ of: 'airflow', versions: airflow.lines, where: 'the database' }],
     found,
     findings,
   }
-}
-
-function blankedFact(blanked: number): string[] {
-  if (blanked === 0) return []
-  return [`${plural(blanked, 'row was', 'rows were')} moved to Vault before`]
 }

@@ -8,7 +8,7 @@ import { isEmptied, type RawRow } from '../../../airflow/db/index.ts'
 import { Fernet, FernetError, type JsonObject } from '../../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { DEEPEST } from '../../../base/text/index.ts'
-import { type Finding, type FoundEntry, ImportError, type Note, type Origin } from '../found.ts'
+import { type Finding, type FoundEntry, ImportError, type Note, type Origin, type Problem } from '../found.ts'
 import { keptTypeNotes } from '../kept-type.ts'
 import { type ExtraReading, readExtra } from '../extra-text.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -48,13 +48,6 @@ export function createRowReader(keys: Sensitive<string> | undefined): RowReader 
   }
 }
 
-interface Problem {
-  readonly severity: Finding['severity']
-  readonly code: Finding['code']
-  readonly text: string
-  readonly hint: string
-}
-
 /** Ends the reading of one row. Never leaves this file. */
 class RowProblem extends Error {
   override readonly name = 'RowProblem'
@@ -66,7 +59,7 @@ class RowProblem extends Error {
   }
 }
 
-export function rowPlace({ table, rowId }: Pick<RawRow, 'table' | 'rowId'>): Origin {
+function rowPlace({ table, rowId }: Pick<RawRow, 'table' | 'rowId'>): Origin {
   return { source: 'airflow-db', where: `${table} row ${rowId}`, place: { kind: 'row', table, rowId } }
 }
 
@@ -154,15 +147,8 @@ function portOf(port: RawRow['columns'][string], notes: Note[]): number | undefi
 
 function extraOf(text: string | undefined): Json | undefined {
   const extra = readExtra(text ?? '')
-  switch (extra.kind) {
-    case 'none':
-      return undefined
-    case 'object':
-    case 'text':
-      return extra.value
-    case 'refused':
-      throw new RowProblem(badExtra(extra.why))
-  }
+  if (extra.kind === 'refused') throw new RowProblem(badExtra(extra.why))
+  return extra.kind === 'none' ? undefined : extra.value
 }
 
 /**

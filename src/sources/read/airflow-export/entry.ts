@@ -3,7 +3,7 @@
  */
 import type { PlainReading } from '../json-text.ts'
 import type { YamlNode } from '../located-tree.ts'
-import type { Finding, Note, Origin } from '../found.ts'
+import type { Finding, Note, Origin, Problem } from '../found.ts'
 
 export type ExportFormat = 'json' | 'yaml' | 'env'
 
@@ -20,8 +20,6 @@ export interface Entries {
   readonly plain: PlainReading
   readonly entries: readonly Entry[]
 }
-
-export type Problem = Pick<Finding, 'severity' | 'code' | 'text' | 'hint'>
 
 export function entryFinding({ id, origin }: Entry, problem: Problem): Finding {
   return { ...problem, where: origin.where, id }

@@ -7,11 +7,11 @@
  * `lossy` note. An export holds its secrets in clear; it is never edited, so the place of each object is the whole
  * file.
  */
-import type { Finding, FoundEntry, Reading } from '../found.ts'
-import type { TextFile } from '../text-files.ts'
+import type { Finding, FoundEntry, Problem, Reading } from '../found.ts'
+import { type FileContent, readEach, type TextFile } from '../text-files.ts'
 import { connectionEntry } from './connection-entry.ts'
 import { type ExportKind, kindOf } from './contents.ts'
-import { type Entries, type Entry, type ExportFormat, entryFinding, type Problem } from './entry.ts'
+import { type Entries, type Entry, type ExportFormat, entryFinding } from './entry.ts'
 import { readEntries } from './read-entries.ts'
 import { type VariableFile, variableEntry, variableFile } from './variable-entry.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -21,24 +21,11 @@ export interface AirflowExportOptions {
   readonly what?: ExportKind | undefined
 }
 
-interface Content {
-  readonly found: readonly FoundEntry[]
-  readonly findings: readonly Finding[]
-  readonly facts: readonly string[]
-}
-
 export function readAirflowExport(files: readonly TextFile[], { what }: AirflowExportOptions): Reading {
-  const contents = files.map((file) => readFile(file, what))
-  return {
-    source: 'airflow-export',
-    label: files.map(({ shown }) => shown).join(', '),
-    facts: contents.flatMap(({ facts }) => facts),
-    found: contents.flatMap(({ found }) => found),
-    findings: contents.flatMap(({ findings }) => findings),
-  }
+  return readEach('airflow-export', files, (file) => readFile(file, what))
 }
 
-function readFile(file: TextFile, what: ExportKind | undefined): Content {
+function readFile(file: TextFile, what: ExportKind | undefined): FileContent {
   const findings: Finding[] = []
   const entries = readEntries(file, findings)
   if (entries === undefined) return { found: [], findings, facts: [] }
@@ -56,12 +43,7 @@ function readFile(file: TextFile, what: ExportKind | undefined): Content {
 
 function readEntry(entry: Entry, kind: ExportKind, file: Entries, variables: VariableFile): FoundEntry | Finding {
   if (entry.id === '') return entryFinding(entry, NO_ID)
-  switch (kind) {
-    case 'connections':
-      return connectionEntry(entry, file)
-    case 'variables':
-      return variableEntry(entry, variables)
-  }
+  return kind === 'connections' ? connectionEntry(entry, file) : variableEntry(entry, variables)
 }
 
 function factsOf({ shown }: TextFile, all: Entries, kind: ExportKind, { wrapped }: VariableFile): string[] {

@@ -5,23 +5,19 @@
 import type { PlainReading } from '../json-text.ts'
 import type { YamlNode } from '../located-tree.ts'
 
-export function pythonJson(node: YamlNode, plain: PlainReading): string {
-  return written(node, plain, '\n')
-}
-
 /** `margin`: a line break, and the blanks that the surrounding lines begin with. */
-function written(node: YamlNode, plain: PlainReading, margin: string): string {
+export function pythonJson(node: YamlNode, plain: PlainReading, margin: string = '\n'): string {
   const inner = `${margin}  `
   switch (node.kind) {
     case 'scalar':
       return (node.isPlain ? plain(node.text) : undefined) ?? ascii(node.text)
     case 'list':
       if (node.items.length === 0) return '[]'
-      return `[${node.items.map((item) => `${inner}${written(item.node, plain, inner)}`).join(',')}${margin}]`
+      return `[${node.items.map((item) => `${inner}${pythonJson(item.node, plain, inner)}`).join(',')}${margin}]`
     case 'map': {
       if (node.entries.size === 0) return '{}'
       const members = [...node.entries].map(
-        ([key, item]) => `${inner}${ascii(key)}: ${written(item.node, plain, inner)}`,
+        ([key, item]) => `${inner}${ascii(key)}: ${pythonJson(item.node, plain, inner)}`,
       )
       return `{${members.join(',')}${margin}}`
     }

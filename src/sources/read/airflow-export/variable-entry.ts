@@ -12,10 +12,10 @@
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import type { Finding, FoundEntry, Note } from '../found.ts'
+import type { Finding, FoundEntry, Note, Problem } from '../found.ts'
 import type { PlainReading } from '../json-text.ts'
-import type { YamlMap, YamlNode } from '../located-tree.ts'
-import { type Entries, type Entry, entryFinding, lossy, type Problem } from './entry.ts'
+import type { YamlNode } from '../located-tree.ts'
+import { type Entries, type Entry, entryFinding, lossy } from './entry.ts'
 import { pythonJson } from './python-json.ts'
 
 /** What the file as a whole says about the Airflow that wrote it. */
@@ -96,14 +96,10 @@ function wrapping(node: YamlNode, plain: PlainReading): Wrapping | undefined {
 }
 
 function formNotes(node: YamlNode, wrapper: Wrapping | undefined): Note[] {
-  if (wrapper !== undefined || !hasValueKey(node)) return []
+  if (wrapper !== undefined || node.kind !== 'map' || !node.entries.has('value')) return []
   const text =
     'it is an object with a key "value", imported as a whole; Airflow 3 would import only what is under "value"'
   return [{ kind: 'dialect', text }]
-}
-
-function hasValueKey(node: YamlNode): node is YamlMap {
-  return node.kind === 'map' && node.entries.has('value')
 }
 
 function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile): Note[] {

@@ -10,7 +10,7 @@ import type { JsonObject } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, FoundEntry, Note } from '../found.ts'
-import { goScalar } from '../go-scalar.ts'
+import { goScalar, type ScalarText } from '../go-scalar.ts'
 import { compactJson } from '../json-text.ts'
 import { yamlPlain } from '../located-yaml.ts'
 import { notAValueFinding } from '../not-a-value.ts'
@@ -20,7 +20,7 @@ import {
   readConnectionUri,
   type WrittenConnection,
 } from '../written-connection.ts'
-import { type Entry, fieldOf, type FieldText, fieldText, isFilled, originOf, problem } from './entry.ts'
+import { type Entry, fieldOf, fieldText, isFilled, originOf, problem } from './entry.ts'
 
 /**
  * The CLI's names of the fields, in the order of its template, with the names that Airflow's JSON form has for them.
@@ -60,7 +60,7 @@ export function readConnection(entry: Entry, findings: Finding[]): FoundEntry | 
     const known = id === undefined || id.text === '' ? undefined : id.text
     findings.push(problem(entry, { code, id: known, text, hint }))
   }
-  const fields = new Map<FieldName, FieldText>()
+  const fields = new Map<FieldName, ScalarText>()
   for (const name of Object.keys(FIELDS) as FieldName[]) {
     const field = fieldText(entry, name)
     if (field === undefined) return refuse(`its ${name} is a list or a mapping`, 'write a text')
@@ -136,7 +136,7 @@ function extraOf(entry: Entry): Extra {
 
 function fromFields(
   id: string,
-  fields: ReadonlyMap<FieldName, FieldText>,
+  fields: ReadonlyMap<FieldName, ScalarText>,
   port: number,
   extra: Extra,
 ): WrittenConnection {

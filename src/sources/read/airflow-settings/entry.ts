@@ -5,34 +5,22 @@
  * As in the CLI, keys may be in upper or lower case. Invariant: notes and findings never quote the value of a field.
  */
 import type { Finding, Note, Origin } from '../found.ts'
-import { goScalar } from '../go-scalar.ts'
-import type { Span, YamlItem, YamlMap, YamlNode, YamlScalar } from '../located-tree.ts'
-import type { YamlFile } from '../yaml-file.ts'
+import { goScalar, type ScalarText } from '../go-scalar.ts'
+import type { YamlItem, YamlMap, YamlNode, YamlScalar } from '../located-tree.ts'
+import { placedAt, type YamlSpot } from '../yaml-file.ts'
 
-export interface Entry {
-  readonly file: YamlFile
-  readonly span: Span
+export interface Entry extends YamlSpot {
   readonly fields: YamlMap
-}
-
-export interface FieldText {
-  /** Empty where the field is absent or has nothing. */
-  readonly text: string
-  readonly notes: readonly Note[]
 }
 
 export type EntryProblem = Pick<Finding, 'code' | 'id' | 'text' | 'hint'> & { readonly severity?: Finding['severity'] }
 
-export function whereOf({ file, span }: Pick<Entry, 'file' | 'span'>): string {
-  return `${file.shown}:${span.line}:${span.column}`
-}
-
 export function originOf(entry: Entry): Origin {
-  return { source: 'airflow-settings', where: whereOf(entry), place: { kind: 'file', file: entry.file.path } }
+  return { source: 'airflow-settings', where: placedAt(entry), place: { kind: 'file', file: entry.file.path } }
 }
 
 export function problem(entry: Entry, { severity = 'error', ...said }: EntryProblem): Finding {
-  return { severity, where: whereOf(entry), ...said }
+  return { severity, where: placedAt(entry), ...said }
 }
 
 export function fieldOf({ entries }: YamlMap, name: string): YamlItem | undefined {
@@ -54,14 +42,14 @@ export function isFilled(node: YamlNode): boolean {
   }
 }
 
-/** Undefined where the field holds a list or a mapping. */
-export function fieldText({ fields }: Entry, name: string): FieldText | undefined {
+/** The text is empty where the field is absent or has nothing. Undefined where it holds a list or a mapping. */
+export function fieldText({ fields }: Entry, name: string): ScalarText | undefined {
   const node = fieldOf(fields, name)?.node
   if (node === undefined) return { text: '', notes: [] }
   return node.kind === 'scalar' ? scalarText(node, name) : undefined
 }
 
-function scalarText(node: YamlScalar, name: string): FieldText {
+function scalarText(node: YamlScalar, name: string): ScalarText {
   const scalar = goScalar(node, 'v3')
   const written = node.text
   switch (scalar.kind) {
@@ -89,7 +77,7 @@ function sameNumber(written: string, text: string, name: string): Note[] {
   return [{ kind: 'normalised', text: `${name} is a number without quotes, which the Astro CLI writes in another way` }]
 }
 
-function inexact(written: string, name: string): FieldText {
+function inexact(written: string, name: string): ScalarText {
   const text = `${name} is a number without quotes, of which the Astro CLI loses digits; imported as it is written`
   return { text: written, notes: [{ kind: 'dialect', text }] }
 }

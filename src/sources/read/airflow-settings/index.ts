@@ -7,31 +7,18 @@
  */
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
-import type { TextFile } from '../text-files.ts'
-import { isBroken, readYamlFile, type YamlFile } from '../yaml-file.ts'
+import { type FileContent, readEach, type TextFile } from '../text-files.ts'
+import { brokenFinding, isBroken, placedAt, readYamlFile, type YamlFile } from '../yaml-file.ts'
 import { readConnection } from './connection.ts'
-import { type Entry, fieldOf, fieldText, isFilled, problem } from './entry.ts'
+import { type Entry, fieldOf, fieldText, isFilled } from './entry.ts'
 import { readVariable } from './variable.ts'
 import { plural } from '../../../base/text/plural.ts'
 
-interface Content {
-  readonly found: readonly FoundEntry[]
-  readonly findings: readonly Finding[]
-  readonly facts: readonly string[]
-}
-
 export function readAirflowSettings(files: readonly TextFile[]): Reading {
-  const contents = files.map(readFile)
-  return {
-    source: 'airflow-settings',
-    label: files.map(({ shown }) => shown).join(', '),
-    facts: contents.flatMap(({ facts }) => facts),
-    found: contents.flatMap(({ found }) => found),
-    findings: contents.flatMap(({ findings }) => findings),
-  }
+  return readEach('airflow-settings', files, readFile)
 }
 
-function readFile(written: TextFile): Content {
+function readFile(written: TextFile): FileContent {
   const findings: Finding[] = []
   const file = readYamlFile(written, findings)
   const airflow = airflowOf(file, findings)
@@ -75,7 +62,7 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
   for (const { node, span } of itemsOf(file, airflow, name, findings)) {
     if (!isFilled(node)) continue
     if (node.kind !== 'map') {
-      const where = `${file.shown}:${span.line}:${span.column}`
+      const where = placedAt({ file, span })
       findings.push(
         shapeFinding(where, `an entry of ${name} is no mapping`, `write "${id}:" and the other fields below each "-"`),
       )
@@ -90,15 +77,6 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
     if (one !== undefined) found.set(one.id, withEarlier(one, found.get(one.id)))
   }
   return [...found.values()]
-}
-
-function brokenFinding(entry: Entry, id: string | undefined): Finding {
-  return problem(entry, {
-    code: 'import-not-text',
-    id: id === '' || id?.includes('\uFFFD') === true ? undefined : id,
-    text: 'a line of it is not UTF-8; it is not imported',
-    hint: 'save the file as UTF-8',
-  })
 }
 
 function withEarlier(found: FoundEntry, earlier: FoundEntry | undefined): FoundEntry {
@@ -117,7 +95,7 @@ function itemsOf(file: YamlFile, airflow: YamlMap, name: string, findings: Findi
     case 'map':
       return [item]
     case 'scalar': {
-      const where = `${file.shown}:${item.span.line}:${item.span.column}`
+      const where = placedAt({ file, span: item.span })
       findings.push(shapeFinding(where, `"${name}" is no list`, 'begin each entry with "-"'))
       return []
     }

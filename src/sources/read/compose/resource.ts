@@ -6,7 +6,7 @@
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import type { Finding, FoundEntry, Note } from '../found.ts'
+import type { Finding, FoundEntry, Note, Problem } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
 import { decodeText } from '../text-files.ts'
 import { emptyVariableFinding, NO_TRACE, passedThrough, type Trace, withTrace } from '../variable-trace.ts'
@@ -136,7 +136,7 @@ function fileObject(resource: Resource, path: string, files: Scope['files']): Re
 
 type ProblemKind = 'external' | 'unset' | 'config' | 'unreadable' | 'bytes'
 
-const PROBLEMS: Readonly<Record<ProblemKind, Omit<Finding, 'where' | 'id'>>> = {
+const PROBLEMS: Readonly<Record<ProblemKind, Problem>> = {
   external: {
     severity: 'warning',
     code: 'import-compose-external',

@@ -12,7 +12,7 @@ import { type Dotenv, type DotenvValue, type EnvSource, parseDotenv } from '../.
 import { environmentObject } from '../environment-object.ts'
 import type { Finding, FoundEntry, Note, Origin, Reading } from '../found.ts'
 import { isRestOfValue, REST_OF_VALUE } from '../rest-of-value.ts'
-import { decodeText, placeOfLines, type TextFile } from '../text-files.ts'
+import { decodeText, type FileContent, placeOfLines, readEach, type TextFile } from '../text-files.ts'
 import { emptyVariableFinding, mergeTraces, NO_TRACE, type Trace, withTrace } from '../variable-trace.ts'
 import { dialectNotes } from './dialects.ts'
 
@@ -21,24 +21,11 @@ export interface EnvFileOptions {
   readonly env: EnvSource
 }
 
-interface Content {
-  readonly found: readonly FoundEntry[]
-  readonly findings: readonly Finding[]
-  readonly facts: readonly string[]
-}
-
 export function readEnvFiles(files: readonly TextFile[], { env }: EnvFileOptions): Reading {
-  const contents = files.map((file) => readFile(file, env))
-  return {
-    source: 'env-file',
-    label: files.map(({ shown }) => shown).join(', '),
-    facts: contents.flatMap(({ facts }) => facts),
-    found: contents.flatMap(({ found }) => found),
-    findings: contents.flatMap(({ findings }) => findings),
-  }
+  return readEach('env-file', files, (file) => readFile(file, env))
 }
 
-function readFile(file: TextFile, env: EnvSource): Content {
+function readFile(file: TextFile, env: EnvSource): FileContent {
   const { text, badLines } = decodeText(file)
   const parsed = parseDotenv(text, env)
   const lines = text.split(/\r\n|[\r\n]/)

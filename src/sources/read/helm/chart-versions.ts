@@ -4,7 +4,8 @@
  */
 import { imageVersion, versionIn } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'
-import { isNothing, type MergedMap, placedAt, placedBelow } from './merge.ts'
+import { isNothing, type MergedMap, placedBelow } from './merge.ts'
+import { placedAt } from '../yaml-file.ts'
 
 /** Tag and repository; the first that is set counts, as in the charts' templates. */
 const IMAGES: readonly (readonly [tags: readonly string[], repositories: readonly string[]])[] = [

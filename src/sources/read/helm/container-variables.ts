@@ -8,12 +8,12 @@
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
-import type { YamlItem, YamlScalar } from '../located-tree.ts'
+import type { YamlScalar } from '../located-tree.ts'
 import { notAValueFinding } from '../not-a-value.ts'
-import { isBroken } from '../yaml-file.ts'
+import { brokenFinding, isBroken, placedAt } from '../yaml-file.ts'
 import { base64Text } from './base64.ts'
 import { kubernetesReference } from './deferred.ts'
-import { isNothing, type MergedMap, type Placed, placedAt, placedNode } from './merge.ts'
+import { isNothing, type MergedMap, type Placed, placedItem, placedNode } from './merge.ts'
 import { type ReadBy, scalarText } from './scalar-text.ts'
 import { holdsTemplate, readNested, templateFinding } from './templates.ts'
 
@@ -102,10 +102,7 @@ class VariableCollector {
       case 'scalar':
         return []
       case 'list':
-        return node.items.flatMap((item, index) => {
-          const placed = { file, span: item.span, node: placedNode(file, item.node) }
-          return this.#below(placed, `${path}[${index}]`)
-        })
+        return node.items.flatMap((item, index) => this.#below(placedItem(file, item), `${path}[${index}]`))
       case 'map':
         return [...node.entries].flatMap(([key, placed]) => {
           const here = `${path}.${key}`
@@ -173,7 +170,7 @@ class VariableCollector {
       return this.#given(key, path, placed, { kind: 'text', value: sensitive(text), notes })
     const decoded = base64Text(node.text)
     if (decoded.kind === 'text') {
-      return this.#given(key, path, placed, { kind: 'text', value: decoded.value, notes: decoded.notes })
+      return this.#given(key, path, placed, decoded)
     }
     this.#findings.push({
       severity: 'error',
@@ -256,11 +253,7 @@ class VariableCollector {
       this.#shape(from, `${this.#prefix}${path}`, 'it is no list', 'begin each entry with "-"')
       return []
     }
-    return list.items.map((item) => this.#place(from, item))
-  }
-
-  #place({ file }: Placed, { node, span }: YamlItem): Placed {
-    return { file, span, node: placedNode(file, node) }
+    return list.items.map((item) => placedItem(from.file, item))
   }
 
   /** The node itself, or the YAML inside it where it is a text. Undefined where there is nothing. */
@@ -287,14 +280,7 @@ class VariableCollector {
 
   #isBroken(placed: Placed, id: string | undefined): boolean {
     if (!isBroken(placed.file, placed.span)) return false
-    this.#findings.push({
-      severity: 'error',
-      code: 'import-not-text',
-      where: placedAt(placed),
-      id: id === undefined || id === '' || id.includes('\uFFFD') ? undefined : id,
-      text: 'a line of it is not UTF-8; it is not imported',
-      hint: 'save the file as UTF-8',
-    })
+    this.#findings.push(brokenFinding(placed, id))
     return true
   }
 

@@ -8,7 +8,9 @@
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
 import type { Given, GivenValues, GivenValue, Holder } from './container-variables.ts'
-import { type Placed, placedAt } from './merge.ts'
+import { type Placed } from './merge.ts'
+import { placedAt } from '../yaml-file.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface Decision {
   readonly given: Given
@@ -23,12 +25,7 @@ export function decide({ set, held, taken }: GivenValues, findings: Finding[]): 
   const whole = new Set(taken.map(({ holder }) => nameOf(holder)))
   const unused = held.filter((given) => !used.has(given) || whole.has(nameOf(given.holder)))
   findings.push(...outside(taken, new Set(held.map(({ holder }) => nameOf(holder)))))
-  const byName = new Map<string, Given[]>()
-  for (const given of [...unused, ...resolved.map((one) => one.given)]) {
-    const same = byName.get(given.name)
-    if (same === undefined) byName.set(given.name, [given])
-    else same.push(given)
-  }
+  const byName = groupBy([...unused, ...resolved.map((one) => one.given)], ({ name }) => name)
   return [...byName.values()].flatMap((all) => winner(all, findings) ?? [])
 }
 

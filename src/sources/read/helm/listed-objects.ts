@@ -8,12 +8,13 @@
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import type { Finding, FoundEntry, Note, Origin } from '../found.ts'
+import type { Finding, FoundEntry, Origin } from '../found.ts'
 import type { YamlMap, YamlNode } from '../located-tree.ts'
 import { readConnectionFields } from '../written-connection.ts'
-import { isBroken } from '../yaml-file.ts'
-import { isNothing, type MergedMap, type Placed, placedAt } from './merge.ts'
+import { isBroken, placedAt, type YamlSpot } from '../yaml-file.ts'
+import { isNothing, type MergedMap } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
+import type { ScalarText } from '../go-scalar.ts'
 
 /** `airflow`: what stands below that key. */
 export function listedObjects(airflow: MergedMap, findings: Finding[]): FoundEntry[] {
@@ -53,16 +54,14 @@ interface List {
 }
 
 /** The fields of an entry as text, by their names in the chart. Empty ones are left out. */
-type Fields = ReadonlyMap<string, { readonly text: string; readonly notes: readonly Note[] }>
+type Fields = ReadonlyMap<string, ScalarText>
 
 const LISTS: readonly List[] = [
   { name: 'connections', id: 'id', needed: 'type', read: connection },
   { name: 'variables', id: 'key', needed: 'value', read: variable },
 ]
 
-type Spot = Pick<Placed, 'file' | 'span'>
-
-function readEntry(spot: Spot, node: YamlNode, list: List, templates: ReadonlySet<string>): FoundEntry | Finding {
+function readEntry(spot: YamlSpot, node: YamlNode, list: List, templates: ReadonlySet<string>): FoundEntry | Finding {
   const where = placedAt(spot)
   const refuse = (text: string, hint: string, id?: string): Finding => shape(where, id, text, hint)
   if (isBroken(spot.file, spot.span)) return refuse('a line of it is not UTF-8; it is not imported', 'save it as UTF-8')

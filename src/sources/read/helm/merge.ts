@@ -8,12 +8,10 @@
 import type { Finding } from '../found.ts'
 import { goScalar } from '../go-scalar.ts'
 import { compactJson, jsonPlain } from '../json-text.ts'
-import type { Span, YamlList, YamlMap, YamlNode, YamlScalar } from '../located-tree.ts'
-import type { YamlFile } from '../yaml-file.ts'
+import type { YamlItem, YamlList, YamlMap, YamlNode, YamlScalar } from '../located-tree.ts'
+import { placedAt, type YamlFile, type YamlSpot } from '../yaml-file.ts'
 
-export interface Placed {
-  readonly file: YamlFile
-  readonly span: Span
+export interface Placed extends YamlSpot {
   readonly node: MergedNode
 }
 
@@ -27,10 +25,6 @@ export type MergedNode = YamlScalar | YamlList | MergedMap
 
 export const NO_VALUES: MergedMap = { kind: 'map', entries: new Map() }
 
-export function placedAt({ file, span }: Pick<Placed, 'file' | 'span'>): string {
-  return `${file.shown}:${span.line}:${span.column}`
-}
-
 export function placedBelow(root: MergedMap, path: readonly string[]): Placed | undefined {
   const [key = '', ...rest] = path
   const placed = root.entries.get(key)
@@ -39,10 +33,11 @@ export function placedBelow(root: MergedMap, path: readonly string[]): Placed | 
 }
 
 export function placedMap(file: YamlFile, { entries }: YamlMap): MergedMap {
-  const placed = [...entries].map(
-    ([key, { node, span }]) => [key, { file, span, node: placedNode(file, node) }] as const,
-  )
-  return { kind: 'map', entries: new Map(placed) }
+  return { kind: 'map', entries: new Map([...entries].map(([key, item]) => [key, placedItem(file, item)])) }
+}
+
+export function placedItem(file: YamlFile, { node, span }: YamlItem): Placed {
+  return { file, span, node: placedNode(file, node) }
 }
 
 export function placedNode(file: YamlFile, node: YamlNode): MergedNode {
@@ -53,17 +48,18 @@ export function isNothing(node: MergedNode | YamlNode): boolean {
   return node.kind === 'scalar' && goScalar(node, 'v2').kind === 'nothing'
 }
 
-export function mergeValues(earlier: MergedMap, later: MergedMap, findings: Finding[]): MergedMap {
-  return mergeMaps(earlier, later, [], findings)
-}
-
-function mergeMaps(earlier: MergedMap, later: MergedMap, path: readonly string[], findings: Finding[]): MergedMap {
+export function mergeValues(
+  earlier: MergedMap,
+  later: MergedMap,
+  findings: Finding[],
+  path: readonly string[] = [],
+): MergedMap {
   const entries = new Map(earlier.entries)
   for (const [key, placed] of later.entries) {
     const before = entries.get(key)
     const here = [...path, key]
     if (before?.node.kind === 'map' && placed.node.kind === 'map') {
-      entries.set(key, { ...before, node: mergeMaps(before.node, placed.node, here, findings) })
+      entries.set(key, { ...before, node: mergeValues(before.node, placed.node, findings, here) })
       continue
     }
     if (before !== undefined) findings.push(...replaced(before, placed, here))

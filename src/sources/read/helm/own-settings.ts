@@ -6,9 +6,10 @@
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { settingFinding } from '../environment-setting.ts'
 import type { Finding, Origin } from '../found.ts'
-import { isNothing, type MergedMap, type Placed, placedAt, placedBelow } from './merge.ts'
+import { isNothing, type MergedMap, type Placed, placedBelow } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
 import { holdsTemplate } from './templates.ts'
+import { placedAt } from '../yaml-file.ts'
 
 export interface OwnSettings {
   readonly settings: number

@@ -4,16 +4,10 @@
  * Helm writes numbers and booleans of the values as Go does. YAML inside a text of the values goes to Kubernetes as it
  * is, and Kubernetes accepts nothing but text for an environment variable.
  */
-import type { Note } from '../found.ts'
-import { goScalar } from '../go-scalar.ts'
+import { goScalar, type ScalarText } from '../go-scalar.ts'
 import type { YamlScalar } from '../located-tree.ts'
 
 export type ReadBy = 'helm' | 'kubernetes'
-
-export interface ScalarText {
-  readonly text: string
-  readonly notes: readonly Note[]
-}
 
 export function scalarText(node: YamlScalar, readBy: ReadBy): ScalarText {
   const scalar = goScalar(node, 'v2')

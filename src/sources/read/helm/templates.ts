@@ -8,7 +8,8 @@
 import type { Finding } from '../found.ts'
 import type { YamlItem, YamlNode, YamlScalar } from '../located-tree.ts'
 import { readLocatedYaml } from '../located-yaml.ts'
-import { type Placed, placedAt } from './merge.ts'
+import { type Placed } from './merge.ts'
+import { placedAt } from '../yaml-file.ts'
 
 export function holdsTemplate(text: string): boolean {
   return text.includes('{{')

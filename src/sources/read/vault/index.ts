@@ -17,15 +17,12 @@ import { catalogFolder } from '../../../hub/index.ts'
 import { type CustomMetadata, isMarked, OWN_KEYS } from '../../../hub/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { SecretSettings, VaultClient } from '../../../vault/index.ts'
-import type { Finding, FoundEntry, Note, Origin, Reading } from '../found.ts'
+import type { Finding, FoundEntry, Note, Origin, Problem, Reading } from '../found.ts'
 import { type KvVersion, listSource } from './listing.ts'
 import { type RawSecret, readRawSecret } from './read-secret.ts'
 import { recognise, type Recognised, type SourceLayout, trimSlashes } from './recognise.ts'
 import { storedForm } from './stored-form.ts'
 import { plural } from '../../../base/text/plural.ts'
-
-export type { KvVersion } from './listing.ts'
-export type { SourceFolders, SourceLayout } from './recognise.ts'
 
 export interface VaultSourceOptions {
   readonly mount: string
@@ -38,7 +35,6 @@ export interface VaultSourceOptions {
   readonly concurrency: Bound
   /** Whether older versions are read as well. Default true. */
   readonly withVersions?: boolean | undefined
-  readonly onProgress?: ((done: number, total: number) => void) | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -62,18 +58,15 @@ export interface VaultReading extends Reading {
  * A VaultError where Vault itself fails.
  */
 export async function readVaultSource(client: VaultClient, options: VaultSourceOptions): Promise<VaultReading> {
-  const { version, concurrency, withVersions = true, onProgress, signal } = options
+  const { version, concurrency, withVersions = true, signal } = options
   const mount = trimSlashes(options.mount)
   const prefix = trimSlashes(options.prefix)
   const listing = await listSource(client, { mount, prefix, version, concurrency, signal })
   // The folder may be a secret itself.
   const paths =
     listing.paths.length === 0 && prefix !== '' ? [prefix] : listing.paths.filter((path) => !isCatalog(path))
-  let done = 0
   const secrets = await mapBounded(paths, concurrency, async (path) => {
     const raw = await readRawSecret(client, path, { mount, version, withVersions, signal })
-    done += 1
-    onProgress?.(done, paths.length)
     return { path, raw, recognised: recognise(path, { mount, prefix, layout: options.layout }) }
   })
   const isEmpty = listing.paths.length === 0 && secrets.every(({ raw }) => raw.kind === 'absent')
@@ -124,7 +117,7 @@ type Result =
 function objectOf(mount: string, { path, raw, recognised }: Secret): Result {
   const where = `${mount}/${path}`
   const { kind, id } = recognised
-  const nothing = (finding: Pick<Finding, 'severity' | 'code' | 'text' | 'hint'>): Result => ({
+  const nothing = (finding: Problem): Result => ({
     kind: 'nothing',
     findings: [{ ...finding, where, id }],
   })

@@ -45,16 +45,16 @@ export async function listSource(client: VaultClient, options: ListingOptions): 
   }
   const paths: string[] = []
   const findings: Finding[] = []
-  let level = sorted(first.keys.map((key) => `${base}${key}`))
+  let level = first.keys.map((key) => `${base}${key}`).sort()
   for (let depth = 1; ; depth += 1) {
     paths.push(...level.filter((path) => !path.endsWith('/')))
     const folders = level.filter((path) => path.endsWith('/'))
-    if (folders.length === 0) return { paths: sorted(paths), findings }
+    if (folders.length === 0) return { paths: paths.sort(), findings }
     if (depth > DEEPEST) {
       findings.push(
         ...folders.map((folder) => folderFinding(options, folder, `it lies deeper than ${DEEPEST} folders`)),
       )
-      return { paths: sorted(paths), findings }
+      return { paths: paths.sort(), findings }
     }
     const listed = await mapBounded(folders, concurrency, async (folder) => {
       const answer = await children(client, options, options.version, folder)
@@ -62,16 +62,13 @@ export async function listSource(client: VaultClient, options: ListingOptions): 
       findings.push(folderFinding(options, folder, 'the token may not list it'))
       return []
     })
-    level = sorted(listed.flat())
+    level = listed.flat().sort()
   }
 }
 
-type Children = { readonly kind: 'keys'; readonly keys: readonly string[] } | Refused
-
-interface Refused {
-  readonly kind: 'refused'
-  readonly error: VaultError
-}
+type Children =
+  | { readonly kind: 'keys'; readonly keys: readonly string[] }
+  | { readonly kind: 'refused'; readonly error: VaultError }
 
 const REFUSALS: ReadonlySet<string> = new Set(['vault-denied', 'vault-not-found', 'vault-unsupported'])
 
@@ -124,8 +121,4 @@ function folderFinding({ mount }: ListingOptions, folder: string, why: string): 
     text: `what lies below was not read: ${why}`,
     hint: 'read it with another token, or name it as the prefix of an import of its own',
   }
-}
-
-function sorted(paths: string[]): string[] {
-  return paths.sort()
 }

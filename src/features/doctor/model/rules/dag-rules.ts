@@ -2,8 +2,6 @@
 import type { Rule } from '../rule.ts'
 import { connectionKeptAsLooseValues } from './connection-kept-as-loose-values.ts'
 import { connectionUsedButNotDefined } from './connection-used-but-not-defined.ts'
-import { dagReadsConnectionAtParseTime } from './dag-reads-connection-at-parse-time.ts'
-import { dagReadsVariableAtParseTime } from './dag-reads-variable-at-parse-time.ts'
 import { dagReplacesConnectionInEnvironment } from './dag-replaces-connection-in-environment.ts'
 import { ownSecretClient } from './own-secret-client.ts'
 import { secretReadFromEnvironment } from './secret-read-from-environment.ts'
@@ -11,14 +9,15 @@ import { secretStoredInDagRecord } from './secret-stored-in-dag-record.ts'
 import { secretVariableShownInPlaintext } from './secret-variable-shown-in-clear.ts'
 import { secretWrittenToLog } from './secret-written-to-log.ts'
 import { taskReturnsSecret } from './task-returns-secret.ts'
+import { dagReadsAtParseTime } from './dag-reads-at-parse-time.ts'
 
 export const DAG_RULES: readonly Rule[] = [
   secretStoredInDagRecord,
   taskReturnsSecret,
   secretWrittenToLog,
   dagReplacesConnectionInEnvironment,
-  dagReadsVariableAtParseTime,
-  dagReadsConnectionAtParseTime,
+  dagReadsAtParseTime('dag-reads-variable-at-parse-time', 'variable'),
+  dagReadsAtParseTime('dag-reads-connection-at-parse-time', 'connection'),
   secretVariableShownInPlaintext,
   connectionUsedButNotDefined,
   secretReadFromEnvironment,
