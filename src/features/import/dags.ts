@@ -13,6 +13,7 @@ import type { ImportOptions } from './options.ts'
 import { defaultAirflowHome, type ReadSources } from './sources.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
+import { abridged } from '../../base/text/plural.ts'
 
 const DAG_FILE = /\.(?:py|ya?ml|json|sql)$/
 const CODE_FOLDERS = ['dags', 'plugins', 'include']
@@ -35,11 +36,8 @@ export function dagFiles(root: string, observer?: Observer): DagFile[] {
       return [{ path: resolve(path), text: textWithGaps({ bytes: readBytes(path) }) }]
     }),
   )
-  const [first] = tooLarge
-  if (first !== undefined && observer !== undefined) {
-    const others = tooLarge.length === 1 ? '' : ` and ${tooLarge.length - 1} more`
-    warn(observer, `${first}${others}: larger than 2 MB, so not searched for the ids that DAGs use`)
-  }
+  if (tooLarge.length > 0 && observer !== undefined)
+    warn(observer, `${abridged(tooLarge, 1)}: larger than 2 MB, so not searched for the ids that DAGs use`)
   return files
 }
 

@@ -10,6 +10,7 @@ import type { ServiceReader } from '../read/compose/services.ts'
 import { matches } from '../read/patterns.ts'
 import type { ProvenPlace, Readers } from './finish-plan.ts'
 import { caselessKey } from './lookups.ts'
+import { abridged } from '../../base/text/plural.ts'
 
 export interface StillRead {
   /** The variable, or the secret of a compose file. */
@@ -84,8 +85,5 @@ class ServiceIndex {
 const MAX_NAMES = 4
 
 function listed(services: readonly ServiceReader[]): string {
-  const all = [...new Set(services.map(({ name }) => name))]
-  const names = all.slice(0, MAX_NAMES)
-  const more = all.length - names.length
-  return more === 0 ? names.join(', ') : `${names.join(', ')} and ${more} more`
+  return abridged([...new Set(services.map(({ name }) => name))], MAX_NAMES)
 }

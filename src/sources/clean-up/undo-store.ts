@@ -27,6 +27,7 @@ import {
 import type { DatabaseIdentity } from '../../airflow/db/index.ts'
 import { FinishError } from './errors.ts'
 import { decodeRecord, encodeRecord, type UndoRecord } from './undo-record.ts'
+import { isJsonObject, parseJsonText } from '../../airflow/index.ts'
 
 export interface UndoStore {
   readonly client: VaultClient
@@ -124,7 +125,8 @@ export async function readUndo(store: UndoStore, id: string, signal?: AbortSigna
   })
   const bytes = Buffer.concat(parts)
   if (bytes.length !== index.bytes) return broken(id)
-  return { index, version: read.version, record: decodeRecord(parsed(bytes.toString('utf8'), id)) }
+  const { value } = parseJsonText(bytes.toString('utf8')) ?? broken(id)
+  return { index, version: read.version, record: decodeRecord(value) }
 }
 
 /** Writes a new index over the one at `version`, and returns the new version. @throws {FinishError} 'finish-busy'. */
@@ -204,10 +206,7 @@ async function put(
     if (isOurs && read.version === cas + 1) return read.version
     if (error.code !== 'vault-cas-mismatch') throw error
     throw cas === 0
-      ? new FinishError('finish-undo-taken', `${path} holds another undo record`, {
-          hint: 'run it again',
-          cause: error,
-        })
+      ? taken(path, error)
       : new FinishError('finish-busy', `somebody else works on the undo record ${path}`, {
           hint: 'wait for the other run to end, then run it again',
           cause: error,
@@ -242,12 +241,8 @@ function decodeIndex(data: JsonRecord, id: string): UndoIndex {
 
 function decodeDatabase({ database }: JsonRecord, id: string): DatabaseIdentity | undefined {
   if (database === undefined) return undefined
-  const { id: own, label } = isRecord(database) ? database : {}
+  const { id: own, label } = isJsonObject(database) ? database : {}
   return typeof own === 'string' && typeof label === 'string' ? { id: own, label } : broken(id)
-}
-
-function isRecord(value: Json): value is JsonRecord {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function isCount(value: Json | undefined): value is number {
@@ -256,15 +251,6 @@ function isCount(value: Json | undefined): value is number {
 
 function isTexts(value: Json | undefined): value is readonly string[] {
   return Array.isArray(value) && value.every((item) => typeof item === 'string')
-}
-
-function parsed(text: string, id: string): Json {
-  try {
-    return JSON.parse(text) as Json
-  } catch (error) {
-    if (error instanceof SyntaxError) return broken(id)
-    throw error
-  }
 }
 
 function broken(id: string): never {

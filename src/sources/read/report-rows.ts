@@ -8,6 +8,7 @@
 import type { Finding } from './found.ts'
 import type { ImportReport, ReportCounts } from './report.ts'
 import { LEFT_OUT_REASONS, type LeftOutReason } from './selection.ts'
+import { abridged } from '../../base/text/plural.ts'
 
 export interface ReportRow {
   /** `connection`, `variable`, ...; empty where the id says it all. */
@@ -120,8 +121,7 @@ function leftOutRows({ leftOut }: ImportReport, wanted: string): ReportRow[] {
 const MAX_PLACES = 3
 
 function placesText(where: readonly string[]): string {
-  const first = where.slice(0, MAX_PLACES).join(', ')
-  return where.length > MAX_PLACES ? `${first} and ${where.length - MAX_PLACES} more` : first
+  return abridged(where, MAX_PLACES)
 }
 
 function counted(count: number, word: string): string {

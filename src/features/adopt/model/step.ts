@@ -1,5 +1,6 @@
 /** One item of the list with which an adoption ends. It holds no value. */
 import { NotEditable } from '../../../hub/index.ts'
+import { abridged } from '../../../base/text/plural.ts'
 
 export interface Step {
   /** docs/adopt.md explains each. */
@@ -33,7 +34,5 @@ const MAX_NAMES = 6
 
 /** `a, b, c and 4 more` */
 export function someOf(names: Iterable<string>): string {
-  const all = [...new Set(names)]
-  const more = all.length > MAX_NAMES ? ` and ${all.length - MAX_NAMES} more` : ''
-  return all.slice(0, MAX_NAMES).join(', ') + more
+  return abridged([...new Set(names)], MAX_NAMES)
 }

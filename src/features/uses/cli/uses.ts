@@ -5,6 +5,7 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
+import { abridged } from '../../../base/text/plural.ts'
 
 const STORES = { hub: 'plenum.yaml', vault: 'Vault', environment: 'environment', database: 'database' }
 
@@ -28,8 +29,7 @@ const storesOf = ({ definedIn }: Needed): string => definedIn.map((store) => STO
 function overview(entries: readonly Needed[]): string {
   const rows = entries.map((one) => {
     const users = [...new Set(one.uses.flatMap(({ dags, file }) => (dags.length > 0 ? dags : file)))]
-    const more = users.length > 3 ? ` and ${users.length - 3} more` : ''
-    return [one.kind, one.id, one.state, storesOf(one) || '-', users.slice(0, 3).join(', ') + more || '-']
+    return [one.kind, one.id, one.state, storesOf(one) || '-', abridged(users, 3) || '-']
   })
   return table([['KIND', 'ID', 'STATE', 'DEFINED IN', 'USED BY'], ...rows]).join('\n')
 }

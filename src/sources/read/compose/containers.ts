@@ -57,7 +57,7 @@ export function readContainers(files: readonly TextFile[], options: ComposeOptio
     // Docker also takes the default name in lower case.
     const names = build === undefined ? [] : [build.dockerfile, build.dockerfile.replace(/^Dockerfile$/, 'dockerfile')]
     const [dockerfile] = names.flatMap((one) => options.files.read(one, build?.context) ?? [])
-    const built = dockerfile === undefined ? [] : (dockerSettings(dockerfile).stages.at(-1)?.settings ?? [])
+    const built = dockerfile === undefined ? [] : (dockerSettings(dockerfile).groups.at(-1)?.settings ?? [])
     const settings = containerEnvironment(service, scope)
     const command = ['entrypoint', 'command'].flatMap((key) => service.commands.get(key) ?? []).map(commandText)
     const isAirflow = runsAirflow(service, command, settings, dockerfile && contentOf(dockerfile, build, options))

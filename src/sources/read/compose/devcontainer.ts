@@ -6,7 +6,6 @@
  * knows every other `${…}`, so a value with one is a finding.
  */
 import type { EnvSource } from '../../../hub/index.ts'
-import { sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding } from '../found.ts'
 import { readLocatedJson } from '../located-json.ts'
 import type { YamlItem, YamlNode } from '../located-tree.ts'
@@ -14,15 +13,9 @@ import { decodeText, type TextFile } from '../text-files.ts'
 import { mergeTraces, type Trace } from '../variable-trace.ts'
 import { notText } from './documents.ts'
 import { withoutComments } from './json-comments.ts'
-import { type Setting, type Spot, whereIs } from './setting.ts'
+import { plainText, type Setting, type SettingGroups, type Spot, whereIs } from './setting.ts'
 
-export interface DevcontainerSettings {
-  /** `containerEnv`, `remoteEnv`, `build.args`, with what each of them sets. */
-  readonly groups: readonly { readonly name: string; readonly settings: readonly Setting[] }[]
-  readonly findings: readonly Finding[]
-}
-
-export function devcontainerSettings(file: TextFile, env: EnvSource): DevcontainerSettings {
+export function devcontainerSettings(file: TextFile, env: EnvSource): SettingGroups {
   const findings: Finding[] = []
   const { text, badLines } = decodeText(file)
   const [bad] = badLines
@@ -58,14 +51,7 @@ function settingOf(
   const value =
     node.kind === 'scalar' ? expanded(node.text, env) : ({ kind: 'refused', text: 'its value is no text' } as const)
   if (value.kind === 'text') {
-    const written = {
-      kind: 'text',
-      value: sensitive(value.text),
-      used: value.used,
-      unset: undefined,
-      note: undefined,
-      trace: value.trace,
-    } as const
+    const written = { ...plainText(value.text), used: value.used, trace: value.trace }
     return [{ name, written, spot, whereOf: () => undefined, hides: [] }]
   }
   findings.push({

@@ -5,20 +5,13 @@
  * Invariant: a value that only a build knows (an `ARG` without default, what the base image sets, an expression that is
  * not understood) is a finding and never a guess.
  */
-import { sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding } from '../found.ts'
 import { encodingErrorOf } from '../encoding-errors.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
 import { notText } from './documents.ts'
 import { type Instruction, instructionsOf } from './dockerfile-lines.ts'
 import { dockerWord, dockerWords } from './dockerfile-words.ts'
-import type { Setting } from './setting.ts'
-
-export interface DockerSettings {
-  /** The stages in the order in which they are built; `name` is for people. */
-  readonly stages: readonly { readonly name: string; readonly settings: readonly Setting[] }[]
-  readonly findings: readonly Finding[]
-}
+import { plainText, type Setting, type SettingGroups } from './setting.ts'
 
 interface Stage {
   readonly name: string
@@ -27,12 +20,13 @@ interface Stage {
   readonly own: Map<string, Setting>
 }
 
-export function dockerSettings(file: TextFile): DockerSettings {
+/** The groups are the stages, in the order in which they are built. */
+export function dockerSettings(file: TextFile): SettingGroups {
   const { text, badLines } = decodeText(file)
   const [bad] = badLines
-  if (bad !== undefined) return { stages: [], findings: [notText(file, bad)] }
+  if (bad !== undefined) return { groups: [], findings: [notText(file, bad)] }
   const wrong = encodingErrorOf(file.shown, text)
-  if (wrong !== undefined) return { stages: [], findings: [wrong] }
+  if (wrong !== undefined) return { groups: [], findings: [wrong] }
   const { escape, instructions } = instructionsOf(text)
   return new DockerReader(file, escape).read(instructions)
 }
@@ -53,14 +47,14 @@ class DockerReader {
     this.#escape = escape
   }
 
-  read(instructions: readonly Instruction[]): DockerSettings {
+  read(instructions: readonly Instruction[]): SettingGroups {
     for (const instruction of instructions) {
       if (instruction.keyword === 'FROM') this.#from(instruction)
       else if (instruction.keyword === 'ENV') this.#env(instruction)
       else if (instruction.keyword === 'ARG') this.#arg(instruction)
     }
-    const stages = this.#stages.map(({ name, own }) => ({ name, settings: [...own.values()] }))
-    return { stages, findings: this.#findings }
+    const groups = this.#stages.map(({ name, own }) => ({ name, settings: [...own.values()] }))
+    return { groups, findings: this.#findings }
   }
 
   #from({ rest }: Instruction): void {
@@ -131,9 +125,8 @@ class DockerReader {
   }
 
   #take({ line, lastLine, column }: Instruction, name: string, text: string): void {
-    const written = { kind: 'text', value: sensitive(text), used: [], unset: undefined, note: undefined } as const
     const spot = { file: this.#file, line, lastLine, column }
-    this.#stage.own.set(name, { name, written, spot, whereOf: () => undefined, hides: [] })
+    this.#stage.own.set(name, { name, written: plainText(text), spot, whereOf: () => undefined, hides: [] })
   }
 
   #problem(

@@ -106,7 +106,7 @@ class EnvFileParser {
         if (value === undefined) this.#brokenLine = line
         else {
           const trace = passedThrough(this.#traceOf(name), value)
-          this.#set(name, { value: sensitive(value), line, lastLine: line, hasUnset: false, trace })
+          this.#values.set(name, { value: sensitive(value), line, lastLine: line, hasUnset: false, trace })
         }
       } else {
         this.#assign(name, line)
@@ -127,7 +127,7 @@ class EnvFileParser {
     } else if (clear.kind === 'text') {
       const { text, hasUnset } = clear
       const trace = traceOfText(clear, this.#traceOf)
-      this.#set(name, { value: sensitive(text), line, lastLine: this.#line, hasUnset, trace })
+      this.#values.set(name, { value: sensitive(text), line, lastLine: this.#line, hasUnset, trace })
     } else {
       this.#problem(line, name, refusalText(clear))
     }
@@ -154,10 +154,6 @@ class EnvFileParser {
 
   readonly #traceOf: TraceOf = (name) =>
     (this.#lookUp(name) === undefined ? this.#values.get(name)?.trace : undefined) ?? this.#outerTraceOf(name)
-
-  #set(name: string, value: EnvFileValue): void {
-    this.#values.set(name, value)
-  }
 
   #problem(line: number, name: string | undefined, text: string): void {
     this.#brokenLine = line

@@ -45,15 +45,9 @@ export function readCompose(files: readonly TextFile[], options: ComposeOptions)
   const collected = new Collected()
   const of = (kind: FileKind): readonly TextFile[] => files.filter(({ path }) => kindOf(path) === kind)
   const services = addProject(of('compose'), options, collected)
-  for (const file of of('dockerfile')) {
-    const { stages, findings } = dockerSettings(file)
-    for (const finding of findings) collected.report(finding)
-    for (const { name, settings } of stages) {
-      for (const setting of settings) collected.add(`${file.shown} (${name})`, setting)
-    }
-  }
-  for (const file of of('devcontainer')) {
-    const { groups, findings } = devcontainerSettings(file, options.env)
+  for (const file of [...of('dockerfile'), ...of('devcontainer')]) {
+    const { groups, findings } =
+      kindOf(file.path) === 'dockerfile' ? dockerSettings(file) : devcontainerSettings(file, options.env)
     for (const finding of findings) collected.report(finding)
     for (const { name, settings } of groups) {
       for (const setting of settings) collected.add(`${file.shown} (${name})`, setting)

@@ -160,12 +160,7 @@ class ProjectReader {
     return { reader, services: allSeenFrom(scope.folder, services) }
   }
 
-  #open(
-    scope: Scope,
-    path: string,
-    spot: Spot,
-    code: 'import-compose-include' | 'import-compose-extends' | 'import-compose-file',
-  ): TextFile | undefined {
+  #open(scope: Scope, path: string, spot: Spot, code: ProblemCode): TextFile | undefined {
     if (/^[a-z][a-z\d+.-]+:|^git@/i.test(path)) {
       scope.findings.push(problem(code, spot, 'the file that it names is on another machine and is not fetched'))
       return undefined
@@ -180,11 +175,9 @@ class ProjectReader {
   }
 }
 
-function problem(
-  code: 'import-compose-include' | 'import-compose-extends' | 'import-compose-file',
-  spot: Spot,
-  text: string,
-): Finding {
+type ProblemCode = 'import-compose-include' | 'import-compose-extends' | 'import-compose-file'
+
+function problem(code: ProblemCode, spot: Spot, text: string): Finding {
   return { severity: 'error', code, where: whereIs(spot), id: undefined, text, hint: PROBLEM_HINTS[code] }
 }
 

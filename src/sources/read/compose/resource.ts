@@ -12,7 +12,7 @@ import { decodeText } from '../text-files.ts'
 import { emptyVariableFinding, NO_TRACE, passedThrough, type Trace, withTrace } from '../variable-trace.ts'
 import { interpolated, type Scope, SET_IT, shapeFinding, shapeRefused } from './scope.ts'
 import { type ServiceContext, spotOf } from './read-service.ts'
-import { type Spot, whereIs, type Written } from './setting.ts'
+import { plainText, type Spot, whereIs, type Written } from './setting.ts'
 
 interface Field {
   readonly written: Written
@@ -57,7 +57,7 @@ function resourceOf(
     const one = entries.get(key)
     if (one === undefined) return []
     // `external: {name: x}` is an old form of `external: true`.
-    const written: Written = one.node.kind === 'map' ? YES : fieldText(reader, one)
+    const written: Written = one.node.kind === 'map' ? plainText('true') : fieldText(reader, one)
     return [[key, { written, spot: spotOf(reader, one), folder: reader.scope.folder }]]
   })
   const { lookUp, traceOf } = reader.scope
@@ -67,8 +67,6 @@ function resourceOf(
 function fieldText({ scope }: ServiceContext, { node }: YamlItem): Written {
   return node.kind === 'scalar' ? interpolated(scope, node.text) : shapeRefused('it is no text')
 }
-
-const YES: Written = { kind: 'text', value: sensitive('true'), used: [], unset: undefined, note: undefined }
 
 export function layResource(below: Resource | undefined, top: Resource): Resource {
   return below === undefined ? top : { ...top, fields: new Map([...below.fields, ...top.fields]) }

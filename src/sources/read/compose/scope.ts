@@ -16,7 +16,7 @@ import { NO_TRACE, type Trace, type TraceOf } from '../variable-trace.ts'
 import { parseEnvFile, refusalText } from './env-file.ts'
 import { interpolate, type Lookup, traceOfText } from './interpolation.ts'
 import { composePlain } from './plain.ts'
-import { type Spot, whereIs, type Written } from './setting.ts'
+import { plainText, type Spot, whereIs, type Written } from './setting.ts'
 
 export interface Scope {
   readonly folder: string
@@ -136,13 +136,7 @@ export function writtenOf(scope: Scope, node: YamlNode, what: string): Written {
     case 'text':
       return interpolated(scope, plain.text)
     case 'number':
-      return {
-        kind: 'text',
-        value: sensitive(plain.text),
-        used: [],
-        unset: undefined,
-        note: plain.isExact ? RESPELT : LOSSY,
-      }
+      return { ...plainText(plain.text), note: plain.isExact ? RESPELT : LOSSY }
   }
 }
 

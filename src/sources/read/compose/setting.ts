@@ -4,10 +4,11 @@
  *
  * Invariant: a setting remembers the places that it hides, so that no value is lost without a word.
  */
-import type { Sensitive } from '../../../base/sensitive/index.ts'
+import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
 import type { Span } from '../located-tree.ts'
 import type { TextFile } from '../text-files.ts'
 import type { Trace } from '../variable-trace.ts'
+import type { Finding } from '../found.ts'
 
 export interface Spot extends Span {
   readonly file: TextFile
@@ -30,6 +31,11 @@ export type Written =
   | { readonly kind: 'bare'; readonly value: Sensitive<string> | undefined }
   | { readonly kind: 'refused'; readonly code: RefusedCode; readonly text: string; readonly hint: string }
 
+/** A text that refers to no variable. */
+export function plainText(text: string): Extract<Written, { kind: 'text' }> {
+  return { kind: 'text', value: sensitive(text), used: [], unset: undefined, note: undefined }
+}
+
 export type RefusedCode =
   | 'import-compose-variable'
   | 'import-compose-shape'
@@ -45,6 +51,12 @@ export interface Setting {
   readonly whereOf: (variable: string) => string | undefined
   /** Earlier places that set it too, and lose. */
   readonly hides: readonly Spot[]
+}
+
+/** What a Dockerfile or devcontainer.json sets. `name` is for people. */
+export interface SettingGroups {
+  readonly groups: readonly { readonly name: string; readonly settings: readonly Setting[] }[]
+  readonly findings: readonly Finding[]
 }
 
 /** `gone`: removed by `!reset`. */

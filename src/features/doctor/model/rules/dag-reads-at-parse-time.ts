@@ -1,7 +1,8 @@
 /** A connection or variable that is read while a DAG file loads costs a request each time, unless Vault is never asked for any. */
 import type { Rule } from '../rule.ts'
+import type { Use } from '../../../../sources/dags/index.ts'
 
-export function dagReadsAtParseTime(code: Rule['code'], kind: 'connection' | 'variable'): Rule {
+export function dagReadsAtParseTime({ code, kind }: Pick<Rule, 'code'> & Pick<Use, 'kind'>): Rule {
   return {
     code,
     level: 'warning',
