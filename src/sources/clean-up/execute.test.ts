@@ -296,7 +296,9 @@ class Crashes {
       this.over(isNow)
       return answer
     }
-    return Object.assign(Object.create(client) as VaultClient, { request })
+    // The getter reads a private field, which a derived object lacks.
+    const repeatsCheckedWrites = { get: () => client.repeatsCheckedWrites }
+    return Object.assign(Object.create(client, { repeatsCheckedWrites }) as VaultClient, { request })
   }
 }
 
