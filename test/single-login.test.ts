@@ -13,7 +13,7 @@ const CODE = readdirSync(src, { recursive: true })
   .map((file) => [file, withoutComments(readFileSync(join(src, file), 'utf8'))])
 
 const filesUsing = (pattern, where) =>
-  CODE.flatMap(([file, code]) => (where.test(file) && pattern.test(code) ? file : [])).sort()
+  CODE.flatMap(([file, code]) => (where.test(file) && pattern.test(code) ? file : [])).sort((a, b) => (a < b ? -1 : 1))
 
 /** A login function, a login path, or a client that gets a secret ID as an option. */
 const LOGS_IN =

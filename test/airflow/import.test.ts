@@ -101,7 +101,12 @@ describe.each(CASES)('Airflow $line on $kind, by its $way', (one) => {
   beforeAll(async () => {
     const server = await STARTERS[kind]()
     if (server === undefined) say(`no ${kind} on this machine: its tests are skipped`)
-    else moved = await move(one, server).finally(() => server.stop())
+    else
+      try {
+        moved = await move(one, server)
+      } finally {
+        await server.stop()
+      }
   })
 
   const movedOr = (skip: (note: string) => never): Moved => moved ?? skip(`no ${kind} on this machine`)

@@ -385,7 +385,8 @@ describe('the check of the server', () => {
   it('reports a sealed server as sealed, and sends it nothing', async () => {
     const sealed = await startTestServer({ mount: null, audit: false })
     const port = await forward(sealed.address)
-    onTestFinished(() => Promise.all([port.close(), sealed.close()]).then(() => undefined))
+    onTestFinished(() => sealed.close())
+    onTestFinished(() => port.close())
     await sealed.client.request('POST', 'sys/seal')
     await expect(lookupSelf(await asSync({ VAULT_ADDR: port.address }))).rejects.toMatchObject({ code: 'vault-sealed' })
     expectNothingSent(port)
@@ -394,7 +395,8 @@ describe('the check of the server', () => {
   it("keeps the hub's secret IDs from another Vault that `up` is told to set up", async () => {
     const other = await startTestServer({ mount: null, audit: false })
     const port = await forward(other.address)
-    onTestFinished(() => Promise.all([port.close(), other.close()]).then(() => undefined))
+    onTestFinished(() => other.close())
+    onTestFinished(() => port.close())
     const before = storedSecrets()
     await up(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }))
     // `up` has replaced the readers' credentials, but not those of the timers.
