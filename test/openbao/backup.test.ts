@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { fetchBackup } from '../../src/features/backup/find.ts'
+import { findBackup, openBackup } from '../../src/features/backup/find.ts'
 import { connect } from '../../src/core/runtime/connect.ts'
 import { findCluster, openNode } from '../../src/features/cluster/keys/nodes.ts'
 import { putIntoService } from '../../src/features/cluster/keys/unseal.ts'
@@ -87,7 +87,7 @@ it(
     })
 
     // The login in the backup is worthless here, and the role can neither write, nor restore, nor multiply.
-    const { login = timer, snapshot } = await fetchBackup(hub, how)
+    const { login = timer, snapshot } = await openBackup(hub, await findBackup(hub, how), how)
     await expect(vault.lookupSelf(connect(hub, { as: 'backup', endpoint, issued: login }))).rejects.toThrow(
       'invalid role or secret',
     )
