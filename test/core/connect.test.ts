@@ -403,7 +403,18 @@ describe('the check of the server', () => {
     await expect(
       plenum.listCredentials(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }), HOW),
     ).rejects.toThrow(OTHER_VAULT)
-    expect(before.filter((secret) => port.received.includes(secret))).toHaveLength(0)
+    await expect(plenum.planHub(open({ VAULT_ADDR: port.address }), HOW)).rejects.toThrow(OTHER_VAULT)
+    expect([...before, login.HUB_SECRET_ID].filter((secret) => port.received.includes(secret))).toHaveLength(0)
+  })
+
+  it("refuses to apply one environment at another's address, even with that one's VAULT_TOKEN", async () => {
+    const file = join(folder, 'plenum.yaml')
+    const staging = `environments:\n  staging: { vault: { address: "${unrelated.address}" } }`
+    writeFileSync(file, readFileSync(file, 'utf8').replace('environments:', staging))
+    const shell = { VAULT_ADDR: unrelated.address, VAULT_TOKEN: stranger.rootToken.reveal() }
+    await expect(plenum.applyHub(open(shell), HOW)).rejects.toThrow(OTHER_VAULT)
+    expect(unrelated.received).not.toMatch(/^(?:POST|PUT) /m)
+    expect((await plenum.planHub(open(shell, 'staging'), HOW)).changes).not.toEqual([])
   })
 
   it("keeps the address of a port-forward out of Airflow's renewed files", async () => {

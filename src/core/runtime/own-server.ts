@@ -45,15 +45,15 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   const { target, environment } = hub
   const roles = check.role === undefined ? roleFolders(hub) : [check.role]
   const reported = await readClusterId(endpoint.connection)
-  const known = [
-    hub.env.get('PLENUM_VAULT_CLUSTER_ID') || undefined,
-    target.kind === 'embedded' ? readServerFile(hub.run)?.storeId : undefined,
-    ...roles.map(({ files }) => readRecord(files).clusterId),
-  ].filter((id) => id !== undefined)
-  const isKnown = () => reported !== undefined && known.includes(reported)
-  if (!isKnown() && target.kind === 'remote')
-    known.push(...(await clusterIdsAt([target.address, ...target.otherAddresses], endpoint.connection)))
-  if (isKnown()) return
+  const given = hub.env.get('PLENUM_VAULT_CLUSTER_ID') || undefined
+  const recorded = roles.map(({ files }) => readRecord(files).clusterId)
+  if (reported !== undefined && (reported === given || (check.role !== undefined && recorded.includes(reported))))
+    return
+  const declared = await declaredIds(hub, endpoint)
+  // A role's folder speaks only for its own credentials while the declared Vault can speak for itself.
+  const isOutranked = check.role === undefined && declared.length > 0
+  const known = [given, ...declared, ...(isOutranked ? [] : recorded)].filter((id) => id !== undefined)
+  if (reported !== undefined && known.includes(reported)) return
   if (reported !== undefined && known.length > 0)
     throw wrongCall(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
   // A stopped embedded server has no ID to report, but its store shows that the environment's Vault is here.
@@ -64,6 +64,11 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
     `cannot tell whether VAULT_ADDR leads to the Vault of environment ${environment}; no stored credential was sent`,
     `unset it; or, if it is that Vault, ${confirm}declare the address in plenum.yaml`,
   )
+}
+
+async function declaredIds({ target, run }: OpenHub, { connection }: Endpoint): Promise<string[]> {
+  if (target.kind === 'remote') return clusterIdsAt([target.address, ...target.otherAddresses], connection)
+  return [readServerFile(run)?.storeId].filter((id) => id !== undefined)
 }
 
 function roleFolders({ hub, target, run, environment }: OpenHub): RoleFolder[] {
