@@ -34,6 +34,8 @@ export interface KvState extends KvVersion {
   /** Those that are neither deleted nor destroyed. */
   readonly liveVersions: readonly number[]
   readonly settings: SecretSettings
+  /** True if the newest version has no deletion time, even though the settings may give later ones one. */
+  readonly isUntimed?: boolean
 }
 
 export interface KvMount {

@@ -62,7 +62,8 @@ export function kvState(path: string, stored: SecretVersions | undefined): KvSta
   const { currentVersion: version = 0, customMetadata: marks = {}, settings = {}, versions: all = [] } = stored ?? {}
   const versions = all.map((one) => one.version)
   const liveVersions = all.filter((one) => stateOf(one) === 'kept').map((one) => one.version)
-  return { path, version, isLive: liveVersions.includes(version), marks, versions, liveVersions, settings }
+  const isUntimed = all.at(-1)?.deletedAt === undefined
+  return { path, version, isLive: liveVersions.includes(version), marks, versions, liveVersions, settings, isUntimed }
 }
 
 /**

@@ -138,8 +138,8 @@ const WAYS = [
     from: 'other',
     to: ID,
     resumes: true,
-    async copy(hub) {
-      const source = { fromAddress: other.address, fromTokenFile: tokenFile, mount: hub.name, withVersions: true }
+    async copy(hub, withVersions = true) {
+      const source = { fromAddress: other.address, fromTokenFile: tokenFile, mount: hub.name, withVersions }
       const options = { hub: hub.folder, environment: 'main', variablesPath: 'airflow/variables', ...source }
       const { outcome } = await plenum.importSource({ source: 'vault', paths: [], options, ...hub.how })
       expect(plenum.isImported(outcome)).toBe(true)
@@ -211,6 +211,26 @@ describe.each(WAYS)('$way', ({ from, to, copy }) => {
     expect(await hub.stored(to)).toMatchObject({ values: [1, ...numbers(4, 14)], expiring: 0 })
     expect(losses(hub)).toEqual([])
   })
+})
+
+it.each(WAYS.filter(({ refuses }) => refuses === undefined))(
+  '$way keeps a delete_version_after that is newer than the value, and gives that value no timer',
+  async ({ from, to, copy }) => {
+    const hub = await hubWith(from, 15, { max_versions: 20 })
+    await hub.post(hub.source, 'metadata', ID, SETTINGS)
+    await copy(hub)
+    expect(await hub.stored(to)).toEqual({ ...WHOLE, expiring: 0 })
+    expect(losses(hub)).toEqual([])
+  },
+)
+
+it('import vault --with-versions reports the history that an entry of an earlier import lacks', async () => {
+  const { copy } = WAYS.find(({ way }) => way.startsWith('import'))
+  const hub = await hubWith('other', 15, SETTINGS)
+  await copy(hub, false)
+  expect(losses(hub)).toEqual([])
+  await copy(hub)
+  expect(losses(hub)).toEqual([expect.stringMatching(/14 older versions, max_versions, cas_required, delete_version/)])
 })
 
 const waysThat = (key) => WAYS.filter((one) => one[key] !== undefined)

@@ -27,6 +27,8 @@ export interface History {
   readonly versions: readonly SecretData[]
   /** Those of the source. Undefined leaves the target its own. */
   readonly settings?: SecretSettings | undefined
+  /** The newest version is older than `delete_version_after`. The copy gets that setting last, so it does not expire. */
+  readonly isUntimed?: boolean | undefined
   /** How many versions the target's mount is known to keep. Only an administrator can read its limit. Default 1. */
   readonly mountKeeps?: number
 }
@@ -51,14 +53,14 @@ export async function readHistory(
   kv: KvMount,
   newest: Pick<KvVersion, 'path' | 'version'> & { readonly data: SecretData },
 ): Promise<History> {
-  const { versions, settings } = await kv.readState(newest.path)
+  const { versions, settings, isUntimed } = await kv.readState(newest.path)
   const older: SecretData[] = []
   for (const version of versions.filter((one) => one < newest.version)) {
     // Vault's clock decides whether a version has expired, so only a read can tell.
     const { data } = await kv.readValue(newest.path, version)
     if (data !== undefined) older.push(data)
   }
-  return { versions: [...older, newest.data], settings, mountKeeps: versions.length }
+  return { versions: [...older, newest.data], settings, isUntimed, mountKeeps: versions.length }
 }
 
 /** Appends the versions to what was seen. `loss` is as in `historyLoss`. */
@@ -69,13 +71,22 @@ export async function writeHistory(
 ): Promise<{ readonly written: KvVersion; readonly loss: string | undefined }> {
   const { versions, done = 0, openingMarks, onWritten } = history
   const before = await requireUnchanged(kv, seen)
-  const settings = await writeSettings(kv, before, history)
+  const first = await writeSettings(kv, before, { ...history, settings: settingsBeforeVersions(history) })
   let written = openingMarks === undefined ? before : await writeMarks(kv, before, openingMarks)
   for (const data of versions.slice(done)) {
     written = await writeVersion(kv, written, { kind: 'put', data })
     onWritten?.(written.version)
   }
+  const settings = { ...first, ...history.settings }
+  if (settings.deleteVersionAfter !== first.deleteVersionAfter)
+    await writeSettings(kv, await kv.readState(seen.path), { versions: [], settings })
   return { written, loss: await historyLoss(kv, seen.path, versions.length, settings) }
+}
+
+/** The settings that the target needs while it gets these versions. */
+export function settingsBeforeVersions({ settings, isUntimed }: History): SecretSettings | undefined {
+  const isLater = isUntimed === true && settings?.deleteVersionAfter !== undefined
+  return isLater ? { ...settings, deleteVersionAfter: UNSET.deleteVersionAfter } : settings
 }
 
 /** Describes what `path` lacks of `count` readable versions and these settings. Undefined if it has them all. */

@@ -15,6 +15,7 @@ import {
   type History as EntryHistory,
   historyLoss,
   type KvMount,
+  settingsBeforeVersions,
   writeHistory,
   writeMarks,
 } from '../../core/store/index.ts'
@@ -29,7 +30,7 @@ export type History = ReadonlyMap<string, EntryHistory>
 export function historyOf({ history, settings }: VaultReading): History {
   const paths = new Set([...history.keys(), ...settings.keys()])
   const versionsAt = (path: string) => history.get(path)?.map(({ data }) => data) ?? []
-  return new Map([...paths].map((path) => [path, { versions: versionsAt(path), settings: settings.get(path) }]))
+  return new Map([...paths].map((path) => [path, { versions: versionsAt(path), ...settings.get(path) }]))
 }
 
 /** The key in custom_metadata with the number of versions. It is removed when all of them are written. */
@@ -50,17 +51,29 @@ export async function importHistory(
   await mapBounded(wanted, client.pace, (one) => writeVersions(kv, hub, one))
 }
 
-/** Warns of what these entries lack of their history. Call it after their newest version, which may push one out. */
-export async function reportLosses(
+/**
+ * Call it after the newest versions are applied. Gives the `written` entries a timer that had to wait for that, and warns
+ * of what any entry lacks of its history, such as one that an earlier import stored without it.
+ */
+export async function finishHistory(
   hub: Hub,
   entries: readonly ImportedEntry[],
+  written: ReadonlySet<string>,
   { client, history, observer }: HistoryOptions,
 ): Promise<void> {
   const kv = kvMount(client, hub.vault.mount)
-  await mapBounded(withHistory(hub, entries, history), client.pace, async ({ entry, versions, settings }) => {
-    const loss = await historyLoss(kv, entry.path, versions.length + 1, settings)
-    if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
-  })
+  await mapBounded(
+    withHistory(hub, entries, history),
+    client.pace,
+    async ({ entry, versions, settings, isUntimed }) => {
+      if (isUntimed === true && written.has(addressOf(entry.kind, entry.id))) {
+        const seen = await kv.readState(entry.path)
+        if (seen.version === versions.length + 1) await writeHistory(kv, seen, { versions: [], settings })
+      }
+      const loss = await historyLoss(kv, entry.path, versions.length + 1, settings)
+      if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
+    },
+  )
 }
 
 /**
@@ -107,17 +120,18 @@ function withHistory(hub: Hub, entries: readonly ImportedEntry[], history: Histo
     const found = origins.flatMap(({ place }) => (place.kind === 'vault' ? (history.get(place.path) ?? []) : []))
     const [first] = found
     if (entry === undefined || first === undefined) return []
-    return [{ entry, versions: found.flatMap(({ versions }) => versions), settings: first.settings }]
+    return [{ ...first, entry, versions: found.flatMap(({ versions }) => versions) }]
   })
 }
 
-async function writeVersions(kv: KvMount, hub: Hub, { entry, versions, settings }: WithHistory): Promise<void> {
+async function writeVersions(kv: KvMount, hub: Hub, history: WithHistory): Promise<void> {
+  const { entry, versions } = history
   const seen = await kv.readState(entry.path)
   const planned = String(versions.length)
   if (seen.version > 0 && seen.marks[PLANNED] !== planned) return
   const { written } = await writeHistory(kv, seen, {
     versions,
-    settings,
+    settings: settingsBeforeVersions(history),
     done: seen.version,
     room: versions.length + 1,
     openingMarks: (present) => (versions.length === 0 ? present : { ...present, [PLANNED]: planned }),

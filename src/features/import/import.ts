@@ -16,7 +16,7 @@ import { publishAfter } from '../../core/reconcile/publish.ts'
 import { leftAloneOf } from '../../core/reconcile/up-report.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { type ImportPlan, planImport, type PlanImportOptions, proveImport } from './plan-and-verify.ts'
-import { importHistory, reportLosses } from './history.ts'
+import { finishHistory, importHistory } from './history.ts'
 import { type ChangedFile, type Declared, requireImported } from './import-hub.ts'
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
 import type { OpenedImport } from './opened-import.ts'
@@ -65,11 +65,7 @@ export async function importEntries(
       // Reported before the next steps, because they may fail as a result of what was not applied.
       observer.tell({ kind: 'applied', applied })
       const written = new Set(applied.done.map(({ address }) => address))
-      await reportLosses(
-        hub.hub,
-        entries.filter(({ kind, id }) => written.has(`${kind}:${id}`)),
-        planning,
-      )
+      await finishHistory(hub.hub, arrived, written, planning)
       if (arrived.length > 0) {
         // Usually all entries have arrived, and the text that exists already is right. Making it again takes time for a
         // large plenum.yaml.

@@ -50,7 +50,10 @@ export interface VaultReading extends Reading {
   /** Older versions, by the path in the object's `origin.place`. Objects without older versions are not in it. */
   readonly history: ReadonlyMap<string, readonly OlderVersion[]>
   /** The settings of the objects that have some, by the same path. Empty without `withVersions`. */
-  readonly settings: ReadonlyMap<string, SecretSettings>
+  readonly settings: ReadonlyMap<
+    string,
+    { readonly settings: SecretSettings; readonly isUntimed?: boolean | undefined }
+  >
 }
 
 /**
@@ -87,7 +90,9 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
     history: new Map(older.map((one) => [one.path, one.older])),
     settings: new Map(
       secrets.flatMap(({ path, raw }) =>
-        withVersions && raw.kind === 'found' && raw.settings ? [[path, raw.settings]] : [],
+        withVersions && raw.kind === 'found' && raw.settings
+          ? [[path, { settings: raw.settings, isUntimed: raw.isUntimed }]]
+          : [],
       ),
     ),
   }

@@ -36,6 +36,8 @@ export type RawSecret =
       readonly gone: readonly number[]
       readonly customMetadata: Readonly<Record<string, string>>
       readonly settings?: SecretSettings | undefined
+      /** The newest version has no deletion time. */
+      readonly isUntimed?: boolean
       /** The token may read the data and not the metadata: older versions are not known. */
       readonly isNewestOnly: boolean
     }
@@ -105,6 +107,7 @@ async function readVersioned(client: VaultClient, path: string, options: ReadOpt
     customMetadata,
     isNewestOnly,
     settings: isNewestOnly ? undefined : metadata.settings,
+    isUntimed: !isNewestOnly && metadata.versions.at(-1)?.deletedAt === undefined,
   }
 }
 
