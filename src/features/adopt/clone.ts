@@ -36,12 +36,10 @@ export async function recoverInClone(
   restoreKeys(project, old, survey.stores.vault.size === 0)
   const valueless = survey.valueless.filter(({ kind, id }) => !deleted.has(`${kind}:${id}`))
   if (valueless.length === 0 || old.size === 0) return NOTHING_RECOVERED
-  const readings = sources
-    .reread(old)
-    .map((one) => ({
-      ...one,
-      found: one.found.filter(({ fromShell = [] }) => fromShell.every((name) => project.env.get(name))),
-    }))
+  const readings = sources.reread(old).map((one) => ({
+    ...one,
+    found: one.found.filter(({ fromShell = [] }) => fromShell.every((name) => project.env.get(name))),
+  }))
   const code = survey.code.map(({ path, text }) => {
     const file = old.get(project.at(path))
     return { path, text: file === undefined ? text : decodeText(file).text }
