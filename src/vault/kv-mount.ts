@@ -35,7 +35,7 @@ export interface KvState extends KvVersion {
   readonly liveVersions: readonly number[]
   readonly settings: SecretSettings
   /** True if the newest version has no deletion time, even though the settings may give later ones one. */
-  readonly isUntimed?: boolean
+  readonly isUntimed: boolean
 }
 
 export interface KvMount {

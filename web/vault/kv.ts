@@ -106,5 +106,6 @@ async function readState(env: string, path: string): Promise<KvState> {
     versions: all.map(({ number }) => number),
     liveVersions: all.filter(({ state }) => state === 'there').map(({ number }) => number),
     settings: decodeSettings(metadata ?? {}),
+    isUntimed: !Object.values(metadata?.versions ?? {}).at(-1)?.deletion_time,
   }
 }
