@@ -34,8 +34,10 @@ it(`S46: ${COUNT} damaged files are refused, or serve what is right`, { timeout:
     { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 },
   )
   const lines = stdout.trim().split('\n')
+  // LMDB itself prints this when the damage hits a page number. The case must still end as all others do.
+  const unexpected = stderr.replaceAll(/^page \d+ not found error\n/gm, '')
   // The last line says which case ended the process.
-  expect({ status, signal, last: lines.at(-1), seed: SEED, stderr }).toMatchObject({
+  expect({ status, signal, last: lines.at(-1), seed: SEED, stderr: unexpected }).toMatchObject({
     status: 0,
     signal: null,
     stderr: '',
