@@ -95,6 +95,7 @@ export {
   SYNC_CLAIM,
   SYNC_HELD,
   SYNC_VERSION,
+  TIMER_DUE,
   WRITTEN_VERSION,
   writtenVersion,
 } from './marks.ts'

@@ -18,6 +18,9 @@ export const WRITTEN_VERSION = 'plenum-version'
 export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'
 
+/** Set while a copy of a history still has to get its `delete_version_after`, so that a second run knows. */
+export const TIMER_DUE = 'plenum-timer-due'
+
 /** Plenum's keys; whatever else stands in custom_metadata is somebody else's. */
 export const OWN_KEYS: readonly string[] = [MANAGED_BY, HUB, PROJECT, OWNER, WRITTEN_VERSION, SOURCE]
 

@@ -79,6 +79,10 @@ projects:
     return client.request('POST', `${this.name}/${api}/airflow/variables/${id}`, { body })
   }
 
+  async marks(id) {
+    return (await readSecretVersions(target.client, this.name, `airflow/variables/${id}`)).customMetadata
+  }
+
   /** The numbers in the readable values, oldest first, with the settings and the versions that will expire. */
   async stored(id) {
     const path = `airflow/variables/${id}`
@@ -142,7 +146,7 @@ const WAYS = [
       const source = { fromAddress: other.address, fromTokenFile: tokenFile, mount: hub.name, withVersions }
       const options = { hub: hub.folder, environment: 'main', variablesPath: 'airflow/variables', ...source }
       const { outcome } = await plenum.importSource({ source: 'vault', paths: [], options, ...hub.how })
-      expect(plenum.isImported(outcome)).toBe(true)
+      expect(plenum.isImported(outcome), 'not imported').toBe(true)
     },
   },
   {
@@ -166,6 +170,7 @@ const numbers = (from, to) => Array.from({ length: to - from + 1 }, (_, index) =
 const SETTINGS = { max_versions: 20, cas_required: true, delete_version_after: '720h' }
 const KEPT = { maxVersions: 20, casRequired: true, deleteVersionAfter: '720h0m0s' }
 const WHOLE = { values: numbers(1, 15), settings: KEPT, expiring: 15 }
+const UNTIMED = { ...WHOLE, expiring: 0 }
 const LOSS = /5 older versions.*max_versions, cas_required, delete_version_after/
 
 /** A hub whose entry has `count` versions in the environment `from`. `mounts` has each environment's KV configuration. */
@@ -186,6 +191,12 @@ async function hubWith(from, count, settings, mounts = {}) {
   return Object.assign(hub, { source: clients[from] })
 }
 
+async function untimedHub(from, count = 15) {
+  const hub = await hubWith(from, count, { max_versions: 20 })
+  await hub.post(hub.source, 'metadata', ID, SETTINGS)
+  return hub
+}
+
 const losses = (hub) => hub.warnings.filter(({ code }) => code === 'entry-history-lost').map(({ text }) => text)
 
 describe.each(WAYS)('$way', ({ from, to, copy }) => {
@@ -202,6 +213,17 @@ describe.each(WAYS)('$way', ({ from, to, copy }) => {
     expect(await hub.stored(to)).toEqual({ values: [1], settings: KEPT, expiring: 1 })
   })
 
+  it.each([1, 15])(
+    'keeps a delete_version_after that is newer than %i versions, and gives them no timer',
+    async (count) => {
+      const hub = await untimedHub(from, count)
+      await copy(hub)
+      expect(await hub.stored(to)).toEqual({ ...UNTIMED, values: numbers(1, count) })
+      expect(await hub.marks(to)).not.toHaveProperty('plenum-timer-due')
+      expect(losses(hub)).toEqual([])
+    },
+  )
+
   it('leaves out deleted and destroyed versions, and keeps the rest whatever the mounts are set to', async () => {
     const mounts = { main: { max_versions: 3, cas_required: true }, [from]: { max_versions: 14, cas_required: true } }
     const hub = await hubWith(from, 14, undefined, mounts)
@@ -212,17 +234,6 @@ describe.each(WAYS)('$way', ({ from, to, copy }) => {
     expect(losses(hub)).toEqual([])
   })
 })
-
-it.each(WAYS.filter(({ refuses }) => refuses === undefined))(
-  '$way keeps a delete_version_after that is newer than the value, and gives that value no timer',
-  async ({ from, to, copy }) => {
-    const hub = await hubWith(from, 15, { max_versions: 20 })
-    await hub.post(hub.source, 'metadata', ID, SETTINGS)
-    await copy(hub)
-    expect(await hub.stored(to)).toEqual({ ...WHOLE, expiring: 0 })
-    expect(losses(hub)).toEqual([])
-  },
-)
 
 it('import vault --with-versions reports the history that an entry of an earlier import lacks', async () => {
   const { copy } = WAYS.find(({ way }) => way.startsWith('import'))
@@ -250,18 +261,35 @@ it.each(waysThat('reports'))('$way reports the loss if $reports may not write th
   expect(losses(hub)).toEqual([expect.stringMatching(LOSS)])
 })
 
-it.each(waysThat('resumes'))('$way writes no version twice after an interruption', async ({ from, to, copy }) => {
-  const hub = await hubWith(from, 15, SETTINGS)
-  const { request } = VaultClient.prototype
-  let left = 7
-  const cut = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (...call) {
-    if (call[0] === 'POST' && call[1].endsWith(`/data/airflow/variables/${to}`)) left -= 1
-    return left < 0 ? Promise.reject(new Error('cut off')) : request.apply(this, call)
+describe.each(waysThat('resumes'))('$way, interrupted', ({ from, to, copy }) => {
+  /** Every request fails once `count` versions are written. */
+  function copyOnly(hub, count) {
+    const { request } = VaultClient.prototype
+    let left = count
+    const cut = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (...call) {
+      if (left === 0) return Promise.reject(new Error('cut off'))
+      if (call[0] === 'POST' && call[1].endsWith(`/data/airflow/variables/${to}`)) left -= 1
+      return request.apply(this, call)
+    })
+    return copy(hub).finally(() => cut.mockRestore())
+  }
+
+  it('writes no version twice', async () => {
+    const hub = await hubWith(from, 15, SETTINGS)
+    await expect(copyOnly(hub, 7)).rejects.toThrow('cut off')
+    expect((await hub.stored(to)).values).toEqual(numbers(1, 7))
+    await copy(hub)
+    expect(await hub.stored(to)).toEqual(WHOLE)
   })
-  await expect(copy(hub).finally(() => cut.mockRestore())).rejects.toThrow('cut off')
-  expect((await hub.stored(to)).values).toEqual(numbers(1, 7))
-  await copy(hub)
-  expect(await hub.stored(to)).toEqual(WHOLE)
+
+  it('still sets the delete_version_after that comes last, after two interruptions', async () => {
+    const hub = await untimedHub(from)
+    for (const count of [7, 8]) await expect(copyOnly(hub, count)).rejects.toThrow(/cut off|not imported/)
+    expect(await hub.stored(to)).toEqual({ ...UNTIMED, settings: { maxVersions: 20, casRequired: true } })
+    await copy(hub)
+    expect(await hub.stored(to)).toEqual(UNTIMED)
+    expect(await hub.marks(to)).not.toHaveProperty('plenum-timer-due')
+  })
 })
 
 describe('the move to teams: apart', () => {

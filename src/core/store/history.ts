@@ -2,12 +2,12 @@
  * Copies the history of an entry: its readable versions, and the settings `max_versions`, `cas_required` and
  * `delete_version_after`.
  *
- * Invariant: the settings are written first, because Vault applies them as each version arrives. What the target lacks
- * afterwards is returned as a loss. Deleted and destroyed versions cannot be read, and are not copied. Vault starts the
- * timer of `delete_version_after` again for each copied version.
+ * Invariant: the settings are written first, because Vault applies them as each version arrives. The exception is a
+ * `delete_version_after` that is newer than the value: it is written last, so that the copy does not expire either. What
+ * the target lacks afterwards is returned as a loss. Deleted and destroyed versions cannot be read, and are not copied.
  */
 import { plural } from '../../base/text/plural.ts'
-import type { CustomMetadata } from '../../hub/marks.ts'
+import { type CustomMetadata, TIMER_DUE } from '../../hub/marks.ts'
 import type { KvMount, KvState, KvVersion, SecretData } from '../../vault/kv-mount.ts'
 import type { SecretSettings } from '../../vault/kv2-settings.ts'
 import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
@@ -27,7 +27,7 @@ export interface History {
   readonly versions: readonly SecretData[]
   /** Those of the source. Undefined leaves the target its own. */
   readonly settings?: SecretSettings | undefined
-  /** The newest version is older than `delete_version_after`. The copy gets that setting last, so it does not expire. */
+  /** The newest version has no deletion time. */
   readonly isUntimed?: boolean | undefined
   /** How many versions the target's mount is known to keep. Only an administrator can read its limit. Default 1. */
   readonly mountKeeps?: number
@@ -38,13 +38,15 @@ interface HistoryWrite extends History {
   readonly done?: number
   /** How many versions the target must hold, if that is more than these. `max_versions` is raised to fit. */
   readonly room?: number
+  /** The caller writes the newest version itself, and then calls again for a timer that is still due. */
+  readonly isPartial?: boolean
   /** The marks while the versions are written, by which a later run recognises an interrupted one. */
   readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
   /**
    * Called if the token may not write the settings, as those of people and pipelines may not. It throws to stop before
    * anything is written. `isNeeded` is false if nothing is lost on a mount with the default limit.
    */
-  readonly onDenied?: (error: unknown, isNeeded: boolean) => void
+  readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
   readonly onWritten?: (version: number) => void
 }
 
@@ -63,28 +65,39 @@ export async function readHistory(
   return { versions: [...older, newest.data], settings, isUntimed, mountKeeps: versions.length }
 }
 
+/** The settings that `target` gets from `source`: all while it is being created, and none once it has its own. */
+export function inheritedSettings(target: KvVersion, { settings, isUntimed }: KvState): Omit<History, 'versions'> {
+  const isNew = target.version === 0 || TIMER_DUE in target.marks
+  return isNew && Object.keys(settings).length > 0 ? { settings, isUntimed } : {}
+}
+
 /** Appends the versions to what was seen. `loss` is as in `historyLoss`. */
 export async function writeHistory(
   kv: KvMount,
   seen: KvVersion,
   history: HistoryWrite,
 ): Promise<{ readonly written: KvVersion; readonly loss: string | undefined }> {
-  const { versions, done = 0, openingMarks, onWritten } = history
+  const { versions, done = 0, openingMarks, onDenied, onWritten } = history
   const before = await requireUnchanged(kv, seen)
   const first = await writeSettings(kv, before, { ...history, settings: settingsBeforeVersions(history) })
-  let written = openingMarks === undefined ? before : await writeMarks(kv, before, openingMarks)
+  const settings = { ...first, ...history.settings }
+  const isTimerDue = settings.deleteVersionAfter !== first.deleteVersionAfter
+  const due = isTimerDue ? { [TIMER_DUE]: '1' } : {}
+  let written: KvVersion = before
+  if (openingMarks !== undefined) written = await writeMarks(kv, before, (now) => ({ ...openingMarks(now), ...due }))
   for (const data of versions.slice(done)) {
     written = await writeVersion(kv, written, { kind: 'put', data })
     onWritten?.(written.version)
   }
-  const settings = { ...first, ...history.settings }
-  if (settings.deleteVersionAfter !== first.deleteVersionAfter)
-    await writeSettings(kv, await kv.readState(seen.path), { versions: [], settings })
+  if (history.isPartial === true) return { written, loss: undefined }
+  if (isTimerDue) await writeSettings(kv, await kv.readState(seen.path), { versions: [], settings, onDenied })
+  const { [TIMER_DUE]: mark, ...rest } = written.marks
+  if (mark !== undefined) written = await writeMarks(kv, written, () => rest)
   return { written, loss: await historyLoss(kv, seen.path, versions.length, settings) }
 }
 
 /** The settings that the target needs while it gets these versions. */
-export function settingsBeforeVersions({ settings, isUntimed }: History): SecretSettings | undefined {
+function settingsBeforeVersions({ settings, isUntimed }: History): SecretSettings | undefined {
   const isLater = isUntimed === true && settings?.deleteVersionAfter !== undefined
   return isLater ? { ...settings, deleteVersionAfter: UNSET.deleteVersionAfter } : settings
 }

@@ -4,6 +4,6 @@
  */
 export type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
 export { type CopyChange, copyUpdate, syncCopies } from './copies.ts'
-export { type History, historyLoss, readHistory, settingsBeforeVersions, writeHistory } from './history.ts'
+export * from './history.ts'
 export { relocate } from './relocate.ts'
 export { remove, removeVersions, requireUnchanged, undelete, writeMarks, writeVersion } from './versions.ts'

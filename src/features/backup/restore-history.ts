@@ -4,9 +4,9 @@
  * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
  * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
  */
-import { syncCopies, writeHistory } from '../../core/store/index.ts'
-import { kvMount } from '../../vault/kv2-mount.ts'
-import { movedMarks } from '../../hub/index.ts'
+import { inheritedSettings, syncCopies, writeHistory } from '../../core/store/index.ts'
+import { kvMount, kvState } from '../../vault/kv2-mount.ts'
+import { movedMarks, TIMER_DUE } from '../../hub/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, readVersions, type SecretData } from '../../vault/index.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
@@ -62,7 +62,8 @@ async function restore(
   await requireChangeable(session, entry)
   const present = await digestedVersions(session, entry, key)
   const wanted = versionsToWrite(saved, isLive(entry.stored) ? present : [...present, { digest: undefined }])
-  if (wanted.length === 0) return { outcome: 'unchanged', name, notes: await finishCopies(session, entry) }
+  if (wanted.length === 0 && entry.stored?.customMetadata[TIMER_DUE] === undefined)
+    return { outcome: 'unchanged', name, notes: await finishCopies(session, entry) }
   const first = versionOf(entry) + 1
   const steps = wanted.map(
     ({ version, createdAt }, at) =>
@@ -89,14 +90,13 @@ async function digestedVersions(
 
 /** Ctrl-C does not stop this halfway, where an old value is the newest. */
 async function writeVersions(session: Session, entry: Entry, old: Entry, wanted: readonly Version[]): Promise<void> {
-  const { stored } = entry
   const marks = movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old))
   let isBegun = false
   try {
     const { loss } = await withStore(session, entry, (_, seen) =>
       writeHistory(kvMount(session.client, session.mount), seen, {
         versions: wanted.map(({ data }) => data),
-        settings: stored === undefined ? old.stored?.settings : undefined,
+        ...inheritedSettings(seen, kvState(old.path, old.stored)),
         room: seen.versions.length + wanted.length,
         openingMarks: seen.version === 0 ? () => marks : undefined,
         onDenied(error) {

@@ -7,7 +7,7 @@
  * is not touched.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { type DeclaredEntry, type Hub, mergeMarks, SOURCE } from '../../hub/index.ts'
+import { type DeclaredEntry, type Hub, mergeMarks, SOURCE, TIMER_DUE } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import { type Address, addressOf, entryMarks } from '../../core/plan/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -15,7 +15,6 @@ import {
   type History as EntryHistory,
   historyLoss,
   type KvMount,
-  settingsBeforeVersions,
   writeHistory,
   writeMarks,
 } from '../../core/store/index.ts'
@@ -52,7 +51,7 @@ export async function importHistory(
 }
 
 /**
- * Call it after the newest versions are applied. Gives the `written` entries a timer that had to wait for that, and warns
+ * Call it after the newest versions are applied. Gives the entries a timer that had to wait for that, and warns
  * of what any entry lacks of its history, such as one that an earlier import stored without it.
  */
 export async function finishHistory(
@@ -62,18 +61,16 @@ export async function finishHistory(
   { client, history, observer }: HistoryOptions,
 ): Promise<void> {
   const kv = kvMount(client, hub.vault.mount)
-  await mapBounded(
-    withHistory(hub, entries, history),
-    client.pace,
-    async ({ entry, versions, settings, isUntimed }) => {
-      if (isUntimed === true && written.has(addressOf(entry.kind, entry.id))) {
-        const seen = await kv.readState(entry.path)
-        if (seen.version === versions.length + 1) await writeHistory(kv, seen, { versions: [], settings })
-      }
-      const loss = await historyLoss(kv, entry.path, versions.length + 1, settings)
-      if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
-    },
-  )
+  await mapBounded(withHistory(hub, entries, history), client.pace, async (one) => {
+    const { entry, versions, settings } = one
+    if (one.isUntimed === true && settings?.deleteVersionAfter !== undefined) {
+      const seen = await kv.readState(entry.path)
+      const isDue = TIMER_DUE in seen.marks || written.has(addressOf(entry.kind, entry.id))
+      if (isDue && seen.version === versions.length + 1) await writeHistory(kv, seen, { versions: [], settings })
+    }
+    const loss = await historyLoss(kv, entry.path, versions.length + 1, settings)
+    if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
+  })
 }
 
 /**
@@ -130,8 +127,8 @@ async function writeVersions(kv: KvMount, hub: Hub, history: WithHistory): Promi
   const planned = String(versions.length)
   if (seen.version > 0 && seen.marks[PLANNED] !== planned) return
   const { written } = await writeHistory(kv, seen, {
-    versions,
-    settings: settingsBeforeVersions(history),
+    ...history,
+    isPartial: true,
     done: seen.version,
     room: versions.length + 1,
     openingMarks: (present) => (versions.length === 0 ? present : { ...present, [PLANNED]: planned }),

@@ -4,6 +4,7 @@
  * Invariant: the record stays open until every version was read back, so a second run finishes whatever is cut off.
  */
 import {
+  inheritedSettings,
   type KvMount,
   type KvVersion,
   syncCopies,
@@ -38,19 +39,20 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
 /** A new entry gets the settings of its source. One that exists keeps its own, and its newest version as the way back. */
 async function writeDue(kv: KvMount, { source, target, due }: PlannedEntry, from: string, to: Side): Promise<void> {
   const [first] = due
-  if (first === undefined) return
   const seen = kvState(target.path, target.stored)
-  const settings = seen.version === 0 ? source?.stored?.settings : undefined
-  if (target.stored === undefined && due.length === 1 && (target.copies ?? []).length === 0 && settings === undefined) {
-    await writeVersion(kv, seen, { kind: 'put', data: first.data })
-    return
+  const inherited = inheritedSettings(seen, kvState(target.path, source?.stored))
+  if (inherited.settings === undefined) {
+    if (first === undefined) return
+    if (target.stored === undefined && due.length === 1 && (target.copies ?? []).length === 0)
+      return void (await writeVersion(kv, seen, { kind: 'put', data: first.data }))
   }
-  const record = recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
+  const record =
+    first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
   const kept = Math.min(1, seen.version)
   // The loss is not used: `readBack` compares every version, and `onDenied` refuses to go on without the settings.
   await writeHistory(kv, seen, {
     versions: due.map(({ data }) => data),
-    settings,
+    ...inherited,
     room: kept + due.length,
     mountKeeps: kept + 1,
     openingMarks: (present) => ({ ...present, ...record }),
