@@ -13,6 +13,7 @@
  *
  * Invariant: values are wrapped as soon as they are read, and a problem names its line and never its text.
  */
+import { CONTROL_ESCAPES } from '../base/text/escapes.ts'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 
 export interface DotenvValue {
@@ -60,16 +61,6 @@ const DOUBLE_QUOTED = /"(?<inner>[^"\\]*(?:\\[^][^"\\]*)*)"/y
 const LINE = /[^\r\n]*/y
 const COMMENT_AND_END = /[^\S\r\n]*(?:#[^\r\n]*)?(?:\r\n|[\r\n]|$)/y
 const SPACE = /\s*/y
-
-const ESCAPES: ReadonlyMap<string, string> = new Map([
-  ['a', '\u0007'],
-  ['b', '\b'],
-  ['f', '\f'],
-  ['n', '\n'],
-  ['r', '\r'],
-  ['t', '\t'],
-  ['v', '\v'],
-])
 
 /** `env` is the process environment, for `${NAME}`. */
 export function parseDotenv(text: string, env: EnvSource): Dotenv {
@@ -144,7 +135,7 @@ function readValue(reader: DotenvScanner, first: string, afterBlank: boolean): s
       return reader.read(SINGLE_QUOTED)?.groups?.['inner']?.replace(/\\([\\'])/g, '$1')
     case '"': {
       const inner = reader.read(DOUBLE_QUOTED)?.groups?.['inner']
-      return inner?.replace(/\\([\\'"abfnrtv])/g, (_, letter: string) => ESCAPES.get(letter) ?? letter)
+      return inner?.replace(/\\([\\'"abfnrtv])/g, (_, letter: string) => CONTROL_ESCAPES.get(letter) ?? letter)
     }
     case '#':
       // `KEY= # comment` is empty; `KEY=#text` is the text with its sign.

@@ -4,11 +4,12 @@
  *
  * A drill takes the same way, and leaves out every write.
  */
+import { abridged } from '../../base/text/plural.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type Denial, denialsIn, namePrefix, withDenial } from '../../hub/index.ts'
 import { serverTime } from '../../vault/index.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
-import { type Entry, titleOf } from '../../core/entries/entry.ts'
+import { titleOf } from '../../core/entries/entry.ts'
 import { inSession, type Session } from '../../core/entries/find.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -126,15 +127,12 @@ function stepsOf({ hub }: Session, { denials, logins, reach }: Scope): string[] 
     ...denials.map(({ policy, loses }) =>
       loses === 'everything'
         ? `deny everything to ${short(policy)}: whatever signs in as it STOPS WORKING`
-        : `deny to ${short(policy)} ${some(loses)}: what needs that STOPS WORKING`,
+        : `deny to ${short(policy)} ${abridged(loses.map(titleOf), 8)}: what needs that STOPS WORKING`,
     ),
     ...logins.map(ending),
-    ...(rotating.length === 0 ? [] : [`rotate ${some(rotating)}: whoever still uses an old value fails`]),
+    ...(rotating.length === 0
+      ? []
+      : [`rotate ${abridged(rotating.map(titleOf), 8)}: whoever still uses an old value fails`]),
     `list the entries within reach (${reach.length}), and who read them`,
   ]
-}
-
-function some(entries: readonly Entry[], most = 8): string {
-  const more = entries.length > most ? ` and ${entries.length - most} more` : ''
-  return `${entries.slice(0, most).map(titleOf).join(', ')}${more}`
 }

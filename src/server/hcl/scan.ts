@@ -5,6 +5,7 @@
  * Left out on purpose: `${…}` has no meaning here and a quote inside one ends the string; numbers with a leading zero
  * (octal in HCL1) are refused, because nobody means octal seconds.
  */
+import { CONTROL_ESCAPES } from '../../base/text/escapes.ts'
 import { malformed, type Position } from './syntax.ts'
 
 export type TokenKind = 'identifier' | 'string' | 'heredoc' | 'number' | 'punctuation' | 'end'
@@ -22,17 +23,7 @@ const HEREDOC = /<<(-?)([\p{L}\p{Nd}_]+)[ \t]*\r?\n/uy
 const HEREDOC_END = /^[ \t]*([\p{L}\p{Nd}_]+)\r?$/u
 const PUNCTUATION = new Set('{}[],=')
 
-const SIMPLE_ESCAPES: ReadonlyMap<string, string> = new Map([
-  ['a', '\u0007'],
-  ['b', '\b'],
-  ['f', '\f'],
-  ['n', '\n'],
-  ['r', '\r'],
-  ['t', '\t'],
-  ['v', '\v'],
-  ['\\', '\\'],
-  ['"', '"'],
-])
+const SIMPLE_ESCAPES: ReadonlyMap<string, string> = new Map([...CONTROL_ESCAPES, ['\\', '\\'], ['"', '"']])
 const CODED_ESCAPE = /x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0-7]{3})/y
 
 export class Scanner {

@@ -14,6 +14,7 @@
  *
  * Invariant: values are wrapped as soon as they are read, and a problem names its line and never its text.
  */
+import { CONTROL_ESCAPES } from '../../../base/text/escapes.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { isRestOfValue, REST_OF_VALUE } from '../rest-of-value.ts'
 import { NO_TRACE, passedThrough, type Trace, type TraceOf } from '../variable-trace.ts'
@@ -187,16 +188,7 @@ function literal(text: string): Interpolated {
   return { kind: 'text', text, used: [], defaulted: [], tested: [], hasUnset: false, hasEmpty: false }
 }
 
-const ESCAPES: ReadonlyMap<string, string> = new Map([
-  ['a', '\u0007'],
-  ['b', '\b'],
-  ['f', '\f'],
-  ['n', '\n'],
-  ['r', '\r'],
-  ['t', '\t'],
-  ['v', '\v'],
-  ['\\', '\\'],
-])
+const ESCAPES: ReadonlyMap<string, string> = new Map([...CONTROL_ESCAPES, ['\\', '\\']])
 
 /** Replaces the escapes in the same order as compose: first `\"`, then all others. */
 function unescape(inner: string): string {
