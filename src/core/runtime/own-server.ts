@@ -2,8 +2,8 @@
  * Checks that a server is the environment's own Vault before it gets a stored credential. An address that plenum.yaml
  * names needs no check. Any other, which can only come from VAULT_ADDR, has to report a cluster ID that is
  *
- * 1. recorded with the credentials, that of the running embedded server, or set in PLENUM_VAULT_CLUSTER_ID; or
- * 2. reported by a declared address.
+ * 1. set in PLENUM_VAULT_CLUSTER_ID, or recorded with the credentials that are to be sent; or
+ * 2. reported by a declared address or the running embedded server; if neither answers, recorded for any role.
  *
  * If there are no two IDs to compare, the server has to show VAULT_TOKEN the role ID that this machine holds. If
  * that cannot be asked either, `acceptUnknown` decides.
