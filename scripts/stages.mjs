@@ -66,6 +66,8 @@ export async function suites(projects, { args = [], node = process.execPath, as 
     const ms = Math.max(...own.map(({ end }) => end)) - Math.min(...own.map(({ start }) => start))
     stages.push({ name, ...countsOf(own), ms })
   }
+  for (const { file, reasons } of named)
+    for (const reason of new Set(reasons)) process.stdout.write(`skip  ${file}: ${reason}\n`)
   const failed = named.filter(({ failure }) => failure !== undefined)
   failures.push(...failed.map(({ stage, file, failure }) => `${stage}: ${file} > ${failure}`))
   if (failed.length === 0 && (status !== 0 || ran.length === 0)) {

@@ -1,4 +1,4 @@
-/** A vitest reporter that writes what `stages.mjs` needs to a file: the counts, times and first failure of each test file. */
+/** A vitest reporter that writes what `stages.mjs` needs to a file: the counts, times, skips and first failure of each test file. */
 import { writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { root } from './setup.mjs'
@@ -23,6 +23,7 @@ export default class FileReporter {
       // A file whose import or hook fails has no failed test, and counts as one failure.
       failed: Math.max(count('failed'), failure === undefined ? 0 : 1),
       skipped: count('skipped'),
+      reasons: skippedOf(module).flatMap((test) => test.result().note ?? []),
       failure,
     })
   }
@@ -32,9 +33,14 @@ export default class FileReporter {
   }
 }
 
+const skippedOf = (module) => [...module.children.allTests('skipped')]
+
 /** The later failures of a file often follow from its first. */
 function firstFailure(module) {
-  if (module.ok()) return undefined
+  if (module.ok()) {
+    const unexplained = skippedOf(module).find((test) => test.result().note === undefined)
+    return unexplained && `${unexplained.fullName}\n      skipped without a reason: use skip(condition, reason)`
+  }
   const [test] = module.children.allTests('failed')
   const [error] = test?.result().errors ?? [module, ...module.children.allSuites()].flatMap((suite) => suite.errors())
   return [test?.fullName ?? 'the file', ...(error?.message ?? '').split('\n').slice(0, 4)].join('\n      ')

@@ -3,7 +3,7 @@
  * Logins and their limits are in vault-api.test.ts too.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
+import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 /**
  * Whether the server is the embedded one. OpenBao does some things in its own way: docs/server-api.md has each with its
@@ -116,12 +116,14 @@ describe('a role', () => {
     expect((await get(role)).status).toBe(404)
   })
 
-  it.runIf(EMBEDDED)('refuses a period beyond the maximum (OpenBao takes it, and caps the tokens)', async () => {
-    const answer = await post('role/period', { token_period: '9000h' })
-    expect([answer.status, String(field(answer, 'errors'))]).toEqual([
-      400,
-      expect.stringContaining("greater than the backend's maximum lease TTL"),
-    ])
+  embeddedOnly(() => {
+    it('refuses a period beyond the maximum (OpenBao takes it, and caps the tokens)', async () => {
+      const answer = await post('role/period', { token_period: '9000h' })
+      expect([answer.status, String(field(answer, 'errors'))]).toEqual([
+        400,
+        expect.stringContaining("greater than the backend's maximum lease TTL"),
+      ])
+    })
   })
 
   it('has a role_id that can be read and chosen, once', async () => {
@@ -188,14 +190,16 @@ describe('settings with a path of their own', () => {
     expect([empty.status, String(field(empty, 'errors'))]).toEqual([400, expect.stringContaining('missing')])
   })
 
-  it.runIf(EMBEDDED)('bound-cidr-list is the old name of secret-id-bound-cidrs', async () => {
-    const role = await newRole()
-    expect((await post(`${role}/bound-cidr-list`, { bound_cidr_list: NETWORKS })).status).toBe(204)
-    expect(field(await get(`${role}/bound-cidr-list`), 'data')).toEqual({ bound_cidr_list: NETWORKS })
-    expect(field(await get(`${role}/secret-id-bound-cidrs`), 'data')).toEqual({ secret_id_bound_cidrs: NETWORKS })
-    expect((await remove(`${role}/bound-cidr-list`)).status).toBe(204)
-    expect(field(await get(`${role}/bound-cidr-list`), 'data')).toEqual({ bound_cidr_list: null })
-    expect((await post(`${role}/bound-cidr-list`)).status).toBe(400)
+  embeddedOnly(() => {
+    it('bound-cidr-list is the old name of secret-id-bound-cidrs', async () => {
+      const role = await newRole()
+      expect((await post(`${role}/bound-cidr-list`, { bound_cidr_list: NETWORKS })).status).toBe(204)
+      expect(field(await get(`${role}/bound-cidr-list`), 'data')).toEqual({ bound_cidr_list: NETWORKS })
+      expect(field(await get(`${role}/secret-id-bound-cidrs`), 'data')).toEqual({ secret_id_bound_cidrs: NETWORKS })
+      expect((await remove(`${role}/bound-cidr-list`)).status).toBe(204)
+      expect(field(await get(`${role}/bound-cidr-list`), 'data')).toEqual({ bound_cidr_list: null })
+      expect((await post(`${role}/bound-cidr-list`)).status).toBe(400)
+    })
   })
 
   it('bind-secret-id: a role without needs a network, and then a role_id is enough', async ({ skip }) => {

@@ -177,25 +177,24 @@ describe('HTTP/2', () => {
     expect(status).toEqual([200, '1.1'])
   })
 
-  it.runIf(spawnSync('curl', ['--version'], { encoding: 'utf8' }).stdout?.includes('HTTP2'))(
-    'curl agrees on it',
-    async () => {
-      const { address, token } = await start()
-      const { execFile } = await import('node:child_process')
-      const out = await new Promise<string>((resolve, reject) => {
-        const args = ['-s', '--http2', '--cacert', own.certificateFile, '-H', `X-Vault-Token: ${token}`, '-X', 'LIST']
-        execFile(
-          'curl',
-          [...args, '-w', '%{http_version} %{http_code}', '-o', '/dev/null', `${address}/v1/sys/policies/acl`],
-          (error, stdout) => {
-            if (error === null) resolve(stdout)
-            else reject(error)
-          },
-        )
-      })
-      expect(out).toBe('2 200')
-    },
-  )
+  it('curl agrees on it', async ({ skip }) => {
+    const version = spawnSync('curl', ['--version'], { encoding: 'utf8' })
+    skip(version.status !== 0 || !version.stdout.includes('HTTP2'), 'no curl with HTTP/2 is on PATH')
+    const { address, token } = await start()
+    const { execFile } = await import('node:child_process')
+    const out = await new Promise<string>((resolve, reject) => {
+      const args = ['-s', '--http2', '--cacert', own.certificateFile, '-H', `X-Vault-Token: ${token}`, '-X', 'LIST']
+      execFile(
+        'curl',
+        [...args, '-w', '%{http_version} %{http_code}', '-o', '/dev/null', `${address}/v1/sys/policies/acl`],
+        (error, stdout) => {
+          if (error === null) resolve(stdout)
+          else reject(error)
+        },
+      )
+    })
+    expect(out).toBe('2 200')
+  })
 
   it('stopping lets what is under way finish', async () => {
     const { server, address, token } = await start()

@@ -1,6 +1,6 @@
 /** The leases of tokens on the wire, asked of the embedded server, OpenBao or Vault alike (target.helper.ts). */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
+import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 let vault: Target
 let approle: string
@@ -153,9 +153,8 @@ describe('sys/leases', () => {
   })
 })
 
-it.runIf(process.env['PLENUM_TEST_VAULT_ADDR'] === undefined)(
-  'S17: the older names answer as the newer ones (Vault; OpenBao took them away)',
-  async () => {
+embeddedOnly(() => {
+  it('S17: the older names answer as the newer ones (Vault; OpenBao took them away)', async () => {
     const { id, token } = await lease()
     expect(errors(await put('renew', { lease_id: id }))).toEqual([
       400,
@@ -167,5 +166,5 @@ it.runIf(process.env['PLENUM_TEST_VAULT_ADDR'] === undefined)(
     const next = await login()
     expect((await put(`revoke-prefix/auth/${approle}`)).status).toBe(204)
     expect(await works(next)).toBe(false)
-  },
-)
+  })
+})

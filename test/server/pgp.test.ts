@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { decrypt, generateKey, type PrivateKey, readMessage } from 'openpgp'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer } from '../../src/server/index.ts'
 
 interface Person {
@@ -212,7 +212,9 @@ describe('sys/generate-root with a PGP key', () => {
 
 const gpg = spawnSync('gpg', ['--version']).status === 0
 
-describe.skipIf(!gpg)('with gpg (skipped where gpg is not on PATH)', () => {
+describe('with gpg', () => {
+  beforeEach(({ skip }) => skip(!gpg, 'gpg is not on PATH'))
+
   const home = join(folder, 'gpg')
   const env = { ...process.env, GNUPGHOME: home }
   const run = (args: readonly string[], input?: Buffer): Buffer =>

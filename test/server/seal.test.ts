@@ -173,7 +173,8 @@ describe('sys/health and its neighbours', () => {
   })
 
   // OpenBao accepts any number, and does not know the codes for replication.
-  it.skipIf(elsewhere !== undefined)('refuses numbers that are no status codes', async () => {
+  it('refuses numbers that are no status codes', async ({ skip }) => {
+    skip(elsewhere !== undefined, 'only the embedded server does this')
     for (const code of ['0', '99', '100', '1000', '-1', ''])
       expect([code, (await ask('GET', `sys/health?activecode=${code}`)).status]).toEqual([code, 400])
     for (const name of ['drsecondarycode', 'performancestandbycode'])
@@ -300,31 +301,29 @@ describe('sys/rekey', () => {
     expect((await ask('GET', 'sys/rekey/init')).json).toEqual(idle)
   })
 
-  it.skipIf(elsewhere !== undefined)(
-    'S15: nobody starts, feeds or cancels one without a token that has sudo',
-    async () => {
-      const { nonce } = (await start({ secret_shares: 1, secret_threshold: 1 })).json
-      await ask('PUT', 'sys/policies/acl/no-sudo', {
-        policy: 'path "sys/*" { capabilities = ["create", "read", "update", "delete"] }',
-      })
-      const made = await ask('POST', 'auth/token/create', { policies: ['no-sudo'], ttl: '5m' })
-      const weak = textOf((made.json['auth'] as Record<string, unknown>)['client_token'])
-      for (const token of ['', weak]) {
-        const statuses = [
-          await ask('PUT', 'sys/rekey/init', { secret_shares: 1, secret_threshold: 1 }, token),
-          await ask('PUT', 'sys/rekey/update', { key: keys[0], nonce }, token),
-          await ask('DELETE', 'sys/rekey/init', undefined, token),
-          await ask('GET', 'sys/rekey/init', undefined, token),
-          await ask('GET', 'sys/rekey/verify', undefined, token),
-          await ask('DELETE', 'sys/rekey/verify', undefined, token),
-          await ask('DELETE', 'sys/rekey/backup', undefined, token),
-        ].map(({ status }) => status)
-        expect(new Set(statuses)).toEqual(new Set([403]))
-      }
-      expect((await ask('GET', 'sys/rekey/init')).json).toMatchObject({ started: true, nonce, progress: 0 })
-      await ask('DELETE', 'sys/rekey/init')
-    },
-  )
+  it('S15: nobody starts, feeds or cancels one without a token that has sudo', async ({ skip }) => {
+    skip(elsewhere !== undefined, 'only the embedded server does this')
+    const { nonce } = (await start({ secret_shares: 1, secret_threshold: 1 })).json
+    await ask('PUT', 'sys/policies/acl/no-sudo', {
+      policy: 'path "sys/*" { capabilities = ["create", "read", "update", "delete"] }',
+    })
+    const made = await ask('POST', 'auth/token/create', { policies: ['no-sudo'], ttl: '5m' })
+    const weak = textOf((made.json['auth'] as Record<string, unknown>)['client_token'])
+    for (const token of ['', weak]) {
+      const statuses = [
+        await ask('PUT', 'sys/rekey/init', { secret_shares: 1, secret_threshold: 1 }, token),
+        await ask('PUT', 'sys/rekey/update', { key: keys[0], nonce }, token),
+        await ask('DELETE', 'sys/rekey/init', undefined, token),
+        await ask('GET', 'sys/rekey/init', undefined, token),
+        await ask('GET', 'sys/rekey/verify', undefined, token),
+        await ask('DELETE', 'sys/rekey/verify', undefined, token),
+        await ask('DELETE', 'sys/rekey/backup', undefined, token),
+      ].map(({ status }) => status)
+      expect(new Set(statuses)).toEqual(new Set([403]))
+    }
+    expect((await ask('GET', 'sys/rekey/init')).json).toMatchObject({ started: true, nonce, progress: 0 })
+    await ask('DELETE', 'sys/rekey/init')
+  })
 })
 
 describe('sys/generate-root', () => {
@@ -389,25 +388,23 @@ describe('sys/generate-root', () => {
     expect((await ask('GET', 'sys/generate-root/attempt')).json).toEqual(idle)
   })
 
-  it.skipIf(elsewhere !== undefined)(
-    'S16: nobody starts, feeds or cancels one without a token that has sudo',
-    async () => {
-      const { nonce } = (await start({})).json
-      const made = await ask('POST', 'auth/token/create', { policies: ['no-sudo'], ttl: '5m' })
-      const weak = textOf((made.json['auth'] as Record<string, unknown>)['client_token'])
-      for (const token of ['', weak]) {
-        const statuses = [
-          await ask('PUT', 'sys/generate-root/attempt', {}, token),
-          await ask('PUT', 'sys/generate-root/update', { key: keys[0], nonce }, token),
-          await ask('DELETE', 'sys/generate-root/attempt', undefined, token),
-          await ask('GET', 'sys/generate-root/attempt', undefined, token),
-        ].map(({ status }) => status)
-        expect(new Set(statuses)).toEqual(new Set([403]))
-      }
-      expect((await ask('GET', 'sys/generate-root/attempt')).json).toMatchObject({ started: true, nonce, progress: 0 })
-      await ask('DELETE', 'sys/generate-root/attempt')
-    },
-  )
+  it('S16: nobody starts, feeds or cancels one without a token that has sudo', async ({ skip }) => {
+    skip(elsewhere !== undefined, 'only the embedded server does this')
+    const { nonce } = (await start({})).json
+    const made = await ask('POST', 'auth/token/create', { policies: ['no-sudo'], ttl: '5m' })
+    const weak = textOf((made.json['auth'] as Record<string, unknown>)['client_token'])
+    for (const token of ['', weak]) {
+      const statuses = [
+        await ask('PUT', 'sys/generate-root/attempt', {}, token),
+        await ask('PUT', 'sys/generate-root/update', { key: keys[0], nonce }, token),
+        await ask('DELETE', 'sys/generate-root/attempt', undefined, token),
+        await ask('GET', 'sys/generate-root/attempt', undefined, token),
+      ].map(({ status }) => status)
+      expect(new Set(statuses)).toEqual(new Set([403]))
+    }
+    expect((await ask('GET', 'sys/generate-root/attempt')).json).toMatchObject({ started: true, nonce, progress: 0 })
+    await ask('DELETE', 'sys/generate-root/attempt')
+  })
 })
 
 describe('sys/seal', () => {
@@ -423,7 +420,8 @@ describe('sys/seal', () => {
     expect((await ask('GET', 'sys/generate-root/attempt')).json['started']).toBe(elsewhere !== undefined)
   })
 
-  it.skipIf(elsewhere !== undefined)('S11: nothing of all that stands in the audit log', () => {
+  it('S11: nothing of all that stands in the audit log', ({ skip }) => {
+    skip(elsewhere !== undefined, 'only the embedded server does this')
     const log = readFileSync(join(folder, 'audit.log'), 'utf8')
     for (const path of [
       'sys/rekey/update',

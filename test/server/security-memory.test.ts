@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto'
 import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { startServer } from '../../src/server/index.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-memory-'))
@@ -125,7 +125,9 @@ function readMemory(memory: number, into: Buffer, at: number, length: number): n
   }
 }
 
-describe.runIf(process.platform === 'linux')('the memory of a server', () => {
+describe('the memory of a server', () => {
+  beforeEach(({ skip }) => skip(process.platform !== 'linux', 'memory is read through /proc'))
+
   it('S45: holds the keys while it is unsealed, never as text, and none of them once it is sealed', async () => {
     const keys = await makeStore('sealed')
     const { pid, send } = await start('sealed')

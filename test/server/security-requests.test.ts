@@ -6,7 +6,7 @@
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import '../seed.helper.ts'
-import { openTarget, type Target } from '../support/target.helper.ts'
+import { embeddedOnly, openTarget, type Target } from '../support/target.helper.ts'
 import { ask, exchange, message, type WireAnswer } from '../support/wire.helper.ts'
 
 const VALUE = 'planted-behind-a-deny'
@@ -243,15 +243,14 @@ describe('bodies', () => {
     ['34 MB', () => `{"data":"${'x'.repeat(34_000_000)}"}`],
   ]
 
-  it.runIf(process.env['PLENUM_TEST_VAULT_ADDR'] === undefined).each(hostile)(
-    'S9: %s is refused before anybody is asked who they are',
-    async (_, text) => {
+  embeddedOnly(() => {
+    it.each(hostile)('S9: %s is refused before anybody is asked who they are', async (_, text) => {
       // No token: a refusal for that would be 403.
       const answer = await vault.request('POST', `${mount}/open/hostile`, { token: '', body: text() })
       expect([400, 413]).toContain(answer.status)
       expect(answer.text.length).toBeLessThan(300)
-    },
-  )
+    })
+  })
 
   it('S55: names that JavaScript knows are ordinary data, in secrets, metadata, mounts and policies', async () => {
     const text = '{"__proto__":{"polluted":"yes"},"constructor":"c","toString":"t","hasOwnProperty":"h"}'

@@ -1,6 +1,6 @@
 /** Help and the OpenAPI document over the wire, on the embedded server, OpenBao or Vault alike. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
+import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 let vault: Target
 let mount: string
@@ -38,9 +38,8 @@ describe('help', () => {
     }
   })
 
-  it.runIf(process.env['PLENUM_TEST_VAULT_ADDR'] === undefined)(
-    'says what the path is for, what it takes and what can be done',
-    async () => {
+  embeddedOnly(() => {
+    it('says what the path is for, what it takes and what can be done', async () => {
       const answer = await get('sys/policies/acl/x?help=1', token)
       const help = String(answer.json['help'])
       for (const part of ['sys/policies/acl/{name}', 'policy (string)', 'name (string, path)', 'read, update, delete'])
@@ -49,8 +48,8 @@ describe('help', () => {
       expect(Object.keys(paths)).toEqual(['/sys/policies/acl/{name}'])
       const whole = String((await get(`auth/${approle}/?help=1`, token)).json['help'])
       for (const part of ['role/{role_name}/secret-id', 'Logs a machine in.']) expect(whole).toContain(part)
-    },
-  )
+    })
+  })
 
   it('exists also for an auth method that is only a name, and for paths whose fields clients choose', async () => {
     const ldap = vault.unique('helped-ldap')
@@ -113,9 +112,8 @@ describe('sys/internal/specs/openapi', () => {
     expect(Object.keys(mine.json['paths'] as unknown as object)).toContain('/auth/token/lookup-self')
   })
 
-  it.runIf(process.env['PLENUM_TEST_VAULT_ADDR'] === undefined)(
-    'shows which paths need sudo, which are open and which list',
-    async () => {
+  embeddedOnly(() => {
+    it('shows which paths need sudo, which are open and which list', async () => {
       const answer = await get('sys/internal/specs/openapi')
       const paths = answer.json['paths'] as unknown as Record<string, Record<string, unknown>>
       expect(paths['/sys/remount']).toEqual({
@@ -152,6 +150,6 @@ describe('sys/internal/specs/openapi', () => {
           { name: 'limit', in: 'query', schema: { type: 'integer' } },
         ],
       })
-    },
-  )
+    })
+  })
 })

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openLog } from '../../src/features/server/cli/log.ts'
 import { type EmbeddedServer, startServer } from '../../src/server/index.ts'
-import { openTarget } from '../support/target.helper.ts'
+import { embeddedOnly, openTarget } from '../support/target.helper.ts'
 
 const lines: string[] = []
 const log = openLog({
@@ -75,12 +75,14 @@ describe('sys/loggers', () => {
     }
   })
 
-  it.runIf(process.env['PLENUM_TEST_VAULT_ADDR'] === undefined)('does not exist without a log', async () => {
-    const vault = await openTarget()
-    try {
-      expect((await vault.request('GET', 'sys/loggers')).status).toBe(404)
-    } finally {
-      await vault.close()
-    }
+  embeddedOnly(() => {
+    it('does not exist without a log', async () => {
+      const vault = await openTarget()
+      try {
+        expect((await vault.request('GET', 'sys/loggers')).status).toBe(404)
+      } finally {
+        await vault.close()
+      }
+    })
   })
 })

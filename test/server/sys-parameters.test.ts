@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openTarget, type Target } from '../support/target.helper.ts'
+import { embeddedOnly, openTarget, type Target } from '../support/target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-parameters-'))
 let vault: Target
@@ -81,9 +81,8 @@ describe('parameters that an endpoint does not take', () => {
     expect(wrapped.json['warnings']).toBeNull()
   })
 
-  it.runIf(process.env['PLENUM_TEST_VAULT_ADDR'] === undefined)(
-    'S11: stand in the audit log by their names, never by their values',
-    async () => {
+  embeddedOnly(() => {
+    it('S11: stand in the audit log by their names, never by their values', async () => {
       const file = join(folder, 'parameters.log')
       const device = vault.unique('told')
       await vault.request('PUT', `sys/audit/${device}`, { body: { type: 'file', options: { file_path: file } } })
@@ -94,6 +93,6 @@ describe('parameters that an endpoint does not take', () => {
       const log = readFileSync(file, 'utf8')
       expect(log).toContain(ignored('list map told_name'))
       expect(log).not.toContain(VALUE)
-    },
-  )
+    })
+  })
 })

@@ -40,7 +40,7 @@ export function isEmbeddedRun(): boolean {
   return process.env['PLENUM_TEST_VAULT_ADDR'] === undefined
 }
 
-/** Registers tests whose result cannot depend on the server, so that they run once and not again on OpenBao. */
+/** Registers tests of what only the embedded server does, and tests whose result cannot depend on the server. */
 export function embeddedOnly(register: () => void): void {
   if (isEmbeddedRun()) register()
 }

@@ -215,7 +215,8 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
       )
     })
 
-    it.runIf(closes)('throws whatever is asked of it after close', async () => {
+    it('throws whatever is asked of it after close', async ({ skip }) => {
+      skip(!closes, 'a view of another storage has nothing to close')
       const storage = await empty()
       const writing = storage.commit([put('a')])
       await storage.close()

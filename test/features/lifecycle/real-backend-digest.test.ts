@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { dictionary, double, integer, jsonValue, sample, string } from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import { canonicalJson, type Json } from '../../../src/base/sensitive/index.ts'
 import { REAL_BACKEND_PROGRAM } from '../../../src/core/verify/real-backend-program.ts'
 
@@ -37,7 +37,9 @@ const EDGES: readonly Json[] = [
   '',
 ]
 
-describe.skipIf(!hasPython)('canonical JSON in Python', () => {
+describe('canonical JSON in Python', () => {
+  beforeEach(({ skip }) => skip(!hasPython, 'python3 is not on PATH'))
+
   it('is the same text as here', () => {
     const anyText = string({ unit: 'binary' })
     const values: readonly unknown[] = [

@@ -129,10 +129,7 @@ it('runs the commands and the JavaScript of the page', async () => {
 
 it('runs the Python of the page', async (context) => {
   const python = join(root, '.cache/airflow-3.3/bin/python')
-  if (!existsSync(python)) {
-    process.stderr.write('skip  the Python of docs/services.md: needs hvac in .cache/airflow-3.3\n')
-    context.skip()
-  }
+  context.skip(!existsSync(python), 'needs hvac in .cache/airflow-3.3')
   const ran = await run(python, ['-c', `${blocks('python')}print(exchange["key"])`], {
     env: { PLENUM_CREDENTIALS: credentials, VAULT_ADDR: target.address },
   })

@@ -159,7 +159,8 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(await sync.end()).toBe(0)
   })
 
-  it.runIf(engine === 'postgres')('the trigger reports a mass deletion at once, and nothing is deleted', async () => {
+  it('the trigger reports a mass deletion at once, and nothing is deleted', async ({ skip }) => {
+    skip(engine !== 'postgres', 'only PostgreSQL has the trigger')
     await airflow.run((await hub.plenum(['sync', '--print-trigger'])).out)
     const sync = hub.start(airflow, '--interval', '1h')
     await sync.untilSaid(/; following; /)
