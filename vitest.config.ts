@@ -7,6 +7,9 @@ import { availableParallelism } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node'
+import { NODE_FLAGS } from './test/support/plenum.helper.ts'
+
+const RESTORE = 'test/restore.helper.ts'
 
 /** These tests often wait for elections, retries and servers that start, so more run at once than there are cores. */
 const WORKERS = availableParallelism() + 2
@@ -101,6 +104,9 @@ function pooled(name: string, include: string[], more: InlineConfig = {}): ViteU
       globalSetup: 'test/build.helper.ts',
       server: { deps: { external: [/\/dist\/.*\.js$/] } },
       pool: 'forks',
+      isolate: false,
+      execArgv: NODE_FLAGS,
+      setupFiles: [RESTORE],
       maxWorkers: WORKERS,
       sequence: { groupOrder: 1 },
       testTimeout: 240_000,
@@ -110,7 +116,7 @@ function pooled(name: string, include: string[], more: InlineConfig = {}): ViteU
   }
 }
 
-const OWN_OPENBAO = { setupFiles: ['test/openbao/own-server.helper.ts'] }
+const OWN_OPENBAO = { setupFiles: [RESTORE, 'test/openbao/own-server.helper.ts'] }
 
 const config: ViteUserConfig = defineConfig({
   test: {
@@ -130,7 +136,7 @@ const config: ViteUserConfig = defineConfig({
           hookTimeout: 60_000,
         },
       },
-      pooled('integration', ['test/{cli,core,features,package,server}/**/*.test.ts'], { isolate: false }),
+      pooled('integration', ['test/{cli,core,features,package,server}/**/*.test.ts']),
       pooled(
         'openbao',
         [

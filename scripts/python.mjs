@@ -73,25 +73,19 @@ export function installOpenBao() {
 }
 
 function installUv(python) {
-  if (python === undefined) return 'needs Python 3.11 to 3.13 (python3 on PATH)'
+  if (python === undefined) return 'needs Python 3.11 to 3.13 with venv (on Debian: python3-venv)'
   if (existsSync(uv)) return undefined
   const made = attempt(python, ['-m', 'venv', join(cache, 'uv')])
-  if (made !== undefined)
-    return `python3 cannot make a virtual environment (on Debian: apt-get install python3-venv): ${made}`
+  if (made !== undefined) return `${python} cannot make a virtual environment: ${made}`
   const installed = attempt(join(cache, 'uv', 'bin', 'python'), ['-m', 'pip', 'install', '--quiet', 'uv==0.13.9'])
   return installed === undefined ? undefined : `uv cannot be installed from PyPI: ${installed}`
 }
 
+/** The system's Python comes first: distributions optimise theirs, and pyenv by default does not. */
 function findPython() {
-  for (const candidate of ['python3.12', 'python3.11', 'python3.13', 'python3']) {
-    const result = spawnSync(
-      candidate,
-      ['-c', 'import sys; print(sys.version_info[0] == 3 and 11 <= sys.version_info[1] <= 13)'],
-      { encoding: 'utf8' },
-    )
-    if (result.stdout?.trim() === 'True') return candidate
-  }
-  return undefined
+  const suitable = 'import ensurepip, sys; assert (3, 11) <= sys.version_info[:2] <= (3, 13)'
+  const candidates = ['/usr/bin/python3', 'python3.12', 'python3.11', 'python3.13', 'python3']
+  return candidates.find((candidate) => attempt(candidate, ['-c', suitable]) === undefined)
 }
 
 /** Runs a command. Returns `undefined` if it succeeds, otherwise the last line that it printed. */

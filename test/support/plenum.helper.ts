@@ -10,6 +10,12 @@ import { join } from 'node:path'
 
 export const PLENUM_MAIN: string = join(import.meta.dirname, '../../dist/cli/main.js')
 
+/**
+ * V8 otherwise optimises undici's HTTP parser, a WebAssembly module, after the first few requests. That takes a fifth of
+ * the CPU time of a short command.
+ */
+export const NODE_FLAGS: string[] = ['--liftoff-only']
+
 export interface Ran {
   /** `null` after a signal. */
   readonly status: number | null
@@ -51,7 +57,7 @@ function environmentOf(env: RunOptions['env']): Record<string, string> {
 /** Starts `plenum` as a process of its own. */
 export function startPlenum(args: readonly string[], options: StartOptions = {}): Started {
   const { cwd, env, input, through = [], node = [], stdio } = options
-  const [program = '', ...words] = [...through, process.execPath, ...node, PLENUM_MAIN, ...args]
+  const [program = '', ...words] = [...through, process.execPath, ...NODE_FLAGS, ...node, PLENUM_MAIN, ...args]
   const child = spawn(program, words, {
     cwd,
     env: environmentOf(env),
@@ -120,7 +126,7 @@ function startWarm(nodeOptions: string | undefined): Warm {
   const [stdout, stderr] = [namelessFile(), namelessFile()]
   const child = fork(join(import.meta.dirname, 'warm-plenum.mjs'), [PLENUM_MAIN], {
     env: { NODE_OPTIONS: nodeOptions },
-    execArgv: [],
+    execArgv: NODE_FLAGS,
     serialization: 'advanced',
     stdio: ['ignore', stdout, stderr, 'ipc'],
   })

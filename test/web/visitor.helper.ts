@@ -31,7 +31,7 @@ export function useBrowser(): void {
   })
   afterAll(async () => {
     await browser.close()
-    await Promise.all(served.map((one) => one.close()))
+    await Promise.all(served.splice(0).map((one) => one.close()))
   })
 }
 

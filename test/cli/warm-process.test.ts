@@ -1,0 +1,42 @@
+/** Most tests run commands in a process that has run others. It must answer as a new process does. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { runPlenum, startPlenum } from '../support/plenum.helper.ts'
+
+const work = mkdtempSync(join(tmpdir(), 'plenum-warm-'))
+afterAll(() => rmSync(work, { recursive: true, force: true }))
+
+it('keeps neither the folder, the environment, the output nor the status of the command before', async () => {
+  const hub = mkdtempSync(join(work, 'hub-'))
+  writeFileSync(
+    join(hub, 'plenum.yaml'),
+    `version: 1
+hub: warm
+airflow: { version: "3.3", provider: "4.8" }
+environments: { dev: { vault: embedded } }
+projects: { shop: { variables: { region: { env: REGION } } } }
+`,
+  )
+  const calls = [
+    [['plan'], { cwd: hub, env: { HOME: work, REGION: 'north', VAULT_ADDR: 'no address' } }],
+    [['plan'], { cwd: hub, env: { HOME: work } }],
+    [['plan'], { cwd: work, env: { HOME: work, REGION: 'north' } }],
+    [['plan', '--nonsense'], { cwd: hub }],
+    [['--version'], { cwd: hub }],
+  ] as const
+  const [warm, fresh] = [[], []]
+  for (const [args, options] of calls) {
+    warm.push(await runPlenum(args, options))
+    fresh.push(await startPlenum(args, options).ended)
+  }
+  expect(warm).toEqual(fresh)
+  expect(warm.map(({ status, stderr }) => [status, /\[([a-z-]+)]$/m.exec(stderr)?.[1]])).toEqual([
+    [1, 'vault-setting'],
+    [1, 'hub-unresolved'],
+    [1, 'hub-not-found'],
+    [2, 'call-wrong'],
+    [0, undefined],
+  ])
+})
