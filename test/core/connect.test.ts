@@ -407,14 +407,29 @@ describe('the check of the server', () => {
     expect([...before, login.HUB_SECRET_ID].filter((secret) => port.received.includes(secret))).toHaveLength(0)
   })
 
-  it("refuses to apply one environment at another's address, even with that one's VAULT_TOKEN", async () => {
-    const file = join(folder, 'plenum.yaml')
-    const staging = `environments:\n  staging: { vault: { address: "${unrelated.address}" } }`
-    writeFileSync(file, readFileSync(file, 'utf8').replace('environments:', staging))
-    const shell = { VAULT_ADDR: unrelated.address, VAULT_TOKEN: stranger.rootToken.reveal() }
-    await expect(plenum.applyHub(open(shell), HOW)).rejects.toThrow(OTHER_VAULT)
-    expect(unrelated.received).not.toMatch(/^(?:POST|PUT) /m)
-    expect((await plenum.planHub(open(shell, 'staging'), HOW)).changes).not.toEqual([])
+  it.each(['its', 'another'])(
+    "refuses to apply prod to staging's Vault at %s address, with staging's token",
+    async (which) => {
+      const file = join(folder, 'plenum.yaml')
+      const { address } = which === 'its' ? unrelated : stranger
+      const staging = `environments:\n  staging: { vault: { address: "${address}" } }`
+      writeFileSync(file, readFileSync(file, 'utf8').replace('environments:', staging))
+      const shell = { VAULT_ADDR: unrelated.address, VAULT_TOKEN: stranger.rootToken.reveal() }
+      await expect(plenum.applyHub(open(shell), HOW)).rejects.toThrow(OTHER_VAULT)
+      expect(unrelated.received).not.toMatch(/^(?:POST|PUT) /m)
+      expect((await plenum.planHub(open(shell, 'staging'), HOW)).changes).not.toEqual([])
+    },
+  )
+
+  it("refuses to set prod up on dev's embedded server, with its token", async () => {
+    const started = await plenum.bringUpHere(open({}, 'dev'), 0, HOW)
+    onTestFinished(() => started.close())
+    const port = await forward((await endpointOf(open({}, 'dev'))).address)
+    onTestFinished(() => port.close())
+    const before = storedSecrets()
+    await expect(up(open({ VAULT_ADDR: port.address, VAULT_TOKEN: 'token-of-dev' }))).rejects.toThrow(OTHER_VAULT)
+    expectNothingSent(port)
+    expect(storedSecrets().join() === before.join()).toBe(true)
   })
 
   it("keeps the address of a port-forward out of Airflow's renewed files", async () => {

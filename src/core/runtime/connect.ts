@@ -13,7 +13,7 @@
  *
  * Invariant: role files, platform tokens and declared logins reach only a server that passes `requireOwnServer`. A
  * session is found only at the addresses where it was made. VAULT_TOKEN and `~/.vault-token` go wherever VAULT_ADDR
- * points, as they do with the `vault` command, unless plenum.yaml has that address for another environment.
+ * points, as they do with the `vault` command, unless that is the Vault of another environment.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -42,9 +42,9 @@ import {
 } from '../../vault/index.ts'
 import { afterCheck } from '../../vault/token-providers.ts'
 import { type Credentials, readCredentials } from './credential-files.ts'
-import { type Endpoint, isDeclared, openClient } from './endpoint.ts'
+import { type Endpoint, openClient } from './endpoint.ts'
 import { type OpenHub, shown } from './open-hub.ts'
-import { requireOwnServer, type ServerCheck } from './own-server.ts'
+import { refuseOtherEnvironment, requireOwnServer, type ServerCheck } from './own-server.ts'
 import { homeOf } from './process-env.ts'
 import { isReadable, requireCredentials, roleFiles, whereAirflowIs } from './role-files.ts'
 import { readSession } from './saved-session.ts'
@@ -121,11 +121,7 @@ function roleTokens(hub: OpenHub, role: HubRole, endpoint: Endpoint): TokenProvi
 }
 
 function operatorTokens(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv): TokenProvider {
-  // A shell that is set up for dev must not get the values of `-e prod` written to dev.
-  const isOfOther = [...hub.hub.environments.values()].some(
-    (target) => target !== hub.target && isDeclared({ target }, endpoint),
-  )
-  const own = (tokens: TokenProvider) => (isOfOther ? guarded(hub, endpoint, tokens) : tokens)
+  const own = (tokens: TokenProvider) => afterCheck(() => refuseOtherEnvironment(hub, endpoint), tokens)
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return own(staticToken(token))
   if (endpoint.storeId !== undefined) return embeddedTokens(hub, endpoint.storeId)

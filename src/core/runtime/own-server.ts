@@ -17,6 +17,7 @@ import { type CredentialFiles, readCredentials } from './credential-files.ts'
 import { type Endpoint, isDeclared, openClient } from './endpoint.ts'
 import { readRecord } from './issue-record.ts'
 import type { OpenHub } from './open-hub.ts'
+import { runFolder } from './run-folder.ts'
 import { readServerFile } from './server-file.ts'
 import { withClient } from '../../vault/with-client.ts'
 
@@ -46,7 +47,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   const roles = check.role === undefined ? roleFolders(hub) : [check.role]
   const reported = await readClusterId(endpoint.connection)
   const given = hub.env.get('PLENUM_VAULT_CLUSTER_ID') || undefined
-  const recorded = roles.map(({ files }) => readRecord(files).clusterId)
+  const recorded = recordedIds(roles)
   if (reported !== undefined && (reported === given || (check.role !== undefined && recorded.includes(reported))))
     return
   const declared = await declaredIds(hub, endpoint)
@@ -65,6 +66,36 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
     `unset it; or, if it is that Vault, ${confirm}declare the address in plenum.yaml`,
   )
 }
+
+/**
+ * For a person's token, which may go to any server but the Vault of another environment: a shell that is set up for dev
+ * must not get the values of `-e prod` written to dev. @throws as `requireOwnServer`
+ */
+export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {
+  const { environments, folder } = hub.hub
+  const others = [...environments]
+    .filter(([environment]) => environment !== hub.environment)
+    .map(([environment, target]) => ({
+      ...hub,
+      environment,
+      target,
+      run: runFolder(folder, environment, hub.stores.first),
+    }))
+  if (others.length === 0 || isDeclared(hub, endpoint)) return
+  if (others.some((other) => isDeclared(other, endpoint)) || (await reportsIdOf(others, hub, endpoint)))
+    await requireOwnServer(hub, endpoint, { acceptUnknown: true })
+}
+
+/** Asks the `others` only once the server is known not to be the hub's own. */
+async function reportsIdOf(others: readonly OpenHub[], hub: OpenHub, endpoint: Endpoint): Promise<boolean> {
+  const idsOf = async (one: OpenHub) => [...(await declaredIds(one, endpoint)), ...recordedIds(roleFolders(one))]
+  const reported = await readClusterId(endpoint.connection)
+  if (reported === undefined || reported === hub.env.get('PLENUM_VAULT_CLUSTER_ID')) return false
+  const own = await idsOf(hub)
+  return own.some((id) => id !== reported) && (await Promise.all(others.map(idsOf))).flat().includes(reported)
+}
+
+const recordedIds = (roles: readonly RoleFolder[]) => roles.flatMap(({ files }) => readRecord(files).clusterId ?? [])
 
 async function declaredIds({ target, run }: OpenHub, { connection }: Endpoint): Promise<string[]> {
   if (target.kind === 'remote') return clusterIdsAt([target.address, ...target.otherAddresses], connection)
