@@ -244,6 +244,21 @@ it('import vault --with-versions reports the history that an entry of an earlier
   expect(losses(hub)).toEqual([expect.stringMatching(/14 older versions, max_versions, cas_required, delete_version/)])
 })
 
+it.each(WAYS.filter(({ refuses }) => refuses !== undefined))(
+  '$way warns that a target with its own timer will delete a value that has none',
+  async ({ from, to, copy }) => {
+    const hub = await untimedHub(from, 1)
+    const expiries = () => hub.warnings.filter(({ text }) => text.includes('will expire after 720h'))
+    await copy(hub)
+    expect(expiries()).toEqual([])
+    await hub.post(hub.source, 'metadata', ID, { delete_version_after: '0s' })
+    await hub.post(hub.source, 'data', ID, { data: { value: `${CANARY}2` }, options: { cas: 1 } })
+    await copy(hub)
+    expect(await hub.stored(to)).toEqual({ values: [1, 2], settings: KEPT, expiring: 1 })
+    expect(expiries()).toHaveLength(1)
+  },
+)
+
 const waysThat = (key) => WAYS.filter((one) => one[key] !== undefined)
 
 it.each(waysThat('refuses'))('$way writes nothing if $refuses may not write the settings', async (way) => {

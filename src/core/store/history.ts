@@ -71,6 +71,13 @@ export function inheritedSettings(target: KvVersion, { settings, isUntimed }: Kv
   return isNew && Object.keys(settings).length > 0 ? { settings, isUntimed } : {}
 }
 
+/** A warning if the settings that `target` keeps will delete a copy of a value that never expires in `source`. */
+export function expiryWarning(target: KvState, source: KvState): string | undefined {
+  const after = target.settings.deleteVersionAfter
+  if (after === undefined || !source.isUntimed || inheritedSettings(target, source).isUntimed === true) return undefined
+  return `the new value of ${target.path} will expire after ${after} (delete_version_after), although its source never does`
+}
+
 /** Appends the versions to what was seen. `loss` is as in `historyLoss`. */
 export async function writeHistory(
   kv: KvMount,

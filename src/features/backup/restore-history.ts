@@ -4,7 +4,7 @@
  * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
  * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
  */
-import { inheritedSettings, syncCopies, writeHistory } from '../../core/store/index.ts'
+import { expiryWarning, inheritedSettings, syncCopies, writeHistory } from '../../core/store/index.ts'
 import { kvMount, kvState } from '../../vault/kv2-mount.ts'
 import { movedMarks, TIMER_DUE } from '../../hub/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
@@ -69,6 +69,8 @@ async function restore(
     ({ version, createdAt }, at) =>
       `write version ${version} of ${new Date(createdAt).toISOString()} as version ${first + at}`,
   )
+  const expiry = expiryWarning(kvState(entry.path, entry.stored), kvState(old.path, old.stored))
+  if (expiry !== undefined) warn(session.observer, expiry)
   const head = `restore ${titleOf(entry)} from ${name}, and keep all its present versions`
   if (!(await options.approve([head, ...steps], session.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }

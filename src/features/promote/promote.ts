@@ -15,7 +15,9 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { parseName } from '../../core/entries/find.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
-import { withStep } from '../../core/runtime/observer.ts'
+import { warn, withStep } from '../../core/runtime/observer.ts'
+import { expiryWarning } from '../../core/store/index.ts'
+import { kvState } from '../../vault/kv2-mount.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
 import { copyEntry } from './copy-entry.ts'
@@ -83,6 +85,10 @@ async function between(from: Side, to: Side, options: PromoteOptions): Promise<P
   const work = planned.filter(({ step }) => ['create', 'update', 'mark'].includes(step.action))
   const nothing = { plan, verified: [], failed: [], left: 0 }
   if (work.length + plan.setUp.length === 0) return { ...nothing, status: 'unchanged' }
+  for (const { source, target, due } of work) {
+    const expiry = expiryWarning(kvState(target.path, target.stored), kvState(target.path, source?.stored))
+    if (source !== undefined && due.length > 0 && expiry !== undefined) warn(to.observer, expiry)
+  }
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   await setUp(to, settings)
