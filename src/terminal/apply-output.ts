@@ -1,6 +1,6 @@
 /** Describes in words what applying a plan has done: a summary, and a line for each change that was not made. Pure. */
 import type { Action, ApplyResult, NotDone } from '../core/apply/result.ts'
-import type { Paint } from '../core/plan/index.ts'
+import { idOf, type Paint } from '../core/plan/index.ts'
 import { table } from '../base/text/table.ts'
 import { plural } from '../base/text/plural.ts'
 
@@ -65,7 +65,7 @@ export function problemLines(problems: readonly AddressProblem[], mark: string, 
   return problems.flatMap(({ address, text, hint }, index) => {
     const hints = hint === undefined || hint === problems[index + 1]?.hint ? [] : hint.split('\n')
     const rows = [
-      [`${mark} ${kindOf(address)}`, nameOf(address), text],
+      [`${mark} ${kindOf(address)}`, idOf(address), text],
       ...hints.map((line) => ['', '', paint.dim(line)]),
     ]
     return table(rows, { minWidths: ['x connection'.length], colored: true })
@@ -74,10 +74,6 @@ export function problemLines(problems: readonly AddressProblem[], mark: string, 
 
 function kindOf(address: string): string {
   return address.slice(0, address.indexOf(':'))
-}
-
-function nameOf(address: string): string {
-  return address.slice(address.indexOf(':') + 1)
 }
 
 function countKinds(addresses: readonly string[]): string {

@@ -1,16 +1,7 @@
 /** Makes folders with mode 0700 and files with mode 0600, whatever the umask is. */
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  writeFileSync,
-} from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { flush } from './flush.ts'
 import { writeWhole } from './whole-files.ts'
 
 export function makePrivateFolder(path: string): void {
@@ -41,10 +32,5 @@ export function writeDurably(path: string, content: Buffer | string): void {
     writeFileSync(beside, content, { mode: 0o600, flush: true })
     renameSync(beside, path)
   })
-  const folder = openSync(dirname(path), 'r')
-  try {
-    fsyncSync(folder)
-  } finally {
-    closeSync(folder)
-  }
+  flush(dirname(path), 'folder')
 }

@@ -5,7 +5,7 @@ export function addressOf(kind: ResourceKind, id: string): Address {
   return `${kind}:${id}`
 }
 
-export function idOf(address: Address): string {
+export function idOf(address: string): string {
   return address.slice(address.indexOf(':') + 1)
 }
 

@@ -23,6 +23,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
+import { flush } from '../../base/system/flush.ts'
 import { keySpace } from '../barrier/index.ts'
 import { parseRecord } from '../../base/json/index.ts'
 import { CodedError } from '../../base/findings/coded-error.ts'
@@ -155,17 +156,8 @@ function writeNew(path: string, bytes: Buffer): boolean {
     closeSync(file)
     unlinkSync(draft)
   }
-  syncFolder(folder)
+  flush(folder, 'folder')
   return true
-}
-
-function syncFolder(path: string): void {
-  const folder = openSync(path, 'r')
-  try {
-    fsyncSync(folder)
-  } finally {
-    closeSync(folder)
-  }
 }
 
 function readPrivate(path: string): Buffer {

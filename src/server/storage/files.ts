@@ -14,6 +14,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
+import { flush } from '../../base/system/flush.ts'
 import { systemCode } from './errors.ts'
 
 const OTHERS = 0o077
@@ -23,7 +24,7 @@ export function makePrivateFolder(path: string): void {
   const first = mkdirSync(path, { recursive: true, mode: 0o700 })
   // The umask may have taken rights away, and the folder may be older than this rule.
   if (first !== undefined || (statSync(path).mode & OTHERS) !== 0) chmodSync(path, 0o700)
-  if (first !== undefined) syncFolder(dirname(first))
+  if (first !== undefined) flush(dirname(first), 'folder')
 }
 
 /** @throws when the file exists */
@@ -39,7 +40,7 @@ export function replaceFile(path: string, text: string): void {
   const draft = `${path}.tmp`
   writeFile(draft, 'w', text)
   renameSync(draft, path)
-  syncFolder(dirname(path))
+  flush(dirname(path), 'folder')
 }
 
 function writeFile(path: string, flags: 'w' | 'wx', text: string): void {
@@ -66,24 +67,4 @@ export function makePrivateFile(path: string): void {
 export function freeBytes(folder: string): number {
   const { bavail, bsize } = statfsSync(folder)
   return bavail * bsize
-}
-
-/** What was written to it is on the disk. */
-export function syncFile(path: string): void {
-  const file = openSync(path, 'r+')
-  try {
-    fsyncSync(file)
-  } finally {
-    closeSync(file)
-  }
-}
-
-/** A new or renamed file is only there after a crash when its folder has been synced. */
-export function syncFolder(path: string): void {
-  const folder = openSync(path, 'r')
-  try {
-    fsyncSync(folder)
-  } finally {
-    closeSync(folder)
-  }
 }

@@ -18,6 +18,7 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseRecord } from '../../base/json/index.ts'
 import { checkDataFile, type DataFile, type TellEntry } from './data-file.ts'
 import { StoreError, systemCode } from './errors.ts'
 import { freeBytes, makePrivateFile, makePrivateFolder, replaceFile } from './files.ts'
@@ -170,7 +171,7 @@ interface Format {
 function readFormat(folder: string): Format {
   const path = join(folder, FORMAT_FILE)
   if (!namesIn(folder).includes(FORMAT_FILE)) return { isNew: true, version: VERSION, isDamageAccepted: false }
-  const value = parse(readFileSync(path, 'utf8'))
+  const value = parseRecord(readFileSync(path, 'utf8'))
   const version = value?.['version']
   if (value?.['format'] !== FORMAT || !isVersion(version)) {
     throw new StoreError('store-corrupt', `${path} is damaged: restore the folder from a backup`)
@@ -190,15 +191,6 @@ function isVersion(value: unknown): value is number {
 
 function formatText(data: 'new' | 'present'): string {
   return `${JSON.stringify({ format: FORMAT, version: VERSION, data })}\n`
-}
-
-function parse(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined
-  } catch {
-    return undefined
-  }
 }
 
 function namesIn(folder: string): string[] {

@@ -13,8 +13,9 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, unlinkSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { flush } from '../../base/system/flush.ts'
 import { StoreError, systemCode } from './errors.ts'
-import { syncFolder, writeNewFile } from './files.ts'
+import { writeNewFile } from './files.ts'
 
 export interface Lock {
   /** Removes the file. No error when it is gone. */
@@ -64,7 +65,7 @@ function replace(path: string, dead: string, draft: string, mine: string, shown:
   try {
     if (readLock(path) !== dead) return
     renameSync(draft, path)
-    syncFolder(dirname(path))
+    flush(dirname(path), 'folder')
   } finally {
     removeIfThere(right)
   }

@@ -8,10 +8,11 @@
  */
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
+import { flush } from '../../base/system/flush.ts'
 import { encodeContentSum, entryDigest, NOTHING, withEntry } from './content-sum.ts'
 import { openDatabase, prepare, reading, writeFailure, writeTogether } from './database.ts'
 import { replaced } from './errors.ts'
-import { makePrivateFolder, syncFile, syncFolder } from './files.ts'
+import { makePrivateFolder } from './files.ts'
 import { removeReplacement, replacementOf, requireRoom, unreadable } from './folder.ts'
 import type { Replacement } from './physical.ts'
 
@@ -53,10 +54,10 @@ export function prepareReplacement(folder: string, exchange: (swap: () => void) 
     await close()
     try {
       const data = join(place, 'data.mdb')
-      syncFile(data)
+      flush(data, 'file')
       await exchange(() => {
         renameSync(data, join(folder, 'data.mdb'))
-        syncFolder(folder)
+        flush(folder, 'folder')
       })
     } finally {
       removeReplacement(folder)
