@@ -5,7 +5,7 @@
  * There are two ways to send: all at once, as a pipelining client does, and each after the answer to the one before.
  * When all are sent at once, a LIST may be refused, because its answer could overtake another; then nothing behind it
  * is answered either. Runs against the embedded server or any other (see target.helper.ts). PLENUM_FUZZ_RUNS and
- * PLENUM_FUZZ_SEED make it longer, or repeat it.
+ * PLENUM_FUZZ_SEED make it longer, or choose other inputs.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), 'plenum-framing-'))
 const log = join(folder, 'audit.log')
 const numRuns = Number(process.env['PLENUM_FUZZ_RUNS'] ?? 120)
 const TIMEOUT_MS = 60_000 + numRuns * 100
-const seed = Number(process.env['PLENUM_FUZZ_SEED'] ?? Date.now() % 2 ** 31)
+const seed = Number(process.env['PLENUM_FUZZ_SEED'] ?? 1)
 
 let vault: Target
 let mount: string

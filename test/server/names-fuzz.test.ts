@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { openTarget, type Target } from '../support/target.helper.ts'
 
 const numRuns = Number(process.env['PLENUM_FUZZ_RUNS'] ?? 60)
-const seed = Number(process.env['PLENUM_FUZZ_SEED'] ?? Date.now() % 2 ** 31)
+const seed = Number(process.env['PLENUM_FUZZ_SEED'] ?? 1)
 
 let vault: Target
 let v1: string

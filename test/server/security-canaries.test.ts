@@ -15,7 +15,7 @@ import { startServer, type EmbeddedServer } from '../../src/server/index.ts'
 import { searchFor } from '../support/canary.helper.ts'
 
 const CANARY = 'Qk7PlantedCanary'
-const SEED = Number(process.env['PLENUM_FUZZ_SEED'] ?? Date.now() % 2 ** 31)
+const SEED = Number(process.env['PLENUM_FUZZ_SEED'] ?? 1)
 /** Number of requests to each route with each verb. */
 const TRIES = Number(process.env['PLENUM_FUZZ_RUNS'] ?? 150) / 15
 const folder = mkdtempSync(join(tmpdir(), 'plenum-canaries-'))

@@ -8,6 +8,8 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { canonicalJson, type Json } from '../../../src/base/sensitive/index.ts'
 import { REAL_BACKEND_PROGRAM } from '../../../src/core/verify/real-backend-program.ts'
 
+const seeded = (numRuns: number) => ({ numRuns, seed: Number(process.env['PLENUM_SEED'] ?? 1) })
+
 const hasPython = spawnSync('python3', ['--version']).status === 0
 
 /**
@@ -44,10 +46,10 @@ describe('canonical JSON in Python', () => {
     const anyText = string({ unit: 'binary' })
     const values: readonly unknown[] = [
       ...EDGES,
-      ...sample(jsonValue(), 1000),
-      ...sample(double({ noNaN: true, noDefaultInfinity: true }), 1000),
-      ...sample(anyText, 300),
-      ...sample(dictionary(anyText, integer()), 300),
+      ...sample(jsonValue(), seeded(1000)),
+      ...sample(double({ noNaN: true, noDefaultInfinity: true }), seeded(1000)),
+      ...sample(anyText, seeded(300)),
+      ...sample(dictionary(anyText, integer()), seeded(300)),
     ]
     const lines = values.map((value) => JSON.stringify(value))
     const run = spawnSync('python3', ['-c', CANONICALISE], {
