@@ -116,6 +116,9 @@ function pooled(name: string, include: string[], more: InlineConfig = {}): ViteU
   }
 }
 
+/** On OpenBao alone: `team-workers` runs the teams' tasks on the embedded server. */
+const TEAM_TASKS = 'test/airflow/team-tasks.test.ts'
+
 const OWN_OPENBAO = { setupFiles: [RESTORE, 'test/openbao/own-server.helper.ts'] }
 
 const config: ViteUserConfig = defineConfig({
@@ -144,7 +147,7 @@ const config: ViteUserConfig = defineConfig({
           'test/core/{connect,store,history}.test.ts',
           'test/airflow/added.test.ts',
           'test/airflow/credentials.test.ts',
-          'test/airflow/team-tasks.test.ts',
+          TEAM_TASKS,
           ...ALSO_OPENBAO.map((name) => `test/{features/*,server}/${name}.test.ts`),
         ],
         OWN_OPENBAO,
@@ -154,7 +157,10 @@ const config: ViteUserConfig = defineConfig({
       // Go compiles its standard library first, once on a machine.
       pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),
       // A hook creates and migrates Airflow's databases.
-      pooled('airflow', ['test/airflow/**/*.test.ts'], { testTimeout: 300_000, hookTimeout: 1_800_000 }),
+      pooled('airflow', ['test/airflow/**/*.test.ts', `!${TEAM_TASKS}`], {
+        testTimeout: 300_000,
+        hookTimeout: 1_800_000,
+      }),
     ],
   },
 })

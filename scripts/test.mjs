@@ -12,15 +12,19 @@ import { check, CHECK_NAMES, execute, finish, skip, step, suites } from './stage
 
 const SUITES = ['integration', 'openbao', 'interop', 'airflow', 'web']
 const DEFAULT_PARTS = [...CHECK_NAMES, 'unit', ...SUITES, 'node-smoke']
-/** `node` repeats all unit and integration tests on the second Node, and runs only on request. */
+/** `node` runs only on request: the unit tests on `SUITE_NODE`, and all integration tests on this Node. */
 const PARTS = [...DEFAULT_PARTS, 'node']
 
-/** A second supported version of Node. An npm package contains its program. */
-const SECOND_NODE = '24'
+/** The suites run on this version of Node, which needs a quarter less CPU time for them than Node 20. */
+const SUITE_NODE = '24.24.0'
 
-/** What depends most on the version of Node: HTTP, TLS, native and WebAssembly modules, streams, child processes. */
+/**
+ * Repeated on the Node that started the tests: the commands' output, and what depends most on the version of Node: HTTP,
+ * TLS, native and WebAssembly modules, streams, child processes.
+ */
 const NODE_SMOKE = [
   'test/cli/canary.test.ts',
+  'test/cli/transcripts.test.ts',
   'test/features/import/airflow-db-tls.test.ts',
   'test/features/uses/uses.test.ts',
   'test/package/library.test.ts',
@@ -48,7 +52,8 @@ await step('dependencies and build', () => {
 await Promise.all(CHECK_NAMES.filter((name) => wanted.has(name)).map(check))
 
 // Everything is installed before the first suite, so that a fresh clone skips nothing that a second run would test.
-const { noAirflow, noOpenBao } = await step('Airflow and OpenBao', async () => ({
+const { node, noAirflow, noOpenBao } = await step('Node, Airflow and OpenBao', async () => ({
+  node: wantsAny(...SUITES, 'node') ? await installSuiteNode() : process.execPath,
   noAirflow: wantsAny(...SUITES, 'node') ? await makePythonEnvironments() : undefined,
   noOpenBao: wantsAny('openbao', 'web') ? installOpenBao() : undefined,
 }))
@@ -56,10 +61,13 @@ if (noAirflow !== undefined) process.stdout.write(`Tests that need Airflow or hv
 
 if (wanted.has('unit')) await suites(['unit'])
 await suites(runnableProjects(), {
+  node,
   args: noAirflow === undefined ? [] : ['--exclude=test/airflow/**', '--exclude=**/airflow-auth.test.ts'],
 })
-if (wanted.has('node')) await onSecondNode('node', ['unit', 'integration'], [])
-else if (wanted.has('node-smoke')) await onSecondNode('node-smoke', ['integration'], NODE_SMOKE)
+if (wanted.has('node')) {
+  await suites(['unit'], { node, as: 'node (unit)' })
+  await suites(['integration'], { as: 'node (integration)' })
+} else if (wanted.has('node-smoke')) await smokeTest()
 finish()
 
 /** The vitest projects of the wanted parts. Those that lack a tool are reported as skipped. */
@@ -77,19 +85,25 @@ function runnableProjects() {
   return projects.filter(({ problem }) => problem === undefined).map(({ name }) => name)
 }
 
-async function onSecondNode(part, projects, files) {
+async function smokeTest() {
   // vitest takes file names as filters, and ignores one that matches nothing.
-  const gone = files.filter((file) => !existsSync(join(root, file)))
+  const gone = NODE_SMOKE.filter((file) => !existsSync(join(root, file)))
   if (gone.length > 0) throw new Error(`scripts/test.mjs names tests that do not exist: ${gone.join(', ')}`)
-  if (process.versions.node.startsWith(`${SECOND_NODE}.`)) return skip(part, `this already is Node ${SECOND_NODE}`)
+  if (wanted.has('integration') && node === process.execPath) skip('node-smoke', 'the suites ran on this Node')
+  else await suites(['integration'], { args: NODE_SMOKE, as: 'node-smoke' })
+}
+
+/** Returns the path of `SUITE_NODE`, whose program an npm package contains, or else that of this Node. */
+async function installSuiteNode() {
+  if (Number.parseInt(process.versions.node) === Number.parseInt(SUITE_NODE)) return process.execPath
   const name = `node-${process.platform}-${process.arch}`
-  const folder = join(cache, `node-${SECOND_NODE}`)
-  const node = join(folder, 'node_modules', name, 'bin', 'node')
-  if (!existsSync(node)) {
-    mkdirSync(folder, { recursive: true })
-    const options = ['--no-save', '--ignore-scripts', '--loglevel=error', '--prefix', folder]
-    const { output } = await execute('npm', ['install', ...options, `${name}@${SECOND_NODE}`])
-    if (!existsSync(node)) return skip(part, `${name}@${SECOND_NODE} cannot be installed: ${output.split('\n')[0]}`)
-  }
-  return suites(projects, { args: files, node, as: part })
+  const folder = join(cache, `node-${SUITE_NODE}`)
+  const program = join(folder, 'node_modules', name, 'bin', 'node')
+  if (existsSync(program)) return program
+  mkdirSync(folder, { recursive: true })
+  const options = ['--no-save', '--ignore-scripts', '--loglevel=error', '--prefix', folder]
+  const { output } = await execute('npm', ['install', ...options, `${name}@${SUITE_NODE}`])
+  if (existsSync(program)) return program
+  skip(`Node ${SUITE_NODE}`, `${name} cannot be installed, so the suites use this Node: ${output.split('\n')[0]}`)
+  return process.execPath
 }

@@ -1,6 +1,5 @@
 /**
- * Real Airflow runs a DAG of each team with the settings that Plenum prints for that team. Runs against the embedded
- * server, and against OpenBao.
+ * Real Airflow runs a DAG of each team with the settings that Plenum prints for that team. Runs against OpenBao.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

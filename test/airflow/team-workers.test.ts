@@ -1,6 +1,6 @@
 /**
- * Airflow 3.3 with an API server for all, and a DAG processor and a worker for each team. What Vault answers to a team's
- * role is tested on both servers in team-tasks.test.ts.
+ * Airflow 3.3 with an API server for all, and a DAG processor and a worker for each team, on the embedded server.
+ * team-tasks.test.ts tests the teams on OpenBao.
  */
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'

@@ -12,7 +12,7 @@ import { field, openTarget, type Target } from '../support/target.helper.ts'
 import { program } from './node.helper.ts'
 import { makeIssuer } from './platform.helper.ts'
 import { claimsOf, type Run, Runner, shell, type Texts } from './runner.helper.ts'
-import { PLENUM_MAIN } from '../support/plenum.helper.ts'
+import { PLENUM_IN_SHELL } from '../support/plenum.helper.ts'
 
 usePlaces()
 
@@ -35,7 +35,7 @@ beforeAll(async () => {
   // The tarball starts the built command, so that `npm ci` needs no registry.
   mkdirSync(join(work, 'package'))
   writeFileSync(join(work, 'package/package.json'), '{ "name": "plenum", "version": "0.1.0", "bin": "start" }')
-  writeFileSync(join(work, 'package/start'), `#!/bin/sh\nexec node "${PLENUM_MAIN}" "$@"\n`)
+  writeFileSync(join(work, 'package/start'), `#!/bin/sh\nexec ${PLENUM_IN_SHELL} "$@"\n`)
   await as('.', `mkdir -p seed/vendor; tar czf seed/vendor/plenum-0.1.0.tgz package; cd seed; ${install}`)
 })
 afterAll(async () => {
@@ -45,7 +45,7 @@ afterAll(async () => {
 
 /** Runs commands as the administrator, in the repository of this hub. */
 async function as(hub: string, script = '', token = vault.token): Promise<string> {
-  const tools = `plenum() { node "${PLENUM_MAIN}" "$@"; }; vault() { "${program}" "$@"; }`
+  const tools = `plenum() { ${PLENUM_IN_SHELL} "$@"; }; vault() { "${program}" "$@"; }`
   const { isOk, log } = await shell(join(work, hub), `${tools}\n${script}`, {
     ...VALUES,
     VAULT_ADDR: vault.address,

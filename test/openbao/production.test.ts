@@ -15,7 +15,7 @@ import { pythonOf } from '../airflow/airflow.helper.ts'
 import { type Backend, startBackend } from '../airflow/backend.helper.ts'
 import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { usePlaces, work } from '../support/hub-place.helper.ts'
-import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
+import { PLENUM_IN_SHELL, runPlenum } from '../support/plenum.helper.ts'
 import { program } from './node.helper.ts'
 import { freeNodes } from './nodes.helper.ts'
 
@@ -45,7 +45,7 @@ beforeAll(async () => {
   hosts = await freeNodes(4)
   tables = await sqliteTables(mkdtempSync(join(work, 'airflow-')))
   for (const name of ['plenum.yaml', '.env.example']) cpSync(join(root, 'examples/hub', name), join(hub, name))
-  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec "${process.execPath}" "${PLENUM_MAIN}" "$@"\n`, { mode: 0o700 })
+  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec ${PLENUM_IN_SHELL} "$@"\n`, { mode: 0o700 })
 })
 afterAll(async () => {
   endWriters()

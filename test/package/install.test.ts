@@ -1,10 +1,9 @@
 /**
  * Installs Plenum in each of the ways of docs/install.md, from a clone or a git URL to a value that a project reads
- * from its hub. Folders have a space in their names. The ways share an npm cache that starts empty, so each package is
- * downloaded once.
+ * from its hub. Folders have a space in their names. Packages come from this machine's npm cache, if it has them.
  */
 import { execFile, execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -36,7 +35,10 @@ const WAYS: readonly { readonly way: string; readonly install: (machine: Machine
   {
     way: 'the tarball that npm pack makes in a clone, installed globally',
     install: async ({ folder, clone, npm }) => {
-      await npm(clone(), 'pack', '--pack-destination', folder)
+      const cloned = clone()
+      // A clone installs its own dependencies with the same script as for `npm link`, which tests that.
+      symlinkSync(join(root, 'node_modules'), join(cloned, 'node_modules'))
+      await npm(cloned, 'pack', '--pack-destination', folder)
       await npm(folder, 'install', '--global', './plenum-0.1.0.tgz')
       return join(folder, 'global/bin/plenum')
     },
@@ -64,8 +66,7 @@ afterAll(() => rmSync(work, { recursive: true, force: true }), 300_000)
 function newMachine(name: string): Machine {
   const folder = join(work, name)
   mkdirSync(folder)
-  // npm keeps the registry's settings of this machine, but writes into folders of the test.
-  const env = { ...process.env, npm_config_cache: join(work, 'cache'), npm_config_prefix: join(folder, 'global') }
+  const env = { ...process.env, npm_config_prefix: join(folder, 'global') }
   return {
     folder,
     clone: () => {

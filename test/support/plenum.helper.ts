@@ -16,6 +16,11 @@ export const PLENUM_MAIN: string = join(import.meta.dirname, '../../dist/cli/mai
  */
 export const NODE_FLAGS: string[] = ['--liftoff-only']
 
+/** Starts `plenum` in a shell script. */
+export const PLENUM_IN_SHELL: string = [process.execPath, ...NODE_FLAGS, PLENUM_MAIN]
+  .map((word) => `"${word}"`)
+  .join(' ')
+
 export interface Ran {
   /** `null` after a signal. */
   readonly status: number | null

@@ -25,7 +25,7 @@ import { openSecrets } from '../../../src/vault/index.ts'
 import { readServiceFile } from '../../../src/vault/service-folder.ts'
 import { expectRefusal, newPlace, plenum, usePlaces, work } from '../../support/hub-place.helper.ts'
 import { embeddedOnly, field, openTarget, type Target } from '../../support/target.helper.ts'
-import { PLENUM_MAIN, startPlenum } from '../../support/plenum.helper.ts'
+import { PLENUM_IN_SHELL, startPlenum } from '../../support/plenum.helper.ts'
 
 usePlaces()
 
@@ -68,7 +68,7 @@ beforeAll(async () => {
       `vault: { address: "${target.address}", auth: { token: { env: ADMIN } } }`,
     ),
   )
-  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec "${process.execPath}" "${PLENUM_MAIN}" "$@"\n`, { mode: 0o700 })
+  writeFileSync(join(work, 'plenum'), `#!/bin/sh\nexec ${PLENUM_IN_SHELL} "$@"\n`, { mode: 0o700 })
   const up = await plenum(place, ['up', '--yes'], { env: { ADMIN: target.token, EXCHANGE_KEY: CANARY } })
   expect(up.status, up.stderr).toBe(0)
 })
