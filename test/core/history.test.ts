@@ -244,7 +244,9 @@ it('import vault --with-versions reports the history that an entry of an earlier
   expect(losses(hub)).toEqual([expect.stringMatching(/14 older versions, max_versions, cas_required, delete_version/)])
 })
 
-it.each(WAYS.filter(({ refuses }) => refuses !== undefined))(
+const waysThat = (key) => WAYS.filter((one) => one[key] !== undefined)
+
+it.each(waysThat('refuses'))(
   '$way warns that a target with its own timer will delete a value that has none',
   async ({ from, to, copy }) => {
     const hub = await untimedHub(from, 1)
@@ -258,8 +260,6 @@ it.each(WAYS.filter(({ refuses }) => refuses !== undefined))(
     expect(expiries()).toHaveLength(1)
   },
 )
-
-const waysThat = (key) => WAYS.filter((one) => one[key] !== undefined)
 
 it.each(waysThat('refuses'))('$way writes nothing if $refuses may not write the settings', async (way) => {
   const hub = await hubWith(way.from, 15, SETTINGS)

@@ -73,6 +73,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
  */
 export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {
   const { environments, folder } = hub.hub
+  if (environments.size === 1 || isDeclared(hub, endpoint)) return
   const others = [...environments]
     .filter(([environment]) => environment !== hub.environment)
     .map(([environment, target]) => ({
@@ -81,7 +82,6 @@ export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): 
       target,
       run: runFolder(folder, environment, hub.stores.first),
     }))
-  if (others.length === 0 || isDeclared(hub, endpoint)) return
   if (others.some((other) => isDeclared(other, endpoint)) || (await reportsIdOf(others, hub, endpoint)))
     await requireOwnServer(hub, endpoint, { acceptUnknown: true })
 }
@@ -95,7 +95,9 @@ async function reportsIdOf(others: readonly OpenHub[], hub: OpenHub, endpoint: E
   return own.some((id) => id !== reported) && (await Promise.all(others.map(idsOf))).flat().includes(reported)
 }
 
-const recordedIds = (roles: readonly RoleFolder[]) => roles.flatMap(({ files }) => readRecord(files).clusterId ?? [])
+function recordedIds(roles: readonly RoleFolder[]): string[] {
+  return roles.flatMap(({ files }) => readRecord(files).clusterId ?? [])
+}
 
 async function declaredIds({ target, run }: OpenHub, { connection }: Endpoint): Promise<string[]> {
   if (target.kind === 'remote') return clusterIdsAt([target.address, ...target.otherAddresses], connection)
