@@ -99,6 +99,7 @@ export {
   WRITTEN_VERSION,
   writtenVersion,
 } from './marks.ts'
+export { carryLoginMark, LOGIN, loginMark, type LoginState, readLoginMark } from './login-mark.ts'
 export { describeReference, formatHubMessage, formatPosition, unsetVariable } from './messages.ts'
 export { HubReferenceError, resolveEntries, type ResolvedEntry, resolveEntry, resolveText } from './resolve.ts'
 export { accessOfProject, hubOfProject } from './project-part.ts'

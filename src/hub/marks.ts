@@ -4,6 +4,7 @@
  *
  * Invariant: what others put into custom_metadata stays; Plenum's own keys are replaced as a whole.
  */
+import { LOGIN } from './login-mark.ts'
 
 export const MANAGED_BY = 'managed-by'
 export const HUB = 'hub'
@@ -95,6 +96,7 @@ export function movedMarks(metadata: CustomMetadata, shift: number): CustomMetad
   return Object.fromEntries(
     Object.entries(metadata).flatMap(([key, value]) => {
       if ([WRITTEN_VERSION, SYNC_VERSION, SYNC_HELD].includes(key)) return [[key, shifted(value)]]
+      if (key === LOGIN) return [[key, value.replace(/\d+$/, shifted)]]
       if (!SYNC_CLAIM.test(key)) return [[key, value]]
       const claim = key.replace(/\d+/, shifted)
       return SYNC_CLAIM.test(claim) ? [[claim, value]] : []

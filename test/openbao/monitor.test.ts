@@ -77,7 +77,8 @@ async function look(monitor = watch({ skip: ['audit'] })): Promise<string[]> {
 beforeAll(async () => {
   c = await keyedCluster(1, { seal: 'shamir' })
   vi.stubEnv('SHOP_KEY', CANARY).stubEnv('PLENUM_OPENBAO', program)
-  const rotated = '$&      signing: { generate: {}, rotate: { every: 30d, by: generate } }\n'
+  const rotated =
+    '$&      signing: { generate: {}, rotate: { every: 30d, by: generate } }\n      tide: { generate: {}, rotate: { by: command, command: [sh, provider.sh] } }\n'
   writeFileSync(c.at('plenum.yaml'), readFileSync(c.at('plenum.yaml'), 'utf8').replace('variables:\n', rotated))
   hub = plenum.openHub({ hub: c.hub.hub.file, environment: 'prod' }, plenum.silent)
   await plenum.initCluster(hub, c.how())
@@ -145,6 +146,35 @@ it('sees what ends as the days pass', async () => {
     'BackupUnproven',
   ])
   expect(await onDay(360)).toEqual(expect.arrayContaining(['CertificateEnding server', 'AccessReviewDue']))
+})
+
+it('sees a rotation that stopped, and a login that is untested or stale', async () => {
+  const monitor = () => watch({ skip: CHECKS.filter((name) => name !== 'rotations') })
+  const failAt = (stage: string) => writeFileSync(c.at('provider.sh'), `test "$1" != ${stage}`)
+  const rotate = () => plenum.rotateEntry(hub, 'tide', { ...c.how(), afterMs: 0 })
+  for (const [stage, alert] of [
+    ['test', 'RotationStopped shop variable:tide replace'],
+    ['retire', 'RotationUnfinished shop variable:tide retire'],
+  ] as const) {
+    failAt(stage)
+    await expect(rotate()).rejects.toMatchObject({ code: 'rotation-provider' })
+    expect(await look(monitor())).toEqual([alert])
+  }
+  failAt('none')
+  await rotate()
+  await plenum.setField(hub, 'tide', {
+    ...c.how(),
+    field: 'value',
+    value: sensitive(CANARY),
+    approve: async () => true,
+  })
+  expect(await look(monitor())).toEqual(['LoginUntested shop variable:tide'])
+  failAt('test')
+  await plenum.checkRotations(hub, c.how())
+  expect(await look(monitor())).toEqual(['LoginStale shop variable:tide'])
+  failAt('none')
+  await plenum.checkRotations(hub, c.how())
+  expect(await look(monitor())).toEqual([])
 })
 
 it('does not lock Airflow out with a secret-id that has ended', async () => {

@@ -8,6 +8,10 @@ export const ROTATION = {
     happened: 'the database or the command refused a stage, did not answer, or does not fit the rule',
     mend: 'correct that and run it again, or give up with `--abandon`',
   },
+  'rotation-stale': {
+    happened: 'the provider rejects the value that was restored',
+    mend: 'restore the version that works, or rotate the entry',
+  },
   'rotation-busy': {
     happened: 'another process is rotating this entry',
     mend: 'let it finish; one that died on another machine counts as gone after ten minutes',

@@ -4,9 +4,17 @@
  *
  * Invariant: nothing is written over a version that the plan did not see.
  */
-import { type CustomMetadata, flattenData, type Hub, isCopy, mergeMarks, type ResolvedEntry } from '../../hub/index.ts'
+import {
+  carryLoginMark,
+  type CustomMetadata,
+  flattenData,
+  type Hub,
+  isCopy,
+  mergeMarks,
+  type ResolvedEntry,
+} from '../../hub/index.ts'
 import { type Change, entryMarks } from '../plan/index.ts'
-import type { Json, Sensitive } from '../../base/sensitive/index.ts'
+import { canonicalJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
 import { isLostAnswer, readSecret } from '../../vault/index.ts'
 import { type KvMount, type KvVersion, requireUnchanged, writeMarks, writeVersion } from '../store/index.ts'
 import type { Answers } from './prompts.ts'
@@ -34,7 +42,8 @@ export async function writeEntry(
     const written = await writeVersion(writer.kv, seen, { kind: 'put', data })
     const { version } = written
     const reason = `version ${version} was written, but not its mark: the next apply adds it`
-    return await mark(written, resolved, writer).catch((error: unknown) => failed(error, { version, reason }))
+    const changed = changedFields(before.present, flattenData(resolved.entry.kind, data))
+    return await mark(written, resolved, writer, changed).catch((error: unknown) => failed(error, { version, reason }))
   } catch (error) {
     return failed(error, isLostAnswer(error) ? { reason: 'whether it was written is not known: plan again' } : {})
   }
@@ -47,11 +56,24 @@ export function markEntry({ cas }: Change, resolved: ResolvedEntry, writer: Entr
     .catch(failed)
 }
 
-async function mark(seen: KvVersion, resolved: ResolvedEntry, { kv, hub }: EntryWriter): Promise<Outcome> {
+/** `changed` is given if `seen` was just written. */
+async function mark(
+  seen: KvVersion,
+  resolved: ResolvedEntry,
+  { kv, hub }: EntryWriter,
+  changed?: readonly string[],
+): Promise<Outcome> {
   const { version } = seen
   const marks = entryMarks(hub, resolved)
-  await writeMarks(kv, seen, (present) => mergeMarks(isCopy(present) ? {} : present, marks, version))
+  const kept = (present: CustomMetadata): CustomMetadata =>
+    changed === undefined ? present : carryLoginMark(present, resolved.entry.rotate, changed, version)
+  await writeMarks(kv, seen, (present) => mergeMarks(isCopy(present) ? {} : kept(present), marks, version))
   return { status: 'applied', version }
+}
+
+function changedFields(before: Before['present'], after: Before['present']): string[] {
+  const text = (value: Sensitive<Json> | undefined) => value && canonicalJson(value.reveal())
+  return [...before.keys(), ...after.keys()].filter((name) => text(before.get(name)) !== text(after.get(name)))
 }
 
 interface Before {

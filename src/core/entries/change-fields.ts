@@ -4,6 +4,7 @@ import { normalizeConnType } from '../../airflow/index.ts'
 import { entryData, placesOf } from '../apply/index.ts'
 import {
   assembleData,
+  carryLoginMark,
   type DeclaredEntry,
   flattenData,
   mergeMarks,
@@ -82,7 +83,7 @@ export async function changeFields(
   const marks = (version: number) =>
     declared === undefined
       ? { ...present, ...firstMarks(session, entry) }
-      : mergeMarks(present, firstMarks(session, entry), version)
+      : mergeMarks(carryLoginMark(present, declared.rotate, changed, version), firstMarks(session, entry), version)
   return propose(
     session,
     {

@@ -9,11 +9,17 @@ import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry
 import { stateOf } from '../../vault/kv2-history.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { findEntry, inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import type { LoginCheck } from '../rotate/index.ts'
 import { undelete } from './remove.ts'
 import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { withStore } from '../../core/entries/write.ts'
 import { undelete as undeleteStored } from '../../core/store/index.ts'
+
+export interface EntryRestored extends EntryChanged {
+  /** The test at the provider, if the entry has a rotate rule and was changed. */
+  readonly login?: LoginCheck
+}
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function restoreEntry(
@@ -21,29 +27,42 @@ export function restoreEntry(
   name: string,
   version: number,
   options: ChangeOptions,
-): Promise<EntryChanged> {
+): Promise<EntryRestored> {
   return inSession(hub, options, 'change', async (session) => {
-    const { client, mount, signal } = session
     const entry = await findEntry(session, name)
-    const wanted = entry.stored?.versions.find((one) => one.version === version)
-    if (wanted === undefined || wanted.destroyed) throw noVersion(session, entry, version)
-    await requireChangeable(session, entry)
-    const isDeleted = stateOf(wanted) === 'deleted'
-    if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options)
-    const content = await readContent(session, entry)
-    if (content === undefined && entry.declared === undefined && needsDeclaration(hub.hub, entry))
-      throw missing(session, entry)
-    if (content !== undefined && content.data === undefined) throw denied(hub.hub, entry, 'read')
-    if (isDeleted) {
-      const first = await makeReadable(session, entry, version, options)
-      if (first.status !== 'saved') return first
-    }
-    const old = await unlessDenied(() => readSecret(client, mount, entry.path, { version, exactNumbers: true, signal }))
-    if (old === 'hidden') throw denied(hub.hub, entry, 'read')
-    if (old.kind !== 'found') throw noVersion(session, entry, version)
-    const changes = differences(content?.fields ?? new Map(), fieldsOf(entry, old.data))
-    return changeFields(session, { entry, content, changes, restored: old.data }, options)
+    const restored = await restoreVersion(session, entry, version, options)
+    if (restored.status !== 'saved' || entry.declared?.rotate === undefined) return restored
+    const { checkRotatedEntries } = await import('../rotate/index.ts')
+    const [login] = await checkRotatedEntries(session, { names: [`${entry.kind}:${entry.id}`] })
+    return login === undefined ? restored : { ...restored, login }
   })
+}
+
+async function restoreVersion(
+  session: Session,
+  entry: Entry,
+  version: number,
+  options: ChangeOptions,
+): Promise<EntryChanged> {
+  const { hub, client, mount, signal } = session
+  const wanted = entry.stored?.versions.find((one) => one.version === version)
+  if (wanted === undefined || wanted.destroyed) throw noVersion(session, entry, version)
+  await requireChangeable(session, entry)
+  const isDeleted = stateOf(wanted) === 'deleted'
+  if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options)
+  const content = await readContent(session, entry)
+  if (content === undefined && entry.declared === undefined && needsDeclaration(hub, entry))
+    throw missing(session, entry)
+  if (content !== undefined && content.data === undefined) throw denied(hub, entry, 'read')
+  if (isDeleted) {
+    const first = await makeReadable(session, entry, version, options)
+    if (first.status !== 'saved') return first
+  }
+  const old = await unlessDenied(() => readSecret(client, mount, entry.path, { version, exactNumbers: true, signal }))
+  if (old === 'hidden') throw denied(hub, entry, 'read')
+  if (old.kind !== 'found') throw noVersion(session, entry, version)
+  const changes = differences(content?.fields ?? new Map(), fieldsOf(entry, old.data))
+  return changeFields(session, { entry, content, changes, restored: old.data }, options)
 }
 
 /** A deleted version cannot be compared before its deletion is taken back, so that is a question of its own. */

@@ -10,10 +10,9 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { isLive } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { credentialsIn, type ListedCredential } from '../credentials/index.ts'
-import { rotationsIn } from '../rotate/index.ts'
 import { isRaft, nodesOf } from './outside.ts'
 
-const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
+export const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
 
 export const unseen = (what: string): string => `this login may not see ${what}: run \`plenum monitor setup\``
 
@@ -79,15 +78,6 @@ export async function checkDrift(session: Session): Promise<Checked> {
   })
   const settings = [...plan.changes, ...plan.drifted, ...plan.blocked].map(({ address }) => ({ note: address }))
   return { samples: byProject('plenum_drift', hub, [...settings, ...entries.flat()]), gaps: plan.hidden.map(unseen) }
-}
-
-export async function checkRotations(session: Session): Promise<Checked> {
-  const samples = (await rotationsIn(session)).flatMap(({ kind, id, project, dueAt }) =>
-    dueAt === null
-      ? []
-      : sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), { project, entry: `${kind}:${id}` }),
-  )
-  return { samples }
 }
 
 export async function checkBackup({ client, hub }: Session): Promise<Checked> {

@@ -131,7 +131,12 @@ export class Journal {
   }
 }
 
-function isAtWork({ host, pid, run, until }: Holder): boolean {
+/** Only a process on this machine can be known to run. */
+export function isRunningHere(holder: Holder): boolean {
+  return holder.host === hostname() && isAtWork(holder)
+}
+
+export function isAtWork({ host, pid, run, until }: Holder): boolean {
   if (until < Date.now()) return false
   return host !== hostname() || (pid === process.pid ? running.has(run) : isAlive(pid))
 }

@@ -5,7 +5,8 @@ import { readSecretVersions } from '../../vault/index.ts'
 import { declaredEntry, type Entry, isLive } from '../../core/entries/entry.ts'
 import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { Journal } from './journal.ts'
+import { isAtWork, isRunningHere, Journal } from './journal.ts'
+import { loginStateOf } from './login.ts'
 import type { Rotation } from './outcome.ts'
 import { isoOrNull } from '../../base/text/time.ts'
 import type { RotationRecord } from './model/record.ts'
@@ -27,11 +28,9 @@ export function rotationsIn(session: Session): Promise<Rotation[]> {
 }
 
 /** A value that was never rotated counts as old as its entry, because later versions may have changed other fields. */
-export function rotationOf(
-  { kind, id, project = '', stored }: Entry,
-  { by, everyMs }: RotationRule,
-  record: RotationRecord,
-): Rotation {
+export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRecord): Rotation {
+  const { kind, id, project = '', stored } = entry
+  const { by, everyMs } = rule
   const rotatedAt = record.open?.written[0]?.at ?? record.rotatedAt
   const since = isLive(stored) ? (rotatedAt ?? stored?.versions[0]?.createdAt) : undefined
   const dueAt = since === undefined || everyMs === undefined ? null : since + everyMs
@@ -45,5 +44,17 @@ export function rotationOf(
     dueAt: isoOrNull(dueAt),
     isDue,
     stage: record.open?.stage ?? null,
+    isStopped: isStopped(record, rule),
+    login: loginStateOf(entry, rule, rotatedAt),
   }
+}
+
+/** One day more than the `--after 7d` of the manual. */
+const MAX_WAIT_MS = 8 * 86_400_000
+
+/** A process on another machine may be dead, and tasks may be failing meanwhile, so it does not count as working. */
+function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
+  if (open === null) return false
+  if (open.stage !== 'wait') return holder === null || !isRunningHere(holder)
+  return (holder !== null && !isAtWork(holder)) || Date.now() - open.since > graceMs + MAX_WAIT_MS
 }

@@ -1,5 +1,5 @@
 /** What the operations of rotation take and give. */
-import type { RotationRule } from '../../hub/index.ts'
+import type { LoginState, RotationRule } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { Kind } from '../../core/entries/entry.ts'
 import type { EntryOptions } from '../../core/entries/find.ts'
@@ -17,6 +17,19 @@ export interface Rotation {
   readonly isDue: boolean
   /** What an unfinished rotation does next. */
   readonly stage: Stage | null
+  /** The rotation is unfinished, and no process is known to be working on it or to have a reason to wait. */
+  readonly isStopped: boolean
+  /** Whether the provider accepted what Vault holds now. Null without a provider, or if never rotated or tested. */
+  readonly login: LoginState | null
+}
+
+/** The result of testing an entry at its provider. */
+export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | 'by'> {
+  readonly status: LoginState
+  /** Why it is untested. `unconfirmed` is `by-hand` for a value that changed after its rotation. */
+  readonly cause: 'no-provider' | 'by-hand' | 'unconfirmed' | 'unreachable' | 'denied' | 'unreadable' | null
+  readonly reason: string | null
+  readonly fix: string | null
 }
 
 export interface RotateOptions extends EntryOptions {

@@ -1,16 +1,18 @@
 /** Rotates one entry or all that are due, goes on with what is unfinished, or gives it up. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { titleOf } from '../../core/entries/entry.ts'
-import { inSession, nameOf, type Session } from '../../core/entries/find.ts'
+import { findEntry, inSession, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { Journal } from './journal.ts'
+import { checkRotations, needsAction } from './check.ts'
 import { rotationOf } from './list.ts'
-import type { Rotated, RotateOptions } from './outcome.ts'
+import { recordLogin } from './login.ts'
+import type { LoginCheck, Rotated, RotateOptions } from './outcome.ts'
 import { type Halt, Stages } from './stages.ts'
-import { readSubject, rotatorOf, type Subject } from './subject.ts'
+import { readSubject, type Subject, testAtProvider } from './subject.ts'
 import { ProviderError } from './model/rotator.ts'
 
 const UNCHANGED: Halt = { status: 'unchanged', notes: [] }
@@ -37,6 +39,8 @@ export function rotateEntry(hub: OpenHub, name: string, options: RotateOptions):
 export interface RotatedDue {
   readonly rotations: readonly Rotated[]
   readonly errors: readonly Problem[]
+  /** The tests of the entries that were stale, or changed outside a rotation. */
+  readonly checks: readonly LoginCheck[]
   /** Something failed, needs a person, or has waited until it is due again. */
   readonly needsAttention: boolean
 }
@@ -44,11 +48,13 @@ export interface RotatedDue {
 /** One that fails holds up no other. */
 export async function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
   const rotations: Rotated[] = []
+  const doubtful: string[] = []
   const errors: Problem[] = []
   for (const { kind, id } of hub.hub.entries.filter(({ rotate }) => rotate !== undefined)) {
     try {
       const rotated = await rotateEntry(hub, `${kind}:${id}`, { ...options, begin: 'due' })
       if (rotated.status !== 'unchanged') rotations.push(rotated)
+      if (rotated.login === 'stale' || rotated.login === 'untested') doubtful.push(`${kind}:${id}`)
     } catch (error) {
       const { problems, status } = describeFailure(error)
       if (options.signal.aborted || status === 2) throw error
@@ -56,17 +62,19 @@ export async function rotateDue(hub: OpenHub, options: RotateOptions): Promise<R
     }
   }
   const isStuck = rotations.some(({ status, isDue }) => status === 'needs-person' || (status !== 'rotated' && isDue))
-  return { rotations, errors, needsAttention: isStuck || errors.length > 0 }
+  const checks = doubtful.length === 0 ? [] : await checkRotations(hub, { ...options, names: doubtful })
+  return { rotations, errors, checks, needsAttention: isStuck || errors.length > 0 || checks.some(needsAction) }
 }
 
 /** Gives an open rotation up, if the provider accepts what the entry holds. @throws {CommandError | VaultError} */
 export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
   return withRotation(hub, name, options, async (session, subject, journal) => {
-    const { entry, rule, current } = subject
+    const { entry, rule } = subject
     if (journal.record.open === null) return UNCHANGED
     if ((await options.approve?.(rotationOf(entry, rule, journal.record), rule)) === false) return DECLINED
     await journal.holding(async () => {
-      await (await rotatorOf(session, subject)).test?.(current)
+      await testAtProvider(session, subject)
+      if (rule.by !== 'hand') await recordLogin(session, entry, 'works')
       await journal.save({ open: null })
     })
     return { status: 'abandoned', notes: ['nothing was retired, so the provider may still accept both values'] }
@@ -96,7 +104,8 @@ function withRotation(
     const journal = await Journal.read(session, entry)
     try {
       const halt = await work(session, subject, journal)
-      return { ...rotationOf(entry, rule, journal.record), ...halt }
+      const after = halt === UNCHANGED ? entry : await findEntry(session, `${entry.kind}:${entry.id}`)
+      return { ...rotationOf(after, rule, journal.record), ...halt }
     } catch (error) {
       if (!(error instanceof ProviderError)) throw error
       const stage = journal.record.open?.stage

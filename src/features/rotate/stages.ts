@@ -13,7 +13,8 @@ import { isSame } from '../../core/entries/content.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { withStep } from '../../core/runtime/observer.ts'
-import type { Journal } from './journal.ts'
+import { isAtWork, type Journal } from './journal.ts'
+import { recordLogin } from './login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
 import { changedMeanwhile, holds, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
@@ -59,7 +60,12 @@ export class Stages {
     const journal = this.#journal
     for (let { open } = journal.record; open !== null; { open } = journal.record) {
       const halt = open.stage === 'wait' ? await this.#wait(open) : undefined
-      if (halt !== undefined) return halt
+      if (halt !== undefined) {
+        // Clears the name of a process that died just as the waiting began.
+        const { holder } = journal.record
+        if (holder !== null && !isAtWork(holder)) await journal.holding(async () => undefined)
+        return halt
+      }
       await journal.holding(async () => {
         if (open?.stage === 'wait') await this.#reach(open, 'retire')
         await this.#work()
@@ -86,17 +92,21 @@ export class Stages {
     const { subject, change } = await this.#look(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
+      // The record stays behind if the entry is renamed before the rotation is finished, and this mark does not.
+      if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await rotator.set?.(change)
       return this.#reach(open, 'test')
     }
     if (open.stage === 'write') {
       const written = await writeNew(session, subject, change)
+      await recordLogin(session, subject.entry, 'works', written[0]?.version)
       const hasOld = rotator.retire !== undefined || subject.rule.by === 'hand'
       return this.#reach({ ...open, written }, hasOld ? 'wait' : 'retire')
     }
     // Days may lie between the first test and the end of the old value.
     await rotator.test?.(change.next)
     if (open.stage === 'test') return this.#reach(open, 'write')
+    await recordLogin(session, subject.entry, 'works')
     await rotator.retire?.(change.old)
     return this.#journal.save({ open: null, rotatedAt: open.written[0]?.at ?? Date.now() })
   }

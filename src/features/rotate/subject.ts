@@ -25,17 +25,28 @@ export interface Subject {
 /** @throws {CommandError | VaultError} */
 export async function readSubject(session: Session, name: string): Promise<Subject> {
   const entry = await findEntry(session, name)
-  const rule = entry.declared?.rotate
-  if (rule === undefined)
-    throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rule for its rotation`, {
-      hint: 'declare one beside its fields, such as  rotate: { every: 90d, by: hand }',
-    })
+  const rule = ruleOf(entry)
   const content = await readWhole(session, entry)
   const texts = textsOf(content)
   const value = texts.get(rule.field)
   if (value === undefined) throw missing(session, entry)
   const login = rule.by === 'postgres' || rule.by === 'mysql' ? texts.get('login')?.reveal() : undefined
   return { entry, rule, content, current: { login: login ?? '', value } }
+}
+
+/** @throws {CommandError} */
+export function ruleOf(entry: Entry): RotationRule {
+  const rule = entry.declared?.rotate
+  if (rule !== undefined) return rule
+  throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rule for its rotation`, {
+    hint: 'declare one beside its fields, such as  rotate: { every: 90d, by: hand }',
+  })
+}
+
+/** Tests a credential without the admin, which the caller may not be allowed to read. @throws {ProviderError} */
+export async function testAtProvider(session: Session, subject: Subject): Promise<void> {
+  const rotator = await rotatorOf(session, { ...subject, rule: { ...subject.rule, admin: undefined } })
+  await (rotator.verify ?? rotator.test)?.(subject.current)
 }
 
 export async function rotatorOf(session: Session, { entry, rule, content }: Subject): Promise<Rotator> {

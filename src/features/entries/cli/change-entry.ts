@@ -6,7 +6,7 @@ import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
 import { removeEntry } from '../remove.ts'
 import { renameEntry } from '../rename.ts'
-import { restoreEntry } from '../restore.ts'
+import { type EntryRestored, restoreEntry } from '../restore.ts'
 import type { ChangeOptions, EntryChanged, EntryReview } from '../../../core/entries/review.ts'
 import { setField } from '../set.ts'
 import { describeFailure } from '../../../base/findings/failure.ts'
@@ -115,7 +115,7 @@ async function prepareRetry(code: string, memory: Memory, typed: Sensitive<strin
   return true
 }
 
-function report(changed: EntryChanged, { dryRun = false }: ChangeFlags, screen: Screen): number {
+function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen: Screen): number {
   const { status, action, version, unfinished } = changed
   const undo = changed.undo === null ? null : `\`${changed.undo}\``
   screen.document({
@@ -132,5 +132,15 @@ function report(changed: EntryChanged, { dryRun = false }: ChangeFlags, screen: 
   )
   for (const text of unfinished)
     screen.fail(`it is saved, but not all that follows: ${text}`, '`plenum apply` does the rest', 'entry-unfinished')
-  return unfinished.length === 0 ? 0 : 1
+  const isStale = changed.login !== undefined && reportLogin(changed.login, screen)
+  return unfinished.length === 0 && !isStale ? 0 : 1
+}
+
+/** Returns whether the provider rejects the restored value. */
+function reportLogin({ status, cause, reason, fix }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
+  if (status === 'works') screen.say('its provider accepts the restored value')
+  else if (status === 'stale') screen.fail(`the restored value is stale: ${reason}`, fix ?? undefined, 'rotation-stale')
+  else if (cause !== 'no-provider')
+    screen.warn(`the restored value was not tested at its provider: ${reason}`, fix ?? undefined)
+  return status === 'stale'
 }

@@ -40,6 +40,13 @@ export const ALERTS: readonly Alert[] = [
   ),
   critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret-id no longer works'),
   critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'the proof of a backup failed'),
+  critical(
+    'PlenumRotationStopped',
+    ['plenum_rotation_stopped', '>', 0, { phase: 'replace' }],
+    6,
+    'a rotation stopped halfway, and tasks may be locked out',
+  ),
+  critical('PlenumLoginStale', ['plenum_login_stale', '>', 0], 0, 'the provider rejects the value in Vault'),
   warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check cannot be made'),
   warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is away or behind'),
   warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault refuses logins'),
@@ -67,6 +74,18 @@ export const ALERTS: readonly Alert[] = [
     ['plenum_rotation_left_seconds', '<', -2 * DAY],
     0,
     'a rotation is more than 2 days overdue',
+  ),
+  warning(
+    'PlenumRotationUnfinished',
+    ['plenum_rotation_stopped', '>', 0, { phase: 'retire' }],
+    6,
+    'a rotation has not retired the old value',
+  ),
+  warning(
+    'PlenumLoginUntested',
+    ['plenum_login_untested', '>', 0],
+    30,
+    'a rotated entry was changed or restored, and not tested since',
   ),
   warning('PlenumBackupOld', ['plenum_backup_age_seconds', '>', 2 * DAY], 0, 'there is no backup of the last 2 days'),
   warning(

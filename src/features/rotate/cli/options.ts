@@ -13,6 +13,11 @@ function parseAfter(text: string): number {
 
 export const ROTATE_OPTIONS = {
   '--due': { help: 'all that are due or unfinished', conflicts: ['wait', 'retired', 'abandon'] },
+  '--check': {
+    help: 'test the stored values at their providers, and rotate nothing',
+    conflicts: ['due', 'wait', 'after', 'retired', 'abandon'],
+  },
+  '--tested': 'with --check, by hand: you have tested the value, and it works',
   '--wait': 'stay until the old value is retired',
   '--after <time>': { help: 'retire the old value after this time, EVEN IF it is in use', parse: parseAfter },
   '--retired': 'by hand: you have ended the old value at its provider',

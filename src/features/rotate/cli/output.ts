@@ -1,18 +1,20 @@
 /** What `plenum rotate` says. */
 import type { RotationRule } from '../../../hub/index.ts'
 import { titleOf } from '../../../core/entries/entry.ts'
-import type { Rotated, Rotation } from '../outcome.ts'
+import type { LoginCheck, Rotated, Rotation } from '../outcome.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 
 export function listText(rotations: readonly Rotation[]): string {
-  const rows = rotations.map(({ id, project, by, rotatedAt, dueAt, isDue, stage }) => [
+  const rows = rotations.map(({ id, project, by, rotatedAt, dueAt, isDue, stage, login }) => [
     visible(id),
     project,
     by,
     rotatedAt?.slice(0, 10) ?? 'never',
     dueAt?.slice(0, 10) ?? '-',
-    stage === null ? (isDue ? 'due' : 'ok') : `at the stage ${stage}`,
+    [stage === null ? (isDue ? 'due' : []) : `at the stage ${stage}`, login === 'works' ? [] : (login ?? [])]
+      .flat()
+      .join(', ') || 'ok',
   ])
   return table([['ID', 'PROJECT', 'BY', 'ROTATED', 'DUE', 'STATE'], ...rows]).join('\n')
 }
@@ -36,4 +38,15 @@ const STATUS: Readonly<Record<Rotated['status'], string>> = {
 export function outcomeText(rotated: Rotated): string {
   const next = rotated.status === 'waiting' ? ['`plenum rotate --due` goes on later; --after sets a limit'] : []
   return [`${titleOf(rotated)} ${STATUS[rotated.status]}`, ...rotated.notes, ...next].join('\n  ')
+}
+
+const CHECKED: Readonly<Record<LoginCheck['status'], string>> = {
+  works: 'works',
+  stale: 'is stale',
+  untested: 'was not tested',
+}
+
+export function checkText(check: LoginCheck): string {
+  const { status, reason, fix } = check
+  return `${titleOf(check)} ${CHECKED[status]}${reason === null ? '' : `: ${reason}`}${fix === null ? '' : `\n  ${fix}`}`
 }

@@ -2,16 +2,19 @@
 import { titleOf } from '../../../core/entries/entry.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { type CheckOptions, checkRotations, needsAction } from '../check.ts'
 import { listRotations } from '../list.ts'
 import type { RotateOptions } from '../outcome.ts'
 import { abandonRotation, rotateDue, rotateEntry } from '../rotate.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { intentText, listText, outcomeText } from './output.ts'
+import { checkText, intentText, listText, outcomeText } from './output.ts'
 import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
+
+const NO_RULES = 'no entry has a rule such as  rotate: { every: 90d, by: postgres }'
 
 export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
@@ -29,6 +32,8 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
   }
   return interruptible(async (signal) => {
     const how = { observer: screen, signal, approve, afterMs, wait, retired, auditLog }
+    if (options.check === true)
+      return check(hub, { ...how, names: id === undefined ? undefined : [id], tested: options.tested }, screen)
     if (id === undefined) return (due ? allDue : list)(hub, how, screen)
     const value = (question: string) => enterValue(question, true, screen.io, signal)
     const rotated = await (abandon ? abandonRotation : rotateEntry)(hub, id, { ...how, value })
@@ -38,24 +43,40 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
   })
 }
 
-function requireFitting({ due, schedule, wait, after, retired, abandon }: RotateFlags, id: string | undefined): void {
+function requireFitting(
+  { due, schedule, wait, after, retired, abandon, ...flags }: RotateFlags,
+  id: string | undefined,
+): void {
   const wrong = (message: string): CommandError => wrongCall(message, '`plenum rotate --help` has examples')
   if (due === true && id !== undefined) throw wrong('give an id or --due, not both')
+  if (flags.tested === true && (flags.check !== true || id === undefined))
+    throw wrong('--tested needs --check and an id')
   if (due !== true && schedule !== undefined) throw wrong('--schedule needs --due')
   if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('the id is missing')
 }
 
 async function list(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<number> {
   const rotations = await listRotations(hub, how)
-  if (rotations.length === 0) screen.say('no entry has a rule such as  rotate: { every: 90d, by: postgres }')
+  if (rotations.length === 0) screen.say(NO_RULES)
   else screen.print(listText(rotations))
+  if (rotations.some(({ login }) => login === 'stale' || login === 'untested'))
+    screen.say(screen.calls('`plenum rotate --check` tests the stale and untested entries, and says how to fix them'))
   screen.document({ rotations })
   return 0
+}
+
+async function check(hub: OpenHub, how: CheckOptions, screen: Screen): Promise<number> {
+  const checks = await checkRotations(hub, how)
+  for (const one of checks) screen.print(screen.calls(checkText(one)))
+  if (checks.length === 0) screen.say(NO_RULES)
+  screen.document({ checks })
+  return checks.some(needsAction) ? 1 : 0
 }
 
 async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<number> {
   const done = await rotateDue(hub, how)
   for (const rotated of done.rotations) screen.print(screen.calls(outcomeText(rotated)))
+  for (const one of done.checks) screen.print(screen.calls(checkText(one)))
   for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
   if (done.rotations.length + done.errors.length === 0) screen.say('nothing is due')
   screen.document(done)

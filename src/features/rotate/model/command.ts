@@ -2,10 +2,12 @@
  * Rotates with the user's own program, which gets the stage as its last argument and the value on standard input. Its
  * output is dropped, because it may quote the value in any encoding.
  */
-import { type Credential, ProviderError, type Rotator } from './rotator.ts'
+import { type Credential, ProviderError, RejectedError, type Rotator } from './rotator.ts'
 import { run } from '../../../base/system/run.ts'
 
 const TIMEOUT_MS = 120_000
+/** EX_TEMPFAIL, and a shell's statuses for a program that cannot be run. They say nothing about the value. */
+const NO_VERDICT = [0, 75, 126, 127]
 
 export function commandRotator(
   [program = '', ...args]: readonly string[],
@@ -15,8 +17,10 @@ export function commandRotator(
   const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !/^(?:VAULT|BAO)_/.test(name)))
   const runStage = async (stage: string, { value }: Credential): Promise<void> => {
     const options = { cwd, env, input: value.reveal(), stdout: 'ignore', timeoutMs: TIMEOUT_MS } as const
-    const { failure } = await run(program, [...args, stage], options)
-    if (failure !== undefined) throw new ProviderError(`${program} ${stage} ${failure}`)
+    const { failure, status } = await run(program, [...args, stage], options)
+    if (failure === undefined) return
+    const isRejected = stage === 'test' && status !== null && !NO_VERDICT.includes(status)
+    throw new (isRejected ? RejectedError : ProviderError)(`${program} ${stage} ${failure}`)
   }
   return {
     set: ({ next }) => runStage('set', next),

@@ -16,7 +16,7 @@ import {
 } from '../../../airflow/db/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { STATEMENTS } from './passwords.ts'
-import { type Credential, ProviderError, type Rotator } from './rotator.ts'
+import { type Credential, ProviderError, RejectedError, type Rotator } from './rotator.ts'
 
 /** The fields of a connection by their dotted names. */
 export type Connection = ReadonlyMap<string, Sensitive<string>>
@@ -39,7 +39,7 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
     test(credential).then(
       () => true,
       (error: Error) => {
-        if (error.cause instanceof AirflowDatabaseError && error.cause.code === 'import-database-login') return false
+        if (error instanceof RejectedError) return false
         throw error
       },
     )
@@ -50,10 +50,12 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
   const requirePasswordsChecked = async (old: Credential): Promise<void> => {
     if (await accepts(scrambled(old))) throw new ProviderError('the database lets this machine in with any password')
   }
+  const verify = (one: Credential): Promise<void> => test(one).then(() => requirePasswordsChecked(one))
   if (admin === undefined)
     return {
       test,
-      check: (old) => test(old).then(() => requirePasswordsChecked(old)),
+      verify,
+      check: verify,
       async set({ old, next }) {
         // After a lost answer the old password no longer works.
         if (!(await accepts(next))) await setPassword(as(old), next)
@@ -108,6 +110,7 @@ async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise<T>): P
     return await onServer(dsn, work)
   } catch (cause) {
     if (!(cause instanceof AirflowDatabaseError)) throw cause
+    if (cause.code === 'import-database-login') throw new RejectedError(cause.message, { cause })
     const isRight = cause.code === 'import-database-permission'
     throw new ProviderError(isRight ? 'the user or its admin lacks a privilege in the database' : cause.message, {
       cause,

@@ -18,6 +18,8 @@ export interface Rotator {
   readonly check?: (old: Credential) => Promise<void>
   readonly set?: (change: Change) => Promise<void>
   readonly test?: (credential: Credential) => Promise<void>
+  /** Like `test`, and also makes sure that the provider checks the value. */
+  readonly verify?: (credential: Credential) => Promise<void>
   readonly sessions?: (old: Credential) => Promise<number>
   readonly retire?: (old: Credential) => Promise<void>
 }
@@ -26,3 +28,6 @@ export interface Rotator {
 export class ProviderError extends Error {
   override readonly name = 'ProviderError'
 }
+
+/** The provider answered, and does not accept the credential. */
+export class RejectedError extends ProviderError {}

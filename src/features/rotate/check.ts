@@ -1,0 +1,136 @@
+/** Tests the values that Vault holds now at their providers, and records the results. Changes nothing at a provider. */
+import { describeFailure } from '../../base/findings/failure.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { declaredEntry, type Entry, isLive } from '../../core/entries/entry.ts'
+import { type EntryOptions, findEntry, inSession, nameOf, type Session } from '../../core/entries/find.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type DeclaredEntry, readLoginMark, type RotationRule } from '../../hub/index.ts'
+import { readSecretVersions } from '../../vault/index.ts'
+import { recordLogin } from './login.ts'
+import { ProviderError, RejectedError } from './model/rotator.ts'
+import type { LoginCheck } from './outcome.ts'
+import { readSubject, ruleOf, testAtProvider } from './subject.ts'
+
+export interface CheckOptions extends EntryOptions {
+  /** Ids, or `kind:id`. Default: every entry with a rule. */
+  readonly names?: readonly string[] | undefined
+  /** By hand: the person has tested the value, and it works. */
+  readonly tested?: boolean | undefined
+}
+
+/** @throws {CommandError | VaultError} */
+export function checkRotations(hub: OpenHub, options: CheckOptions): Promise<LoginCheck[]> {
+  return inSession(hub, options, 'change', (session) => checkRotatedEntries(session, options))
+}
+
+/** An entry that cannot be tested does not stop the others. @throws {CommandError} for a name without a rule */
+export async function checkRotatedEntries(
+  session: Session,
+  { names, tested = false }: Pick<CheckOptions, 'names' | 'tested'> = {},
+): Promise<LoginCheck[]> {
+  const checks: LoginCheck[] = []
+  for (const { declared, rule } of await chosen(session, names)) {
+    const { kind, id, project } = declared
+    const result = await checkOne(session, declared, rule, tested).catch((error: unknown) => {
+      session.signal.throwIfAborted()
+      return notTested(error)
+    })
+    checks.push({ kind, id, project, by: rule.by, ...result })
+  }
+  return checks
+}
+
+/** Marks entries as untested without contacting a provider. The monitor reports them until a check passes. */
+export async function markUntested(session: Session, names?: readonly string[]): Promise<void> {
+  await mapBounded(await chosen(session, names), session.client.pace, async ({ declared }) => {
+    const stored = await readSecretVersions(session.client, session.mount, declared.path, session.signal)
+    if (isLive(stored)) await recordLogin(session, declaredEntry(declared, stored), 'untested')
+  })
+}
+
+/** Whether somebody has to act on this result. */
+export function needsAction({ status, cause }: LoginCheck): boolean {
+  return status !== 'works' && cause !== 'no-provider' && cause !== 'by-hand'
+}
+
+type Result = Pick<LoginCheck, 'status' | 'cause' | 'reason' | 'fix'>
+
+const WORKS: Result = { status: 'works', cause: null, reason: null, fix: null }
+
+async function checkOne(
+  session: Session,
+  declared: DeclaredEntry,
+  { by }: RotationRule,
+  tested: boolean,
+): Promise<Result> {
+  if (by === 'generate') return { status: 'untested', cause: 'no-provider', reason: 'it has no provider', fix: null }
+  const subject = await readSubject(session, `${declared.kind}:${declared.id}`)
+  const { entry } = subject
+  const name = nameOf(session, entry)
+  if (by === 'hand' && !tested) return byHand(entry, name)
+  let result = WORKS
+  try {
+    await testAtProvider(session, subject)
+  } catch (error) {
+    if (!(error instanceof RejectedError)) throw error
+    result = { status: 'stale', cause: null, reason: error.message, fix: staleFix(name, subject.rule) }
+  }
+  try {
+    await recordLogin(session, entry, result.status)
+  } catch (error) {
+    const [problem] = describeFailure(error).problems
+    // For a person's confirmation, the record is the only effect.
+    if (by === 'hand' || !problem?.code.endsWith('-denied')) throw error
+    warn(session.observer, `the result for ${name} was not recorded: ${problem.message}`)
+  }
+  return result
+}
+
+/** How to get out of a stale login. A user cannot change its own password without the current one. */
+export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
+  const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\`, then run \`plenum rotate --check ${name}\``
+  return (by === 'postgres' || by === 'mysql') && admin === undefined
+    ? store
+    : `run \`plenum rotate ${name}\`, or ${store}`
+}
+
+export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): string {
+  return by === 'hand'
+    ? `test it at its provider, then run \`plenum rotate --check ${name} --tested\``
+    : `run \`plenum rotate --check ${name}\``
+}
+
+function byHand({ stored }: Entry, name: string): Result {
+  const mark = readLoginMark(stored?.customMetadata ?? {})
+  return mark === undefined || (mark.state === 'works' && mark.version === stored?.currentVersion)
+    ? { status: 'untested', cause: 'by-hand', reason: 'it is rotated by hand', fix: null }
+    : {
+        status: 'untested',
+        cause: 'unconfirmed',
+        reason: 'it is rotated by hand, and was changed or restored since',
+        fix: untestedFix(name, { by: 'hand' }),
+      }
+}
+
+function notTested(error: unknown): Result {
+  if (error instanceof ProviderError)
+    return { status: 'untested', cause: 'unreachable', reason: error.message, fix: null }
+  const [problem] = describeFailure(error).problems
+  if (problem === undefined || problem.code === 'internal') throw error
+  const cause = problem.code.endsWith('-denied') ? 'denied' : 'unreadable'
+  return { status: 'untested', cause, reason: problem.message, fix: problem.hint ?? null }
+}
+
+async function chosen(
+  session: Session,
+  names: readonly string[] | undefined,
+): Promise<{ declared: DeclaredEntry; rule: RotationRule }[]> {
+  const named = names && (await Promise.all(names.map((name) => findEntry(session, name))))
+  for (const entry of named ?? []) ruleOf(entry)
+  return session.hub.entries.flatMap((declared) =>
+    declared.rotate !== undefined && (named?.some((one) => one.declared === declared) ?? true)
+      ? { declared, rule: declared.rotate }
+      : [],
+  )
+}

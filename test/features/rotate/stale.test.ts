@@ -1,0 +1,115 @@
+/** What `rotate` and `monitor` say about a login that was changed outside a rotation, or whose rotation stopped. */
+import { hostname } from 'node:os'
+import { expect, it } from 'vitest'
+import { inSession } from '../../../src/core/entries/find.ts'
+import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
+import { checkRotations as sampleRotations } from '../../../src/features/monitor/rotations.ts'
+import { markUntested } from '../../../src/features/rotate/index.ts'
+import { type CheckOptions, checkRotations, listRotations, rotateDue, sensitive } from '../../../src/index.ts'
+import { CANARY } from '../../support/entries.helper.ts'
+import { FIRST, RotatingHub } from '../../support/rotation.helper.ts'
+import { useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const NOW = { afterMs: 0 }
+const COMMAND = { by: 'command', command: ['sh', 'provider.sh'] }
+const PROVIDER = 'case $1 in set) cat > key ;; test) test "$(cat)" = "$(cat key)" ;; esac'
+
+const declaring = (rotate: object, description = 'first') => ({
+  connections: { api: { conn_type: 'http', description, password: { prompt: 'key' }, rotate } },
+})
+const start = async (rotate: object = COMMAND) =>
+  (await new RotatingHub().having(declaring(rotate))).put('provider.sh', PROVIDER).put('key', FIRST)
+const check = (hub: RotatingHub, options: Partial<CheckOptions> = {}) =>
+  hub.run((open, how) => checkRotations(open, { ...how, ...options }))
+const alerts = async (hub: RotatingHub): Promise<string[]> => {
+  const { samples = [] } = await hub.run((open, how) => inSession(open, how, 'look', sampleRotations))
+  return firingOf(samples).map(({ name, labels }) => `${name} ${labels['entry']}`)
+}
+const recordOf = (hub: RotatingHub) => `${hub.name}/data/plenum/${hub.name}/rotation/records/connection/api`
+
+it('reports a changed login until a test shows that it works', async () => {
+  const hub = await start()
+  await hub.set('api', 'password', `${CANARY}-never-rotated`)
+  expect(await alerts(hub)).toEqual([])
+  expect(await hub.rotate('api', NOW)).toMatchObject({ login: 'works' })
+  expect(await alerts(hub)).toEqual([])
+
+  await hub.set('api', 'password', `${CANARY}-typed`)
+  expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:api'])
+  expect(await check(hub)).toMatchObject([{ status: 'stale', fix: expect.stringContaining('plenum rotate api') }])
+  expect(await alerts(hub)).toEqual(['PlenumLoginStale connection:api'])
+
+  hub.put('provider.sh', 'exit 75')
+  expect(await check(hub)).toMatchObject([{ status: 'untested', cause: 'unreachable' }])
+  expect(await hub.run(listRotations)).toMatchObject([{ login: 'stale' }])
+
+  hub.put('provider.sh', PROVIDER)
+  expect(await hub.restore('api', 1)).toMatchObject({ status: 'saved', login: { status: 'stale' } })
+  expect(await hub.restore('api', 3)).toMatchObject({ login: { status: 'works' } })
+  expect(await alerts(hub)).toEqual([])
+})
+
+it('keeps the result through changes of other fields and a rename, and not through a foreign write', async () => {
+  const hub = await start()
+  await hub.rotate('api', NOW)
+  await hub.having(declaring(COMMAND, 'second'))
+  await hub.set('api', 'description', 'third')
+  await hub.rename('api', 'partner')
+  expect(await hub.run(listRotations)).toMatchObject([{ id: 'partner', login: 'works' }])
+  await hub.write('connections/trading/partner', { conn_type: 'http', password: FIRST })
+  expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:partner'])
+  expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: true, checks: [{ status: 'stale' }] })
+})
+
+it("takes a person's word for an entry that is rotated by hand", async () => {
+  const hub = await start({ by: 'hand' })
+  await hub.rotate('api', { ...NOW, value: async () => sensitive(CANARY) })
+  await hub.rotate('api', { retired: true })
+  expect(await check(hub)).toMatchObject([{ status: 'untested', cause: 'by-hand' }])
+  await hub.run((open, how) => inSession(open, how, 'change', markUntested))
+  expect(await check(hub)).toMatchObject([{ status: 'untested', cause: 'unconfirmed' }])
+  expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:api'])
+  expect(await check(hub, { names: ['api'], tested: true })).toMatchObject([{ status: 'works' }])
+  expect(await alerts(hub)).toEqual([])
+})
+
+it('judges an entry that an earlier release rotated by the time of its newest version', async () => {
+  const hub = await start()
+  await hub.rotate('api', NOW)
+  const path = `${hub.name}/metadata/airflow/connections/trading/api`
+  await hub.target.request('POST', path, { body: { custom_metadata: { hub: hub.name } } })
+  expect(await hub.run(listRotations)).toMatchObject([{ login: 'works' }])
+  await hub.write('connections/trading/api', { conn_type: 'http', password: FIRST })
+  expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:api'])
+})
+
+it('reports a rotation that failed, also after its entry is renamed', async () => {
+  const hub = (await start()).put('provider.sh', 'test "$1" = set')
+  await expect(hub.rotate('api')).rejects.toMatchObject({ code: 'rotation-provider' })
+  expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api'])
+  await hub.rename('api', 'partner')
+  expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:partner'])
+})
+
+it('reports a stopped rotation at each stage, without waiting for the lease', async () => {
+  const hub = await start()
+  const lease = { run: 'a', until: Date.now() + 600_000 }
+  const alive = { ...lease, host: hostname(), pid: process.ppid }
+  const dead = { ...alive, pid: 2 ** 22 + 1 }
+  for (const [stage, holder, days, alert] of [
+    ['set', alive, 0, undefined],
+    ['set', dead, 0, 'Stopped'],
+    ['test', null, 0, 'Stopped'],
+    ['write', { ...alive, host: 'elsewhere' }, 0, 'Stopped'],
+    ['wait', null, 7, undefined],
+    ['wait', null, 9, 'Unfinished'],
+    ['wait', dead, 0, 'Unfinished'],
+    ['retire', dead, 0, 'Unfinished'],
+  ] as const) {
+    const open = { stage, since: Date.now() - days * 86_400_000, rule: '', values: 1, written: [] }
+    await hub.target.request('POST', recordOf(hub), { body: { data: { format: 1, rotatedAt: null, open, holder } } })
+    expect(await alerts(hub), stage).toEqual(alert === undefined ? [] : [`PlenumRotation${alert} connection:api`])
+  }
+})
