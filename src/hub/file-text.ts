@@ -4,6 +4,7 @@
  * Invariant: content that decoding would change is refused. The message has the number of the line, never its text.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { withoutFinalNewline, withoutNewline } from '../base/text/final-newline.ts'
 import { decodeText, type Encoding, MAX_FILE_SIZE } from '../base/text/index.ts'
 
 /** The bytes of a file, or its text where the caller has no bytes. */
@@ -63,9 +64,8 @@ export function readFileValue(content: FileContent, { encoding, newline }: FileF
   const reading = readText(content, MAX_FILE_SIZE, encoding)
   if (reading.kind !== 'text') return reading
   const { text } = reading
-  // OpenSSH refuses a private key without the line break at its end.
-  const isKept = newline === undefined ? PEM_END.test(text) : newline === 'keep'
-  return { kind: 'value', value: sensitive(isKept ? text : withoutNewline(text)) }
+  if (newline === undefined) return { kind: 'value', value: sensitive(withoutFinalNewline(text)) }
+  return { kind: 'value', value: sensitive(newline === 'keep' ? text : withoutNewline(text)) }
 }
 
 /** `shown` is the name of the file for the message. */
@@ -86,12 +86,6 @@ export function saveAsUtf8(shown: string, isMixed: boolean): string {
     /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`,
   )
   return `save the file as UTF-8; this converts the text of an old Windows editor:\n  cp -p ${file} ${old} && iconv -f windows-1252 -t utf-8 ${old} > ${file} && rm ${old}`
-}
-
-const PEM_END = /-----END [^\r\n]+-----\r?\n$/
-
-function withoutNewline(text: string): string {
-  return text.replace(/\r?\n$/, '')
 }
 
 /** The line of the first NUL character. A text has none, but UTF-16 without a byte order mark does. */

@@ -8,9 +8,11 @@ export interface OutputStream extends Writable {
 
 export interface Io {
   readonly env: NodeJS.ProcessEnv
-  readonly stdin: Readable & { readonly isTTY?: boolean }
+  readonly stdin: Readable & { readonly isTTY?: boolean; setRawMode?(isRaw: boolean): unknown }
   readonly stdout: OutputStream
   readonly stderr: OutputStream
+  /** The inherited file descriptors above 2. Default: none. */
+  readonly descriptors?: readonly number[]
 }
 
 /** Resolves when the stream has accepted the text. */

@@ -4,6 +4,7 @@
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { CommandError } from '../base/findings/failure.ts'
+import { withoutFinalNewline } from '../base/text/final-newline.ts'
 import type { Io } from './io.ts'
 
 /** False if the answer is no, and also for Ctrl-C. */
@@ -12,28 +13,29 @@ export async function confirmed(question: string, io: Io): Promise<boolean> {
   return (await confirm({ message: question, initialValue: false, input: io.stdin, output: io.stderr })) === true
 }
 
-/** Asks without showing what is typed. @throws {CommandError} if the person cancels. */
+/** Asks without showing what is typed or pasted. @throws {CommandError} if the person cancels. */
 export async function askSecret(question: string, io: Io): Promise<Sensitive<string>> {
-  const { isCancel, password } = await import('@clack/prompts')
-  const answer = await password({ message: question, input: io.stdin, output: io.stderr })
-  if (isCancel(answer))
-    throw new CommandError('interrupted', 'interrupted', { hint: 'run it again: it goes on where it stopped' })
-  return sensitive(answer)
+  return sensitive(await ask(question, true, io, 'run it again: it goes on where it stopped'))
 }
 
-/** `complaintOf` says what is wrong with an answer, which can then be corrected. @throws {CommandError} if the person cancels. */
+/** Asks again as long as `complaintOf` finds something wrong. @throws {CommandError} if the person cancels. */
 export async function askText(
   question: string,
   io: Io,
   complaintOf?: (answer: string) => string | undefined,
 ): Promise<string> {
-  const { isCancel, text } = await import('@clack/prompts')
-  const answer = await text({
-    message: question,
-    validate: (typed = '') => complaintOf?.(typed),
-    input: io.stdin,
-    output: io.stderr,
-  })
-  if (isCancel(answer)) throw new CommandError('interrupted', 'interrupted', { hint: 'nothing was changed' })
-  return answer
+  let complaint: string | undefined
+  for (;;) {
+    const asked = complaint === undefined ? question : `${complaint}. ${question}`
+    const answer = await ask(asked, false, io, 'nothing was changed')
+    complaint = complaintOf?.(answer)
+    if (complaint === undefined) return answer
+  }
+}
+
+async function ask(question: string, isSecret: boolean, io: Io, hint: string): Promise<string> {
+  const { prompt } = await import('./prompt.ts')
+  const answer = await prompt(question, isSecret, io)
+  if (answer === undefined) throw new CommandError('interrupted', 'interrupted', { hint })
+  return withoutFinalNewline(answer)
 }
