@@ -324,7 +324,7 @@ describe('the source code', () => {
   })
 
   it('loads no hub, client or importer before a command is chosen, so that help and completion start quickly', () => {
-    const loaded = new Set(['cli/main.ts'])
+    const loaded = new Set(['cli/main.ts', 'cli/run.ts'])
     for (const file of loaded)
       for (const [, name] of TEXTS.get(file).matchAll(/^(?:import|export)\s(?!type\s)[^'"]*?\sfrom\s'(\.[^']+)'/gm))
         loaded.add(importOf(file, name).file)

@@ -18,6 +18,10 @@ export const SERVICES = {
     mend: 'make room, or name another folder with `--files-in`',
   },
   'exec-not-found': { happened: 'the program is not there (exit status 127)', mend: 'check its name and `PATH`' },
+  'exec-not-stopped': {
+    happened: 'a process of the program still runs after SIGKILL, or the processes cannot be listed',
+    mend: 'stop it yourself; Plenum cannot signal a process of another user',
+  },
   'exec-not-started': {
     happened: 'the system refused to start the program (exit status 126)',
     mend: 'make it executable; after `E2BIG`, pass less with `--secret` or `--file`',

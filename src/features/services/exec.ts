@@ -1,10 +1,11 @@
 /**
  * Runs a program with its project's secrets, and stays its parent to pass signals on and to remove its files.
  *
- * Invariant: a running program is stopped for a change only when all that its next run needs is ready.
+ * Invariant: a running program is stopped for a change only when all that its next run needs is ready. The next run
+ * starts only when every process of the last one has exited.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
+import { randomUUID } from 'node:crypto'
 import { visible } from '../../base/sensitive/index.ts'
 import { readServiceFile } from '../../vault/service-folder.ts'
 import { openSecrets } from '../../vault/service.ts'
@@ -13,15 +14,18 @@ import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { findService, type ServiceChoice } from './find-service.ts'
 import { type HandOver, handOver, type HandOverOptions } from './hand-over.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
+import { ProcessTree, RUN_VARIABLE } from './process-tree.ts'
 
 export interface ExecOptions extends ServiceChoice, HandOverOptions {
   readonly restart?: boolean | undefined
   /** The pause between two looks for changes, in ms. */
   readonly interval?: number | undefined
-  /** How long the program has to end for a restart, in ms. Default 10,000. */
+  /** The time from SIGTERM to SIGKILL when the program's processes are stopped, in ms. Default 10,000. */
   readonly killAfter?: number | undefined
   /** The signals that reach the program without help, and must not arrive twice. */
   readonly direct?: readonly NodeJS.Signals[] | undefined
+  /** File descriptors above 2 that the program gets under the same numbers. Default: none. */
+  readonly descriptors?: readonly number[] | undefined
 }
 
 const ENDING: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGQUIT']
@@ -34,13 +38,13 @@ export async function execService(
   options: ExecOptions,
   observer: Observer,
 ): Promise<number | NodeJS.Signals> {
-  const { restart = false, interval, killAfter = 10_000, direct = [] } = options
+  const { restart = false, interval, killAfter = 10_000, direct = [], descriptors = [] } = options
   const service = await findService(options, observer)
   const { withheld } = readServiceFile(service.credentials)
   const inherited = Object.fromEntries(
     Object.entries(processEnvOf(options)).filter(([name]) => !LOGIN.test(name) && !withheld.includes(name)),
   )
-  let child: ChildProcess | undefined
+  let running: { pass(signal: NodeJS.Signals): void; stop(): void } | undefined
   let next: HandOver | undefined
   let isEnding = false
   const secrets = await openSecrets({
@@ -49,28 +53,40 @@ export async function execService(
     onError: ({ message }) => warn(observer, message, 'the program is left as it is'),
     onChange(changed) {
       if (isEnding) return
-      const [waiting, running] = [next, child]
+      const waiting = next
       next = handOver(secrets.fields(), inherited, options)
       if (waiting !== undefined) return waiting.removeFiles()
       warn(observer, `${visible(changed.join(', '))} changed, so the program is restarted`)
-      running?.kill('SIGTERM')
-      setTimeout(() => running?.kill('SIGKILL'), killAfter).unref()
+      running?.stop()
     },
   })
   const pass = (signal: NodeJS.Signals) => {
     isEnding ||= ENDING.includes(signal)
-    if (!direct.includes(signal)) child?.kill(signal)
+    if (!direct.includes(signal)) running?.pass(signal)
   }
   const run = async (given: HandOver): Promise<number | NodeJS.Signals> => {
-    const [program = '', ...args] = command
     next = undefined
     try {
-      child = spawn(program, args, { env: given.env, stdio: 'inherit' })
-      if (!restart) void secrets.close()
-      const [status, signal] = await once(child, 'exit')
-      return status ?? signal
-    } catch (cause) {
-      throw notStarted(program, cause)
+      const runId = randomUUID()
+      const child = start(command, { ...given.env, [RUN_VARIABLE]: runId }, descriptors)
+      const tree = new ProcessTree(runId, () => ((child.exitCode ?? child.signalCode) === null ? child.pid : undefined))
+      const end = await new Promise<number | NodeJS.Signals>((resolve, reject) => {
+        running = {
+          // Only the program gets a signal, so that it can shut its workers down in its own order.
+          pass: (signal) =>
+            void tree
+              .scan()
+              .finally(() => child.kill(signal))
+              .catch(reject),
+          stop: () => void tree.stop(killAfter).catch(reject),
+        }
+        child.once('exit', (status, signal) => resolve(signal ?? status ?? 1))
+        child.on('error', (cause) => reject(notStarted(command, cause)))
+        if (!restart) void secrets.close()
+      })
+      // A one-off command that ends by itself may leave a job in the background, as it may in a shell.
+      if (restart || isEnding || typeof end === 'string') await tree.stop(killAfter)
+      return end
     } finally {
       given.removeFiles()
     }
@@ -90,7 +106,24 @@ export async function execService(
   }
 }
 
-function notStarted(program: string, cause: unknown): CommandError {
+/** @throws {CommandError} */
+function start(command: readonly string[], env: NodeJS.ProcessEnv, descriptors: readonly number[]): ChildProcess {
+  const stdio = Array.from({ length: Math.max(2, ...descriptors) + 1 }, (_, fd) =>
+    fd <= 2 || descriptors.includes(fd) ? fd : 'ignore',
+  )
+  // A program takes the sockets of systemd only if LISTEN_PID is its own ID, which is not known before it starts.
+  const isActivated = env['LISTEN_PID'] === String(process.pid)
+  const [program = '', ...args] = isActivated
+    ? ['/bin/sh', '-c', 'LISTEN_PID=$$; exec "$@"', 'sh', ...command]
+    : command
+  try {
+    return spawn(program, args, { env, stdio })
+  } catch (cause) {
+    throw notStarted(command, cause)
+  }
+}
+
+function notStarted([program = '']: readonly string[], cause: unknown): CommandError {
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown'
   if (code === 'ENOENT' || program === '')
     return new CommandError('exec-not-found', `there is no program ${JSON.stringify(program)}`, {

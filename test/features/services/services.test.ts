@@ -19,12 +19,14 @@ import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
 import { silent } from '../../../src/core/runtime/observer.ts'
 import { openHub } from '../../../src/core/runtime/open-hub.ts'
 import { findService } from '../../../src/features/services/find-service.ts'
+import { listWithPs } from '../../../src/features/services/process-table.ts'
 import { writeServiceFiles } from '../../../src/core/credentials/service-file.ts'
 import { startTestServer } from '../../../src/testing/index.ts'
 import { openSecrets } from '../../../src/vault/index.ts'
 import { readServiceFile } from '../../../src/vault/service-folder.ts'
 import { expectRefusal, newPlace, plenum, usePlaces, work } from '../../support/hub-place.helper.ts'
 import { embeddedOnly, field, openTarget, type Target } from '../../support/target.helper.ts'
+import { isRunning } from '../../support/is-running.helper.ts'
 import { PLENUM_IN_SHELL, startPlenum } from '../../support/plenum.helper.ts'
 
 usePlaces()
@@ -207,6 +209,42 @@ it('restarts even a program that ignores TERM, but not for values that it cannot
   child.kill('SIGINT')
   expect(await end).toEqual([7, null])
   expect(stderr()).not.toContain(CANARY)
+})
+
+it('stops every process of the program before a restart, and at the end', async () => {
+  await store('trading/tree', { id: 'one' })
+  const pids = join(work, 'pids')
+  const script = [
+    `for pid in $(cat ${pids} 2>/dev/null); do grep -qs '^State:.[^Z]' /proc/$pid/status && echo "$pid is left"; done`,
+    // One ignores TERM, one has lost its parent, one has neither the session nor the environment.
+    `(trap "" TERM; exec sleep 300) & echo $! >${pids}`,
+    `(sleep 300 & echo $! >>${pids})`,
+    `env -i setsid sleep 300 & echo $! >>${pids}`,
+    'echo $TREE_ID',
+  ].join('; ')
+  const { child, stdout, end } = start(['--secret', 'tree', '--interval', '100ms', '--kill-after', '300ms'], script)
+  await until(() => expect(stdout()).toBe('one\n'))
+  await store('trading/tree', { id: 'two' })
+  await until(() => expect(stdout()).toContain('two\n'))
+  expect(stdout()).toBe('one\ntwo\n')
+  const second = readFileSync(pids, 'utf8').trim().split('\n').map(Number)
+  expect(second.map(isRunning)).toEqual([true, true, true])
+  const listed = (await listWithPs()).filter(({ pid }) => pid === child.pid)
+  expect(listed).toMatchObject([{ parent: process.pid }])
+  child.kill('SIGTERM')
+  expect(await end).toEqual([null, 'SIGTERM'])
+  expect(second.filter(isRunning)).toEqual([])
+})
+
+it.each(['', '--restart'])('passes on the inherited file descriptors and none of its own %s', async (flag) => {
+  const program = `sh -c 'cat <&3; echo nine >&9; ls /proc/$$/fd; [ $LISTEN_PID = $$ ] && echo activated'`
+  const through = async (wrapper: string) => {
+    const line = `LISTEN_PID=$$ exec ${wrapper} ${program}`
+    return (await run('sh', ['-c', 'echo three | sh -c "$0" 3<&0 9>&1 </dev/null | cat', line], { env })).stdout
+  }
+  const direct = await through('')
+  expect(direct).toMatch(/^three\nnine\n[^]*activated\n$/)
+  expect(await through(`plenum exec --credentials ${credentials} --secret exchange ${flag} --`)).toBe(direct)
 })
 
 it('tells of a change again until the service has taken it', async () => {

@@ -17,7 +17,7 @@ export async function exec(options: ExecFlags, screen: Screen, command: readonly
   // A terminal sends these to both processes.
   const direct = [0, 1, 2].some((stream) => isatty(stream)) ? (['SIGINT', 'SIGQUIT', 'SIGWINCH'] as const) : []
   try {
-    const end = await execService(command, { ...options, direct }, screen)
+    const end = await execService(command, { ...options, direct, descriptors: screen.io.descriptors }, screen)
     if (typeof end === 'number') return end
     if (REPEATED.has(end)) process.kill(process.pid, end)
     return 128 + constants.signals[end]

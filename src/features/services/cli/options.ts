@@ -24,7 +24,10 @@ export const EXEC_OPTIONS = {
     parse: parseDuration,
     implies: { restart: true },
   },
-  '--kill-after <duration>': { help: 'time from SIGTERM to SIGKILL in a restart (default: 10s)', parse: parseDuration },
+  '--kill-after <duration>': {
+    help: 'time from SIGTERM to SIGKILL when stopping it (default: 10s)',
+    parse: parseDuration,
+  },
 } as const
 export type ExecFlags = Flags<typeof EXEC_OPTIONS>
 

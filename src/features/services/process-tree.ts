@@ -1,0 +1,82 @@
+/**
+ * Stops a program together with the processes that it has started.
+ *
+ * The program gets no process group of its own: Node can only make one with a new session, which loses the terminal
+ * (/dev/tty, Ctrl-Z). So its processes are found by their parents. One whose parent has exited is recognised by a
+ * variable in its environment, unless it has left the session, as daemons do on purpose.
+ */
+import { CommandError } from '../../base/findings/failure.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
+import { hasVariable, listProcesses, type RunningProcess } from './process-table.ts'
+
+/** Its value is different for each run of a program. */
+export const RUN_VARIABLE = 'PLENUM_EXEC_ID'
+
+const INTERVAL_MS = 50
+/** How long the kernel may take to remove a killed process. */
+const AFTER_KILL_MS = 10_000
+
+export class ProcessTree {
+  readonly #runId: string
+  readonly #root: () => number | undefined
+  /** When each process that was seen in the tree was started, by its ID. */
+  readonly #seen = new Map<number, string>()
+  #stopping: Promise<void> | undefined
+
+  /** `root` returns the ID of the program while it runs. */
+  constructor(runId: string, root: () => number | undefined) {
+    this.#runId = runId
+    this.#root = root
+  }
+
+  /** Returns the IDs of the running processes, and remembers them for when their parents have exited. */
+  async scan(): Promise<number[]> {
+    const all = await listProcesses()
+    const self = all.find(({ pid }) => pid === process.pid)
+    const isOrphan = ({ pid, session, started }: RunningProcess): boolean =>
+      session !== undefined &&
+      session === self?.session &&
+      Number(started) >= Number(self.started) &&
+      hasVariable(pid, `${RUN_VARIABLE}=${this.#runId}`)
+    const root = this.#root()
+    const tree = new Set(
+      all.filter((one) => one.pid === root || this.#seen.get(one.pid) === one.started || isOrphan(one)),
+    )
+    for (const { pid, started } of tree) {
+      this.#seen.set(pid, started)
+      for (const one of all) if (one.parent === pid) tree.add(one)
+    }
+    return [...tree].map(({ pid }) => pid)
+  }
+
+  /** Sends SIGTERM once, and SIGKILL after `killAfter` ms. Resolves when no process is left. @throws {CommandError} */
+  stop(killAfter: number): Promise<void> {
+    this.#stopping ??= this.#stop(killAfter)
+    return this.#stopping
+  }
+
+  async #stop(killAfter: number): Promise<void> {
+    const isEmpty = (pids: readonly number[]) => pids.length === 0
+    const untilEmpty = (waitMs: number, read: () => Promise<number[]>) =>
+      waitUntil({ waitMs, intervalMs: INTERVAL_MS }, read, isEmpty)
+    if (isEmpty(await this.#send('SIGTERM')) || isEmpty(await untilEmpty(killAfter, () => this.scan()))) return
+    const left = await untilEmpty(AFTER_KILL_MS, () => this.#send('SIGKILL'))
+    if (!isEmpty(left))
+      throw new CommandError('exec-not-stopped', `cannot stop the program: process ${left.join(', ')} still runs`, {
+        hint: 'it may belong to another user, as after sudo: stop it yourself',
+      })
+  }
+
+  async #send(signal: NodeJS.Signals): Promise<number[]> {
+    const pids = await this.scan()
+    for (const pid of pids) {
+      try {
+        process.kill(pid, signal)
+      } catch (error) {
+        // It has just exited, or it is another user's, which `stop` reports if it keeps running.
+        if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+      }
+    }
+    return pids
+  }
+}
