@@ -172,6 +172,23 @@ const WRITTEN: Readonly<Record<string, Written>> = {
 /** The types that have a form of their own. */
 export const CONNECTION_TYPES: readonly string[] = Object.keys(WRITTEN)
 
+/** The other types for which a provider of Airflow 3.3 has a hook. */
+const WITHOUT_FORM: readonly string[] = `
+  adb_spark adls alibaba_cloud apprise arangodb asana athena azure_batch azure_container_instance azure_container_registry
+  azure_container_volume azure_cosmos azure_data_explorer azure_data_factory azure_data_lake azure_fileshare
+  azure_service_bus azure_synapse cassandra chime clickhouse cloudant cohere datadog dataprep dingding discord drill druid
+  emr exasol facebook_social gcp_looker gcpcloudsql gcpcloudsqldb gcpspanner gcpssh github google_ads gremlin grpc
+  hive_metastore iceberg impala influxdb jenkins jira kylin leveldb livy maxcompute msgraph neo4j openai openfaas opsgenie
+  oss package_index pagerduty pagerduty_events pig_cli pinecone pinot pinot_admin powerbi presto psrp qdrant samba segment
+  spark_connect spark_jdbc spark_sql telegram teradata vertica weaviate webhdfs winrm yandexcloud ydb zendesk`
+  .trim()
+  .split(/\s+/)
+
+/** Whether one of Airflow's own providers is known to have a hook for exactly this type. */
+export function hasHook(connType: string): boolean {
+  return connType !== 'generic' && (CONNECTION_TYPES.includes(connType) || WITHOUT_FORM.includes(connType))
+}
+
 /** An unknown type has all standard fields. */
 export function formOf(connType: string): ConnectionForm {
   const type = normalizeConnType(connType)

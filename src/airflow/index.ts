@@ -62,3 +62,10 @@ export { type PodTemplate, renderPodTemplate } from './pod-template.ts'
 export { type ProcessKind, type TeamProcess, teamProcess } from './team-process.ts'
 export { CONNECTION_TYPES, type FormField, formOf, isSecretField } from './connection-types.ts'
 export { nearestWord, nearIds } from './near-ids.ts'
+export {
+  connectionProblems,
+  dropsFernetKey,
+  fernetKeyProblems,
+  type FormatProblem,
+  valueProblems,
+} from './value-formats.ts'

@@ -24,7 +24,7 @@ export interface Catalog {
 }
 
 export interface CatalogEntry
-  extends Pick<DeclaredEntry, 'kind' | 'id' | 'path' | 'copies' | 'sharedWith' | 'external'> {
+  extends Pick<DeclaredEntry, 'kind' | 'id' | 'path' | 'copies' | 'sharedWith' | 'external' | 'isFernetKey'> {
   /** By dotted name. The path of a file is relative to the hub's folder. */
   readonly fields: Readonly<Record<string, Reference>>
 }

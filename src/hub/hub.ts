@@ -52,6 +52,8 @@ export interface DeclaredEntry {
   readonly fields: Fields
   /** How its value is replaced. Default: it is not. */
   readonly rotate?: RotationRule
+  /** Whether `airflow.options` names it as `core.fernet_key`. Airflow reads its field `value`. */
+  readonly isFernetKey?: true
   readonly at: Position
   /** What the overrides of the hub's environment say about it. `fields` has the result. Default: nothing. */
   readonly override?: Override

@@ -89,7 +89,11 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
       }
     }),
   }
-  const read = new EntryReader(hub, document, folder).read(written)
+  const fernetKey = hub.airflow.options.get('core.fernet_key')
+  const read = new EntryReader(hub, document, folder).read(written).map((one): DraftEntry => {
+    const { entry } = one
+    return entry.kind === 'secret' && entry.id === fernetKey ? { ...one, entry: { ...entry, isFernetKey: true } } : one
+  })
   const entries = written.teams === undefined ? read : pointingAtOriginals(hub, read)
   return { hub: { ...hub, entries: entries.map(({ entry }) => entry) }, entries }
 }

@@ -5,32 +5,62 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { addAbortSignal } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import { parseJsonText } from '../airflow/index.ts'
 import { describeNoText, readFileValue } from '../hub/index.ts'
 import { badValue } from '../core/entries/change-fields.ts'
 import { CommandError } from '../base/findings/failure.ts'
-import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
 import { readBytes } from '../base/text/index.ts'
 import type { Io } from './io.ts'
 import { askSecret, askText } from './question.ts'
+import type { Messages } from './reporter.ts'
 
-/** An empty value is refused, because it mostly comes from a command before the pipe that failed. @throws {CommandError} */
+const STANDARD_INPUT = '-'
+const WHITESPACE: Readonly<Record<string, string>> = { '\n': 'an empty line', '\r': 'a carriage return', '\t': 'a tab' }
+
+/**
+ * Reads `file` if one is named, else asks in a terminal or reads the pipe. An empty value is refused, because it mostly
+ * comes from a command before the pipe that failed.
+ * @throws {CommandError}
+ */
 export async function enterValue(
   question: string,
   isSecret: boolean,
-  io: Io,
+  screen: Messages,
   signal: AbortSignal,
+  file: string = STANDARD_INPUT,
 ): Promise<Sensitive<string>> {
-  const value = io.stdin.isTTY === true ? await ask(question, isSecret, io) : await readInput(io, signal)
-  if (value.reveal() !== '') return value
-  throw badValue(
-    `nothing was entered as ${question}`,
-    'type it, or give it on standard input; `set` removes a field with --unset',
-  )
+  const { io } = screen
+  const isTyped = file === STANDARD_INPUT && io.stdin.isTTY === true
+  const read = isTyped ? await ask(question, isSecret, io) : await readValueFile(file, io, signal)
+  const value = file === STANDARD_INPUT ? read : read.map((text) => text.replaceAll('\r\n', '\n'))
+  if (value.reveal() === '')
+    throw badValue(
+      file === STANDARD_INPUT ? `nothing was entered as ${question}` : `${visible(file)} is empty`,
+      'type it, or give it on standard input; `set` removes a field with --unset',
+    )
+  const stray = strayWhitespace(value.reveal())
+  if (stray !== undefined)
+    screen.warn(
+      `what was entered as ${question} ends with ${stray}`,
+      'it is kept as part of the value; if that is a mistake, enter the value again without it',
+      'value-whitespace',
+    )
+  return value
+}
+
+/** Whitespace after PEM or a JSON object does no harm. */
+function strayWhitespace(text: string): string | undefined {
+  const last = text.at(-1) ?? ''
+  const content = text.trimEnd()
+  if (!/\s/.test(last) || content.endsWith('-----') || typeof parseJsonText(content)?.value === 'object')
+    return undefined
+  return WHITESPACE[last] ?? 'a space'
 }
 
 /** `-` is standard input. @throws {CommandError} */
 export async function readValueFile(path: string, io: Io, signal: AbortSignal): Promise<Sensitive<string>> {
-  return path === '-' ? readInput(io, signal) : decoded(readBytes(path), path)
+  return path === STANDARD_INPUT ? readInput(io, signal) : decoded(readBytes(path), path)
 }
 
 /** The file lies in a folder that only this user can enter, and only while the editor runs. @throws {CommandError} */

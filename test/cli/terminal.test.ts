@@ -3,12 +3,14 @@
  * built package.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { generateKeyPairSync } from 'node:crypto'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { startServer } from '../../src/server/index.ts'
+import { isRunning } from '../support/is-running.helper.ts'
 import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-terminal-'))
@@ -62,7 +64,18 @@ class Terminal {
   press(...keys: readonly string[]): void {
     tmux('send-keys', '-t', this.#name, ...keys)
   }
+  /** `-p` marks the paste, if the program asked for that. tmux sends each LF as CR, unless `-r` is given. */
+  paste(text: string, ...options: readonly string[]): void {
+    writeFileSync(join(work, 'paste'), text)
+    tmux('load-buffer', join(work, 'paste'))
+    tmux('paste-buffer', ...options, '-t', this.#name)
+  }
 }
+
+const PEM = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs8', format: 'pem' })
+const KEY_FILE = JSON.stringify({ type: 'service_account', client_id: 'planted-é', private_key: PEM }, null, '\t')
+/** Prints whether the terminal echoes again, and then the first line that is left in its input. */
+const AFTERWARDS = 'stty -a | grep -o -- "-\\?echo "; read -r rest; echo "rest=$rest."'
 
 function declare(variables: string): void {
   const head = 'version: 1\nhub: demo\nairflow: { version: "3.3", provider: "4.8" }\n'
@@ -131,6 +144,60 @@ describe('a terminal', () => {
     expect((await plenum('plan', '--exit-code')).stdout).toMatch(/^no changes/)
     const before = await plenum('verify')
     expect([before.status, before.stdout]).toEqual([0, expect.stringMatching(/^1 of 1 look-ups? resolves? /)])
+  })
+
+  it('stores a paste whole, marked or not, and leaves nothing for the next prompt or the shell', async () => {
+    const pastes = [
+      { id: 'marked', text: KEY_FILE, sent: `${KEY_FILE}\n`, options: ['-p'] },
+      { id: 'unmarked', text: PEM, sent: PEM, options: [] },
+      { id: 'windows', text: KEY_FILE, sent: KEY_FILE.replaceAll('\n', '\r\n'), options: ['-r'] },
+    ]
+    declare(pastes.map(({ id }) => `project_trading_${id}: { prompt: "Key ${id}?" }`).join('\n      '))
+    const terminal = new Terminal(`plenum apply --yes --all; ${AFTERWARDS}`)
+    for (const { id, text, sent, options } of pastes) {
+      await terminal.shows(new RegExp(`Key ${id}\\?`))
+      terminal.paste(String(sent), ...options)
+      await terminal.shows(new RegExp(`Key ${id}\\?\n.*${String(text).trim().split('\n').length} lines pasted \\(`))
+      terminal.press('Enter')
+    }
+    await terminal.shows(/^echo/m)
+    terminal.paste('end\n')
+    await terminal.shows(/rest=end\./)
+    expect(terminal.text()).not.toMatch(/planted|PRIVATE/)
+    for (const { id, text } of pastes) {
+      const { stdout } = await plenum('show', `project_trading_${id}`, '--reveal', 'value', '--json')
+      expect(JSON.parse(stdout).value).toBe(text)
+    }
+  })
+
+  it('Ctrl-C at a prompt asks no more, writes nothing and restores the terminal', async () => {
+    declare('project_trading_one: { prompt: "One?" }\n      project_trading_two: { prompt: "Two?" }')
+    const terminal = new Terminal(`plenum apply --yes --all; ${AFTERWARDS}`)
+    await terminal.shows(/One\?/)
+    terminal.paste('planted\n\u0003planted\nplanted\n')
+    await terminal.shows(/interrupted[^]*^echo/m)
+    terminal.paste('end\n', '-p')
+    await terminal.shows(/rest=end\./)
+    expect(terminal.text()).not.toMatch(/Two\?|planted/)
+    expect((await plenum('history', 'project_trading_marked')).stdout).not.toContain('deleted')
+  })
+
+  it('`exec --restart` leaves the terminal to the program, and Ctrl-C ends all of its processes', async () => {
+    declare('project_trading_day: monday\n    secrets:\n      radio: { key: { generate: {} } }')
+    expect((await plenum('apply', '--yes', '--all')).status).toBe(0)
+    // A shell's background job ignores SIGINT.
+    const script = 'sleep 300 & echo $! >job; echo "ready $RADIO_KEY"; read -r line </dev/tty; echo "got $line"; wait'
+    const terminal = new Terminal(`plenum exec --interval 200ms -- sh -c '${script}'`)
+    await terminal.shows(/ready \w{32}/)
+    await runPlenum(['set', 'trading/radio', 'key', '--yes'], { cwd: hub, env, input: 'second' })
+    await terminal.shows(/ready second/)
+    terminal.press('typed', 'Enter')
+    await terminal.shows(/got typed/)
+    const job = Number(readFileSync(join(hub, 'job'), 'utf8'))
+    expect(isRunning(job)).toBe(true)
+    terminal.press('C-c')
+    await terminal.shows(/status 130/)
+    expect(isRunning(job)).toBe(false)
   })
 
   it('unseal shares are asked for, each once and unseen, and Ctrl-C makes no token', async () => {

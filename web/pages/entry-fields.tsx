@@ -1,7 +1,7 @@
 /** The form of an entry. A field that is set and not shown is empty, so that no placeholder can be saved as its value. */
 import { useId, useState } from 'preact/hooks'
 import { formOf } from '../../src/airflow/connection-types.ts'
-import { generateValue } from '../../src/core/apply/generate.ts'
+import { generateFernetKey, generateValue } from '../../src/core/apply/generate.ts'
 import { alphabetOf } from '../../src/hub/alphabets.ts'
 import { joinFieldPath } from '../../src/hub/field-path.ts'
 import type { Reference } from '../../src/hub/hub.ts'
@@ -17,6 +17,7 @@ import { readCatalogs, type Seen } from '../vault/catalogs.ts'
 
 const DOTS = '••••••••'
 const DEFAULT_RECIPE = { length: 32, alphabet: alphabetOf('alphanumeric') ?? '' }
+const random = (bytes: number) => crypto.getRandomValues(new Uint8Array(bytes))
 
 interface FieldsProps {
   readonly seen: Seen
@@ -130,9 +131,10 @@ function FieldLine({ row, seen, shown, edits, mayWrite, onEdits, onReview, onCop
     onEdits(new Map(next === undefined ? [...edits].filter(([one]) => one !== name) : [...edits, [name, next]]))
   const write = (text: string) => put(text === (stored?.text ?? '') ? undefined : { text, isJson })
   const generate = () => {
-    const made = generateValue(source?.kind === 'generate' ? source : DEFAULT_RECIPE, (bytes) =>
-      crypto.getRandomValues(new Uint8Array(bytes)),
-    )
+    const made =
+      entry.declared?.isFernetKey === true && name === 'value'
+        ? generateFernetKey(random)
+        : generateValue(source?.kind === 'generate' ? source : DEFAULT_RECIPE, random)
     put({ text: made.reveal(), isJson: false })
   }
   const reading = edit && readEdit(entry.kind, name, edit)

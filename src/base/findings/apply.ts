@@ -36,12 +36,16 @@ export const APPLY = {
   },
   'apply-no-prompt': {
     happened: 'Plenum has to ask for a value, but there is no terminal',
-    mend: 'run `plenum apply` on a terminal, or write the value into Vault yourself',
-    hint: '`plenum apply` on a terminal asks for it',
+    mend: 'run `plenum apply` in a terminal, or pipe each value to `plenum set ID FIELD --yes`',
+    hint: '`plenum apply` on a terminal asks for it; `plenum set ID FIELD --yes` reads it from a pipe',
   },
   'apply-empty-answer': {
     happened: 'you gave an empty answer to a question, and Plenum writes no empty secret',
     mend: 'run it again and enter a value',
+  },
+  'value-malformed': {
+    happened: 'a key file, a PEM text, the Fernet key or a `conn_type` is malformed, or a `prompt` field has no value',
+    mend: 'correct the value at its source; `plenum set ID FIELD --from-file PATH` stores a file whole',
   },
   'apply-no-source': {
     happened: 'a `vault` reference names an entry or field that does not exist, so that there is no value to write',

@@ -24,6 +24,10 @@ export const ENTRIES = {
     happened: 'what was entered cannot be read, or Airflow could not use it',
     mend: 'correct it; nothing was written',
   },
+  'value-whitespace': {
+    happened: 'the value that you entered ends with whitespace, which is stored with it',
+    mend: 'if that is a mistake, enter it again; only one final line break is removed',
+  },
   'entry-version': {
     happened: 'Vault does not have this version any more, or never had it',
     mend: '`plenum history` lists the versions',

@@ -15,13 +15,13 @@ import { relocate } from '../store/index.ts'
 import { deleteObject } from './delete.ts'
 import { Gate } from './gate.ts'
 import { placesOf } from './locate.ts'
-import { type Answers, askForAnswers, NO_QUESTIONS, type Prompt } from './prompts.ts'
+import { type Answers, askForAnswers, NO_QUESTIONS, type PromptOptions } from './prompts.ts'
 import { type ApplyReport, type ChangeResult, failed, type Outcome } from './report.ts'
 import { inWaves, type Sources, sourcesOf } from './waves.ts'
 import { type EntryWriter, markEntry, writeEntry } from './write-entry.ts'
 import { notDeclared, writeSettings } from './write-settings.ts'
 
-export interface ApplyOptions {
+export interface ApplyOptions extends PromptOptions {
   readonly client: VaultClient
   readonly hub: Hub
   readonly access: HubAccess
@@ -31,8 +31,6 @@ export interface ApplyOptions {
   readonly concurrency: Bound
   /** Bytes of a cryptographic generator, for `generate`. */
   readonly random: (bytes: number) => Buffer
-  /** Called before the first write, one question at a time. Without it `prompt` values that are needed fail. */
-  readonly prompt?: Prompt | undefined
   readonly onResult?: ((result: ChangeResult) => void) | undefined
   readonly onProgress?: ((done: number, total: number) => void) | undefined
   /** Once it aborts, nothing more is begun. What is under way is finished. */
@@ -43,12 +41,12 @@ export interface ApplyOptions {
 
 /** Never rejects because of a change: the report says what became of each. */
 export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<ApplyReport> {
-  const { concurrency, onResult, onProgress, prompt, signal } = options
+  const { concurrency, onResult, onProgress, signal } = options
   const resolved = new Map(options.resolved.map((one) => [addressOf(one.entry.kind, one.entry.id), one]))
   const sources = sourcesOf(plan.changes, resolved)
   const results = new Map<Change, ChangeResult>()
   const gate = new Gate({ access: options.access, hub: options.hub, sources, plan, signal })
-  const answers = await askForAnswers(plan.changes, resolved, prompt, signal)
+  const answers = await askForAnswers(plan.changes, resolved, options, signal)
   const carryOut = executor(options, resolved, answers)
   for (const stage of stagesOf(options.hub, plan.changes, sources)) {
     await mapBounded(stage, concurrency, async (change) => {

@@ -32,3 +32,12 @@ export function generateValue({ length, alphabet }: Recipe, random: (bytes: numb
   }
   return sensitive(value)
 }
+
+/** 32 random bytes in base64url with padding, which is the only form that Airflow accepts. */
+export function generateFernetKey(random: (bytes: number) => Uint8Array): Sensitive<string> {
+  return sensitive(
+    btoa(String.fromCharCode(...random(32)))
+      .replaceAll('+', '-')
+      .replaceAll('/', '_'),
+  )
+}

@@ -4,12 +4,18 @@
  *
  * The plan says which values are needed: all those of a new entry, and those that an update adds.
  */
-import type { ResolvedEntry } from '../../hub/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type DeclaredEntry, problemsOfResolved, type ResolvedEntry, type ValueProblem } from '../../hub/index.ts'
 import type { Address, Change } from '../plan/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { ApplyError } from './errors.ts'
 
-export type Prompt = (question: string) => Promise<Sensitive<string>>
+export interface PromptOptions {
+  /** Called before the first write, one question at a time. Without it `prompt` values that are needed fail. */
+  readonly prompt?: ((question: string) => Promise<Sensitive<string>>) | undefined
+  /** Called for an answer that looks malformed, but may work. One that cannot work fails its entry. */
+  readonly onDoubtfulAnswer?: ((entry: DeclaredEntry, problem: ValueProblem) => void) | undefined
+}
 
 /** The answers for one entry, or why there are none. */
 export type Answers =
@@ -18,17 +24,19 @@ export type Answers =
 
 export const NO_QUESTIONS: Answers = { kind: 'answers', byField: new Map() }
 
+/** @throws {CommandError} if the user cancels. */
 export async function askForAnswers(
   changes: readonly Change[],
   resolved: ReadonlyMap<Address, ResolvedEntry>,
-  prompt: Prompt | undefined,
+  options: PromptOptions,
   signal: AbortSignal | undefined,
 ): Promise<ReadonlyMap<Address, Answers>> {
   const answers = new Map<Address, Answers>()
   for (const change of changes) {
-    const questions = questionsOf(change, resolved.get(change.address))
-    if (questions.length === 0 || signal?.aborted === true) continue
-    answers.set(change.address, await ask(questions, prompt))
+    const entry = resolved.get(change.address)
+    if (entry === undefined || signal?.aborted === true) continue
+    const questions = questionsOf(change, entry)
+    if (questions.length > 0) answers.set(change.address, await ask(entry, questions, options))
   }
   return answers
 }
@@ -38,9 +46,9 @@ interface Question {
   readonly text: string
 }
 
-function questionsOf(change: Change, resolved: ResolvedEntry | undefined): Question[] {
+function questionsOf(change: Change, resolved: ResolvedEntry): Question[] {
   if (change.place !== undefined) return []
-  if (resolved === undefined || (change.action !== 'create' && change.action !== 'update')) return []
+  if (change.action !== 'create' && change.action !== 'update') return []
   const added = new Set(change.fields.filter((one) => one.change === 'added').map(({ field }) => field))
   return [...resolved.fields].flatMap(([field, how]): Question[] => {
     if (how.kind !== 'keep' || how.make.kind !== 'prompt') return []
@@ -48,7 +56,11 @@ function questionsOf(change: Change, resolved: ResolvedEntry | undefined): Quest
   })
 }
 
-async function ask(questions: readonly Question[], prompt: Prompt | undefined): Promise<Answers> {
+async function ask(
+  resolved: ResolvedEntry,
+  questions: readonly Question[],
+  { prompt, onDoubtfulAnswer }: PromptOptions,
+): Promise<Answers> {
   const byField = new Map<string, Sensitive<string>>()
   try {
     for (const { field, text } of questions) {
@@ -60,8 +72,13 @@ async function ask(questions: readonly Question[], prompt: Prompt | undefined): 
         throw new ApplyError('apply-empty-answer', `the answer for ${field} is empty: it needs a value`)
       byField.set(field, answer)
     }
+    for (const problem of problemsOfResolved(resolved, byField)) {
+      if (problem.severity === 'error') throw new CommandError('entry-value', problem.text, { hint: problem.hint })
+      onDoubtfulAnswer?.(resolved.entry, problem)
+    }
     return { kind: 'answers', byField }
   } catch (error) {
+    if (error instanceof CommandError && error.code === 'interrupted') throw error
     return { kind: 'failed', error }
   }
 }

@@ -2,12 +2,12 @@
  * Puts the data of one entry together, right before it is written: exact values, values to keep, values to generate or
  * that the user was asked for, and values from another entry. The result is not kept after the write.
  */
-import { assembleData, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
+import { assembleData, type DeclaredEntry, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, type SecretData, type VaultClient } from '../../vault/index.ts'
 import { ApplyError } from './errors.ts'
-import { generateValue } from './generate.ts'
+import { generateFernetKey, generateValue } from './generate.ts'
 import type { EntryFolder } from './locate.ts'
 import { sourceField } from './source.ts'
 
@@ -32,12 +32,12 @@ export async function entryData(
   sources: ValueSources,
 ): Promise<SecretData> {
   const values = new Map<string, Sensitive<Json>>()
-  for (const [name, field] of fields) values.set(name, await fieldValue(entry.kind, name, field, given, sources))
+  for (const [name, field] of fields) values.set(name, await fieldValue(entry, name, field, given, sources))
   return assembleData(entry.kind, values)
 }
 
 async function fieldValue(
-  kind: EntryKind,
+  { kind, isFernetKey }: DeclaredEntry,
   name: string,
   field: ResolvedField,
   { present, answers }: Given,
@@ -47,7 +47,10 @@ async function fieldValue(
   if (field.kind === 'vault') return readSource(kind, name, field, sources)
   const kept = present.get(name)
   if (kept !== undefined) return kept
-  if (field.make.kind === 'generate') return generateValue(field.make, sources.random)
+  if (field.make.kind === 'generate')
+    return isFernetKey === true && name === 'value'
+      ? generateFernetKey(sources.random)
+      : generateValue(field.make, sources.random)
   const answer = answers.get(name)
   if (answer !== undefined) return answer
   throw new ApplyError('apply-no-prompt', `${name} has to be entered by hand, but Plenum cannot ask for it here`)

@@ -37,6 +37,7 @@ import { nameOf, type Session } from './find.ts'
 import { type ChangeOptions, type EntryChanged, forOtherEnvironments, propose } from './review.ts'
 import { typeOf } from './secrecy.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
+import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
 import { copySteps, firstMarks, mark, write, type Write } from './write.ts'
 
 interface FieldChanges {
@@ -69,6 +70,11 @@ export async function changeFields(
   const declared = old && declarationIn(edits.result(), old)
   const after =
     content === undefined && declared !== undefined ? await completed(session, edits.result(), declared, given) : given
+  notes.push(
+    ...(restored === undefined ? checkValues : valueWarnings)(entry, before, after),
+    ...fernetKeyWarnings(entry, before, after),
+    ...unansweredWarnings(entry, nameOf(session, entry), after),
+  )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = writeOf(asked, after)
 
@@ -187,18 +193,20 @@ function writeOf({ entry, content, restored }: FieldChanges, after: Values): Wri
   return { kind: 'put', data: data.map((clear) => ({ ...clear, extra })) }
 }
 
-/** The fields that an apply would give a declared entry which Vault does not have yet. */
+/** The fields that an apply would give a new entry. Without a terminal, other `prompt` fields are left to a later `set`. */
 async function completed(
   { client, mount, observer }: Session,
   open: OpenHub,
   declared: DeclaredEntry,
   present: Values,
 ): Promise<Values> {
-  const resolved = resolveEntry(declared, open)
+  const fields = new Map(resolveEntry(declared, open).fields)
   const answers = new Map<string, Sensitive<string>>()
   for (const [name, one] of declared.fields)
-    if (one.kind === 'prompt' && !present.has(name) && observer.person !== undefined)
-      answers.set(name, await observer.person.askSecret(one.question))
+    if (one.kind !== 'prompt' || present.has(name)) continue
+    else if (observer.person === undefined) fields.delete(name)
+    else answers.set(name, await observer.person.askSecret(one.question))
+  const resolved = { entry: declared, fields }
   return flattenData(
     declared.kind,
     await entryData(resolved, { present, answers }, { client, mount, places: placesOf(open.hub), random: randomBytes }),

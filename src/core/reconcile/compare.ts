@@ -11,6 +11,7 @@ import { withStep } from '../runtime/observer.ts'
 import { withoutOperatorsPart } from './publish.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
+import { warnOfMalformedValues } from './value-warnings.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
 
 export interface ComparisonOptions extends ExecuteOptions {
@@ -26,6 +27,7 @@ export interface ComparisonOptions extends ExecuteOptions {
 
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const plan = await compareSafely(hub, options)
+  warnOfMalformedValues(plan, options.resolved, options.observer)
   return options.partial !== true && hub.hub.overrides?.has(hub.environment) === true
     ? withOrigins(plan, hub.hub)
     : plan

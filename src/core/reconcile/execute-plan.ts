@@ -8,6 +8,7 @@ import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import type { NotDone, ApplyResult } from '../apply/result.ts'
+import { warnOfValue } from './value-warnings.ts'
 
 export interface ExecuteOptions extends OperationOptions {
   readonly access: HubAccess
@@ -27,6 +28,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       concurrency: client.pace,
       random: randomBytes,
       prompt: observer.person?.askSecret,
+      onDoubtfulAnswer: (entry, problem) => warnOfValue(observer, entry, problem),
       onProgress,
       signal,
     })

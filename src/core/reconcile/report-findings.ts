@@ -21,7 +21,8 @@ export function findingsOfPlan(hub: Hub, { drifted, blocked, missing, shadowing 
 
 export function findingsOfVerification(hub: Hub, { report, real }: Verified): Finding[] {
   const own = problemsOf(report).map(({ name: id, mark, ...line }): ReportedFinding => {
-    return { ...line, id, code: line.kind === 'role' ? 'verify-role' : 'verify-lookup', isWarning: mark === '!' }
+    const code = line.code ?? (line.kind === 'role' ? 'verify-role' : 'verify-lookup')
+    return { ...line, id, code, isWarning: mark === '!' }
   })
   const differences = (real?.findings ?? []).flatMap(({ kind, id, difference }) =>
     difference === undefined ? [] : { kind, id, text: `the real VaultBackend: ${difference}` },

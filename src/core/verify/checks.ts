@@ -21,7 +21,7 @@ import {
   teamFolders,
   vaultNameOf,
 } from '../../hub/index.ts'
-import { encodePath, type VaultClient, VaultError } from '../../vault/index.ts'
+import { encodePath, readSecret, type SecretData, type VaultClient, VaultError } from '../../vault/index.ts'
 import type { IsolationFinding } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
 
@@ -38,8 +38,8 @@ export interface Check {
   readonly method: 'GET' | 'LIST'
   /** With the mount and `data/` or `metadata/`. */
   readonly path: string
-  /** Whether the secret that should be found is declared `external`. */
-  readonly external: boolean
+  /** The service secret that should be found. */
+  readonly secret: { readonly mount: string; readonly entry: DeclaredEntry } | undefined
 }
 
 /**
@@ -125,18 +125,18 @@ function projectChecks(hub: Hub, role: HubRole, project: string): Check[] {
     ...[connections, variables].map((prefix) => check('refused', 'GET', `${mount}/data/${prefix}/${NO_SUCH}`)),
     check('refused', 'LIST', `${mount}/metadata/${projects}`),
     ...others.map(({ name }) => check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NO_SUCH}`)),
-    ...own.map(({ path, external }) => check('found', 'GET', `${mount}/data/${path}`, external)),
+    ...own.map((entry) => check('found', 'GET', `${mount}/data/${entry.path}`, { mount, entry })),
   ]
 }
 
 function checkOf(role: HubRole) {
-  return (expected: Check['expected'], method: Check['method'], path: string, external = false): Check => ({
+  return (expected: Check['expected'], method: Check['method'], path: string, secret?: Check['secret']): Check => ({
     role,
     subject: role.purpose,
     expected,
     method,
     path,
-    external,
+    secret,
   })
 }
 
@@ -146,22 +146,31 @@ export async function tryCheck(
   check: Check,
   loginPath: string,
   signal?: AbortSignal,
+  onFound?: (entry: DeclaredEntry, data: SecretData) => void,
 ): Promise<IsolationFinding> {
   const { role, subject, expected, method, path } = check
   const answer = await answerTo(client, check, loginPath, signal)
+  if (answer.kind === 'found' && answer.data !== undefined && check.secret !== undefined)
+    onFound?.(check.secret.entry, answer.data)
   const problem = answer.kind === 'failed' ? { text: answer.text, hint: undefined } : PROBLEMS[expected](answer, check)
   return { role: role.name, subject, expected, request: `${method} ${path}`, problem }
 }
 
-type Answer = { readonly kind: 'found' | 'absent' | 'denied' } | { readonly kind: 'failed'; readonly text: string }
+type Answer =
+  | { readonly kind: 'found' | 'absent' | 'denied'; readonly data?: SecretData }
+  | { readonly kind: 'failed'; readonly text: string }
 
 async function answerTo(
   client: VaultClient,
-  { method, path }: Check,
+  { method, path, secret }: Check,
   loginPath: string,
   signal: AbortSignal | undefined,
 ): Promise<Answer> {
   try {
+    if (secret !== undefined) {
+      const read = await readSecret(client, secret.mount, secret.entry.path, { signal })
+      return read.kind === 'found' ? { kind: 'found', data: read.data } : { kind: 'absent' }
+    }
     const { status } = await client.request(method, encodePath(path), { signal })
     return { kind: status === 404 ? 'absent' : 'found' }
   } catch (error) {
@@ -173,11 +182,11 @@ async function answerTo(
 type Judge = (answer: Exclude<Answer, { kind: 'failed' }>, check: Check) => IsolationFinding['problem']
 
 const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
-  found: (answer, { path, role, external }) => {
+  found: (answer, { path, role, secret }) => {
     if (answer.kind === 'found') return undefined
     return answer.kind === 'denied'
       ? { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
-      : { text: `404 on ${path}`, hint: missingHint(external) }
+      : { text: `404 on ${path}`, hint: missingHint(secret?.entry.external === true) }
   },
   miss: (answer, { path, role }) => {
     if (answer.kind === 'absent' || answer.kind === 'found') return undefined

@@ -2,7 +2,7 @@
  * What verification finds, as plain data: it can be shown here, printed as JSON or sent to another process. No finding
  * holds a value; digests mean something only to whoever has the key of the run.
  */
-import type { RolePurpose } from '../../hub/index.ts'
+import type { DeclaredEntry, RolePurpose, ValueProblem } from '../../hub/index.ts'
 
 /** One look-up that Airflow will make. */
 export interface Lookup {
@@ -58,6 +58,9 @@ export interface IsolationFinding {
   readonly isUntried?: true
 }
 
+/** A value that its reader gets, but that is malformed or missing from its entry. */
+export type ValueFinding = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & ValueProblem
+
 export interface VerifyReport {
   /** The declared version of apache-airflow-providers-hashicorp. */
   readonly provider: string
@@ -65,5 +68,6 @@ export interface VerifyReport {
   readonly role: string
   readonly lookups: readonly LookupFinding[]
   readonly isolation: readonly IsolationFinding[]
+  readonly values?: readonly ValueFinding[]
   readonly ok: boolean
 }

@@ -21,3 +21,4 @@ export { findingLines, problemsOf, renderVerify, verifyDocument, verifySums } fr
 export type { RoleFacts } from './refused-login.ts'
 export { Elsewhere, type VerifyOptions, verifyHub } from './verify.ts'
 export { deniedHint } from './hints.ts'
+export { withValuesAsWarnings } from './values.ts'

@@ -21,16 +21,20 @@ interface PlannedLookup extends Lookup {
   readonly before?: readonly string[]
 }
 
+interface DeclaredLookup extends PlannedLookup {
+  readonly entry: DeclaredEntry
+}
+
 /** Every connection, variable and option that this role is to get, also those that somebody else writes. */
-export function lookupsOf(hub: Hub, { name, purpose }: HubRole): PlannedLookup[] {
+export function lookupsOf(hub: Hub, { name, purpose }: HubRole): DeclaredLookup[] {
   const { entries, vault, airflow } = hub
-  const lookup = (kind: Lookup['kind'], id: string, entry: DeclaredEntry): PlannedLookup => {
+  const lookup = (kind: Lookup['kind'], id: string, entry: DeclaredEntry): DeclaredLookup => {
     const { project, external, copies = [] } = entry
     const asked = kind === 'option' ? [] : foldersAsked(hub, purpose, kind).map((folder) => `${folder}/${id}`)
     const path = asked.find((one) => one === entry.path || copies.includes(one)) ?? entry.path
     const before = asked.slice(0, asked.indexOf(path))
     const role = hub.teams === undefined ? {} : { role: name }
-    return { kind, id, project, path, before, request: `${vault.mount}/data/${path}`, external, ...role }
+    return { kind, id, project, entry, path, before, request: `${vault.mount}/data/${path}`, external, ...role }
   }
   const secrets = new Map(entries.flatMap((entry) => (entry.kind === 'secret' ? [[entry.id, entry]] : [])))
   return [
@@ -49,6 +53,8 @@ export interface LookupOptions {
   readonly generation: ProviderGeneration
   readonly key: FingerprintKey | undefined
   readonly signal: AbortSignal | undefined
+  /** Called with the data that the lookup finds. */
+  readonly onFound?: (data: SecretData) => void
 }
 
 export async function makeLookup(
@@ -56,15 +62,19 @@ export async function makeLookup(
   lookup: PlannedLookup,
   options: LookupOptions,
 ): Promise<LookupOutcome> {
-  const { mount, generation, key, signal } = options
+  const { mount, generation, key, signal, onFound } = options
+  const found = (data: SecretData): LookupOutcome => {
+    onFound?.(data)
+    return judgeStored(lookup, data, generation, key)
+  }
   try {
     for (const path of lookup.before ?? []) {
       const first = await readSecret(client, mount, path, { signal })
-      if (first.kind === 'found') return judgeStored(lookup, first.data, generation, key)
+      if (first.kind === 'found') return found(first.data)
     }
     const read = await readSecret(client, mount, lookup.path, { signal })
     if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
-    return judgeStored(lookup, read.data, generation, key)
+    return found(read.data)
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     return error.code === 'vault-denied' ? { kind: 'denied' } : { kind: 'failed', text: error.message }

@@ -1,6 +1,6 @@
 /** Turns the report of a verification into text for people, and into a JSON document. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
-import type { LookupFinding, LookupOutcome, VerifyReport } from './findings.ts'
+import type { LookupFinding, LookupOutcome, ValueFinding, VerifyReport } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
 import { table } from '../../base/text/table.ts'
 
@@ -17,6 +17,7 @@ interface Line {
   readonly name: string
   readonly text: string
   readonly hint: string | undefined
+  readonly code?: 'value-malformed'
 }
 
 /** One line for each finding, with a hint below it, and the totals at the end. */
@@ -25,7 +26,7 @@ export function renderVerify(report: VerifyReport, paint: VerifyPaint): string {
 }
 
 /** `11 of 11 look-ups resolve …`, `3 of 3 projects read their own secrets and nothing else`. */
-export function verifySums({ lookups, isolation, provider }: VerifyReport): string[] {
+export function verifySums({ lookups, isolation, provider, values = [] }: VerifyReport): string[] {
   const resolved = lookups.filter(({ outcome }) => outcome.kind === 'resolved').length
   const elsewhere = lookups.filter(
     ({ outcome }) => outcome.kind === 'untried' && outcome.elsewhere !== undefined,
@@ -47,6 +48,8 @@ export function verifySums({ lookups, isolation, provider }: VerifyReport): stri
     sums.push(
       `${well} of ${projects.size} ${projects.size === 1 ? 'project reads its' : 'projects read their'} own secrets and nothing else`,
     )
+  if (values.length > 0)
+    sums.push(`${values.length} ${values.length === 1 ? 'value is' : 'values are'} malformed or missing`)
   return [...sums, ...isolationTotals(isolation)]
 }
 
@@ -74,6 +77,7 @@ function isolationTotals(isolation: VerifyReport['isolation']): string[] {
 export function problemsOf(report: VerifyReport): Line[] {
   return [
     ...report.lookups.flatMap((lookup) => lookupLine(lookup, lookup.role ?? report.role)),
+    ...(report.values ?? []).map(valueLine),
     ...isolationLines(report),
   ]
 }
@@ -89,7 +93,7 @@ export function findingLines(report: VerifyReport, paint: VerifyPaint): string[]
   return table(rows, { minWidths: ['x connection'.length], colored: true })
 }
 
-export function verifyDocument({ provider, role, lookups, isolation, ok }: VerifyReport): Json {
+export function verifyDocument({ provider, role, lookups, isolation, values = [], ok }: VerifyReport): Json {
   return {
     ok,
     provider,
@@ -108,6 +112,7 @@ export function verifyDocument({ provider, role, lookups, isolation, ok }: Verif
         problem === undefined ? [] : [{ role, expected, request, text: problem.text, hint: problem.hint ?? null }],
       ),
     },
+    ...(values.length === 0 ? {} : { values: values.map((one) => ({ ...one })) }),
   }
 }
 
@@ -163,6 +168,10 @@ function lookupLine({ kind, id, request, external = false, outcome }: LookupFind
 /** The hint for an `external` entry. plenum.yaml has no value for it, so only whoever writes it can correct it. */
 const EXTERNAL_FORM =
   'it is declared external: whoever writes it has to write another form, or import it with --overwrite'
+
+function valueLine({ kind, id, severity, text, hint }: ValueFinding): Line {
+  return { mark: severity === 'error' ? 'x' : '!', kind, name: id, text, hint, code: 'value-malformed' }
+}
 
 function isolationLines({ isolation }: VerifyReport): Line[] {
   return isolation.flatMap(({ role, problem, isUntried }): Line[] =>

@@ -10,6 +10,7 @@
 import { providerOf } from '../../airflow/index.ts'
 import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
 import {
+  type DeclaredEntry,
   type Hub,
   type HubAccess,
   hubOfProject,
@@ -20,12 +21,13 @@ import {
   roleOf,
 } from '../../hub/index.ts'
 import { type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
-import { type VaultClient, VaultError } from '../../vault/index.ts'
+import { type SecretData, type VaultClient, VaultError } from '../../vault/index.ts'
 import { type Check, checksOf, tryCheck } from './checks.ts'
 import { differingFields } from './digest.ts'
-import type { IsolationFinding, LookupFinding, VerifyReport } from './findings.ts'
+import type { IsolationFinding, LookupFinding, ValueFinding, VerifyReport } from './findings.ts'
 import { explainRefusedLogin, refusedTokenHint, type RoleFacts } from './refused-login.ts'
 import { lookupsOf, makeLookup } from './lookup.ts'
+import { distinctFindings, isOk, valueFindings } from './values.ts'
 
 export interface VerifyOptions {
   readonly hub: Hub
@@ -106,28 +108,32 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
     return result
   }
 
+  const values: ValueFinding[] = []
+  const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(entry, data))
+
   const { generation, version } = providerOf(hub.airflow.provider)
   const made = await mapBounded(declared, concurrency, async ({ reader, lookup }): Promise<LookupFinding> => {
     const { inside, elsewhere } = reader
-    const { path: _path, before: _before, ...shown } = lookup
+    const { path: _path, before: _before, entry, ...shown } = lookup
     if (inside === undefined) return count({ ...shown, outcome: { kind: 'untried', elsewhere } })
-    const outcome = await makeLookup(inside.client, lookup, { mount: hub.vault.mount, generation, key, signal })
+    const onFound = (data: SecretData) => checkValues(entry, data)
+    const outcome = await makeLookup(inside.client, lookup, {
+      mount: hub.vault.mount,
+      generation,
+      key,
+      signal,
+      onFound,
+    })
     return count({ ...shown, outcome })
   })
   const lookups = comparedWithOriginals(made, options)
   const rest = await mapBounded(checks, concurrency, async ({ client, check }) =>
-    count(await tryCheck(client, check, loginPathOf(check.role), signal)),
+    count(await tryCheck(client, check, loginPathOf(check.role), signal, checkValues)),
   )
   const isolation = [...entered.map(({ first }) => first), ...rest]
-  return {
-    provider: version,
-    role: readers[0]?.role.name ?? '',
-    lookups,
-    isolation,
-    ok:
-      lookups.every(({ outcome }) => outcome.kind === 'resolved') &&
-      isolation.every(({ problem }) => problem === undefined),
-  }
+  const role = readers[0]?.role.name ?? ''
+  const report = { provider: version, role, lookups, isolation, values: distinctFindings(values) }
+  return { ...report, ok: isOk(report) }
 }
 
 /** A look-up that gives something else than the original has failed: its copy is old, or another entry hides it. */

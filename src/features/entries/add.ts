@@ -39,6 +39,7 @@ import {
   requireChangeable,
 } from '../../core/entries/review.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
+import { checkValues } from '../../core/entries/value-checks.ts'
 import { fieldsOfUri } from './set.ts'
 import { copySteps, firstMarks, mark, write } from '../../core/entries/write.ts'
 
@@ -91,6 +92,7 @@ export function addEntry(
         edits,
         fields: [...fields.keys()].map((name) => ({ name, change: 'added', place: null })),
         notes: [
+          ...checkValues(entry, new Map(), fields),
           ...misspeltType(typeOf(entry, fields)),
           ...forOtherEnvironments(
             session,

@@ -15,6 +15,7 @@ import {
   type ObjectKind,
   readEnvLayers,
   readerOfProject,
+  problemsOfData,
   roleOf,
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -148,11 +149,17 @@ async function askFolders(session: Session, asker: Asker, asked: Asked, steps: L
     if (answer === 'refused') return fails(`${role.name} may not read its path`, deniedHint(role.name))
     if (typeof answer !== 'object') continue
     const loss = lossOf(session.hub, asked, answer)
+    const problems = answer.data === undefined ? [] : problemsOfData(asked, answer.data)
+    const malformed = loss === undefined ? problems.find(({ severity }) => severity === 'error') : undefined
     const fine =
       answer.data === undefined
         ? 'the names of its fields are right; its values were not checked'
         : `provider ${session.hub.airflow.provider} takes it`
     steps.push({ step: `make a ${kind}`, status: loss === undefined ? 'ok' : 'failed', text: loss ?? fine })
+    if (malformed !== undefined) {
+      steps.push({ step: 'use it', status: 'failed', text: malformed.text })
+      return { outcome: 'found', reason: malformed.text, mend: malformed.hint }
+    }
     return loss === undefined
       ? { outcome: 'found', reason: null, mend: null }
       : fails(`Vault has it, but ${loss}`, `correct that with \`plenum edit ${nameOf(session, asked)}\``)

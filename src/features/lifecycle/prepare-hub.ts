@@ -16,6 +16,7 @@ import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { publishAfter } from '../../core/reconcile/publish.ts'
 import { warnOfEndings } from '../../core/credentials/expiry-warnings.ts'
 import { leftAloneOf, type UpReport } from '../../core/reconcile/up-report.ts'
+import { withValuesAsWarnings } from '../../core/verify/index.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
@@ -44,7 +45,7 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
   const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
   for (const warning of settings.warnings) warn(observer, warning)
   await warnOfEndings(hub, access, endpoint.storeId, observer)
-  const verify = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
+  const verify = withValuesAsWarnings(await verifyWithCredentials(hub, { access, endpoint, observer, signal }))
 
   return {
     hub: hub.hub.name,

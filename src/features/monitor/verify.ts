@@ -19,7 +19,11 @@ export async function checkVerify(session: Session): Promise<Checked> {
   const access = accessOf(hub, target)
   const held = new Map((await readHoldings(session, endpoint, client, session)).map((one) => [one.name, one]))
   const marked = { access, endpoint: { ...endpoint, connection: { ...endpoint.connection, mark: PROBE } } }
-  const { lookups, isolation } = await verifyHub({
+  const {
+    lookups,
+    isolation,
+    values = [],
+  } = await verifyHub({
     hub,
     // A pipeline's credentials belong in CI.
     access: { ...access, roles: access.roles.filter(({ purpose }) => purpose.kind !== 'team-ci') },
@@ -37,13 +41,20 @@ export async function checkVerify(session: Session): Promise<Checked> {
       ? []
       : { project, note: `${kind} ${id}: ${outcome.kind}` },
   )
+  const ofValues = values.flatMap(({ kind, id, project, severity, text }) =>
+    severity === 'error' ? { project, note: `${kind} ${id}: ${text}` } : [],
+  )
   const ofRoles = isolation.flatMap(({ role, subject, problem, isUntried = false }) =>
     problem === undefined
       ? []
       : { isUntried, project: 'project' in subject ? subject.project : undefined, note: `${role}: ${problem.text}` },
   )
   return {
-    samples: byProject('plenum_verify_failures', hub, [...ofLookups, ...ofRoles.filter(({ isUntried }) => !isUntried)]),
+    samples: byProject('plenum_verify_failures', hub, [
+      ...ofLookups,
+      ...ofValues,
+      ...ofRoles.filter(({ isUntried }) => !isUntried),
+    ]),
     gaps: ofRoles.filter(({ isUntried }) => isUntried).map(({ note }) => note),
   }
 }

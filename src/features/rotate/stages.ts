@@ -12,7 +12,8 @@ import { badValue } from '../../core/entries/change-fields.ts'
 import { isSame } from '../../core/entries/content.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
-import { withStep } from '../../core/runtime/observer.ts'
+import { checkValues } from '../../core/entries/value-checks.ts'
+import { warn, withStep } from '../../core/runtime/observer.ts'
 import { isAtWork, type Journal } from './journal.ts'
 import { recordLogin } from './login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
@@ -133,8 +134,13 @@ export class Stages {
   }
 
   async #make(): Promise<Sensitive<string> | undefined> {
-    const { entry, rule } = this.#subject
-    if (rule.by === 'hand') return this.#options.value?.(`new ${visible(rule.field)} of ${titleOf(entry)}`)
+    const { entry, rule, content } = this.#subject
+    if (rule.by === 'hand') {
+      const value = await this.#options.value?.(`new ${visible(rule.field)} of ${titleOf(entry)}`)
+      const after = value === undefined ? content.fields : new Map([...content.fields, [rule.field, value]])
+      for (const text of checkValues(entry, content.fields, after)) warn(this.#session.observer, text)
+      return value
+    }
     const declared = entry.declared?.fields.get(rule.field)
     return generateValue(declared?.kind === 'generate' ? declared : DEFAULT_RECIPE, randomBytes)
   }

@@ -33,7 +33,7 @@ interface Memory {
 export function set(options: SetFlags, screen: Screen, name: string, field: string | undefined): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
     const enter = async (question: string, isSecret: boolean) =>
-      (memory.typed ??= await enterValue(question, isSecret, screen.io, how.signal))
+      (memory.typed ??= await enterValue(question, isSecret, screen, how.signal, options.fromFile))
     return setField(hub, name, { ...how, field, value: options.unset === true ? null : enter, isJson: options.asJson })
   })
 }
@@ -48,7 +48,7 @@ export function addConnection(options: AddConnectionFlags, screen: Screen, id: s
 export function addVariable(options: AddVariableFlags, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
     const value = async () =>
-      (memory.typed ??= await enterValue(`value of variable ${id}`, true, screen.io, how.signal))
+      (memory.typed ??= await enterValue(`value of variable ${id}`, true, screen, how.signal, options.fromFile))
     return addEntry(hub, { kind: 'variable', id, project: options.project, value }, how)
   })
 }

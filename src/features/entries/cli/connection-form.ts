@@ -15,15 +15,16 @@ const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
 /** Returns a URI or JSON. @throws {CommandError} */
 export async function enterConnection(
   options: AddConnectionFlags,
-  { interactive, io }: Screen,
+  screen: Screen,
   signal: AbortSignal,
 ): Promise<Sensitive<string>> {
+  const { interactive, io } = screen
   const fields = new Map<string, Json>(
     PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
   )
-  if (options.uri === true || (!interactive && options.type === undefined)) {
+  if (options.uri === true || options.fromFile !== undefined || (!interactive && options.type === undefined)) {
     if (fields.size === 0 && options.extra === undefined && options.passwordStdin !== true)
-      return enterValue('URI or JSON of the connection', true, io, signal)
+      return enterValue('URI or JSON of the connection', true, screen, signal, options.fromFile)
     throw wrongCall('a connection needs a type', 'add --type, such as postgres, http or generic')
   }
   const given = objectIn(options.extra ?? '{}')
@@ -34,7 +35,8 @@ export async function enterConnection(
     (await askText('Type, such as postgres, http, aws or generic', io, (text) =>
       /^[\w.+-]+$/.test(text) ? undefined : 'A type is one word',
     ))
-  if (options.passwordStdin === true) fields.set('password', (await enterValue('password', true, io, signal)).reveal())
+  if (options.passwordStdin === true)
+    fields.set('password', (await enterValue('password', true, screen, signal)).reveal())
   if (interactive) {
     const form = formOf(type)
     await fillIn(fields, form.fields, io)

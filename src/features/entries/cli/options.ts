@@ -30,18 +30,22 @@ export const WHY_OPTIONS = {
 export type WhyFlags = Flags<typeof WHY_OPTIONS>
 
 export const SET_OPTIONS = {
+  '--from-file <path>': { help: 'read the value from this file', conflicts: ['unset'] },
   '--unset': 'remove the field',
   '--as-json': { help: 'the value for a key of extra is JSON', conflicts: ['unset'] },
   ...CHANGE_OPTIONS,
 } as const
 export type SetFlags = Flags<typeof SET_OPTIONS>
 
+const FIELD_OPTIONS = ['type', 'host', 'port', 'schema', 'login', 'description', 'extra', 'passwordStdin'] as const
+
 export const ADD_CONNECTION_OPTIONS = {
   ...OWNER,
   '--uri': {
     help: 'ask for a URI or JSON, or read it from standard input',
-    conflicts: ['type', 'host', 'port', 'schema', 'login', 'description', 'extra', 'passwordStdin'],
+    conflicts: FIELD_OPTIONS,
   },
+  '--from-file <path>': { help: 'read a URI or JSON from this file', conflicts: FIELD_OPTIONS },
   '--type <type>': 'conn_type: postgres, http, aws, …',
   '--host <host>': 'its host',
   '--port <port>': 'its port',
@@ -54,5 +58,9 @@ export const ADD_CONNECTION_OPTIONS = {
 } as const
 export type AddConnectionFlags = Flags<typeof ADD_CONNECTION_OPTIONS>
 
-export const ADD_VARIABLE_OPTIONS = { ...OWNER, ...CHANGE_OPTIONS } as const
+export const ADD_VARIABLE_OPTIONS = {
+  ...OWNER,
+  '--from-file <path>': 'read the value from this file',
+  ...CHANGE_OPTIONS,
+} as const
 export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>

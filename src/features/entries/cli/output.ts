@@ -55,7 +55,7 @@ export function historyText(versions: readonly EntryVersion[], now: number, pain
 export function lookupText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {
   const gets = `Airflow gets ${kind} ${visible(id)} from Vault`
   const heads = {
-    found: paint.good(gets),
+    found: reason === null ? paint.good(gets) : paint.bad(`${gets}, but cannot use it`),
     unknown: paint.warn(`it is not known whether ${gets}`),
     'not-found': paint.bad(visible(message ?? '')),
   }

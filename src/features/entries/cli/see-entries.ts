@@ -49,7 +49,7 @@ export async function why(options: WhyFlags, screen: Screen, name: string): Prom
   const lookUp = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
   screen.print(lookupText(lookUp, screen.paint))
   screen.document(lookUp)
-  return lookUp.outcome === 'found' ? 0 : 1
+  return lookUp.outcome === 'found' && lookUp.reason === null ? 0 : 1
 }
 
 function look<T>(

@@ -60,12 +60,13 @@ export const SET_COMMAND = defineCommand({
   group: ['See and change entries', 7],
   summary: 'change one field',
   description:
-    'Changes one field in Vault, and in plenum.yaml or the file of env_files that decides it. The value is asked for, or read from standard input; it is never an argument.',
+    'Changes one field in Vault, and in plenum.yaml or the file of env_files that decides it. The value is asked for, or read from a file or standard input; it is never an argument.',
   arguments: { ...ID, '[field]': 'password, host, extra.KEY, extra, uri, …; a variable needs none' },
   options: SET_OPTIONS,
   examples: [
     'plenum set warehouse password',
     'plenum set warehouse password --yes < new-password',
+    'plenum set gcp extra.keyfile_dict --from-file key.json',
     'plenum set warehouse extra.sslmode --unset',
   ],
   run: async (options, screen, { id, field }) => (await change()).set(options, screen, id, field),
@@ -95,8 +96,8 @@ export const ADD_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'variable',
-      summary: 'from the terminal or standard input',
-      description: 'Asks for the value, or reads it from standard input.',
+      summary: 'from the terminal, a file or standard input',
+      description: 'Asks for the value, or reads it from a file or standard input.',
       arguments: { '<key>': 'its key' },
       options: ADD_VARIABLE_OPTIONS,
       examples: ['plenum add variable region --project analytics'],

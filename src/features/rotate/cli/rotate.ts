@@ -35,7 +35,7 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
     if (options.check === true)
       return check(hub, { ...how, names: id === undefined ? undefined : [id], tested: options.tested }, screen)
     if (id === undefined) return (due ? allDue : list)(hub, how, screen)
-    const value = (question: string) => enterValue(question, true, screen.io, signal)
+    const value = (question: string) => enterValue(question, true, screen, signal)
     const rotated = await (abandon ? abandonRotation : rotateEntry)(hub, id, { ...how, value })
     screen.print(screen.calls(outcomeText(rotated)))
     screen.document(rotated)

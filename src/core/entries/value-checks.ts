@@ -1,0 +1,47 @@
+/** Checks the values that somebody enters for an entry, before they are written. Pure. */
+import { dropsFernetKey } from '../../airflow/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { problemsOfFields, type ValueProblem } from '../../hub/index.ts'
+import { differences, textOf, UNREAD, type Values } from './content.ts'
+import type { Entry } from './entry.ts'
+
+/** Returns the warnings about the fields that change. @throws {CommandError} for a value that cannot work */
+export function checkValues(entry: Entry, before: Values, after: Values): string[] {
+  const problems = problemsOfChange(entry, before, after)
+  const error = problems.find(({ severity }) => severity === 'error')
+  if (error !== undefined) throw new CommandError('entry-value', error.text, { hint: error.hint })
+  return problems.map(noteOf)
+}
+
+/** Refuses nothing, so that every older version can be restored. */
+export function valueWarnings(entry: Entry, before: Values, after: Values): string[] {
+  return problemsOfChange(entry, before, after).map(noteOf)
+}
+
+export function fernetKeyWarnings({ declared }: Entry, before: Values, after: Values): string[] {
+  const [old, next] = [before.get('value'), after.get('value')]
+  if (declared?.isFernetKey !== true || old === undefined || next === undefined || next === UNREAD) return []
+  if (old !== UNREAD && !dropsFernetKey(textOf(old), textOf(next))) return []
+  return [
+    "this replaces Airflow's Fernet key: whatever a removed key still encrypts in Airflow's database becomes unreadable",
+    'to rotate it without losing data: set NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set NEW alone',
+  ]
+}
+
+/** Names the `prompt` fields that are still to be set. `name` is the entry as commands take it. */
+export function unansweredWarnings({ declared }: Entry, name: string, after: Values): string[] {
+  const isSet = (field: string) => [...after.keys()].some((one) => `${one}.`.startsWith(`${field}.`))
+  return [...(declared?.fields ?? [])]
+    .filter(([field, { kind }]) => kind === 'prompt' && !isSet(field))
+    .map(([field]) => `${visible(field)} has no value yet: set it with \`plenum set ${name} ${visible(field)}\``)
+}
+
+function problemsOfChange(entry: Entry, before: Values, after: Values): ValueProblem[] {
+  const known = new Map([...after].map(([name, value]) => [name, value === UNREAD ? undefined : value]))
+  return problemsOfFields(entry.declared ?? entry, known, [...differences(before, after).keys()])
+}
+
+function noteOf({ text, hint }: ValueProblem): string {
+  return `${text}; ${hint}`
+}

@@ -1,0 +1,56 @@
+/** Checks that the values which a reader gets are usable: well-formed, and with every `prompt` field filled in. Pure. */
+import { isJsonObject, type JsonObject, parseJsonText } from '../../airflow/index.ts'
+import { type Json, visible } from '../../base/sensitive/index.ts'
+import { type DeclaredEntry, problemsOfData, splitFieldPath, type ValueProblem } from '../../hub/index.ts'
+import type { SecretData } from '../../vault/index.ts'
+import type { ValueFinding, VerifyReport } from './findings.ts'
+
+export function valueFindings(entry: DeclaredEntry, data: SecretData): ValueFinding[] {
+  const { kind, id, project } = entry
+  return [...unanswered(entry, data.reveal()), ...problemsOfData(entry, data)].map((one) => ({
+    kind,
+    id,
+    project,
+    ...one,
+  }))
+}
+
+/** Several roles may read one entry. The order does not depend on which request was answered first. */
+export function distinctFindings(findings: readonly ValueFinding[]): ValueFinding[] {
+  const byKey = new Map(findings.map((one) => [`${one.kind} ${one.id} ${one.text}`, one]))
+  return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one)
+}
+
+export function isOk({ lookups, isolation, values = [] }: Omit<VerifyReport, 'ok'>): boolean {
+  return (
+    lookups.every(({ outcome }) => outcome.kind === 'resolved') &&
+    isolation.every(({ problem }) => problem === undefined) &&
+    values.every(({ severity }) => severity === 'warning')
+  )
+}
+
+/** For `up`, which also has to start a hub whose values are placeholders. */
+export function withValuesAsWarnings(report: VerifyReport): VerifyReport {
+  const lenient = { ...report, values: (report.values ?? []).map((one) => ({ ...one, severity: 'warning' as const })) }
+  return { ...lenient, ok: isOk(lenient) }
+}
+
+function unanswered({ kind, id, fields }: DeclaredEntry, data: JsonObject): ValueProblem[] {
+  // Somebody else stored this connection as one URI, which `plan` reports.
+  if (kind === 'connection' && ('conn_uri' in data || 'uri' in data)) return []
+  return [...fields]
+    .filter(([field, source]) => source.kind === 'prompt' && !has(data, splitFieldPath(field)))
+    .map(([field]) => ({
+      field,
+      severity: 'error',
+      text: `${visible(field)} is declared with prompt and has no value`,
+      hint: `set it with \`plenum set ${visible(id)} ${visible(field)}\``,
+    }))
+}
+
+/** `extra` may be stored as JSON text. */
+function has(value: Json | undefined, [key, ...below]: readonly string[]): boolean {
+  if (key === undefined) return value !== undefined
+  const object = typeof value === 'string' ? parseJsonText(value)?.value : value
+  return isJsonObject(object) && has(object[key], below)
+}

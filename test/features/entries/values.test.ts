@@ -1,0 +1,152 @@
+/** A value arrives whole and usable: from a file or a pipe, through `apply`, and as `verify` sees it. */
+import { generateKeyPairSync } from 'node:crypto'
+import { appendFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expectRefusal, newPlace, usePlaces } from '../../support/hub-place.helper.ts'
+import { type Ran, runPlenum } from '../../support/plenum.helper.ts'
+import { openTarget, type Target } from '../../support/target.helper.ts'
+
+usePlaces()
+
+const place = newPlace()
+const PEM = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }))
+const [BEGIN = '', BODY = ''] = PEM.split('\n')
+const CUT = `${BEGIN}\n${BODY}`
+const KEY_FILE = JSON.stringify({ type: 'service_account', private_key: PEM }, null, 2)
+let target: Target
+
+/** No output of these commands may have a part of the key. */
+async function plenum(line: string, input?: string): Promise<Ran> {
+  const env = { HOME: place.home, ADMIN: target.token }
+  const ran = await runPlenum(line.split(' '), { cwd: place.hub, env, input })
+  if (!line.includes('--reveal')) expect(ran.stdout + ran.stderr).not.toContain(BODY.slice(-20))
+  return ran
+}
+const stored = async (id: string, field: string): Promise<string> =>
+  JSON.parse((await plenum(`show ${id} --reveal ${field} --json`)).stdout).value
+const put = (name: string, content: string | Buffer) => writeFileSync(join(place.hub, name), content)
+const declare = (project: string) => appendFileSync(join(place.hub, 'plenum.yaml'), `  ${project}\n`)
+
+beforeAll(async () => {
+  target = await openTarget()
+  put(
+    'plenum.yaml',
+    `version: 1
+hub: values
+airflow: { version: "3.3", provider: "4.8", options: { core.fernet_key: platform/fernet } }
+env_files: [.env]
+environments:
+  dev: { vault: { address: "${target.address}", auth: { token: { env: ADMIN } } } }
+projects:
+  platform:
+    connections:
+      gcp: { conn_type: google_cloud_platform, extra: { keyfile_dict: { env: GCP_KEY } } }
+    secrets:
+      fernet: { value: { generate: { length: 20 } } }
+      tls: { key: { generate: {} }, rotate: { by: hand, field: key } }
+`,
+  )
+  put('.env', 'GCP_KEY=\n')
+  const up = await plenum('up --yes')
+  expect(up.status, up.stdout + up.stderr).toBe(0)
+})
+afterAll(() => target.close())
+
+it.each([
+  ['as it is', Buffer.from(`${KEY_FILE}\n`)],
+  ['with a BOM and CRLF', Buffer.from(`\uFEFF${KEY_FILE}\n`.replaceAll('\n', '\r\n'))],
+  ['as UTF-16', Buffer.from(`\uFEFF${KEY_FILE}\n`.replaceAll('\n', '\r\n'), 'utf16le')],
+])('--from-file stores a key file that was saved %s', async (_, bytes) => {
+  put('key.json', bytes)
+  const { status, stderr } = await plenum('set gcp extra.keyfile_dict --from-file key.json --yes')
+  expect([status, stderr]).toEqual([0, expect.not.stringContaining('warning')])
+  expect(await stored('gcp', 'extra.keyfile_dict')).toBe(KEY_FILE)
+  expect((await plenum('plan --exit-code')).status).toBe(0)
+})
+
+it('`add` reads a file too', async () => {
+  put('key.pem', PEM)
+  put('box.json', JSON.stringify({ conn_type: 'ssh', extra: { private_key: PEM } }))
+  await plenum('add variable signing_key --from-file key.pem --yes')
+  await plenum('add connection box --from-file box.json --yes')
+  expect([await stored('signing_key', 'value'), await stored('box', 'extra.private_key')]).toEqual([PEM, PEM])
+})
+
+it.each([
+  ['set gcp extra.keyfile_dict', '{', /keyfile_dict is not a JSON object/],
+  ['set box extra.private_key', PEM.replaceAll('\n', ' '), /not on lines of their own/],
+  ['set platform/fernet value', BODY, /not a valid Fernet key/],
+  ['add variable other_key', CUT, /cut off/],
+  ['add connection db --type Postgres', '', /finds no hook[^]*write postgres/],
+  ['set signing_key --from-file none.pem', '', /no such file.*none\.pem/],
+  ['set signing_key --from-file /dev/null', '', /is empty/],
+])('refuses `%s`', async (line, input, message) => {
+  expect.hasAssertions()
+  expectRefusal(await plenum(`${line} --yes`, input), { message })
+})
+
+it('does not rotate to a key that is cut off', async () => {
+  const before = await stored('platform/tls', 'key')
+  const { status, stdout, stderr } = await plenum('rotate platform/tls --yes', CUT)
+  expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('cut off')])
+  expect(await stored('platform/tls', 'key')).toBe(before)
+})
+
+it.each([
+  ['one \n', 'one ', /ends with a space/],
+  ['two\n\n', 'two\n', /ends with an empty line/],
+  ['three\r\n', 'three', /^saved/],
+])('keeps the piped value %j, and warns of stray whitespace', async (input, value, message) => {
+  expect((await plenum('set box password --yes', input)).stderr).toMatch(message)
+  expect(await stored('box', 'password')).toBe(value)
+})
+
+it('generates a Fernet key, and warns before a key is dropped', async () => {
+  const old = await stored('platform/fernet', 'value')
+  expect(old).toMatch(/^[\w-]{43}=$/)
+  const next = Buffer.alloc(32, 7).toString('base64')
+  const replaced = await plenum('set platform/fernet value --dry-run', next)
+  expect(replaced.stdout).toMatch(/becomes unreadable[^]*airflow rotate-fernet-key/)
+  const added = await plenum('set platform/fernet value --yes', `${next},${old}`)
+  expect([added.status, added.stdout]).toEqual([0, expect.not.stringContaining('unreadable')])
+})
+
+it('fills two prompt fields from pipes, and `verify` fails in between', async () => {
+  declare('bank: { connections: { bank: { conn_type: http, login: { prompt: Who }, password: { prompt: What } } } }')
+  const up = await plenum('up --yes')
+  expect(up.stdout + up.stderr).toContain('plenum set ID FIELD')
+  const first = await plenum('set bank password --yes', 'second')
+  expect([first.status, first.stdout]).toEqual([0, expect.stringContaining('`plenum set bank login`')])
+  const between = await plenum('verify')
+  expect([between.status, between.stdout]).toEqual([1, expect.stringMatching(/x connection +bank +login .* no value/)])
+  await plenum('set bank login --yes', 'first')
+  expect([await stored('bank', 'login'), await stored('bank', 'password')]).toEqual(['first', 'second'])
+  expect([(await plenum('verify')).status, (await plenum('plan --exit-code')).status]).toEqual([0, 0])
+})
+
+it('`up` and `import` warn of malformed values and write them; `verify` and `why` fail', async () => {
+  put('cut.pem', CUT)
+  declare('app: { connections: { db: { conn_type: Postgres } }, secrets: { tls: { key: { file: ./cut.pem } } } }')
+  const up = await plenum('up --yes')
+  expect([up.status, up.stderr]).toEqual([
+    0,
+    expect.stringMatching(/db: conn_type has capital[^]*app\/tls: key is PEM/),
+  ])
+  put('export.json', JSON.stringify({ cloud: { conn_type: 'google_cloud_platform', extra: '{"keyfile_dict": "{"}' } }))
+  const imported = await plenum('import airflow-export export.json --project app --yes')
+  expect([imported.status, imported.stderr]).toEqual([0, expect.stringContaining('cloud: extra.keyfile_dict is not')])
+  await target.request('POST', 'secret/data/projects/platform/fernet', { body: { data: { value: BODY } } })
+
+  const verify = await plenum('verify --json')
+  expect(verify.status).toBe(1)
+  expect(JSON.parse(verify.stdout).values).toMatchObject([
+    { id: 'cloud', field: 'extra.keyfile_dict', severity: 'error' },
+    { id: 'db', field: 'conn_type', severity: 'error' },
+    { id: 'app/tls', field: 'key', severity: 'error' },
+    { id: 'platform/fernet', field: 'value', severity: 'error' },
+  ])
+  const why = await plenum('why cloud')
+  expect([why.status, why.stdout]).toEqual([1, expect.stringContaining('but cannot use it')])
+  expect((await plenum('set cloud password --yes', 'another field')).status).toBe(0)
+})
