@@ -16,7 +16,7 @@ const WORKERS = availableParallelism() + 2
 
 /** Slow suites start first and quick ones last, so that no core is idle at the end. */
 const START_ORDER = ['airflow', 'openbao', 'web', 'web-openbao', 'interop', 'integration']
-const FOLDER_ORDER = ['airflow', 'openbao', 'package', 'cli', 'features', 'core', 'server']
+const FOLDER_ORDER = ['airflow', 'openbao', 'package', 'simulation', 'cli', 'features', 'core', 'server']
 
 class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -139,7 +139,7 @@ const config: ViteUserConfig = defineConfig({
           hookTimeout: 60_000,
         },
       },
-      pooled('integration', ['test/{cli,core,features,package,server}/**/*.test.ts']),
+      pooled('integration', ['test/{cli,core,features,package,server,simulation}/**/*.test.ts']),
       pooled(
         'openbao',
         [
@@ -156,6 +156,8 @@ const config: ViteUserConfig = defineConfig({
       pooled('web-openbao', ['test/web/{journeys,oidc}.test.ts'], OWN_OPENBAO),
       // Go compiles its standard library first, once on a machine.
       pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),
+      // Only `npm run soak` sets the variable.
+      ...(process.env['PLENUM_SIMULATION'] === undefined ? [] : [pooled('soak', ['test/simulation/long.soak.ts'])]),
       // A hook creates and migrates Airflow's databases.
       pooled('airflow', ['test/airflow/**/*.test.ts', `!${TEAM_TASKS}`], {
         testTimeout: 300_000,

@@ -12,11 +12,23 @@ import { full } from './full.mjs'
 import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
+import { realSimulation, simulation } from './simulation.mjs'
 import { tokens } from './tokens.mjs'
 import { agent, rotation } from './with-airflow.mjs'
 
 /** The parts, in the order in which they run. */
-const PARTS = { kill, moments, full, clock, load, tokens, rotation, agent }
+const PARTS = {
+  kill,
+  moments,
+  full,
+  clock,
+  load,
+  tokens,
+  rotation,
+  agent,
+  simulation,
+  'simulation-real': realSimulation,
+}
 
 const args = process.argv.slice(2)
 const wanted = args.filter((arg) => !arg.startsWith('--'))
@@ -37,6 +49,9 @@ const tools = {
   jumps: numberOf('jumps', 2000),
   tokens: numberOf('tokens', 100_000),
   secrets: numberOf('secrets', 10_000),
+  steps: numberOf('steps', 10_000),
+  maxMinutes: numberOf('max-minutes', 60),
+  shrinkSeconds: numberOf('shrink-seconds', 120),
   note: (text) => process.stderr.write(`${text}\n`),
   print: (text) => process.stdout.write(`${text}\n`),
 }

@@ -1,0 +1,174 @@
+/** The steps that give and end access: credentials, revocations and people. */
+import { ROLES } from './access.helper.ts'
+import { SECRET_FIELDS, TEAMS } from './hub.helper.ts'
+import type { Action, Context, Kind } from './step.helper.ts'
+import { applying, ENTRIES, lacking, mustSucceed } from './value-steps.helper.ts'
+
+function chooseRole({ oracle, step }: Context): string {
+  const working = ROLES.filter((role) => oracle.access.token(role) !== undefined)
+  return working[step.entry % working.length] ?? 'ci'
+}
+
+function renew({ at, oracle }: Context, role: string): Action {
+  return {
+    at,
+    line: `credentials renew ${role} -e prod`,
+    unfinished: () => (oracle.access.token(role) === undefined ? [`${role} cannot log in`] : []),
+  }
+}
+
+function revoke({ at, oracle }: Context, name: string, onDone: () => void, reads: Reads = []): Action {
+  return {
+    at,
+    line: `revoke ${name} -e prod --yes`,
+    after(_, isDone) {
+      oracle.access.revoked.set(name, isDone ? reads : (oracle.access.revoked.get(name) ?? []))
+      if (isDone) onDone()
+    },
+  }
+}
+type Reads = readonly { role: string; path: string }[]
+
+export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
+  renew: { weight: 2, writes: 1, onHost: true, plan: (context) => [renew(context, chooseRole(context))] },
+
+  'renew --due': {
+    weight: 2,
+    writes: 1,
+    onHost: true,
+    plan: ({ at }) => [{ at, line: 'credentials renew --due 30d --older-than 30d -e prod' }],
+  },
+
+  retire: {
+    weight: 2,
+    writes: 1,
+    onHost: true,
+    plan(context) {
+      const { at, oracle } = context
+      const role = chooseRole(context)
+      return [
+        { ...renew(context, role), isPreparation: true },
+        {
+          at,
+          line: `credentials retire ${role} -e prod --yes`,
+          after: (_, isDone) => void (isDone && oracle.access.end(role, 'retire')),
+          unfinished: mustSucceed,
+        },
+      ]
+    },
+  },
+
+  'revoke entry': {
+    weight: 2,
+    writes: 3,
+    async plan(context) {
+      const { access, values } = context.oracle
+      const { id, lookups } = context.entry(ENTRIES)
+      const paths = lookups.flatMap((lookup) => lookup.paths)
+      const reads = (await access.readsOf(id, values.prod.contents)).filter(({ path }) => paths.includes(path))
+      return [revoke(context, id, () => undefined, reads)]
+    },
+  },
+
+  'revoke role': {
+    weight: 2,
+    writes: 4,
+    plan(context) {
+      const role = chooseRole(context)
+      return [revoke(context, `role:${role}`, () => context.oracle.access.end(role, 'revoke'))]
+    },
+  },
+
+  lift: {
+    weight: 7,
+    writes: 2,
+    onHost: true,
+    plan(context) {
+      const { at, oracle, world, note } = context
+      const [name] = oracle.access.revoked.keys()
+      if (name === undefined) return []
+      const isRole = name.startsWith('role:')
+      if (isRole && !world.isReal && context.choose([true, true, true, false])) {
+        world.pass(2 * 3_600_000)
+        note('2 hours pass')
+      }
+      const lift: Action = {
+        at,
+        line: `revoke ${name} --lift -e prod --yes`,
+        after({ writes, cutAt }) {
+          // A refused lift goes to the end of the queue.
+          const reads = oracle.access.revoked.get(name) ?? []
+          oracle.access.revoked.delete(name)
+          if (writes.length === 0 && cutAt === undefined && isRole) oracle.access.revoked.set(name, reads)
+        },
+      }
+      return isRole ? [lift, applying(context, at, 'up -e prod --yes')] : [lift]
+    },
+  },
+
+  'people add': {
+    weight: 2,
+    writes: 3,
+    plan({ at, world, oracle, step, choose }) {
+      const [name, team] = [`person${step.serial}`, choose(TEAMS)]
+      const { prod } = world.vaults
+      return [
+        {
+          at,
+          line: `people add ${name} --right edit --project ${team} -e prod --yes`,
+          async after({ output }, isDone) {
+            const link = /#wrap=([\w.-]+)/.exec(output)?.[1]
+            if (!isDone || link === undefined) return
+            const { password } = (await prod.request('POST', 'sys/wrapping/unwrap', {}, link)).body.data
+            const token = await oracle.access.logInPerson(name, password)
+            if (token !== undefined) oracle.access.people.set(name, { name, team, password, token })
+          },
+          unfinished: ({ output }) =>
+            oracle.access.people.has(name) || output.includes(`people link ${name}`) ? [] : [`${name} cannot log in`],
+        },
+      ]
+    },
+  },
+
+  'set by a person': {
+    weight: 2,
+    writes: 3,
+    plan({ at, world, oracle, entry: chooseEntry, choose, newSecret }) {
+      const people = [...oracle.access.people.values()]
+      if (people.length === 0) return []
+      const entry = chooseEntry(['prices', 'reports'])
+      const { team } = people.find((person) => person.team === entry.project) ?? choose(people)
+      const input = newSecret(entry.name)
+      return [
+        {
+          at,
+          as: [`plenum-${world.hub}-edit-${team}`],
+          line: `set ${entry.id} ${SECRET_FIELDS[entry.name]} -e prod --yes`,
+          input,
+          orders: [entry.name],
+          unfinished: () => lacking(oracle, 'prod', entry, input),
+        },
+      ]
+    },
+  },
+
+  'people remove': {
+    weight: 2,
+    writes: 3,
+    plan(context) {
+      const { at, oracle, choose } = context
+      const [name] = oracle.access.people.keys()
+      if (name === undefined) return []
+      const end = (): void => oracle.access.endPerson(name)
+      const remove: Action = {
+        at,
+        line: `people remove ${name} -e prod --yes`,
+        after: (_, isDone) => void (isDone && end()),
+        unfinished: mustSucceed,
+      }
+      return choose([false, false, true])
+        ? [{ ...revoke(context, `person:${name}`, end), isPreparation: true }, remove]
+        : [remove]
+    },
+  },
+}

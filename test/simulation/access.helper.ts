@@ -1,0 +1,165 @@
+/** What the simulation remembers about access to prod: who has which credential, and what must not work any more. */
+import { entriesOf, nameAt, TEAMS } from './hub.helper.ts'
+import type { Declaration } from './hub.helper.ts'
+import type { Contents } from './vault.helper.ts'
+import type { Credential, World } from './world.helper.ts'
+
+export const READERS: readonly string[] = ['team-trading', 'team-analytics', 'project-trading', 'airflow']
+export const ROLES: readonly string[] = [...READERS, 'ci']
+
+export interface Person {
+  readonly name: string
+  readonly team: string
+  readonly password: string
+  readonly token: string
+}
+
+interface Issued extends Credential {
+  readonly role: string
+  /** From a login with it. */
+  token?: string | undefined
+  endedBy?: 'revoke' | 'retire'
+}
+
+export class Access {
+  /** Each person who has opened the invitation, and was not removed or revoked. */
+  readonly people: Map<string, Person> = new Map()
+  /** What is revoked and not lifted, with the reads that worked before and are now denied. */
+  readonly revoked: Map<string, readonly { role: string; path: string }[]> = new Map()
+  readonly #world: World
+  readonly #issued = new Map<string, Issued>()
+  readonly #formerPeople: Person[] = []
+  /** The teams that may read each entry. */
+  #teams = new Map<string, readonly string[]>([['crm', ['analytics']]])
+  #tokens = new Map<string, string | undefined>()
+
+  constructor(world: World) {
+    this.#world = world
+    this.share(world.alice.declaration, true)
+  }
+
+  /** Logs in as each role with the files on Alice's machine. */
+  async refresh(): Promise<void> {
+    this.#tokens = new Map()
+    for (const role of ROLES) {
+      const credential = this.#world.credential(role)
+      if (credential === undefined) continue
+      const issued = this.#issued.get(credential.secret_id) ?? { role, ...credential }
+      this.#issued.set(credential.secret_id, issued)
+      const token = await this.#logIn(issued)
+      if (issued.endedBy === undefined) issued.token = token ?? issued.token
+      this.#tokens.set(role, token)
+    }
+  }
+
+  token(role: string): string | undefined {
+    return this.#tokens.get(role)
+  }
+
+  secretIds(): string[] {
+    return [...this.#issued.keys()]
+  }
+
+  /** `retire` keeps the current secret ID, and the tokens. */
+  end(role: string, by: 'revoke' | 'retire'): void {
+    const kept = by === 'retire' ? this.#world.credential(role)?.secret_id : undefined
+    for (const issued of this.#issued.values())
+      if (issued.role === role && issued.secret_id !== kept && issued.endedBy !== 'revoke') issued.endedBy = by
+  }
+
+  endPerson(name: string): void {
+    const person = this.people.get(name)
+    if (person !== undefined) this.#formerPeople.push(person)
+    this.people.delete(name)
+  }
+
+  /** Until an apply has finished, both the old and the new declaration count. */
+  share(declaration: Declaration, isFinished: boolean): void {
+    for (const { name, teams } of entriesOf(declaration))
+      this.#teams.set(name, isFinished ? teams : [...teams, ...(this.#teams.get(name) ?? [])])
+  }
+
+  /** Returns a function for a restore of everything, which brings back the sharing of this moment. */
+  saveSharing(): () => void {
+    const saved = new Map(this.#teams)
+    return () => {
+      for (const [name, teams] of saved) this.#teams.set(name, [...teams, ...(this.#teams.get(name) ?? [])])
+    }
+  }
+
+  /** The reads of an entry that work now. */
+  async readsOf(id: string, contents: Contents): Promise<{ role: string; path: string }[]> {
+    const reads = []
+    for (const role of READERS)
+      for (const path of contents.keys())
+        if (path.endsWith(`/${id}`) && (await this.#reads(this.token(role), path))) reads.push({ role, path })
+    return reads
+  }
+
+  /** `withPasswords`: a login with a password is slow, so it is tried only after a step that could change the result. */
+  async revokedThatWork(contents: Contents, withPasswords: boolean): Promise<string[]> {
+    const found: string[] = []
+    for (const issued of this.#issued.values()) {
+      const { role, endedBy, token } = issued
+      if (endedBy === undefined) continue
+      if (await this.#readsAny(await this.#logIn(issued), contents))
+        found.push(`a secret ID of ${role} works after ${endedBy}`)
+      if (endedBy === 'revoke' && (await this.#readsAny(token, contents)))
+        found.push(`a revoked token of ${role} works`)
+    }
+    for (const { name, password, token } of this.#formerPeople) {
+      if (await this.#readsAny(token, contents)) found.push(`the session of ${name} works`)
+      if (withPasswords && (await this.#readsAny(await this.logInPerson(name, password), contents)))
+        found.push(`the password of ${name} works`)
+    }
+    for (const [id, reads] of this.revoked)
+      for (const { role, path } of reads)
+        if (await this.#reads(this.token(role), path)) found.push(`${role} reads the revoked ${id} at ${path}`)
+    return found
+  }
+
+  async foreignReads(contents: Contents): Promise<string[]> {
+    const readers = [
+      ...TEAMS.map((team) => ({ name: `team-${team}`, team, token: this.token(`team-${team}`) })),
+      { name: 'project-trading', team: 'trading', token: this.token('project-trading') },
+      ...this.people.values(),
+    ]
+    const found: string[] = []
+    for (const { name, team, token } of readers)
+      for (const [path, { versions }] of contents) {
+        const readable = versions.findLast(({ isDeleted }) => !isDeleted)
+        if (readable === undefined || this.#teams.get(nameAt(path))?.includes(team) === true) continue
+        if (await this.#reads(token, `${path}?version=${readable.number}`))
+          found.push(`${name} reads version ${readable.number} of ${path}`)
+      }
+    return found
+  }
+
+  async logInPerson(name: string, password: string): Promise<string | undefined> {
+    const { vaults, hub } = this.#world
+    const { body } = await vaults.prod.request('POST', `auth/plenum-${hub}/login/${name}`, { password }, '')
+    return body.auth?.client_token
+  }
+
+  /** Looks the secret ID up first, because a real server locks a role out after five refused logins. */
+  async #logIn({ role, role_id, secret_id }: Issued): Promise<string | undefined> {
+    const { vaults, hub } = this.#world
+    const path = `auth/approle/role/plenum-${hub}-${role}`
+    if ((await vaults.prod.request('GET', path)).status !== 200) return undefined
+    const known = await vaults.prod.request('POST', `${path}/secret-id/lookup`, { secret_id })
+    if (known.status !== 200) return undefined
+    return (await vaults.prod.request('POST', 'auth/approle/login', { role_id, secret_id }, '')).body.auth?.client_token
+  }
+
+  async #reads(token: string | undefined, path: string): Promise<boolean> {
+    return token !== undefined && (await this.#world.vaults.prod.read(this.#world.hub, path, token)) !== undefined
+  }
+
+  async #readsAny(token: string | undefined, contents: Contents): Promise<boolean> {
+    if (token === undefined) return false
+    const { status } = await this.#world.vaults.prod.request('GET', 'auth/token/lookup-self', undefined, token)
+    if (status !== 200) return false
+    for (const path of contents.keys()) if (await this.#reads(token, path)) return true
+    return false
+  }
+}

@@ -1,0 +1,31 @@
+/** Runs one sequence for each seed, and shrinks those that fail. */
+import { describeFailure, Tally } from './report.helper.ts'
+import { shrink } from './shrink.helper.ts'
+import { KINDS, simulate } from './simulate.helper.ts'
+import { drawSteps } from './step.helper.ts'
+import type { RealServers } from './world.helper.ts'
+
+/** With this many, about a year passes in a sequence. */
+const STEPS_PER_SEED = 80
+
+export interface Exploration {
+  readonly tally: Tally
+  readonly real?: RealServers | undefined
+  /** The longest time that shrinking may take. */
+  readonly shrinkMs: number
+}
+
+/** Returns a report if the seed's sequence violates an invariant. */
+export async function explore(seed: number, { tally, real, shrinkMs }: Exploration): Promise<string | undefined> {
+  const kinds = Object.entries(KINDS).filter(([, kind]) => real === undefined || kind.simulatedOnly === undefined)
+  const failure = await simulate(drawSteps(Object.fromEntries(kinds), seed, STEPS_PER_SEED), tally, real)
+  if (failure === undefined) return undefined
+  const deadline = performance.now() + shrinkMs
+  const shortest = await shrink(
+    failure,
+    (steps) => simulate(steps, new Tally(), real),
+    () => performance.now() < deadline,
+  )
+  const part = real === undefined ? 'simulation' : 'simulation-real'
+  return describeFailure(shortest, `npm run soak -- ${part} --seed=${seed} --steps=1`)
+}

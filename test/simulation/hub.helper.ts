@@ -1,0 +1,132 @@
+/** The simulated hub's plenum.yaml, and where the manual says that its entries are stored and who reads them. */
+import type { Data } from './vault.helper.ts'
+
+export const TEAMS = ['trading', 'analytics'] as const
+export const ROTATED = ['ledger', 'warehouse'] as const
+/** `rename` adds this to an id, or removes it. */
+export const RENAMED = '_v2'
+/** Every secret that the simulation makes up starts with this. */
+export const CANARY = 'canary-'
+
+/** The secret field of each entry, by the entry's first id. `reports` is imported, and `crm` comes from sync. */
+export const SECRET_FIELDS: Readonly<Record<string, string>> = {
+  broker: 'password',
+  prices: 'password',
+  api_token: 'value',
+  exchange: 'key',
+  reports: 'password',
+  crm: 'password',
+  ledger: 'password',
+  warehouse: 'password',
+  dba: 'password',
+}
+
+/** The variables in `.env` and in the pipeline's settings. */
+export const VARIABLES: Readonly<Record<string, string>> = {
+  broker: 'BROKER_PASSWORD',
+  api_token: 'API_TOKEN',
+  exchange: 'EXCHANGE_KEY',
+}
+
+type Section = 'connections' | 'variables' | 'secrets'
+export type Fields = { shared?: boolean; share_with?: string[]; [field: string]: unknown }
+
+export interface Declaration {
+  teams: 'apart' | 'moving' | 'together'
+  projects: Record<string, Partial<Record<Section, Record<string, Fields>>>>
+  [key: string]: unknown
+}
+
+export function firstDeclaration(
+  hub: string,
+  addresses: { dev: string; prod: string },
+  rotated: { ledger: Fields; warehouse: Fields; dba?: Fields },
+): Declaration {
+  const { ledger, warehouse, dba } = rotated
+  return {
+    version: 1,
+    hub,
+    airflow: { version: '3.3', provider: '4.8' },
+    teams: 'apart',
+    vault: { mount: hub },
+    env_files: ['.env'],
+    environments: {
+      dev: { vault: { address: addresses.dev, auth: { token: { env: 'DEV_TOKEN' } } } },
+      prod: { vault: { address: addresses.prod, auth: { token: { env: 'PROD_TOKEN' } } } },
+    },
+    projects: {
+      trading: {
+        connections: {
+          broker: { conn_type: 'http', host: 'broker.test', password: { env: 'BROKER_PASSWORD' } },
+          prices: { conn_type: 'http', host: 'prices.test', password: { generate: {} }, share_with: ['analytics'] },
+          ledger,
+          warehouse: { ...warehouse, share_with: ['analytics'] },
+        },
+        secrets: { exchange: { key: { env: 'EXCHANGE_KEY' } } },
+      },
+      analytics: {
+        connections: {},
+        variables: { api_token: { env: 'API_TOKEN', shared: true } },
+      },
+      ...(dba === undefined ? {} : { platform: { connections: { dba } } }),
+    },
+  }
+}
+
+export interface Entry {
+  /** Its first id, which the model keeps through renames. */
+  readonly name: string
+  /** As commands take it. */
+  readonly id: string
+  readonly project: string
+  readonly section: Section
+  /** The teams that may read it. */
+  readonly teams: readonly string[]
+  /** The path of the original. */
+  readonly path: string
+  /** Each role that has to get it, with the paths that it tries in turn. */
+  readonly lookups: readonly { readonly role: string; readonly paths: readonly string[] }[]
+}
+
+export function entriesOf({ teams: mode, projects }: Declaration): Entry[] {
+  return Object.entries(projects).flatMap(([project, sections]) =>
+    (['connections', 'variables', 'secrets'] as const).flatMap((section) =>
+      Object.entries(sections[section] ?? {}).map(([id, fields]) => entryOf(mode, project, section, id, fields)),
+    ),
+  )
+}
+
+export function entryOf(
+  mode: Declaration['teams'],
+  project: string,
+  section: Section,
+  id: string,
+  { shared = false, share_with = [] }: Fields = {},
+): Entry {
+  const common = { name: nameAt(id), project, section }
+  if (section === 'secrets') {
+    const path = `projects/${project}/${id}`
+    const lookups = [{ role: `project-${project}`, paths: [path] }]
+    return { ...common, id: `${project}/${id}`, teams: [project], path, lookups }
+  }
+  const at = (folder: string): string => `airflow/${section}/${folder}${id}`
+  const teams = shared ? TEAMS : [project, ...share_with]
+  const apart = teams.map((team) => ({ role: `team-${team}`, paths: [at(`${team}/`), at('shared/')] }))
+  const together = [{ role: 'airflow', paths: [at('')] }]
+  return {
+    ...common,
+    id,
+    teams,
+    path: at(mode === 'apart' ? `${project}/` : ''),
+    lookups: { apart, together, moving: [...apart, ...together] }[mode],
+  }
+}
+
+/** The first id of the entry that a path or an id belongs to. */
+export function nameAt(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1).replace(RENAMED, '')
+}
+
+export function secretAt(path: string, data: Data | undefined): string | undefined {
+  return data?.[SECRET_FIELDS[nameAt(path)] ?? '']
+}

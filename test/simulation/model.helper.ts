@@ -1,0 +1,113 @@
+/**
+ * What the simulation remembers about the values in one Vault. It predicts nothing: it compares the contents before and
+ * after each command, and knows only whether the command was allowed to go back.
+ */
+import { nameAt, secretAt } from './hub.helper.ts'
+import type { Contents, Data } from './vault.helper.ts'
+
+/** KV keeps this many versions of an entry by default. */
+const KEPT_VERSIONS = 10
+
+export interface Change {
+  /** Whether the command was told to bring back an earlier value of this entry. */
+  readonly isOrdered: (name: string) => boolean
+  readonly isCut: boolean
+  /** The old values that a copy of a history passes through. Empty for other commands. */
+  readonly passing: ReadonlySet<string>
+}
+
+export interface Findings {
+  readonly back: string[]
+  readonly lost: string[]
+}
+
+export class Values {
+  contents: Contents
+  readonly replaced: Set<string>
+  /** The old value at each path where a copy of a history was cut off. */
+  readonly halfway: Map<string, string>
+  /** By entry: each acknowledged content, and the number of changes since. */
+  readonly #acknowledged: Map<string, Map<string, number>>
+
+  constructor(contents: Contents, from?: Values) {
+    this.contents = contents
+    this.replaced = new Set(from?.replaced)
+    this.halfway = new Map(from?.halfway)
+    this.#acknowledged = from === undefined ? new Map() : structuredClone(from.#acknowledged)
+    if (from === undefined) this.#acknowledge(new Map(), contents)
+  }
+
+  secret(path: string): string | undefined {
+    return secretAt(path, this.contents.get(path)?.live)
+  }
+
+  update(after: Contents, change: Change): Findings {
+    const before = this.contents
+    this.contents = after
+    const findings = { back: this.#comeBack(before, change), lost: this.#lose(before) }
+    if (!change.isCut) this.#acknowledge(before, after)
+    return findings
+  }
+
+  #comeBack(before: Contents, { isOrdered, isCut, passing }: Change): string[] {
+    const back: string[] = []
+    const displaced: string[] = []
+    const arrived: string[] = []
+    for (const path of new Set([...before.keys(), ...this.contents.keys()])) {
+      const [old, now] = [secretAt(path, before.get(path)?.live), this.secret(path)]
+      if (old === now) continue
+      const wasHalfway = this.halfway.delete(path)
+      if (now === undefined) continue
+      // docs/history.md: versions arrive oldest first. Until the second run, this must not be reported as healthy.
+      if (isCut && passing.has(now)) {
+        this.halfway.set(path, now)
+        continue
+      }
+      if (this.replaced.has(now) && !isOrdered(nameAt(path))) back.push(`${path} has the replaced value ${now} again`)
+      if (old !== undefined && !wasHalfway) displaced.push(old)
+      arrived.push(now)
+    }
+    for (const value of displaced) this.replaced.add(value)
+    for (const value of arrived) this.replaced.delete(value)
+    return back
+  }
+
+  /** A soft-deleted version is not lost: `plenum restore` or `vault kv undelete` brings it back. */
+  #lose(before: Contents): string[] {
+    const lost: string[] = []
+    for (const [name, ages] of this.#acknowledged) {
+      const [old, now] = [versionsOf(before, name), versionsOf(this.contents, name)]
+      const added = [...now].flatMap(([key, content]) => (old.has(key) ? [] : content))
+      const kept = new Set(now.values())
+      for (const [content, age] of ages) {
+        const newAge = age + new Set(added).size
+        ages.set(content, newAge)
+        if (kept.has(content)) continue
+        ages.delete(content)
+        if (newAge < KEPT_VERSIONS) lost.push(`no version of ${name} has ${content} any more, after ${newAge} changes`)
+      }
+    }
+    return lost
+  }
+
+  #acknowledge(before: Contents, after: Contents): void {
+    for (const [path, { live, marks }] of after) {
+      if (live === undefined || 'plenum-copy-of' in marks || textOf(live) === textOf(before.get(path)?.live)) continue
+      const name = nameAt(path)
+      this.#acknowledged.set(name, (this.#acknowledged.get(name) ?? new Map<string, number>()).set(textOf(live), 0))
+    }
+  }
+}
+
+/** The content of each version at any path of an entry. */
+function versionsOf(contents: Contents, name: string): Map<string, string> {
+  return new Map(
+    [...contents]
+      .filter(([path]) => nameAt(path) === name)
+      .flatMap(([path, { versions }]) => versions.map(({ number, data }) => [`${path} ${number}`, textOf(data)])),
+  )
+}
+
+export function textOf(data: Data | undefined): string {
+  return JSON.stringify(data ?? {}, Object.keys(data ?? {}).toSorted())
+}

@@ -1,0 +1,84 @@
+/**
+ * The network between the commands and their Vaults. It replaces undici's dispatcher, delivers one request at a time
+ * in the order of sending, and can cut a command off. Requests to an embedded server use no socket, so a run is
+ * repeatable.
+ */
+import type { Dispatcher } from 'undici'
+import Agent from 'undici/lib/dispatcher/agent.js'
+import { vi } from 'vitest'
+import type { RawRequest, RawResponse, Vault } from './vault.helper.ts'
+
+/** Only writes are counted: a cut at a read leaves Vault as a cut at one of the writes around it does. */
+export interface Cut {
+  /** Counted from 1. */
+  readonly write: number
+  /** Whether Vault still executes that write. */
+  readonly arrives: boolean
+}
+
+export interface Traffic {
+  /** The writes that Vault executed, as `POST /v1/…`. */
+  readonly writes: string[]
+  /** The request at which the command was cut off. */
+  cutAt?: string
+}
+
+const CHANGES_NOTHING = /\/(?:login|lookup|lookup-accessor|capabilities-self|revoke-self|renew-self)$/
+
+/** Runs one command. `onCut` is called at the moment of the cut; no later request is delivered. */
+export async function overNetwork(
+  vaults: readonly Vault[],
+  { cut, onCut, onRequest }: { cut: Cut | undefined; onCut(): void; onRequest(): void },
+  command: () => Promise<void>,
+): Promise<Traffic> {
+  const traffic: Traffic = { writes: [] }
+
+  async function deliver(origin: unknown, request: RawRequest): Promise<RawResponse> {
+    const vault = vaults.find(({ address }) => address === origin)
+    if (vault === undefined) throw new Error(`${String(origin)} is not a Vault of the simulation`)
+    if (traffic.cutAt !== undefined) throw lost()
+    onRequest()
+    const { method, path } = request
+    if (['GET', 'LIST'].includes(method) || CHANGES_NOTHING.test(path)) return vault.send(request)
+    const isLast = traffic.writes.length + 1 === cut?.write
+    if (isLast) {
+      traffic.cutAt = `${cut.arrives ? 'after' : 'before'} ${method} ${path}`
+      onCut()
+      if (!cut.arrives) throw lost()
+    }
+    traffic.writes.push(`${method} ${path}`)
+    const response = await vault.send(request)
+    if (isLast) throw lost()
+    return response
+  }
+
+  let queue = Promise.resolve()
+  const spy = vi.spyOn(Agent.prototype, 'dispatch').mockImplementation((options, handler) => {
+    queue = queue.then(() => respond(handler, () => deliver(options.origin, options as RawRequest)))
+    return true
+  })
+  try {
+    await command()
+    await queue
+  } finally {
+    spy.mockRestore()
+  }
+  return traffic
+}
+
+async function respond(handler: Dispatcher.DispatchHandler, deliver: () => Promise<RawResponse>): Promise<void> {
+  const controller = { abort: () => undefined } as unknown as Dispatcher.DispatchController
+  handler.onRequestStart?.(controller, {})
+  try {
+    const { status, bytes } = await deliver()
+    handler.onResponseStart?.(controller, status, {})
+    handler.onResponseData?.(controller, bytes)
+    handler.onResponseEnd?.(controller, {})
+  } catch (error) {
+    handler.onResponseError?.(controller, error as Error)
+  }
+}
+
+function lost(): Error {
+  return Object.assign(new Error('cut off'), { code: 'ECONNRESET' })
+}

@@ -1,0 +1,156 @@
+/** Runs a sequence of steps in a new world, and checks the invariants after each command. */
+import { ACCESS_STEPS } from './access-steps.helper.ts'
+import { CANARY, entriesOf, entryOf } from './hub.helper.ts'
+import { Oracle, requireNone, Violation } from './invariants.helper.ts'
+import { LAYOUT_STEPS } from './layout-steps.helper.ts'
+import type { Cut } from './network.helper.ts'
+import type { Tally } from './report.helper.ts'
+import type { Action, Backup, Context, Kind, Step } from './step.helper.ts'
+import { TIME_STEPS } from './time-steps.helper.ts'
+import { VALUE_STEPS } from './value-steps.helper.ts'
+import { type Ran, type RealServers, World } from './world.helper.ts'
+
+export const KINDS: Readonly<Record<string, Kind>> = {
+  ...VALUE_STEPS,
+  ...LAYOUT_STEPS,
+  ...ACCESS_STEPS,
+  ...TIME_STEPS,
+  /** Goes on with the oldest step that was cut off and left. */
+  rerun: { weight: 8, writes: 0, plan: () => [] },
+}
+
+export interface Failure {
+  readonly violation: Violation
+  /** The steps up to the one that failed. */
+  readonly steps: readonly Step[]
+  readonly log: readonly string[]
+  /** Of the last command. */
+  readonly output: string
+}
+
+/** Undefined if all invariants held. */
+export async function simulate(steps: readonly Step[], tally: Tally, real?: RealServers): Promise<Failure | undefined> {
+  const world = await World.create(real)
+  try {
+    await world.setUp()
+    const run = new Run(await Oracle.watch(world), tally)
+    for (const [index, step] of steps.entries()) {
+      try {
+        await run.take(step)
+      } catch (error) {
+        if (!(error instanceof Violation)) throw new Error(world.log.join('\n'), { cause: error })
+        return { violation: error, steps: steps.slice(0, index + 1), log: world.log, output: run.output }
+      }
+    }
+    return undefined
+  } finally {
+    await world.close()
+  }
+}
+
+class Run {
+  output = ''
+  readonly #oracle: Oracle
+  readonly #world: World
+  readonly #tally: Tally
+  readonly #backups: Backup[] = []
+  /** Each starts with the command that was cut off. */
+  readonly #interrupted: Action[][] = []
+  /** Whether a restore of everything was cut off, and so has not yet revoked again what its snapshot brought back. */
+  #isRestoring = false
+
+  constructor(oracle: Oracle, tally: Tally) {
+    this.#oracle = oracle
+    this.#world = oracle.world
+    this.#tally = tally
+  }
+
+  async take(step: Step): Promise<void> {
+    const world = this.#world
+    const kind = KINDS[step.kind]
+    if (kind === undefined) throw new Error(`unknown step ${step.kind}`)
+    const at = kind.onHost === true ? world.alice : world[step.operator]
+    const counts = this.#tally.of(step.kind)
+    world.pass(60_000)
+    if (step.usesGit && at.pull()) world.log.push(`${at.name}$ git pull`)
+    const logged = world.log.length
+    const actions = step.kind === 'rerun' ? (this.#interrupted.shift() ?? []) : await kind.plan(this.#context(step, at))
+    if (actions.length === 0 && world.log.length === logged) return
+    counts.ran += 1
+    const own = actions.find(({ isPreparation }) => isPreparation !== true)
+    if (own === undefined) counts.worked += 1
+    for (const [index, action] of actions.entries()) {
+      let ran = await this.#execute(action, action === own ? step.cut : undefined)
+      const isCut = ran.cutAt !== undefined
+      if (isCut) counts.cut += 1
+      if (isCut && step.rerun === 'later') {
+        this.#interrupted.push(actions.slice(index))
+        break
+      }
+      const writes = ran.writes.length
+      if (isCut) ran = await this.#execute(action, undefined)
+      const isSuccess = ran.status === 0
+      if (isCut || isSuccess) requireNone(isCut ? 'finished' : 'done', (await action.unfinished?.(ran)) ?? [])
+      if (action !== own) continue
+      if (isSuccess) counts.succeeded += 1
+      if (writes + ran.writes.length > 0) counts.worked += 1
+    }
+    if (step.usesGit && at.push()) world.log.push(`${at.name}$ git commit -a && git push`)
+    if (own === undefined) await this.#oracle.access.refresh()
+    const health = await this.#oracle.checkHealth(step.serial % 8 === 0)
+    if (health !== undefined) this.#tally.health[health] += 1
+  }
+
+  async #execute(action: Action, cut: Cut | undefined): Promise<Ran> {
+    const oracle = this.#oracle
+    const { at, line, input, orders = [], copiesHistoryOf, restores } = action
+    const ran = await this.#world.run(action, cut)
+    const isCut = ran.cutAt !== undefined
+    const code = /^plenum: .*( \[[\w-]+\])$/m.exec(ran.output)?.[1] ?? ''
+    const outcome = isCut ? `killed ${ran.cutAt}` : `exit ${ran.status}${code}`
+    this.#world.log.push(`${at.name}$ ${input === undefined ? '' : `echo ${input} | `}plenum ${line}  # ${outcome}`)
+    this.output = ran.output
+    if (process.env['PLENUM_SIMULATION_TRACE'] !== undefined) this.#world.log.push(ran.output.replace(/^/gm, '      '))
+
+    if (ran.writes.some((write) => write.includes('/snapshot'))) {
+      action.replacesVault?.()
+      if (isCut && (await this.#world.vaults.prod.unseal())) this.#world.log.push('# alice unseals prod')
+      this.#isRestoring = isCut
+    }
+    const history = copiesHistoryOf === undefined ? [] : oracle.values[copiesHistoryOf].replaced
+    await oracle.checkValues({
+      isOrdered: (name) => orders === 'all' || orders.includes(name),
+      isCut,
+      passing: new Set([...history].filter((value) => value !== restores)),
+    })
+    await oracle.access.refresh()
+    oracle.checkOutput(ran)
+    await action.after?.(ran, !isCut && ran.status === 0)
+    if (!this.#isRestoring) await oracle.checkAccess(ran.writes)
+    return ran
+  }
+
+  #context(step: Step, at: Context['at']): Context {
+    let { variant } = step
+    return {
+      step,
+      at,
+      world: this.#world,
+      oracle: this.#oracle,
+      backups: this.#backups,
+      choose<T>(options: readonly T[]): T {
+        const chosen = options[variant % options.length] as T
+        variant = Math.floor(variant / options.length)
+        return chosen
+      },
+      entry(names) {
+        const { declaration } = at
+        const name = names[step.entry % names.length] ?? ''
+        const declared = entriesOf(declaration).find((one) => one.name === name)
+        return declared ?? entryOf(declaration.teams, 'analytics', 'connections', name)
+      },
+      newSecret: (name) => `${CANARY}${name}-${step.serial}`,
+      note: (text) => void this.#world.log.push(`# ${text}`),
+    }
+  }
+}

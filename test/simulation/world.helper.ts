@@ -1,0 +1,202 @@
+/**
+ * Everything around the hub: two Vaults, the checkouts, the pipeline's settings, Airflow's database, the provider and the
+ * clock. Alice's machine also runs the timers and holds the readers' credentials.
+ */
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Readable, Writable } from 'node:stream'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import sqlite from 'node-sqlite3-wasm'
+import { vi } from 'vitest'
+import { run } from '../../src/cli/run.ts'
+import { createTables, makeKey } from '../support/airflow-tables.helper.ts'
+import type { RunningDatabase } from '../support/postgres.helper.ts'
+import { Checkout, type Repository } from './checkout.helper.ts'
+import { saveFiles } from './files.helper.ts'
+import { CANARY, entriesOf, firstDeclaration, VARIABLES } from './hub.helper.ts'
+import { type Cut, overNetwork, type Traffic } from './network.helper.ts'
+import { postgresProvider, type Provider, scriptProvider } from './provider.helper.ts'
+import { Vault } from './vault.helper.ts'
+
+export type Environment = 'dev' | 'prod'
+
+/** Servers that outlive a run. Without them prod is an embedded server, and the clock is simulated. */
+export interface RealServers {
+  readonly vault: { readonly address: string; readonly token: string }
+  readonly postgres: RunningDatabase
+}
+
+export interface Command {
+  readonly at: Checkout
+  /** The words after `plenum`. `~/` is the folder of the world. */
+  readonly line: string
+  readonly input?: string
+  /** The policies of its token, or `admin`. Default: the operator's. */
+  readonly as?: 'admin' | readonly string[]
+  readonly env?: Readonly<Record<string, string>>
+}
+
+export interface Ran extends Traffic {
+  readonly status: number
+  readonly output: string
+}
+
+export interface Credential {
+  readonly role_id: string
+  readonly secret_id: string
+}
+
+const START = Date.UTC(2031, 0, 6)
+const FERNET_KEY = makeKey()
+
+export class World {
+  readonly folder: string = mkdtempSync(join(tmpdir(), 'plenum-simulation-'))
+  readonly hub: string
+  readonly vaults: Readonly<Record<Environment, Vault>>
+  readonly isReal: boolean
+  readonly provider: Provider
+  readonly repository: Repository
+  readonly alice: Checkout
+  readonly bob: Checkout
+  /** Its file `variables` stands for the pipeline's settings. */
+  readonly pipeline: Checkout
+  /** What happened, for people to read. */
+  readonly log: string[] = []
+
+  private constructor(dev: Vault, prod: Vault, real: RealServers | undefined) {
+    this.vaults = { dev, prod }
+    this.isReal = real !== undefined
+    this.hub = real === undefined ? 'hub' : `hub${randomBytes(4).toString('hex')}`
+    this.provider =
+      real === undefined ? scriptProvider(join(this.folder, 'provider')) : postgresProvider(real.postgres, this.hub)
+    const addresses = { dev: dev.address, prod: prod.address }
+    this.repository = { head: firstDeclaration(this.hub, addresses, this.provider.connections) }
+    this.alice = new Checkout('alice', this.folder, this.repository)
+    this.bob = new Checkout('bob', this.folder, this.repository)
+    this.pipeline = new Checkout('pipeline', this.folder, this.repository)
+  }
+
+  static async create(real: RealServers | undefined): Promise<World> {
+    if (real === undefined) vi.useFakeTimers({ toFake: ['Date'], now: START })
+    const prod = real === undefined ? await Vault.embedded() : new Vault(real.vault)
+    return new World(await Vault.embedded(), prod, real)
+  }
+
+  /** Sets the hub up as the manual does: dev first, then a promotion to prod. */
+  async setUp(): Promise<void> {
+    const { alice, bob, pipeline, provider } = this
+    const variables = Object.entries(VARIABLES).map(([name, variable]) => `${variable}=${CANARY}${name}-0\n`)
+    for (const checkout of [alice, bob]) {
+      checkout.write('.env', variables.join(''))
+      checkout.write('legacy.env', legacyFile(`${CANARY}reports-0`))
+    }
+    pipeline.write('variables', variables.join(''))
+    const key = await generateIdentity()
+    writeFileSync(join(this.folder, 'backup.key'), key, { mode: 0o600 })
+    writeFileSync(join(this.folder, 'backup.pub'), await identityToRecipient(key))
+    writeFileSync(join(this.folder, 'shares'), this.vaults.prod.share ?? '', { mode: 0o600 })
+    mkdirSync(join(this.folder, 'backups'), { mode: 0o700 })
+    this.#sql(createTables('sqlite', '3.3'))
+    this.saveInAirflow(`${CANARY}crm-0`)
+
+    const must = async (line: string): Promise<void> => {
+      const { status, output } = await this.run({ at: alice, line, as: 'admin' })
+      if (status !== 0) throw new Error(`plenum ${line} failed during setup:\n${output}`)
+    }
+    // A `prompt` field needs a terminal, so the first apply has its value written out.
+    alice.write('plenum.yaml', alice.read('plenum.yaml').replace(/\n +prompt:/, ''))
+    await must('apply -e dev --yes')
+    alice.declaration = this.repository.head
+    await must(`${IMPORT} -e dev`)
+    alice.push()
+    bob.pull()
+    await must('promote --from dev --to prod --yes')
+    await must('up -e prod --yes')
+    await must('monitor setup -e prod')
+    await must(SYNC)
+    const contents = await this.vaults.prod.contents(this.hub)
+    const entries = entriesOf(alice.declaration)
+    await provider.open((name) => contents.get(entries.find((one) => one.name === name)?.path ?? '')?.live ?? {})
+  }
+
+  /** Runs a command line in this process. A cut is a kill: the files stay as they were at that moment. */
+  async run({ at, line, input = '', as, env }: Command, cut?: Cut): Promise<Ran> {
+    const token = async (vault: Vault): Promise<string> =>
+      as === 'admin' ? vault.token : vault.tokenWith(as ?? [`plenum-${this.hub}-operator`])
+    let output = ''
+    const screen = (): Writable =>
+      new Writable({
+        write(chunk: Buffer, _, done) {
+          output += chunk.toString()
+          done()
+        },
+      })
+    const io = {
+      env: {
+        PATH: process.env['PATH'],
+        HOME: at.folder,
+        XDG_CONFIG_HOME: join(at.folder, '.config'),
+        VAULT_MAX_RETRIES: '0',
+        AIRFLOW__CORE__FERNET_KEY: FERNET_KEY,
+        PLENUM_IMPORT_DSN: `sqlite:///${join(this.folder, 'airflow.db')}`,
+        ...(env ?? { DEV_TOKEN: await token(this.vaults.dev), PROD_TOKEN: await token(this.vaults.prod) }),
+      },
+      stdin: Readable.from([Buffer.from(input)], { objectMode: false }),
+      stdout: screen(),
+      stderr: screen(),
+    }
+    const argv = line.split(' ').map((word) => word.replace(/^~/, this.folder).replace(/^\.(?=\/)/, at.folder))
+    let status = 0
+    let restoreFiles: (() => void)[] = []
+    const traffic = await overNetwork(
+      Object.values(this.vaults),
+      {
+        cut,
+        onCut: () => void (restoreFiles = [at.folder, join(this.folder, 'backups')].map(saveFiles)),
+        onRequest: () => this.pass(10),
+      },
+      async () => void (status = await run([...argv, '--hub', at.folder], io)),
+    )
+    for (const restore of restoreFiles) restore()
+    return { ...traffic, status, output }
+  }
+
+  /** Moves the simulated clock, which the commands and the embedded servers share. */
+  pass(milliseconds: number): void {
+    if (!this.isReal) vi.setSystemTime(Date.now() + milliseconds)
+  }
+
+  /** What a role's folder on Alice's machine holds now. */
+  credential(role: string): Credential | undefined {
+    const read = (file: string): string => this.alice.read(`.plenum/credentials/prod/${role}/${file}`).trim()
+    const credential = { role_id: read('role_id'), secret_id: read('secret_id') }
+    return credential.secret_id === '' ? undefined : credential
+  }
+
+  /** Saves the connection `crm` as Airflow's UI does. */
+  saveInAirflow(password: string): void {
+    this.#sql(`INSERT OR REPLACE INTO connection (id, conn_id, conn_type, host, password, is_encrypted, is_extra_encrypted)
+      VALUES (1, 'crm', 'http', 'crm.test', '${password}', 0, 0)`)
+  }
+
+  async close(): Promise<void> {
+    for (const vault of Object.values(this.vaults)) await vault.close?.()
+    vi.useRealTimers()
+    rmSync(this.folder, { recursive: true, force: true })
+  }
+
+  #sql(statements: string): void {
+    const database = new sqlite.Database(join(this.folder, 'airflow.db'))
+    database.exec(`PRAGMA synchronous = OFF; ${statements}`)
+    database.close()
+  }
+}
+
+export const IMPORT = 'import env-file ./legacy.env --project analytics --yes'
+export const SYNC = 'sync -e prod --once --project analytics'
+
+export function legacyFile(password: string): string {
+  return `AIRFLOW_CONN_REPORTS=http://reports:${password}@reports.test\n`
+}
