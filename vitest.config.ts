@@ -53,6 +53,7 @@ const ALSO_OPENBAO = [
   'people-policies',
   'projects',
   'promote',
+  'replaced',
   'revoke',
   'key-rotation',
   'rotation',

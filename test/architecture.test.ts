@@ -73,9 +73,11 @@ const TABLE = parseTable({
   'core/credentials':
     'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:path zod',
   'core/entries':
-    'airflow airflow/detect base/system core/apply core/reconcile core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
+    'airflow airflow/detect base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/plan': 'airflow hub',
-  'core/reconcile': 'base/system core/apply core/credentials core/plan core/runtime core/verify hub vault node:crypto',
+  'core/reconcile':
+    'base/system core/apply core/credentials core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
+  'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':
     'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',

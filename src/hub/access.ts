@@ -31,6 +31,7 @@ import {
 } from './access-policies.ts'
 import type { Hub, PlatformLogin, VaultTarget } from './hub.ts'
 import { SHARED, vaultNameOf } from './layout.ts'
+import { revokedRules, revokedRulesOfProject } from './revoked-rules.ts'
 import { teamCiRules } from './team-ci-policy.ts'
 import {
   catalogRules,
@@ -204,13 +205,21 @@ function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [
       const rules = teamCiRules(hub, purpose.project, { own: roleName(hub, purpose), readers, mounts })
       return [
         `the pipeline of project ${purpose.project}`,
-        [...rules, ...layoutRules(hub), ...catalogRules(hub, purpose.project, ['create', 'read', 'update'])],
+        [
+          ...rules,
+          ...layoutRules(hub),
+          ...catalogRules(hub, purpose.project, ['create', 'read', 'update']),
+          ...revokedRulesOfProject(hub, purpose.project),
+        ],
       ]
     }
     case 'ci':
       return ['a pipeline that runs plenum plan and plenum apply', rulesOfCi(hub, mounts)]
     case 'sync':
-      return ['plenum sync: what people change in Airflow', [...syncRules(hub), ...layoutRules(hub)]]
+      return [
+        'plenum sync: what people change in Airflow',
+        [...syncRules(hub), ...layoutRules(hub), ...revokedRules(hub, ['airflow'])],
+      ]
     case 'operator':
       return [
         'a person who runs the hub',
@@ -233,5 +242,10 @@ function rulesOfCi(hub: Hub, mounts: readonly string[]): PolicyRule[] {
   const writable = purposesOf(hub)
     .filter(({ kind }) => kind !== 'ci' && kind !== 'sync' && kind !== 'operator')
     .map((purpose) => roleName(hub, purpose))
-  return [...ciRules(hub, writable, SETTING_NAMES), ...platformRoleRules(hub, mounts, 'read'), ...ciRulesForPeople(hub)]
+  return [
+    ...ciRules(hub, writable, SETTING_NAMES),
+    ...platformRoleRules(hub, mounts, 'read'),
+    ...ciRulesForPeople(hub),
+    ...revokedRules(hub),
+  ]
 }

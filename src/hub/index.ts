@@ -73,12 +73,17 @@ export {
   SHARED,
   teamFolders,
   vaultNameOf,
+  REVOKED_KINDS,
+  revokedFolder,
+  revokedPath,
 } from './layout.ts'
 export { loadHub, type LoadOptions, type ReferenceCheck } from './load.ts'
 export {
   copyMarks,
   type CustomMetadata,
   HUB,
+  IMPORT_VERSIONS,
+  interruptedHistory,
   isBroughtIn,
   isCopy,
   isMarked,
@@ -91,6 +96,7 @@ export {
   OWN_KEYS,
   OWNER,
   PROJECT,
+  PROMOTED,
   SOURCE,
   SYNC_CLAIM,
   SYNC_HELD,
@@ -101,7 +107,18 @@ export {
 } from './marks.ts'
 export { carryLoginMark, LOGIN, loginMark, type LoginState, readLoginMark } from './login-mark.ts'
 export { describeReference, formatHubMessage, formatPosition, unsetVariable } from './messages.ts'
-export { HubReferenceError, resolveEntries, type ResolvedEntry, resolveEntry, resolveText } from './resolve.ts'
+export {
+  HubReferenceError,
+  resolveEntries,
+  type ResolvedEntry,
+  resolveEntry,
+  type ResolveOptions,
+  resolveText,
+  type ValueSource,
+} from './resolve.ts'
+export { withoutRevokedRules } from './revoked-rules.ts'
+export { fieldsOf, objectIn } from './stored-fields.ts'
+export { SAMPLE, valueSource } from './value-source.ts'
 export { accessOfProject, hubOfProject } from './project-part.ts'
 export { centralReader, foldersAsked, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'
 export { BORROWED_FOR } from './team-ci-policy.ts'

@@ -82,6 +82,21 @@ export function ownFolder(hub: Pick<Hub, 'name'>): string {
 
 export const OWN_ROOT = 'plenum'
 
+/** The digests of revoked values are stored apart for what Airflow reads and for service secrets, as their readers differ. */
+export const REVOKED_KINDS = ['airflow', 'secrets'] as const
+
+export function revokedFolder(hub: Pick<Hub, 'name'>, kind: (typeof REVOKED_KINDS)[number]): string {
+  return `${ownFolder(hub)}/revoked/${kind}`
+}
+
+/** `_` stands for no project, and is not a valid name of one. */
+export function revokedPath(
+  hub: Pick<Hub, 'name' | 'projects'>,
+  { kind, project = '_' }: { readonly kind: DeclaredEntry['kind']; readonly project?: string | undefined },
+): string {
+  return `${revokedFolder(hub, kind === 'secret' ? 'secrets' : 'airflow')}/${vaultNameOf(hub, project)}`
+}
+
 /** The folder with the secrets of a project's own services. */
 export function projectFolder(hub: Layout, project: string): string {
   return `${hub.vault.projects}/${vaultNameOf(hub, project)}`

@@ -22,6 +22,11 @@ export type MarkedSource = 'import' | 'sync'
 /** Set while a copy of a history still has to get its `delete_version_after`, so that a second run knows. */
 export const TIMER_DUE = 'plenum-timer-due'
 
+/** What the last promotion did; `features/promote/record.ts` has the format. */
+export const PROMOTED = 'plenum-promoted'
+/** The number of older versions that an import is writing. It is removed when all of them are written. */
+export const IMPORT_VERSIONS = 'plenum-import-versions'
+
 /** Plenum's keys; whatever else stands in custom_metadata is somebody else's. */
 export const OWN_KEYS: readonly string[] = [MANAGED_BY, HUB, PROJECT, OWNER, WRITTEN_VERSION, SOURCE]
 
@@ -64,6 +69,19 @@ export function isBroughtIn(metadata: CustomMetadata): boolean {
 export function writtenVersion(metadata: CustomMetadata): number | undefined {
   const text = metadata[WRITTEN_VERSION]
   return text !== undefined && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined
+}
+
+/**
+ * Says so if a command stopped while it wrote a history, oldest version first: the newest may then be an old value.
+ * A later `set` or rotation ends that.
+ */
+export function interruptedHistory(metadata: CustomMetadata, version: number): string | undefined {
+  if (writtenVersion(metadata) === version) return undefined
+  const [, from, follows] = /^1 (\S+) \d+ (\d+) open$/.exec(metadata[PROMOTED] ?? '') ?? []
+  const isPromoting = from !== undefined && version > Number(follows)
+  if (!isPromoting && !(version <= Number(metadata[IMPORT_VERSIONS]))) return undefined
+  const command = isPromoting ? `promotion from ${from}` : 'import'
+  return `its ${command} was interrupted, so version ${version} may be an old value`
 }
 
 /** The custom_metadata to write: what others put there stays, Plenum's own keys are replaced as a whole. */

@@ -30,6 +30,16 @@ export interface ResolvedEntry {
   readonly fields: ReadonlyMap<string, ResolvedField>
   /** What an import knows of the entry, for custom_metadata beside Plenum's marks. */
   readonly metadata?: CustomMetadata | undefined
+  /** Where an import found the values. Default: where `entry` says. */
+  readonly source?: ValueSource | undefined
+  /** How many older versions an import writes first. The source had the values in this order, so none goes back. */
+  readonly followsHistory?: number | undefined
+}
+
+export interface ValueSource {
+  /** `BROKER_PASSWORD in .env`, `file keys/gcp.json`, `plenum.yaml:12:7` */
+  readonly text: string
+  readonly isSample: boolean
 }
 
 /** A reference that leads nowhere, or to a value that cannot be used. */
@@ -188,7 +198,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
 /** A hub's env_files are read once for all of its entries. */
 const layersByHub = new WeakMap<Hub, { readonly options: ResolveOptions; readonly layers: EnvLayers }>()
 
-function layersOf(options: ResolveOptions): EnvLayers {
+export function layersOf(options: ResolveOptions): EnvLayers {
   const { hub, env, files } = options
   const known = layersByHub.get(hub)
   if (known !== undefined && known.options.env === env && known.options.files === files) return known.layers

@@ -58,6 +58,7 @@ export function newPlace(inside: string = work): Place {
 
 interface How {
   readonly env?: Readonly<Record<string, string>>
+  readonly input?: string
   /** The user who runs the command, and who is not root. */
   readonly uid?: number
   /** Words of a shell behind the command, such as `| true`. */
@@ -68,8 +69,8 @@ interface How {
 
 /** Runs `plenum` in the hub's folder. */
 export function plenum({ hub, home }: Place, args: readonly string[], how: How = {}): Promise<Ran> {
-  const { env, uid, redirect, isOwnProcess = false } = how
-  const options = { cwd: hub, env: { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env } }
+  const { env, input, uid, redirect, isOwnProcess = false } = how
+  const options = { cwd: hub, input, env: { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env } }
   const through = [
     ...(redirect === undefined ? [] : ['sh', '-c', `"$@" ${redirect}`, 'sh']),
     ...(uid === undefined ? [] : ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups']),

@@ -153,6 +153,15 @@ environments:
     )
   }
 
+  /** Whether this policy of the hub may read a path in prod. */
+  async mayRead(policy: string, path: string): Promise<boolean> {
+    const made = await prod.request('POST', 'auth/token/create', {
+      body: { policies: [`plenum-${this.name}-${policy}`] },
+    })
+    const token = String(field(made, 'auth', 'client_token'))
+    return (await prod.request('GET', `${this.name}/data/${path}`, { token })).status !== 403
+  }
+
   /** Works in prod with a token that has only this policy of the hub. */
   async as<T>(policy: string, job: () => Promise<T>): Promise<T> {
     const made = await prod.request('POST', 'auth/token/create', {
@@ -167,6 +176,6 @@ environments:
   }
 }
 
-function clientOf(environment: Environment): VaultClient {
+export function clientOf(environment: Environment): VaultClient {
   return environment === 'dev' ? dev.client : prod.client
 }

@@ -1,8 +1,22 @@
 /** What a plan or a verification has found, and why a plan could not be carried out. */
 export const APPLY = {
   'plan-drifted': {
-    happened: 'Vault has something else than Plenum wrote, and `apply` leaves it alone',
-    mend: 'bring the change into `plenum.yaml`, or run `plenum apply --overwrite`',
+    happened:
+      'somebody else changed the entry in Vault, or a field would go back to an earlier value; `apply` skips it',
+    mend: 'update `plenum.yaml` or the source of the value, or run `plenum apply --overwrite`',
+  },
+  'plan-sample-value': {
+    happened:
+      'warning: an environment that is not embedded gets a new secret from a sample file such as `.env.example`',
+    mend: 'set the real value in the environment, or in a file that comes earlier in `env_files`',
+  },
+  'revoked-values-unchecked': {
+    happened: "warning: the token may not read the digests of revoked values, so only the entry's history was checked",
+    mend: 'run `plenum apply` as the operator; give a token of your own `read` on `plenum/<hub>/revoked/`',
+  },
+  'revoked-values-unreadable': {
+    happened: 'a record below `plenum/<hub>/revoked/` is damaged or has a newer format, so no secret is written',
+    mend: 'upgrade Plenum, or restore the previous version of the record with `vault kv rollback`',
   },
   'plan-blocked': {
     happened: '`apply` cannot make this change until a person has cleared the way',

@@ -14,9 +14,10 @@ import {
   resolveEntry,
   URI_FIELD,
 } from '../../hub/index.ts'
-import { exactJsonText, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { checkoutId, isSecretValue, RevokedValues, withPendingSet } from '../replaced/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import {
   type Changes,
@@ -38,6 +39,7 @@ import { type ChangeOptions, type EntryChanged, forOtherEnvironments, propose } 
 import { typeOf } from './secrecy.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
+import { variablePlaces } from './variable-places.ts'
 import { copySteps, firstMarks, mark, write, type Write } from './write.ts'
 
 interface FieldChanges {
@@ -86,10 +88,15 @@ export async function changeFields(
   if (!isOurs && declared !== undefined)
     notes.push('it was changed in Vault since the last apply, which `plenum plan` goes on showing')
   const present = entry.stored?.customMetadata ?? {}
+  const inFiles = content === undefined ? [] : [...places.keys()]
   const marks = (version: number) =>
     declared === undefined
       ? { ...present, ...firstMarks(session, entry) }
-      : mergeMarks(carryLoginMark(present, declared.rotate, changed, version), firstMarks(session, entry), version)
+      : withPendingSet(
+          mergeMarks(carryLoginMark(present, declared.rotate, changed, version), firstMarks(session, entry), version),
+          inFiles,
+          checkoutId(session.hub),
+        )
   return propose(
     session,
     {
@@ -103,6 +110,8 @@ export async function changeFields(
       })),
       notes: [
         ...notes,
+        ...(await revokedAgain(session, entry, after, changed)),
+        ...otherPlaces(session, edits, entry, [...places.keys()]),
         ...overwritten(session, entry, before, [...places.keys()]),
         ...followers(session, edits.result(), entry, changed),
         ...forOtherEnvironments(
@@ -215,6 +224,30 @@ async function completed(
 
 function isAsDeclared(open: OpenHub, declared: DeclaredEntry, fields: Values): boolean {
   return [...fields.keys(), ...declared.fields.keys()].every((name) => agrees(open, declared, name, fields.get(name)))
+}
+
+async function revokedAgain(
+  session: Session,
+  entry: Entry,
+  after: Values,
+  changed: readonly string[],
+): Promise<string[]> {
+  const revoked = new RevokedValues(session)
+  const notes = []
+  for (const [field, value] of after)
+    if (changed.includes(field) && isSecretValue(entry, after, field) && (await revoked.has(entry, field, value)))
+      notes.push(`DANGER: this value of ${visible(field)} was revoked`)
+  return notes
+}
+
+/** An apply that takes the old value from one of these places skips the entry, and fails. */
+function otherPlaces(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
+  const { declared } = entry
+  return fields.flatMap((field) => {
+    const one = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
+    if (one?.kind !== 'env') return []
+    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}; an apply with the old value skips this entry`
+  })
 }
 
 /** Names the values in files that the way back does not bring back, because Vault never had them. */

@@ -2,21 +2,13 @@
  * The fields of an entry by their dotted names, in whatever form Vault stores them. For a token that may not read values
  * each field is `UNREAD`, so that the same code changes both.
  */
-import {
-  isJsonObject,
-  type JsonObject,
-  parseJsonText,
-  providerOf,
-  readStoredConnection,
-  readStoredVariable,
-} from '../../airflow/index.ts'
+import { type JsonObject, providerOf, readStoredConnection, readStoredVariable } from '../../airflow/index.ts'
 import { unlessDenied } from '../apply/index.ts'
-import { assembleData, flattenData, type Hub, joinFieldPath, readUri, splitFieldPath } from '../../hub/index.ts'
+import { assembleData, fieldsOf, flattenData, type Hub, joinFieldPath, splitFieldPath } from '../../hub/index.ts'
 import {
   canonicalJson,
   exactJsonText,
   type Json,
-  parseExactJson,
   type Sensitive,
   sensitive,
   visible,
@@ -63,24 +55,6 @@ export async function readNames(
     data: undefined,
     fields: new Map([...flattenData(kind, sensitive(keys)).keys()].map((name) => [name, UNREAD])),
   }
-}
-
-/** A connection that is stored as a URI, and an `extra` that is stored as text, are taken apart. */
-export function fieldsOf({ kind, id }: Pick<Entry, 'kind' | 'id'>, data: SecretData): Values {
-  if (kind !== 'connection') return flattenData(kind, data)
-  const { conn_uri: first, uri: second, ...rest } = data.reveal()
-  const uri = first ?? second
-  const isOnlyUri = typeof uri === 'string' && Object.keys(rest).every((key) => key === 'description')
-  const reading = isOnlyUri ? readUri(id, sensitive(uri)) : undefined
-  const record =
-    reading?.kind === 'fields' ? { ...rest, ...assembleData(kind, reading.fields).reveal() } : data.reveal()
-  const extra = typeof record['extra'] === 'string' ? objectIn(record['extra']) : undefined
-  return flattenData(kind, sensitive(extra === undefined ? record : { ...record, extra }))
-}
-
-/** The JSON object in a text, with its numbers as they are written. */
-export function objectIn(text: string): JsonObject | undefined {
-  return isJsonObject(parseJsonText(text)?.value) ? (parseExactJson(text) as JsonObject) : undefined
 }
 
 export function withChanges(fields: Values, changes: Changes): Values {

@@ -7,7 +7,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setVariable } from '../../sources/clean-up/index.ts'
-import { readEnvLayers } from '../../hub/index.ts'
+import { readEnvLayers, SAMPLE } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { encodeLike, isUtf16, textWithGaps } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -98,6 +98,3 @@ function gitExitStatus(
 function behindLinks(path: string): string {
   return existsSync(path) ? realpathSync(path) : path
 }
-
-/** Samples are made to be copied, and hold no secrets. */
-export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/

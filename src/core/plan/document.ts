@@ -21,7 +21,8 @@
  * `version` is the newest version that Vault had; 0 when there was none, and for things without versions. `changes` are
  * in the order of the plan. New members may come; what is here keeps its meaning as long as `formatVersion` is 1. The
  * document holds no value and no fingerprint. Where teams have folders, a change may have a `place` (`ChangePlace`), and
- * a copy that has drifted has its `path`. In an environment with overrides, a change may have `origins` (`Origin`).
+ * a copy that has drifted has its `path`. A change may have `origins` (`Origin`). Drift with the reason `goes-back` has
+ * `returns` (`Return`), and so has a change that overwrites it.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'
@@ -41,6 +42,7 @@ export function planDocument(plan: Plan): Json {
       fields: fieldList(change.fields),
       ...(change.place === undefined ? {} : { place: change.place }),
       ...(change.origins === undefined ? {} : { origins: change.origins }),
+      ...(change.returns === undefined ? {} : { returns: change.returns }),
     })),
     drifted: plan.drifted.map((drift) => ({
       ...thing(drift),
@@ -49,6 +51,7 @@ export function planDocument(plan: Plan): Json {
       version: drift.version,
       changedAt: drift.changedAt === 0 ? null : new Date(drift.changedAt).toISOString(),
       fields: fieldList(drift.fields),
+      ...(drift.returns === undefined ? {} : { returns: drift.returns }),
     })),
     blocked: plan.blocked.map((blocked) => ({ ...thing(blocked), text: blocked.text, hint: blocked.hint })),
     missing: [...plan.missing],

@@ -5,12 +5,14 @@
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { type Expected, judgeEntry } from './entry.ts'
-import type { ActualEntry, ActualSource, Address, DesiredEntry, DesiredField, Judged, Verdict } from './plan.ts'
+import { heldBack } from './held-back.ts'
+import type { ActualEntry, ActualSource, Address, DesiredEntry, DesiredField, Hold, Judged, Verdict } from './plan.ts'
 
 export interface EntryChanges {
   /** What Vault has, by path. */
   readonly entries: ReadonlyMap<string, ActualEntry>
   readonly sources: ReadonlyMap<Address, ActualSource>
+  readonly holds?: ReadonlyMap<Address, Hold> | undefined
 }
 
 /**
@@ -42,7 +44,8 @@ export function judgeEntries(desired: readonly DesiredEntry[], found: EntryChang
       if (resolved.kind === 'lost') return lost(entry, name, field, resolved.because)
       expected.set(name, resolved)
     }
-    return judgeEntry(entry, found.entries.get(entry.path), expected, overwrite)
+    const actual = found.entries.get(entry.path)
+    return heldBack(judgeEntry(entry, actual, expected, overwrite), actual, found.holds?.get(entry.address), overwrite)
   }
 
   function resolve(entry: DesiredEntry, name: string, wanted: DesiredField): Resolved {

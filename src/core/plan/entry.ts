@@ -12,7 +12,7 @@
  * Drift becomes an update only when the caller asks to overwrite.
  */
 import type { Fingerprint } from '../../base/sensitive/index.ts'
-import { isMarked, OWN_KEYS, WRITTEN_VERSION, writtenVersion } from '../../hub/index.ts'
+import { interruptedHistory, isMarked, OWN_KEYS, SOURCE, WRITTEN_VERSION, writtenVersion } from '../../hub/index.ts'
 import { compareText } from './order.ts'
 import type { ActualEntry, DesiredEntry, Drift, FieldChange, Verdict } from './plan.ts'
 
@@ -30,6 +30,10 @@ export function judgeEntry(
   overwrite: boolean,
 ): Verdict {
   const { kind, address } = desired
+  const isImport = desired.metadata[SOURCE] === 'import'
+  const interrupted = actual?.deleted === false ? interruptedHistory(actual.metadata, actual.version) : undefined
+  if (interrupted !== undefined && !isImport)
+    return { kind: 'blocked', blocked: { kind, address, text: interrupted, hint: 'run that command again' } }
   if (desired.external) return actual === undefined || actual.deleted ? { kind: 'missing' } : { kind: 'unchanged' }
   if (actual === undefined || actual.deleted) {
     return { kind: 'change', change: { action: 'create', kind, address, cas: actual?.version ?? 0, fields: [] } }

@@ -11,6 +11,7 @@
 export { addressOf, idOf, isEntry } from './address.ts'
 export { desiredState, entryMarks } from './desired.ts'
 export { planDocument } from './document.ts'
+export { returnsHint, returnsText, SAMPLE_HINT, samplesText } from './held-back.ts'
 export { interruptionOf } from './interruption.ts'
 export { isEmptyPlan, makePlan } from './make.ts'
 export type * from './plan.ts'

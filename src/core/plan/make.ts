@@ -36,7 +36,7 @@ function planOriginals(all: readonly Desired[], actual: readonly Actual[], optio
   const hidden = new Set(actual.filter((one) => one.kind === 'hidden').map(({ address }) => address))
   const desired = all.filter(({ address }) => !hidden.has(address))
   const found = actual.filter((one) => isEntry(one) || isSettings(one))
-  const judged = judgeAll(desired, actual, options.overwrite)
+  const judged = judgeAll(desired, actual, options)
   const rest = undeclared(desired, found, options.usedByOthers)
   const changes = pick(judged, ({ verdict }) => (verdict.kind === 'change' ? verdict.change : undefined))
   return {
@@ -60,7 +60,7 @@ export function isEmptyPlan(plan: Plan): boolean {
   return [plan.changes, plan.drifted, plan.blocked, plan.missing].every((list) => list.length === 0)
 }
 
-function judgeAll(desired: readonly Desired[], actual: readonly Actual[], overwrite: boolean): Judged[] {
+function judgeAll(desired: readonly Desired[], actual: readonly Actual[], { overwrite, holds }: PlanOptions): Judged[] {
   const there = new Map(actual.filter(isSettings).map((one) => [one.address, one]))
   const settings = inOrder(desired.filter(isSettings)).map((one): Judged => {
     return { one, verdict: judgeSettings(one, there.get(one.address), overwrite) }
@@ -74,6 +74,7 @@ function judgeAll(desired: readonly Desired[], actual: readonly Actual[], overwr
   const found: EntryChanges = {
     entries: new Map(actual.filter(isEntry).map((one) => [one.path, one])),
     sources: new Map(actual.filter((one) => one.kind === 'source').map((one) => [one.address, one])),
+    holds,
   }
   return [...reachable, ...judgeEntries(inOrder(desired.filter(isEntry)), found, overwrite)]
 }

@@ -1,28 +1,31 @@
-/** Adds to a plan where each value that it writes is declared, for an environment that has overrides. Pure. */
+/** Adds to a plan where each changed value comes from. In an environment with overrides, new entries get that too. */
 import {
   type DeclaredEntry,
   describeReference,
   formatPosition,
-  type Hub,
   isOverridden,
+  type ResolveOptions,
   URI_FIELD,
+  valueSource,
 } from '../../hub/index.ts'
 import { addressOf } from './address.ts'
 import type { Origin, Plan } from './plan.ts'
 
-export function withOrigins(plan: Plan, hub: Hub): Plan {
-  const declared = new Map(hub.entries.map((entry) => [addressOf(entry.kind, entry.id), entry]))
+export function withOrigins(plan: Plan, files: ResolveOptions, hasOverrides: boolean): Plan {
+  const declared = new Map(files.hub.entries.map((entry) => [addressOf(entry.kind, entry.id), entry]))
   const changes = plan.changes.map((change) => {
     const { action, address, place, fields } = change
     const entry = declared.get(address)
-    if (entry?.external !== false || place !== undefined || (action !== 'create' && action !== 'update')) return change
+    const isShown = action === 'update' || (action === 'create' && hasOverrides)
+    if (entry?.external !== false || place !== undefined || !isShown) return change
     const names = action === 'create' ? [...entry.fields.keys()] : fields.map(({ field }) => field)
-    return { ...change, origins: names.map((field) => originOf(hub, entry, field)) }
+    return { ...change, origins: names.map((field) => originOf(files, entry, field, action === 'update')) }
   })
   return { ...plan, changes }
 }
 
-function originOf(hub: Hub, entry: DeclaredEntry, field: string): Origin {
+function originOf(files: ResolveOptions, entry: DeclaredEntry, field: string, hasSource: boolean): Origin {
+  const { hub } = files
   const override = isOverridden(entry, field) ? entry.override : undefined
   const reference = entry.fields.get(field) ?? entry.fields.get(URI_FIELD)
   return {
@@ -30,5 +33,6 @@ function originOf(hub: Hub, entry: DeclaredEntry, field: string): Origin {
     at: formatPosition((override ?? entry).at, hub.folder),
     overrides: override?.environment ?? null,
     reference: reference === undefined || reference.kind === 'literal' ? null : describeReference(reference, hub),
+    ...(hasSource && reference?.kind === 'env' ? { source: valueSource(entry, field, files).text } : {}),
   }
 }

@@ -133,6 +133,26 @@ export type Origin = {
   readonly overrides: string | null
   /** `$NAME`, `generated` and so on. Null for a value that is written out. */
   readonly reference: string | null
+  /** For `$NAME` in an update: `NAME in .env`, or `NAME in the environment`. */
+  readonly source?: string
+}
+
+/** A field that would go back to an earlier value. */
+export type Return = {
+  readonly field: string
+  /** `replaced` and `revoked` are said of a secret. `set`: the files lack a change that `plenum set` made to Vault. */
+  readonly reason: 'replaced' | 'revoked' | 'set'
+  /** The newest version that had the value. Null for a revoked value that no readable version has. */
+  readonly version: number | null
+  /** Where the value comes from now: `BROKER_PASSWORD in .env`. */
+  readonly source?: string
+}
+
+/** Why an entry should not be written as it is declared. */
+export interface Hold {
+  readonly returns: readonly Return[]
+  /** The secrets that a sample file would replace. */
+  readonly samples: readonly { readonly field: string; readonly source: string }[]
 }
 
 interface ChangeOf<Action extends string, Kind extends ResourceKind> {
@@ -143,8 +163,10 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   readonly cas: number
   /** Default: the change is made to the original, at the path that its address stands for. */
   readonly place?: ChangePlace
-  /** Only in an environment with overrides. */
+  /** For an update, and in an environment with overrides also for a new entry. */
   readonly origins?: readonly Origin[]
+  /** Only where the caller asked to overwrite. */
+  readonly returns?: readonly Return[]
   readonly fields: readonly FieldChange[]
 }
 
@@ -155,15 +177,16 @@ export type Change =
   | ChangeOf<'mark', EntryKind>
   | ChangeOf<'delete', ResourceKind>
 
-/** Declared, but what is in Vault is not what Plenum wrote: not overwritten unless asked to. */
+/** Declared, but Vault has something that should not be lost by accident: not overwritten unless asked to. */
 export interface Drift {
   readonly kind: ResourceKind
   readonly address: Address
   /**
    * `changed`: somebody wrote after Plenum did. `foreign`: it was there before Plenum and differs. `other-hub`: Plenum
-   * made it for another hub, so two hubs declare one thing.
+   * made it for another hub, so two hubs declare one thing. `goes-back`: the fields in `returns` would get earlier values.
    */
-  readonly reason: 'changed' | 'foreign' | 'other-hub'
+  readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back'
+  readonly returns?: readonly Return[]
   /** The path of a copy that differs from its original. Default: the original itself has drifted. */
   readonly path?: string
   /** 0 for a policy and a role, which have no versions. */
@@ -213,6 +236,8 @@ export interface Plan {
   readonly shadowing: readonly Shadow[]
   /** What the token may not read. It is neither compared nor changed. */
   readonly hidden: readonly ActualHidden['address'][]
+  /** The entries whose pending `set` these files have. Not shown: it only changes a mark. */
+  readonly arrivals?: readonly Pick<ActualEntry, 'address' | 'path' | 'version'>[]
 }
 
 export interface PlanOptions {
@@ -224,6 +249,8 @@ export interface PlanOptions {
    * They are not deleted. Default: none.
    */
   readonly usedByOthers?: ReadonlyMap<string, Address> | undefined
+  /** Default: none. */
+  readonly holds?: ReadonlyMap<Address, Hold> | undefined
 }
 
 /** The result of comparing one declared thing with what Vault has. */

@@ -1,6 +1,7 @@
 /** The words of each line of a plan. `render.ts` aligns and colours the rows. */
 import { EXTERNAL_HINT, MANAGED_BY, WRITTEN_VERSION } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
+import { returnsHint, returnsText } from './held-back.ts'
 import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Shadow } from './plan.ts'
 import { plural } from '../../base/text/plural.ts'
 
@@ -20,7 +21,7 @@ export interface Row {
 const MAX_FIELDS = 6
 
 export function changeRow(change: Change, all: boolean): Row {
-  const row = { ...named(change.address), hint: originsText(change), ...CHANGE_ROWS[change.action](change, all) }
+  const row = { ...named(change.address), hint: sourcesText(change), ...CHANGE_ROWS[change.action](change, all) }
   const { place } = change
   if (place === undefined || place.kind === 'original') return row
   if (place.kind === 'move')
@@ -29,12 +30,18 @@ export function changeRow(change: Change, all: boolean): Row {
   return { ...row, text, note: place.kind === 'copy' ? '' : row.note }
 }
 
-/** A line for each place: `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD)`. */
+function sourcesText(change: Change): string {
+  const back = visible(returnsText(change.returns ?? []))
+  return [originsText(change), back].filter((line) => line !== '').join('\n')
+}
+
+/** A line for each place: `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD in .env)`. */
 function originsText({ origins = [] }: Change): string {
   const lines = new Map<string, string[]>()
-  for (const { field, at, overrides, reference } of origins) {
+  for (const { field, at, overrides, reference, source } of origins) {
     const place = overrides === null ? at : `the overrides of ${overrides}, ${at}`
-    lines.set(place, [...(lines.get(place) ?? []), reference === null ? field : `${field} (${reference})`])
+    const from = source === undefined ? reference : `$${source}`
+    lines.set(place, [...(lines.get(place) ?? []), from === null ? field : `${field} (${from})`])
   }
   return [...lines].map(([place, fields]) => visible(`from ${place}: ${fields.join(', ')}`)).join('\n')
 }
@@ -62,17 +69,14 @@ const CHANGE_ROWS: Readonly<Record<Change['action'], (change: Change, all: boole
 export function driftRow(drift: Drift, now: number, all: boolean): Row {
   const fields = drift.fields.length === 0 ? '' : `: ${fieldsText(drift.fields, all)}`
   const note = drift.version === 0 ? '' : `(version ${drift.version}, ${ageText(now - drift.changedAt)})`
-  return {
-    ...named(drift.address),
-    sign: '!',
-    tone: 'warn',
-    text: `${drift.path === undefined ? '' : `${visible(drift.path)}: `}${DRIFT_TEXT[drift.reason]}${fields}`,
-    note,
-    hint: '',
-  }
+  const row = { ...named(drift.address), sign: '!', tone: 'warn', note } as const
+  const { reason, path, returns = [] } = drift
+  if (reason === 'goes-back')
+    return { ...row, text: visible(returnsText(returns)), note: '', hint: returnsHint(returns) }
+  return { ...row, text: `${path === undefined ? '' : `${visible(path)}: `}${DRIFT_TEXT[reason]}${fields}`, hint: '' }
 }
 
-const DRIFT_TEXT: Readonly<Record<Drift['reason'], string>> = {
+const DRIFT_TEXT: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
   foreign: 'not made by Plenum, and differs',
   'other-hub': 'made by Plenum for another hub',

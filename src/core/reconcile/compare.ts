@@ -8,6 +8,8 @@ import { desiredState, makePlan, type Plan, shadowsOf, usedByOthers, withOrigins
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { type OpenHub, reopenHub } from '../runtime/open-hub.ts'
 import { withStep } from '../runtime/observer.ts'
+import { withArrivals } from './arrivals.ts'
+import { readHolds } from './hold-back.ts'
 import { withoutOperatorsPart } from './publish.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
@@ -28,9 +30,7 @@ export interface ComparisonOptions extends ExecuteOptions {
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const plan = await compareSafely(hub, options)
   warnOfMalformedValues(plan, options.resolved, options.observer)
-  return options.partial !== true && hub.hub.overrides?.has(hub.environment) === true
-    ? withOrigins(plan, hub.hub)
-    : plan
+  return options.partial === true ? plan : withOrigins(plan, hub, hub.hub.overrides?.has(hub.environment) === true)
 }
 
 /** Deletes nothing because the files of other teams were left out. */
@@ -62,16 +62,19 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       onProgress,
       signal,
     })
-    if (project !== undefined) {
-      const shadowing = shadowsOf(hubOfProject(hub.hub, project), hub.env, hub.files)
-      const plan = makePlan(desired, actual, { overwrite, shadowing, usedByOthers: usedByOthers(hub.hub, project) })
-      return withoutRevoked(plan, actual, observer)
-    }
     const wanted = new Set<string>(desired.map(({ address }) => address))
     const compared = partial ? actual.filter(({ address }) => wanted.has(address)) : actual
-    const shadowing = partial ? [] : shadowsOf(hub.hub, hub.env, hub.files)
-    const plan = makePlan(desired, compared, { overwrite, shadowing })
-    if (!partial && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
+    const part = project === undefined ? hub.hub : hubOfProject(hub.hub, project)
+    const how = {
+      overwrite,
+      shadowing: partial ? [] : shadowsOf(part, hub.env, hub.files),
+      usedByOthers: project === undefined ? undefined : usedByOthers(hub.hub, project),
+    }
+    const first = makePlan(desired, compared, how)
+    const holds = await readHolds(hub, first, compared, options)
+    let plan = holds.size === 0 ? first : makePlan(desired, compared, { ...how, holds })
+    if (!partial) plan = withArrivals(plan, compared, resolved)
+    if (!partial && project === undefined && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
     return withoutOperatorsPart(hub.hub, withoutRevoked(plan, actual, observer), actual, options)
   })
 }

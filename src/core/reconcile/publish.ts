@@ -3,10 +3,11 @@
  * the CI of a hub from before the web page works as it did, and says what is left to the operator.
  */
 import { publishCatalogs, publishPolicies, unlessDenied } from '../apply/index.ts'
-import { type Hub, type HubAccess, namePrefix } from '../../hub/index.ts'
+import { type Hub, type HubAccess, namePrefix, withoutRevokedRules } from '../../hub/index.ts'
 import { type Actual, idOf, type Plan } from '../plan/index.ts'
 import { capabilitiesSelf, type VaultClient } from '../../vault/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
+import { settleArrivals } from './arrivals.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 
 export interface PublishOptions extends OperationOptions {
@@ -37,17 +38,18 @@ export async function publishHub(hub: Hub, { client, project, observer, signal }
 }
 
 /** Does nothing after an apply that failed or was interrupted, whose own report counts. @throws {VaultError} */
-export async function publishAfter(
-  hub: Hub,
-  { blocked }: Plan,
-  { notDone }: ApplyResult,
-  options: PublishOptions,
-): Promise<void> {
-  const hasFailed = notDone.some(({ status }) => status === 'failed') || blocked.some(({ kind }) => kind === 'mount')
-  if (!hasFailed && !options.signal.aborted) await publishHub(hub, options)
+export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
+  const hasFailed =
+    applied.notDone.some(({ status }) => status === 'failed') || plan.blocked.some(({ kind }) => kind === 'mount')
+  if (hasFailed || options.signal.aborted) return
+  await settleArrivals(hub, plan, applied, options)
+  await publishHub(hub, options)
 }
 
-/** Takes the policies of CI and operator out of a plan, where they only get further rules and this token may not write them. */
+/**
+ * Takes a policy out of a plan where this token may not write it, and it only lacks rules of a newer release: any
+ * further rules of CI and operator, or those for revoked values.
+ */
 export async function withoutOperatorsPart(
   hub: Hub,
   plan: Plan,
@@ -56,10 +58,14 @@ export async function withoutOperatorsPart(
 ): Promise<Plan> {
   const names = ['ci', 'operator'].map((role) => `${namePrefix(hub)}${role}`)
   const grown = plan.changes.filter(({ kind, address }) => {
-    if (kind !== 'policy' || !names.includes(idOf(address))) return false
+    const wanted = kind === 'policy' ? access.policies.get(idOf(address)) : undefined
+    if (wanted === undefined) return false
     const there = actual.find((one) => one.address === address)
     const rules = there?.kind === 'policy' ? there.settings['rules'] : undefined
-    return typeof rules === 'string' && access.policies.get(idOf(address))?.startsWith(rules.trimEnd()) === true
+    if (typeof rules !== 'string') return false
+    const older = withoutRevokedRules(wanted)
+    if (!names.includes(idOf(address))) return older.trimEnd() === rules.trimEnd()
+    return [wanted, older].some((text) => text.startsWith(rules.trimEnd()))
   })
   const pathOf = ({ address }: Plan['changes'][number]): string => `sys/policies/acl/${idOf(address)}`
   const rights = await unlessDenied(() => capabilitiesSelf(client, grown.map(pathOf), signal))

@@ -1,6 +1,6 @@
 /** Refuses work that would harm a hub whose teams are apart, or on their way there or back. */
 import { readLayout, unlessDenied } from '../apply/index.ts'
-import { type Hub, type HubAccess, withoutDenials } from '../../hub/index.ts'
+import { type Hub, type HubAccess, withoutDenials, withoutRevokedRules } from '../../hub/index.ts'
 import { interruptionOf, type Plan, sameSettings } from '../plan/index.ts'
 import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -29,7 +29,8 @@ export async function requireSameIsolation(
   if (hub.teams === undefined) return
   for (const [name, rules] of policies) {
     const there = await unlessDenied(() => readPolicy(client, name, signal))
-    if (there !== 'hidden' && !sameSettings({ rules }, { rules: withoutDenials(there ?? '') }))
+    const isThere = (text: string): boolean => sameSettings({ rules: text }, { rules: withoutDenials(there ?? '') })
+    if (there !== 'hidden' && ![rules, withoutRevokedRules(rules)].some(isThere))
       throw wholeHubFirst(
         `policy ${name} has to change: the project is new, or shares or reads something else than before`,
       )

@@ -1,6 +1,6 @@
 /** What `plenum up` did, as plain data: the detached process sends it to the one that waits for it. */
 import { EXTERNAL_HINT } from '../../hub/index.ts'
-import type { Drift, Plan } from '../plan/index.ts'
+import { type Drift, type Plan, returnsHint, returnsText } from '../plan/index.ts'
 import type { VerifyReport } from '../verify/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
 import type { IssuedCredentials } from '../credentials/credentials.ts'
@@ -56,11 +56,11 @@ export function leftAloneOf(
 ): LeftAlone[] {
   return [
     ...blocked.map(({ address, text, hint }) => ({ address, text, hint })),
-    ...drifted.map(({ address, reason, version, path }) => ({
-      address,
-      text: `${path === undefined ? '' : `${path}: `}${DRIFT_LABELS[reason]}${version === 0 ? '' : ` (version ${version})`}`,
-      hint: driftHint,
-    })),
+    ...drifted.map(({ address, reason, version, path, returns = [] }) => {
+      if (reason === 'goes-back') return { address, text: returnsText(returns), hint: returnsHint(returns) }
+      const text = `${path === undefined ? '' : `${path}: `}${DRIFT_LABELS[reason]}${version === 0 ? '' : ` (version ${version})`}`
+      return { address, text, hint: driftHint }
+    }),
     ...missing.map((address) => ({
       address,
       text: 'is declared external and not in Vault',
@@ -69,7 +69,7 @@ export function leftAloneOf(
   ]
 }
 
-const DRIFT_LABELS: Readonly<Record<Drift['reason'], string>> = {
+const DRIFT_LABELS: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
   foreign: 'was in Vault before Plenum and differs',
   'other-hub': 'was made by Plenum for another hub',

@@ -9,7 +9,14 @@ import {
   readStoredConnection,
   readStoredVariable,
 } from '../../airflow/index.ts'
-import { type DeclaredEntry, foldersAsked, type Hub, type HubRole, isMeantFor } from '../../hub/index.ts'
+import {
+  type DeclaredEntry,
+  foldersAsked,
+  type Hub,
+  type HubRole,
+  interruptedHistory,
+  isMeantFor,
+} from '../../hub/index.ts'
 import type { FingerprintKey } from '../../base/sensitive/index.ts'
 import { readSecret, type SecretData, type VaultClient, VaultError } from '../../vault/index.ts'
 import { digestsOf } from './digest.ts'
@@ -74,6 +81,8 @@ export async function makeLookup(
     }
     const read = await readSecret(client, mount, lookup.path, { signal })
     if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
+    const interrupted = interruptedHistory(read.customMetadata, read.version)
+    if (interrupted !== undefined) return { kind: 'failed', text: `${interrupted}: run that command again` }
     return found(read.data)
   } catch (error) {
     if (!(error instanceof VaultError)) throw error

@@ -17,6 +17,7 @@ import {
   flattenData,
   type Hub,
   newIdsOf,
+  objectIn,
   type ObjectKind,
   pathsOfObject,
   setValue,
@@ -26,7 +27,7 @@ import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { badValue, inStoredForm } from '../../core/entries/change-fields.ts'
-import { objectIn, textOf, type Values, withChanges } from '../../core/entries/content.ts'
+import { textOf, type Values, withChanges } from '../../core/entries/content.ts'
 import { requireNotLeftOut } from '../../core/entries/declarations.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'

@@ -11,7 +11,7 @@ import { ofOtherEnvironments } from './environment-files.ts'
 import { filesNamed } from './files.ts'
 import { reading } from './reading.ts'
 import { sourceByContent, type TextSource } from './source-by-content.ts'
-import { SAMPLE } from '../../core/entries/env-files.ts'
+import { SAMPLE } from '../../hub/index.ts'
 import { envSourceOf } from '../../core/runtime/process-env.ts'
 import { type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 

@@ -7,7 +7,7 @@
  * is not touched.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { type DeclaredEntry, type Hub, mergeMarks, SOURCE, TIMER_DUE } from '../../hub/index.ts'
+import { type DeclaredEntry, type Hub, IMPORT_VERSIONS, mergeMarks, SOURCE, TIMER_DUE } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import { type Address, addressOf, entryMarks } from '../../core/plan/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -31,9 +31,6 @@ export function historyOf({ history, settings }: VaultReading): History {
   const versionsAt = (path: string) => history.get(path)?.map(({ data }) => data) ?? []
   return new Map([...paths].map((path) => [path, { versions: versionsAt(path), ...settings.get(path) }]))
 }
-
-/** The key in custom_metadata with the number of versions. It is removed when all of them are written. */
-const PLANNED = 'plenum-import-versions'
 
 export interface HistoryOptions extends OperationOptions {
   readonly client: VaultClient
@@ -97,12 +94,17 @@ async function plannedVersions(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   try {
-    return (await readMetadata(client, hub.vault.mount, path, signal))?.customMetadata[PLANNED]
+    return (await readMetadata(client, hub.vault.mount, path, signal))?.customMetadata[IMPORT_VERSIONS]
   } catch (error) {
     // There is no mount yet: carrying out the plan makes it.
     if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
     throw error
   }
+}
+
+/** How many older versions each entry has in its source, by its path in the hub. */
+export function olderVersions(hub: Hub, entries: readonly ImportedEntry[], history: History): Map<string, number> {
+  return new Map(withHistory(hub, entries, history).map(({ entry, versions }) => [entry.path, versions.length]))
 }
 
 interface WithHistory extends EntryHistory {
@@ -125,19 +127,19 @@ async function writeVersions(kv: KvMount, hub: Hub, history: WithHistory): Promi
   const { entry, versions } = history
   const seen = await kv.readState(entry.path)
   const planned = String(versions.length)
-  if (seen.version > 0 && seen.marks[PLANNED] !== planned) return
+  if (seen.version > 0 && seen.marks[IMPORT_VERSIONS] !== planned) return
   const { written } = await writeHistory(kv, seen, {
     ...history,
     isPartial: true,
     done: seen.version,
     room: versions.length + 1,
-    openingMarks: (present) => (versions.length === 0 ? present : { ...present, [PLANNED]: planned }),
+    openingMarks: (present) => (versions.length === 0 ? present : { ...present, [IMPORT_VERSIONS]: planned }),
   })
   if (versions.length === 0) return
   const marks = entryMarks(hub, { entry, metadata: { [SOURCE]: 'import' } })
   // Marks all these versions as written by Plenum, so that the newest one follows as an ordinary update.
   await writeMarks(kv, written, (present) => {
-    const { [PLANNED]: _, ...rest } = present
+    const { [IMPORT_VERSIONS]: _, ...rest } = present
     return mergeMarks(rest, marks, written.version)
   })
 }

@@ -7,14 +7,18 @@
  * as missing. If an import is killed in between and run again, it recognises what is already in Vault by its value, and
  * writes no second version.
  */
+import { basename } from 'node:path'
 import { mapBounded } from '../../base/concurrency/index.ts'
+import { abridged } from '../../base/text/plural.ts'
 import {
   accessOf,
   flattenData,
   type HubAccess,
   type ResolvedEntry,
   type ResolvedField,
+  SAMPLE,
   SOURCE,
+  type ValueSource,
 } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import { type Address, addressOf, type Change, type Plan } from '../../core/plan/index.ts'
@@ -25,7 +29,7 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
-import { begunHistory, type HistoryOptions } from './history.ts'
+import { begunHistory, type HistoryOptions, olderVersions } from './history.ts'
 import { type OperationOptions, withStep } from '../../core/runtime/observer.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
@@ -48,7 +52,7 @@ export async function planImport(
     const path = entry.kind === 'secret' ? declared.get(addressOf(entry.kind, entry.id))?.path : undefined
     return path === undefined ? entry : withOtherFields(entry, { client, mount, path, signal })
   })
-  const resolved = resolvedEntries(declared, merged)
+  const resolved = resolvedEntries(declared, merged, olderVersions(hub.hub, entries, history))
   const plan = await compareWithVault(hub, {
     access,
     resolved,
@@ -109,8 +113,12 @@ interface SecretPlace {
 }
 
 /** Imported entries are declared as external, which Plenum never writes. Only for this import they count as its own. */
-function resolvedEntries(declared: DeclaredEntries, entries: readonly ImportedEntry[]): ResolvedEntry[] {
-  return entries.flatMap(({ kind, id, data, metadata }): ResolvedEntry[] => {
+function resolvedEntries(
+  declared: DeclaredEntries,
+  entries: readonly ImportedEntry[],
+  older: ReadonlyMap<string, number>,
+): ResolvedEntry[] {
+  return entries.flatMap(({ kind, id, data, metadata, origins }): ResolvedEntry[] => {
     const entry = declared.get(addressOf(kind, id))
     if (entry === undefined) return []
     const fields = [...flattenData(kind, data)].map(([name, value]): [string, ResolvedField] => [
@@ -118,9 +126,20 @@ function resolvedEntries(declared: DeclaredEntries, entries: readonly ImportedEn
       { kind: 'value', value },
     ])
     return [
-      { entry: { ...entry, external: false }, fields: new Map(fields), metadata: { ...metadata, [SOURCE]: 'import' } },
+      {
+        entry: { ...entry, external: false },
+        fields: new Map(fields),
+        metadata: { ...metadata, [SOURCE]: 'import' },
+        source: sourceOf(origins),
+        followsHistory: older.get(entry.path),
+      },
     ]
   })
+}
+
+function sourceOf(origins: ImportedEntry['origins']): ValueSource {
+  const isSample = origins.some(({ place }) => 'file' in place && SAMPLE.test(basename(place.file).toLowerCase()))
+  return { text: abridged([...new Set(origins.map(({ where }) => where))], 3), isSample }
 }
 
 /** Reads every object back with the role that reads it in practice, and compares it with the source. */

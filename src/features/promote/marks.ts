@@ -1,8 +1,17 @@
 /** The custom_metadata of an entry after its promotion: the target's own, then the source's, then Plenum's marks. Pure. */
-import { type CustomMetadata, type Hub, LOGIN, mergeMarks, TIMER_DUE, WRITTEN_VERSION } from '../../hub/index.ts'
+import {
+  type CustomMetadata,
+  type Hub,
+  LOGIN,
+  mergeMarks,
+  PROMOTED,
+  TIMER_DUE,
+  WRITTEN_VERSION,
+} from '../../hub/index.ts'
 import { entryMarks } from '../../core/plan/index.ts'
+import { PENDING_SET } from '../../core/replaced/index.ts'
 import { type Entry, isInSync, versionOf } from '../../core/entries/entry.ts'
-import { PROMOTED, recordMark } from './record.ts'
+import { recordMark } from './record.ts'
 
 interface Marking {
   /** The hub in the target. */
@@ -21,7 +30,7 @@ export function promotedMarks(
 ): CustomMetadata {
   // The record of sync is about another database, under the key of another Vault.
   const carried = Object.entries(source?.stored?.customMetadata ?? {}).filter(
-    ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN].includes(key),
+    ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN, PENDING_SET].includes(key),
   )
   const { [PROMOTED]: _, ...own } = present
   // What was made from its declaration alone is the target's own, and gets no record.

@@ -1,12 +1,15 @@
 /** Reads one entry in both Vaults, and plans its promotion. Writes nothing. */
 import { ApplyError } from '../../core/apply/index.ts'
-import { HubReferenceError, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
+import { fieldsOf, HubReferenceError, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import { readVersions, type SecretData } from '../../vault/index.ts'
-import { differences, fieldsOf } from '../../core/entries/content.ts'
+import { differences } from '../../core/entries/content.ts'
 import { type Entry, isInSync, isLive, type Kind, versionOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
+import { type Return, returnsText, samplesText } from '../../core/plan/index.ts'
+import type { RevokedValues } from '../../core/replaced/index.ts'
+import { checkVersions } from './returns.ts'
 import { dueVersions, type Version } from './versions-to-copy.ts'
 import { promotedMarks } from './marks.ts'
 import { recordIn } from './record.ts'
@@ -30,12 +33,14 @@ export interface PromotionStep {
   readonly versions: readonly number[]
   /** Versions of the source that stay behind, because they are deleted or destroyed. */
   readonly gone: readonly number[]
-  /** Whether older versions stay behind, because the target has a history of its own. */
+  /** Whether older versions stay behind, because the target has a history of its own or has replaced one of them. */
   readonly leavesHistory: boolean
   /** The fields that change in a value which the target has. */
   readonly fields: readonly string[]
   /** The fields that the target's declaration decides, in place of the source. */
   readonly own: readonly string[]
+  /** The fields that go back to an earlier value: a conflict, unless it is overwritten. */
+  readonly returns?: readonly Return[]
 }
 
 export interface PlannedEntry {
@@ -44,6 +49,8 @@ export interface PlannedEntry {
   readonly source: Entry | undefined
   readonly target: Entry
   readonly due: readonly Version[]
+  /** The new secrets that come from a sample file. */
+  readonly fromSamples?: readonly string[]
 }
 
 export interface Promoting {
@@ -51,6 +58,7 @@ export interface Promoting {
   readonly to: Side
   readonly newest: boolean
   readonly overwrite: boolean
+  readonly revoked: readonly RevokedValues[]
   /** The entries that are planned already, by path. */
   readonly planned: ReadonlyMap<string, PlannedEntry>
 }
@@ -136,7 +144,14 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     return idle(target, 'skip', `it is deleted in ${from.environment}`)
   const { versions, own } = await shapeFor(target, read, present, promoting)
   const found = dueVersions(versions, { version: follows, data: present, record })
-  const due = newest ? found.due.slice(-1) : found.due
+  const version = record?.isOpen === true && !found.isOwn ? record.target : follows
+  const checked = await checkVersions(newest ? found.due.slice(-1) : found.due, {
+    ...promoting,
+    target,
+    version,
+    present,
+  })
+  const { due, returns, samples, created } = checked
   const last = due.at(-1)
   const { step } = idle(target, 'unchanged', null)
   if (last === undefined) {
@@ -147,22 +162,27 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   }
   const fields =
     present === undefined ? [] : [...differences(fieldsOf(target, present), fieldsOf(target, last.data)).keys()].sort()
+  if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
     const reason =
       present === undefined ? `it was deleted in ${to.environment}` : `${to.environment} has a value of its own`
     return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
   }
+  if (returns.length > 0 && !overwrite)
+    return { step: { ...step, action: 'conflict', reason: returnsText(returns), returns }, source, target, due: [] }
   const hasHistory = (source?.stored?.versions.filter((one) => stateOf(one) === 'kept').length ?? 0) > 1
   const written = {
     versions: source === undefined ? [] : due.map(({ version }) => version),
     gone,
-    leavesHistory: found.isOwn && hasHistory && !newest,
+    leavesHistory: !newest && ((found.isOwn && hasHistory) || due.length < found.due.length),
+    ...(returns.length === 0 ? {} : { returns }),
   }
   return {
     step: { ...step, ...written, action: present === undefined ? 'create' : 'update', fields, own },
     source,
     target,
     due,
+    fromSamples: created.map(({ field, source: file }) => `${field} of ${target.id} (${file})`),
   }
 }
 

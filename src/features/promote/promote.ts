@@ -12,6 +12,8 @@ import { visible } from '../../base/sensitive/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
+import { warnOfSamples } from '../../core/reconcile/hold-back.ts'
+import { RevokedValues } from '../../core/replaced/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { parseName } from '../../core/entries/find.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
@@ -89,6 +91,11 @@ async function between(from: Side, to: Side, options: PromoteOptions): Promise<P
     const expiry = expiryWarning(kvState(target.path, target.stored), kvState(target.path, source?.stored))
     if (source !== undefined && due.length > 0 && expiry !== undefined) warn(to.observer, expiry)
   }
+  warnOfSamples(
+    to.environment,
+    work.flatMap(({ fromSamples = [] }) => fromSamples),
+    to.observer,
+  )
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   await setUp(to, settings)
@@ -159,6 +166,7 @@ async function planEntries(
   { newest = false, overwrite = false }: PromoteOptions,
 ): Promise<PlannedEntry[]> {
   const planned = new Map<string, PlannedEntry>()
+  const revoked = [new RevokedValues(to), new RevokedValues(from)]
   const waiting = new Map(entries.map((entry) => [entry.path, entry]))
   const waits = ({ path }: Entry): boolean =>
     [...(to.entries.get(path)?.declared?.fields.values() ?? [])].some(
@@ -168,7 +176,7 @@ async function planEntries(
     while (waiting.size > 0) {
       const ready = [...waiting.values()].filter((entry) => !waits(entry))
       await mapBounded(ready.length > 0 ? ready : [...waiting.values()], from.client.pace, async (entry) => {
-        planned.set(entry.path, await planEntry(entry, { from, to, newest, overwrite, planned }))
+        planned.set(entry.path, await planEntry(entry, { from, to, newest, overwrite, revoked, planned }))
         waiting.delete(entry.path)
         onProgress(planned.size, entries.length)
       })

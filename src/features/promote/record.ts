@@ -4,9 +4,7 @@
  *   plenum-promoted: 1 dev 7 3         format 1; version 7 in dev became version 3 here
  *   plenum-promoted: 1 dev 7 3 open    the versions after 7 are being written behind version 3
  */
-import type { CustomMetadata } from '../../hub/index.ts'
-
-export const PROMOTED = 'plenum-promoted'
+import { type CustomMetadata, PROMOTED } from '../../hub/index.ts'
 
 export interface PromotionRecord {
   readonly source: number

@@ -9,13 +9,14 @@ import { entryData, placesOf, sourceField } from '../../core/apply/index.ts'
 import {
   assembleData,
   type DeclaredEntry,
+  fieldsOf,
   flattenData,
   isOverridden,
   type ResolvedField,
   resolveEntry,
 } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
-import { differences, fieldsOf, type Values } from '../../core/entries/content.ts'
+import { differences, type Values } from '../../core/entries/content.ts'
 import type { Version } from './versions-to-copy.ts'
 import type { Side } from './side.ts'
 

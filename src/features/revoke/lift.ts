@@ -6,6 +6,10 @@ import { shellQuote } from '../../airflow/index.ts'
 import { withoutDenials } from '../../hub/index.ts'
 import { serverTime } from '../../vault/index.ts'
 import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { abridged } from '../../base/text/plural.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, takeSteps } from '../../core/runtime/steps.ts'
@@ -13,6 +17,7 @@ import { monitorRole, timerRoles } from '../../core/credentials/timer-roles.ts'
 import { endLogin, endTokens } from './revoke-logins.ts'
 import { denialsOf, editPolicy, type Policies, readHubPolicies } from './policies.ts'
 import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
+import { notReplaced } from './values.ts'
 
 /** Times are Unix ms, by Vault's clock. */
 export interface Revocation {
@@ -68,6 +73,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       throw new CommandError('revocation-too-early', risk.text, {
         hint: `${risk.mend}; --at-once lifts it all the same`,
       })
+    await warnIfNotReplaced(session, of)
     const platforms = logins.filter(({ kind }) => kind === 'platform')
     const steps = [
       {
@@ -93,6 +99,19 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       next: [...new Set(logins.flatMap((one) => issuerOf(session, one)))],
     }
   })
+}
+
+/** Lifting is still allowed, because an alarm can be false. */
+async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
+  if (of.startsWith('role:') || of.startsWith('person:')) return
+  const isRevoked = ({ kind, id, project }: Entry): boolean => [`${kind}:${id}`, `project:${project}`].includes(of)
+  const left = await notReplaced(session, (await readInventory(session)).filter(isRevoked))
+  if (left.length > 0)
+    warn(
+      session.observer,
+      `not replaced since it was revoked: ${abridged(left, 8)}`,
+      'replace what has leaked with `plenum set` or `plenum rotate`',
+    )
 }
 
 async function riskOf(session: Session, { of, safeAt }: Revocation, logins: readonly Login[]) {

@@ -3,6 +3,7 @@ import type { Entry } from '../../core/entries/entry.ts'
 import { type EntryOptions, nameOf } from '../../core/entries/find.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { sourcesToUpdate } from './values.ts'
 
 export interface Replacement {
   /** `connection:broker` */
@@ -10,6 +11,8 @@ export interface Replacement {
   /** `has-rule` is what a drill says in place of rotating. */
   readonly state: 'rotated' | 'failed' | 'by-hand' | 'has-rule'
   readonly text: string
+  /** Where the old value stays after Vault has a new one. */
+  readonly sources: readonly string[]
 }
 
 interface ReplaceOptions extends EntryOptions {
@@ -28,7 +31,11 @@ export async function replaceValues(
 ): Promise<Replacement[]> {
   const replaced = []
   for (const entry of entries)
-    replaced.push({ entry: `${entry.kind}:${entry.id}`, ...(await replace(hub, entry, options)) })
+    replaced.push({
+      entry: `${entry.kind}:${entry.id}`,
+      ...(await replace(hub, entry, options)),
+      sources: sourcesToUpdate(hub, entry),
+    })
   return replaced
 }
 
@@ -36,7 +43,7 @@ async function replace(
   hub: OpenHub,
   entry: Entry,
   { isDrill, observer, signal }: ReplaceOptions,
-): Promise<Omit<Replacement, 'entry'>> {
+): Promise<Omit<Replacement, 'entry' | 'sources'>> {
   const rule = entry.declared?.rotate
   if (rule === undefined) return { state: 'by-hand', text: 'no rotate rule: if it is secret, REPLACE IT YOURSELF' }
   const call = `\`plenum rotate ${nameOf(hub, entry)} --after 0s\``

@@ -21,6 +21,7 @@ import { readersOf, type ReadsFound } from './readers.ts'
 import { type Replacement, replaceValues, rotatesAlone } from './replace.ts'
 import { notWritable, type PolicyDenial, readScope, type Scope } from './scope.ts'
 import type { Login } from './subject.ts'
+import { rememberValues } from './values.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'> {
   /** Changes nothing, and asks nothing. Default false. */
@@ -52,6 +53,8 @@ export interface Revoked extends Closed, ReadsFound {
   readonly since: number
 }
 
+const NOT_REMEMBERED =
+  'this token may not record the revoked values, so only their history keeps an apply from writing them again'
 const WEEK_MS = 7 * 86_400_000
 /** A drill's reads become about as many writes again, and a write takes about twice as long. */
 const DRILL_FACTOR = 3
@@ -72,7 +75,12 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     const began = performance.now()
     const closed = await close(session, scope, isDrill)
     const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
-    return { session, scope, result: { of: scope.of, steps, gaps: scope.gaps, ...closed, milliseconds, since } }
+    const gaps = [...scope.gaps]
+    if (!isDrill && !(await rememberValues(session, scope.owned))) {
+      gaps.push(NOT_REMEMBERED)
+      warn(observer, NOT_REMEMBERED)
+    }
+    return { session, scope, result: { of: scope.of, steps, gaps, ...closed, milliseconds, since } }
   })
   if (done === undefined) return undefined
   const { session, scope, result } = done

@@ -23,6 +23,8 @@ export interface Scope {
   readonly denials: readonly PolicyDenial[]
   readonly logins: readonly Login[]
   readonly reach: readonly Entry[]
+  /** The entries that are revoked themselves: the named one, or those of the named project. */
+  readonly owned: readonly Entry[]
   /** What stays open, each with what to do about it. */
   readonly gaps: readonly string[]
 }
@@ -70,7 +72,7 @@ export async function readScope(session: Session, name: string): Promise<Scope> 
     ...entryDenials(session, policies, cut, owned, gaps),
   ]
   await requireRights(session, denials)
-  return { of, denials, logins, reach, gaps }
+  return { of, denials, logins, reach, owned, gaps }
 }
 
 /** The rights of a policy together with all others that its tokens have: a rule of those could be more specific. */

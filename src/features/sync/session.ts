@@ -39,6 +39,7 @@ import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type DatabaseSource, openForWriting, projectRules } from '../import/index.ts'
 import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
+import { returnsOfRow } from './returns.ts'
 import type { SyncOptions } from './options.ts'
 import { SyncedObjects } from './objects.ts'
 
@@ -126,6 +127,7 @@ export class Session {
         hub: this.#hub.name,
         rule: options.onConflict,
         key,
+        readReturns: (write) => returnsOfRow({ hub: this.#hub, client, signal }, write),
       },
       sides: this.#sides(database, key),
       isDryRun,

@@ -53,7 +53,11 @@ it("edits a project's own file, which never gets a secret, and takes that back",
 
 it('writes one entry without the values of others, and names those that take the same value', async () => {
   const { notes } = await hub.put('.env', `DB=${CANARY}`).set('db', 'password', `${CANARY}2`)
-  expect(notes).toEqual([expect.stringContaining('connection replica'), expect.stringContaining('connection copy')])
+  expect(notes).toEqual([
+    expect.stringContaining('also update DB in'),
+    expect.stringContaining('connection replica'),
+    expect.stringContaining('connection copy'),
+  ])
   expect([hub.text('.env'), await hub.reveal('replica')]).toEqual([`DB=${CANARY}2`, CANARY])
 })
 

@@ -50,7 +50,9 @@ describe.each([
   it('take the changes of the fields that they decide', async () => {
     const hub = await applied()
     expect((await hub.set('prod', 'db', 'host', 'other')).notes).toEqual([])
-    expect((await hub.set('prod', 'db', 'password', 'new')).notes).toEqual([])
+    expect((await hub.set('prod', 'db', 'password', 'new')).notes).toEqual([
+      expect.stringContaining('also update DB_PASSWORD'),
+    ])
     expect((await hub.set('dev', 'db', 'host', 'local')).notes).toEqual([])
     await hub.set('prod', 'db', 'host', null)
     await hub.set('prod', 'db', 'port', null)

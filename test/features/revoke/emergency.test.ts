@@ -1,7 +1,7 @@
 /** Runs the commands of docs/emergency.md in their order, on the embedded server. `--yes` stands in for the answer. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { newPlace, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()
@@ -9,14 +9,25 @@ usePlaces()
 const place = newPlace()
 const page = readFileSync(join(import.meta.dirname, '../../../docs/emergency.md'), 'utf8')
 
+const LEAKED = 'planted-leaked-password'
+const NEW = 'planted-new-password'
+
+const callsIn = (text) => [...text.matchAll(/^plenum (.+?)(?: +#.*)?$/gm)].map(([, call]) => call)
+const argsOf = (call) => [...call.split(' '), ...(/^(?:revoke|people|set) (?!.*--drill)/.test(call) ? ['--yes'] : [])]
+
+function addBroker({ hub }) {
+  const broker =
+    '    connections:\n      broker: { conn_type: http, host: broker, password: { env: BROKER_PASSWORD } }\n'
+  appendFileSync(join(hub, 'plenum.yaml'), broker)
+  appendFileSync(join(hub, '.env'), `BROKER_PASSWORD=${LEAKED}\n`)
+}
+
 afterAll(() => plenum(place, ['down']))
 
 it('runs every command of the page, and ends with a hub that works', async () => {
-  const file = join(place.hub, 'plenum.yaml')
-  const broker = '    connections:\n      broker: { conn_type: http, host: broker, password: { env: TRADING_KEY } }\n'
-  writeFileSync(file, readFileSync(file, 'utf8') + broker)
+  addBroker(place)
   const run = async (args: readonly string[]): Promise<string> => {
-    const { status, stdout, stderr } = await plenum(place, args)
+    const { status, stdout, stderr } = await plenum(place, args, { input: NEW })
     expect(status, `${args.join(' ')}\n${stdout}${stderr}`).toBe(0)
     expect(stdout + stderr).not.toContain('planted-trading-key')
     return stdout + stderr
@@ -26,14 +37,14 @@ it('runs every command of the page, and ends with a hub that works', async () =>
   expect((await plenum(place, ['revoke', 'broker'])).status).toBe(2)
 
   const said: Record<string, string> = {}
-  for (const [, call = ''] of page.matchAll(/^plenum (.+?)(?: +#.*)?$/gm)) {
+  for (const call of callsIn(page)) {
     if (call === 'revoke broker --lift') {
       await run(['down'])
       expect((await plenum(place, ['up', '--detach', '--port', '0'])).stderr).toContain(
         'warning: connection:broker is revoked',
       )
     }
-    said[call] = await run([...call.split(' '), ...(/^(?:revoke|people) (?!.*--drill)/.test(call) ? ['--yes'] : [])])
+    said[call] = await run(argsOf(call))
   }
 
   expect(said['revoke broker']).toMatch(/connection:broker {2}role plenum-demo-airflow .* 1x/)
@@ -41,4 +52,42 @@ it('runs every command of the page, and ends with a hub that works', async () =>
   expect(said['revoke']?.match(/^\S+(?= {2}since)/gm)?.sort()).toEqual(['project:trading', 'role:airflow', 'role:ci'])
   expect(said['revoke trading --drill']).toContain('a drill: nothing was changed')
   await run(['verify'])
+})
+
+it('leaves a pasted password dead after the next run of a pipeline that still has it', async () => {
+  const own = newPlace()
+  addBroker(own)
+  onTestFinished(() => plenum(own, ['down']))
+  const { address } = JSON.parse((await plenum(own, ['up', '--port', '0', '--detach', '--json'])).stdout).vault
+  const login = async (role) => {
+    const read = (name) => readFileSync(join(own.run, 'credentials/dev', role, name), 'utf8')
+    const body = JSON.stringify({ role_id: read('role_id'), secret_id: read('secret_id') })
+    return (await (await fetch(`${address}/v1/auth/approle/login`, { method: 'POST', body })).json()).auth.client_token
+  }
+  const airflowReads = async () => {
+    const headers = { 'X-Vault-Token': await login('airflow') }
+    return (await (await fetch(`${address}/v1/secret/data/airflow/connections/broker`, { headers })).json()).data.data
+      .password
+  }
+  const pipeline = async (password) =>
+    plenum(own, ['apply', '--yes'], { env: { BROKER_PASSWORD: password, VAULT_TOKEN: await login('ci') } })
+  expect(await airflowReads()).toBe(LEAKED)
+
+  const calls = callsIn(page.split('\n## ').find((section) => section.startsWith('A key was pasted')))
+  expect(calls.map((call) => call.split(' ')[0])).toEqual(['revoke', 'set', 'revoke'])
+  const said = []
+  for (const call of calls) {
+    const { status, stdout, stderr } = await plenum(own, argsOf(call), { input: NEW })
+    expect(status, stderr).toBe(0)
+    said.push(stdout + stderr)
+  }
+  for (const text of said.slice(0, 2)) expect(text).toMatch(/BROKER_PASSWORD in .*any pipeline that applies dev/)
+
+  const stale = await pipeline(LEAKED)
+  expect(stale.stdout).toContain(
+    'password goes back to the revoked value of version 1, from BROKER_PASSWORD in the environment',
+  )
+  expect([stale.status, await airflowReads()]).toEqual([1, NEW])
+  expect([(await pipeline(NEW)).status, await airflowReads()]).toEqual([0, NEW])
+  expect([...said, stale.stdout, stale.stderr].join('')).not.toContain('planted')
 })

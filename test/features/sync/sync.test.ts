@@ -216,6 +216,28 @@ describe('what changed in Vault', () => {
     expect(await hub.values(X)).toEqual(['airflow 1', 'vault 2', 'airflow 4', 'vault 5', 'airflow 6'])
   })
 
+  it('does not get a replaced secret back when its row is saved again, unless Airflow wins', async () => {
+    const [own, rows] = await Promise.all([appliedHub(), sqliteTables(folder)])
+    const address = 'connection:broker'
+    const save = async (password, port, ...flags) => {
+      await rows.setConnection('broker', password, { port })
+      const ran = await own.once(rows, ...flags)
+      return [outcomesIn(ran.lines)[address], (await own.value(address)).password]
+    }
+    await save('planted-typo', 1)
+    await save('planted-old', 1)
+    expect(await save('planted-typo', 1)).toEqual(['updated', 'planted-typo'])
+    const data = sensitive({ ...(await own.value(address)), password: 'planted-new' })
+    await writeSecret(target.client, own.name, 'airflow/connections/broker', data, 3)
+    expect(await save('planted-typo', 2, '--on-conflict', 'vault-wins')).toEqual(['recorded', 'planted-new'])
+    expect(await save('planted-typo', 3)).toEqual(['conflict', 'planted-new'])
+    expect(await save('planted-typo', 3, '--on-conflict', 'airflow-wins')).toEqual(['updated', 'planted-typo'])
+
+    expect((await own.plenum(['revoke', 'broker', '--yes'], { VAULT_TOKEN: target.token })).status).toBe(0)
+    expect(await save('planted-newer', 3)).toEqual(['updated', 'planted-newer'])
+    expect(await save('planted-typo', 3)).toEqual(['conflict', 'planted-newer'])
+  })
+
   it('and went from Airflow is kept, until Airflow wins', async () => {
     await writeInVault(hub, X, 'vault 7')
     await airflow.deleteVariable('x')

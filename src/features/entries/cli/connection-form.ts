@@ -1,7 +1,6 @@
 /** Gathers a new connection from options, and asks for the fields that its type needs beyond them. */
 import { type FormField, formOf } from '../../../airflow/index.ts'
-import { parsePort, PORT_TEXT } from '../../../hub/index.ts'
-import { objectIn } from '../../../core/entries/content.ts'
+import { objectIn, parsePort, PORT_TEXT } from '../../../hub/index.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { askSecret, askText, confirmed } from '../../../terminal/question.ts'

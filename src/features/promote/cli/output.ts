@@ -2,7 +2,7 @@
 import type { ComparedEntry, EnvironmentComparison, SecretPlace } from '../matrix.ts'
 import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'
-import { changeRow, type Paint, renderRows, type Row } from '../../../core/plan/index.ts'
+import { changeRow, type Paint, renderRows, returnsHint, returnsText, type Row } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -33,8 +33,9 @@ export function promotionText(plan: PromotionPlan, paint: Paint, all: boolean): 
 }
 
 function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, 'text' | 'note' | 'hint'> {
-  const { action, reason, follows, versions, gone, leavesHistory, fields, own } = step
+  const { action, reason, follows, versions, gone, leavesHistory, fields, own, returns = [] } = step
   if (action === 'mark') return { text: 'has its value, and gets its metadata', note: '', hint: '' }
+  if (reason !== null && returns.length > 0) return { text: visible(reason), note: '', hint: returnsHint(returns) }
   if (reason !== null) {
     const hint = action === 'conflict' ? '--overwrite writes the next version; an override keeps a value apart' : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
@@ -47,7 +48,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     leavesHistory && `${to} keeps its own history`,
   ]
   const note = follows === 0 ? '' : `(version ${follows} -> ${follows + Math.max(1, versions.length)})`
-  return { text: visible(parts.filter(Boolean).join('; ')), note, hint: '' }
+  return { text: visible(parts.filter(Boolean).join('; ')), note, hint: visible(returnsText(returns)) }
 }
 
 export function comparisonText(

@@ -72,7 +72,7 @@ function sayRevoked(revoked: Revoked, screen: Screen): number {
     )
   section(
     'within reach:',
-    reach.map(({ entry, text }) => `${entry}  ${text}`),
+    reach.flatMap(({ entry, text, sources }) => [`${entry}  ${text}`, ...sources.map((line) => `  ${line}`)]),
   )
   if (readers === undefined)
     screen.warn('who read them is unknown: no audit log can be read here', 'run it with --drill --audit-log FILE')

@@ -6,6 +6,7 @@ import { plural } from '../../../base/text/plural.ts'
 
 const CONFLICTS: Readonly<Record<ConflictWhat, string>> = {
   'both-changed': 'changed in Airflow and in Vault since they were last in step',
+  'goes-back': 'the row has a secret that was revoked, or replaced in Vault',
   'never-in-step': 'Airflow and Vault have had two values since before sync',
   'deleted-in-vault': 'changed in Airflow, deleted in Vault',
   'deleted-in-airflow': 'changed in Vault, deleted in Airflow',

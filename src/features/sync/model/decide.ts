@@ -63,6 +63,8 @@ export type ConflictWhat =
   | 'deleted-in-vault'
   /** Changed in Vault, deleted in Airflow. */
   | 'deleted-in-airflow'
+  /** The row has a secret that was revoked, or replaced in Vault. */
+  | 'goes-back'
 
 export type Decision =
   /** The value of this version has to be read first, into `looked`. Then `decide` is called again. */
@@ -218,6 +220,15 @@ function describes({ metadata }: PresentRow, { custom }: Present): boolean {
 
 /** Keys of custom_metadata that come from the row. */
 export const DESCRIBING = ['description', 'team'] as const
+
+/** For a write that would take a secret back. */
+export function asConflict(over: number, digest: Digest, rule: ConflictRule): Exclude<Decision, { kind: 'look' }> {
+  if (rule === 'report') return { kind: 'conflict', what: 'goes-back' }
+  const conflict = 'goes-back'
+  return rule === 'airflow-wins'
+    ? { kind: 'write', over, conflict }
+    : { kind: 'record', digest, version: over, conflict }
+}
 
 function byRule(
   what: ConflictWhat,

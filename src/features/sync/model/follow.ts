@@ -9,7 +9,7 @@
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type CustomMetadata, isMarkedFor, marksOf, WRITTEN_VERSION } from '../../../hub/index.ts'
 import type { FingerprintKey, Sensitive } from '../../../base/sensitive/index.ts'
-import { type ConflictRule, type Decision, decide, DESCRIBING, type RowState } from './decide.ts'
+import { asConflict, type ConflictRule, type Decision, decide, DESCRIBING, type RowState } from './decide.ts'
 import type { Outcome } from './outcome.ts'
 import { claimChanges, type Digest, digestOf, GONE, type MetadataChanges, RELEASED, settledChanges } from './record.ts'
 import type { SyncVault, VaultObject } from './vault-object.ts'
@@ -47,20 +47,49 @@ export interface Following {
   readonly hub: string
   readonly rule: ConflictRule
   readonly key: FingerprintKey
+  /** Why the secrets of a row go back, if they do. Default: none does. */
+  readonly readReturns?: (write: RowWrite) => Promise<readonly ('replaced' | 'revoked' | 'set')[]>
+}
+
+export interface RowWrite extends Pick<Subject, 'address' | 'path'> {
+  readonly version: number
+  readonly present: Sensitive<JsonObject> | undefined
+  readonly row: Extract<AirflowRow, { kind: 'present' }>
 }
 
 /** Decides about one object, after looking at everything that `decide` wants to see. @throws {VaultError} */
-export async function decideAbout(
-  { address, path, row, object, isDeclaredElsewhere }: Subject,
-  { vault, hub, rule, key }: Following,
-): Promise<Step['decision']> {
+export async function decideAbout(subject: Subject, following: Following): Promise<Step['decision']> {
+  const { address, path, row, object, isDeclaredElsewhere } = subject
+  const { vault, hub, rule, key } = following
   const looked = new Map<number, Digest | undefined>()
   for (;;) {
     const decision = decide({ row, object, isDeclaredElsewhere, hub, rule, looked })
+    if (decision.kind === 'write' && decision.conflict === undefined && row.kind === 'present')
+      return (await goesBack(subject, row, following)) ? asConflict(decision.over, row.digest, rule) : decision
     if (decision.kind !== 'look') return decision
     const value = await vault.readValue(path, decision.version)
     looked.set(decision.version, value === undefined ? undefined : digestOf(address, value, key))
   }
+}
+
+/**
+ * Whoever types an earlier password into Airflow means it. But after `vault-wins` the row still has the password that was
+ * replaced in Vault, and saving any other field would bring it back. A revoked value is never meant.
+ */
+async function goesBack(
+  { address, path, object }: Subject,
+  row: RowWrite['row'],
+  { vault, key, readReturns }: Following,
+): Promise<boolean> {
+  if (readReturns === undefined || object.kind !== 'present') return false
+  const { version, record } = object
+  const present = await vault.readValue(path, version)
+  const reasons = await readReturns({ address, path, version, present, row })
+  const hadDiverged =
+    present !== undefined &&
+    record.synced?.version === version &&
+    record.synced.digest !== digestOf(address, present, key)
+  return reasons.some((reason) => reason === 'revoked' || hadDiverged)
 }
 
 /** Carries out a decision. @throws {VaultError}. What was written before the error stays. */

@@ -1,0 +1,31 @@
+/** Names the places that keep the old value of an `env` reference after this checkout has the new one. Pure. */
+import { relative } from 'node:path'
+import { type Hub, pipelineName, pipelinesOf, readEnvLayers, SAMPLE } from '../../hub/index.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import type { Entry } from './entry.ts'
+
+/** `except` are the files that get the new value. */
+export function variablePlaces(open: OpenHub, entry: Entry, name: string, except: readonly string[] = []): string {
+  const { hub, env, files, environment, target } = open
+  const inFiles = readEnvLayers(hub.envFiles, env, files).files.flatMap(({ path, content }) =>
+    content?.values.has(name) === true && !except.includes(path) && !isSample(hub, path)
+      ? relative(hub.folder, path)
+      : [],
+  )
+  const pipelines = pipelinesOf(target)
+    .filter(({ project }) => project === undefined || project === entry.project)
+    .map((one) => {
+      const system = one.system === 'github' ? 'GitHub' : 'GitLab'
+      return `the pipeline's ${system} environment ${pipelineName(hub, one)} in ${one.repository}`
+    })
+  const places = [
+    ...(env.get(name) === undefined ? [] : ["this shell's environment"]),
+    ...inFiles,
+    ...(pipelines.length > 0 ? pipelines : [`any pipeline that applies ${environment}`]),
+  ]
+  return `${places.join(', ')} and other checkouts`
+}
+
+function isSample({ folder }: Hub, path: string): boolean {
+  return SAMPLE.test(relative(folder, path).toLowerCase())
+}

@@ -1,0 +1,117 @@
+/**
+ * Checks the entries that a plan would write, for values that go back and for secrets from sample files. The plan is then
+ * made again with the result, so that entries which copy from one that is held back stay as they are too.
+ */
+import { append } from '../../base/collections/groups.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { assembleData, fieldsOf, isCopy, type ResolvedEntry, valueSource } from '../../hub/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
+import {
+  type Actual,
+  type ActualEntry,
+  type Address,
+  addressOf,
+  type Hold,
+  isEntry,
+  type Plan,
+  SAMPLE_HINT,
+} from '../plan/index.ts'
+import { originalOf } from '../plan/placing.ts'
+import { checkoutId, type Fields, readReturns, RevokedValues, secretsFromSamples } from '../replaced/index.ts'
+import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+
+interface HoldOptions extends OperationOptions {
+  readonly client: VaultClient
+  readonly resolved: readonly ResolvedEntry[]
+}
+
+/** @throws {CommandError | VaultError} */
+export async function readHolds(
+  open: OpenHub,
+  plan: Plan,
+  actual: readonly Actual[],
+  options: HoldOptions,
+): Promise<ReadonlyMap<Address, Hold>> {
+  const { client, observer, signal } = options
+  const written = new Set(
+    plan.changes.flatMap(({ action, address, place }) =>
+      place === undefined && (action === 'create' || action === 'update') ? address : [],
+    ),
+  )
+  const found = new Map<Address, ActualEntry[]>()
+  for (const one of actual.filter(isEntry)) append(found, one.address, one)
+  const revoked = new RevokedValues({ hub: open.hub, client, signal })
+  const holds = new Map<Address, Hold>()
+  const fromSamples: string[] = []
+  await mapBounded(options.resolved, client.pace, async (resolved) => {
+    const { kind, id, path } = resolved.entry
+    const address = addressOf(kind, id)
+    if (!written.has(address)) return
+    const there = found.get(address) ?? []
+    const stored = originalOf(there, path) ?? there.find(({ metadata }) => !isCopy(metadata))
+    const { created, ...hold } = await check(open, resolved, stored, revoked, options)
+    fromSamples.push(...created.map(({ field, source }) => `${field} of ${id} (${source})`))
+    if (hold.returns.length + hold.samples.length > 0) holds.set(address, hold)
+  })
+  warnOfSamples(open.environment, fromSamples, observer)
+  // A new entry has no revoked value of its own, so only a change of one that exists is worth the warning.
+  const unchecked = [...revoked.unchecked].filter((address) => found.has(address as Address))
+  if (unchecked.length > 0)
+    warn(
+      observer,
+      `this token may not read the record of revoked values, so only the history was checked for ${abridged(unchecked.sort(), 5)}`,
+      "the operator's next `plenum apply` grants that to the hub's roles",
+      'revoked-values-unchecked',
+    )
+  return holds
+}
+
+/** `created` name each field and its source. */
+export function warnOfSamples(environment: string, created: readonly string[], observer: Observer): void {
+  if (created.length === 0) return
+  const text = `${environment} gets secrets from a sample file: ${abridged(created.toSorted(), 5)}`
+  warn(observer, visible(text), SAMPLE_HINT, 'plan-sample-value')
+}
+
+async function check(
+  open: OpenHub,
+  resolved: ResolvedEntry,
+  stored: ActualEntry | undefined,
+  revoked: RevokedValues,
+  { client, signal }: HoldOptions,
+): Promise<Hold & { readonly created: Hold['samples'] }> {
+  const { entry } = resolved
+  const kv = kvMount(client, open.hub.vault.mount, { signal })
+  const { path = entry.path, version = 0, metadata: marks = {} } = stored ?? {}
+  const data = stored?.deleted === false ? (await kv.readValue(path, version)).data : undefined
+  const present = data && fieldsOf(entry, data)
+  const after = fieldsAfter(resolved, present)
+  const sourceOf = (field: string) => resolved.source ?? valueSource(entry, field, open)
+  // The history in a store that environments of an older release shared has the values of all of them.
+  const isOwnHistory = resolved.followsHistory !== version && !open.stores.copies.includes(open.environment)
+  const returns = await readReturns(kv, {
+    entry,
+    path,
+    version: isOwnHistory ? version : 0,
+    present,
+    after,
+    files: { marks, checkout: checkoutId(open.hub) },
+    revoked: [revoked],
+  })
+  return {
+    returns: returns.map((one) => ({ ...one, source: sourceOf(one.field).text })),
+    ...secretsFromSamples({ entry, present, after }, open.target, sourceOf),
+  }
+}
+
+/** A generated or entered value stays, and a copied one follows its own entry, where it is checked. */
+function fieldsAfter({ entry, fields }: ResolvedEntry, present: Fields | undefined): Fields {
+  const given = [...fields].flatMap(([name, field]) => (field.kind === 'value' ? [[name, field.value] as const] : []))
+  const others = [...fields].flatMap(([name, { kind }]) => (kind === 'value' ? [] : `${name}.`))
+  const kept = [...(present ?? [])].filter(([name]) => others.some((other) => `${name}.`.startsWith(other)))
+  return new Map([...kept, ...fieldsOf(entry, assembleData(entry.kind, new Map(given)))])
+}

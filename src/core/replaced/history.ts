@@ -1,0 +1,20 @@
+import { fieldsOf } from '../../hub/index.ts'
+import type { KvMount, KvVersion } from '../../vault/kv-mount.ts'
+import type { Earlier } from './returns.ts'
+import type { EntryName } from './secrets.ts'
+
+/** The readable versions before `version`, newest first. It needs no permission to read metadata. */
+export async function readVersionsBefore(
+  kv: KvMount,
+  entry: EntryName,
+  { path, version }: Pick<KvVersion, 'path' | 'version'>,
+): Promise<Earlier[]> {
+  const earlier: Earlier[] = []
+  for (let number = version - 1; number > 0; number -= 1) {
+    const read = await kv.readValue(path, number)
+    // Vault has dropped this version, and so all before it.
+    if (read.version === 0) break
+    if (read.data !== undefined) earlier.push({ version: number, fields: fieldsOf(entry, read.data) })
+  }
+  return earlier
+}

@@ -1,0 +1,14 @@
+/**
+ * Keeps a replaced value replaced: finds the fields that a write would take back to an earlier value.
+ *
+ *   readReturns    reads an entry's history, and asks `findReturns` (pure) which fields go back
+ *   RevokedValues  keyed digests of revoked secrets, which outlive their versions
+ *   pending-set    the mark on fields that `plenum set` changed, until the change has reached other checkouts
+ *
+ * It decides nothing about a write. The plan, `promote` and `sync` treat what it finds as drift or as a conflict.
+ */
+export { checkoutId, PENDING_SET, settledSet, withPendingSet } from './pending-set.ts'
+export { readReturns } from './read.ts'
+export { recordRevoked, RevokedValues } from './revoked.ts'
+export { secretsFromSamples } from './samples.ts'
+export { type Fields, isSecretValue } from './secrets.ts'

@@ -1,0 +1,35 @@
+/** Reads what `returns.ts` needs for one entry. A write that changes no guarded field costs no request. */
+import type { KvMount } from '../../vault/kv-mount.ts'
+import type { Return } from '../plan/index.ts'
+import { readVersionsBefore } from './history.ts'
+import { pendingFields } from './pending-set.ts'
+import { findReturns, guardedFields, type Write } from './returns.ts'
+import type { RevokedValues } from './revoked.ts'
+import { isSecretValue } from './secrets.ts'
+
+interface Reading extends Omit<Write, 'isPending'> {
+  readonly path: string
+  /** The newest version, or 0. */
+  readonly version: number
+  /** The entry's custom metadata and the checkout whose files are applied. Default: the values do not come from files. */
+  readonly files?: { readonly marks: Readonly<Record<string, string>>; readonly checkout: string }
+  readonly revoked: readonly RevokedValues[]
+}
+
+/** @throws {CommandError | VaultError} */
+export async function readReturns(kv: KvMount, reading: Reading): Promise<Return[]> {
+  const { entry, after, files } = reading
+  const write = {
+    ...reading,
+    isPending: files === undefined ? () => false : pendingFields(files.marks, files.checkout),
+  }
+  const guarded = guardedFields(write)
+  if (guarded.length === 0) return []
+  const revoked = new Set<string>()
+  for (const field of guarded) {
+    const value = after.get(field)
+    if (value === undefined || !isSecretValue(entry, after, field)) continue
+    for (const values of reading.revoked) if (await values.has(entry, field, value)) revoked.add(field)
+  }
+  return findReturns(write, await readVersionsBefore(kv, entry, reading), revoked)
+}

@@ -1,0 +1,152 @@
+/**
+ * Remembers revoked secrets after their versions are gone. Each project has two records in Vault, one for what Airflow
+ * reads and one for its service secrets (`revokedPath`):
+ *
+ *   {"format": 1, "key": "<32 random bytes>", "entries": {"connection:broker": ["<HMAC-SHA-256 of a value>"]}}
+ *
+ * Invariant: whoever reads a record can test guesses against it. So it is stored as a secret, and only roles that may
+ * read the values themselves may read it.
+ */
+import { randomBytes } from 'node:crypto'
+import { z } from 'zod'
+import { append } from '../../base/collections/groups.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { fingerprint, type Json, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
+import { type Hub, REVOKED_KINDS, revokedFolder, revokedPath } from '../../hub/index.ts'
+import { listSecrets, readSecret, type VaultClient, VaultError, writeSecret } from '../../vault/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
+import { unlessDenied } from '../apply/index.ts'
+import { readVersionsBefore } from './history.ts'
+import { type EntryName, isSecretValue, isSetting } from './secrets.ts'
+
+const RECORD = z.object({
+  format: z.literal(1),
+  key: z.base64().length(44),
+  entries: z.record(z.string(), z.array(z.string())),
+})
+
+type RevokedRecord = z.infer<typeof RECORD>
+
+interface Vault {
+  readonly hub: Hub
+  readonly client: VaultClient
+  readonly signal?: AbortSignal | undefined
+}
+
+/** A record, with the entries that had each digest. */
+interface Index {
+  readonly key: string
+  readonly entries: ReadonlyMap<string, readonly string[]>
+}
+
+/** The records of one Vault. Each is read once, and only when a secret is about to change. */
+export class RevokedValues {
+  /** The entries, as `kind:id`, whose own record this token may not read. */
+  readonly unchecked: Set<string> = new Set()
+  readonly #vault: Vault
+  readonly #records = new Map<string, Promise<Index | 'hidden' | undefined>>()
+  #listed: Promise<{ readonly paths: readonly string[]; readonly isComplete: boolean }> | undefined
+
+  constructor(vault: Vault) {
+    this.#vault = vault
+  }
+
+  /** A secret counts under every id, so that a rename does not bring it back. @throws {CommandError | VaultError} */
+  async has(entry: EntryName, field: string, value: Sensitive<Json>): Promise<boolean> {
+    const { paths, isComplete } = await (this.#listed ??= this.#list())
+    const own = revokedPath(this.#vault.hub, entry)
+    const address = `${entry.kind}:${entry.id}`
+    for (const path of isComplete ? paths : new Set([own, ...paths])) {
+      const index = await this.#read(path)
+      if (index === 'hidden' && path === own) this.unchecked.add(address)
+      const had = typeof index === 'object' ? index.entries.get(digestOf(value, index.key)) : undefined
+      if (had !== undefined && (had.includes(address) || !isSetting(entry, field, value))) return true
+    }
+    return false
+  }
+
+  async #list(): Promise<{ readonly paths: readonly string[]; readonly isComplete: boolean }> {
+    const { hub, client, signal } = this.#vault
+    const lists = await mapBounded(REVOKED_KINDS, 2, async (kind) => {
+      const folder = revokedFolder(hub, kind)
+      const names = await unlessMissing(() => listSecrets(client, hub.vault.mount, folder, signal))
+      return names === 'hidden' ? undefined : (names ?? []).map((name) => `${folder}/${name}`)
+    })
+    return { paths: lists.flatMap((paths) => paths ?? []), isComplete: !lists.includes(undefined) }
+  }
+
+  #read(path: string): Promise<Index | 'hidden' | undefined> {
+    const reading = this.#records.get(path) ?? unlessMissing(() => readIndex(this.#vault, path))
+    this.#records.set(path, reading)
+    return reading
+  }
+}
+
+/** Records the secrets in all readable versions of these entries. @throws {CommandError | VaultError} */
+export async function recordRevoked(
+  vault: Vault,
+  entries: readonly (EntryName & { readonly path: string; readonly version: number })[],
+): Promise<void> {
+  const { hub, client, signal } = vault
+  const kv = kvMount(client, hub.vault.mount, { signal })
+  const byRecord = new Map<string, (readonly [address: string, value: Sensitive<Json>])[]>()
+  await mapBounded(entries, client.pace, async (entry) => {
+    for (const { fields } of await readVersionsBefore(kv, entry, { path: entry.path, version: entry.version + 1 }))
+      for (const [field, value] of fields)
+        if (isSecretValue(entry, fields, field))
+          append(byRecord, revokedPath(hub, entry), [`${entry.kind}:${entry.id}`, value])
+  })
+  for (const [path, values] of byRecord) {
+    const { version, record } = await readRecord(vault, path)
+    const key = record?.key ?? randomBytes(32).toString('base64')
+    const digests = new Map(Object.entries(record?.entries ?? {}))
+    const before = [...digests.values()].flat().length
+    for (const [address, value] of values)
+      digests.set(address, [...new Set([...(digests.get(address) ?? []), digestOf(value, key)])])
+    if ([...digests.values()].flat().length === before) continue
+    const data = sensitive({ format: 1, key, entries: Object.fromEntries(digests) })
+    await writeSecret(client, hub.vault.mount, path, data, version, signal)
+  }
+}
+
+/** 128 bits, so that the record of a project with 10,000 entries stays below Vault's limit of 1 MiB. */
+function digestOf(value: Sensitive<Json>, key: string): string {
+  return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)
+}
+
+async function readIndex(vault: Vault, path: string): Promise<Index | undefined> {
+  const { record } = await readRecord(vault, path)
+  if (record === undefined) return undefined
+  const entries = new Map<string, string[]>()
+  for (const [address, digests] of Object.entries(record.entries))
+    for (const digest of digests) append(entries, digest, address)
+  return { key: record.key, entries }
+}
+
+async function readRecord(
+  { hub, client, signal }: Vault,
+  path: string,
+): Promise<{ readonly version: number; readonly record?: RevokedRecord }> {
+  const read = await readSecret(client, hub.vault.mount, path, { signal })
+  if (read.kind !== 'found') return { version: read.kind === 'absent' ? 0 : read.version }
+  const parsed = RECORD.safeParse(read.data.reveal())
+  if (parsed.success) return { version: read.version, record: parsed.data }
+  throw new CommandError(
+    'revoked-values-unreadable',
+    `${visible(path)} is not a record of revoked values in format 1`,
+    {
+      hint: 'upgrade Plenum, or restore the previous version with `vault kv rollback`',
+    },
+  )
+}
+
+/** Undefined if the mount does not exist yet. */
+async function unlessMissing<T>(read: () => Promise<T>): Promise<T | 'hidden' | undefined> {
+  try {
+    return await unlessDenied(read)
+  } catch (error) {
+    if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
+    throw error
+  }
+}

@@ -1,0 +1,22 @@
+/** Finds the secrets that a write would take from a sample file. An embedded environment may have them. Pure. */
+import type { ValueSource, VaultTarget } from '../../hub/index.ts'
+import type { Hold } from '../plan/index.ts'
+import { changedFields, type Write } from './returns.ts'
+import { isSecretValue } from './secrets.ts'
+
+/** `samples` would replace or remove a secret, and `created` would be new. */
+export function secretsFromSamples(
+  { entry, present, after }: Omit<Write, 'isPending'>,
+  target: VaultTarget,
+  sourceOf: (field: string) => ValueSource,
+): { readonly samples: Hold['samples']; readonly created: Hold['samples'] } {
+  const isSecret = (field: string): boolean =>
+    [after, present].some((fields) => fields !== undefined && isSecretValue(entry, fields, field))
+  const found = (target.kind === 'embedded' ? [] : changedFields(present, after))
+    .filter((field) => sourceOf(field).isSample && isSecret(field))
+    .map((field) => ({ field, source: sourceOf(field).text }))
+  return {
+    samples: found.filter(({ field }) => present?.has(field) === true),
+    created: found.filter(({ field }) => present?.has(field) !== true),
+  }
+}

@@ -1,0 +1,47 @@
+/** Decides which fields are secrets, which never return to an earlier value by themselves. Pure. */
+import { isSecretField, isSensitiveName, parseJsonText } from '../../airflow/index.ts'
+import { classifyName } from '../../airflow/detect/index.ts'
+import { exactJsonText, type Json, type Sensitive } from '../../base/sensitive/index.ts'
+import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
+
+export interface EntryName extends Pick<DeclaredEntry, 'kind' | 'id'> {
+  readonly project?: string | undefined
+}
+
+export type Fields = ReadonlyMap<string, Sensitive<Json>>
+
+/** `fields` are all of one version, because the type of a connection says which keys of its `extra` are secret. */
+export function isSecretValue(entry: EntryName, fields: Fields, field: string): boolean {
+  const value = fields.get(field)
+  if (value === undefined) return false
+  if (entry.kind === 'secret') return true
+  const verdict = classify(entry, field, value)
+  if (entry.kind === 'variable') {
+    if (isSensitiveName(entry.id)) return verdict !== 'configuration'
+    // A JSON document of settings may toggle, even if a secret is among them.
+    const clear = value.reveal()
+    return verdict === 'secret' && typeof clear === 'string' && !isDocument(clear)
+  }
+  const keys = splitFieldPath(field)
+  const type = fields.get('conn_type')?.reveal()
+  const isByName = isSecretField(typeof type === 'string' ? type : '', keys)
+  if (keys.length === 1) return isByName
+  return isByName ? verdict !== 'configuration' : verdict === 'secret'
+}
+
+/** Whether unrelated entries are likely to have the same value, such as the `user` or `region` of a service secret. */
+export function isSetting(entry: EntryName, field: string, value: Sensitive<Json>): boolean {
+  return classify(entry, field, value) === 'configuration'
+}
+
+function classify({ kind, id }: EntryName, field: string, value: Sensitive<Json>): string {
+  const name = kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
+  return classifyName(
+    name,
+    value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear))),
+  ).kind
+}
+
+function isDocument(text: string): boolean {
+  return typeof parseJsonText(text)?.value === 'object'
+}

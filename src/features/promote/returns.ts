@@ -1,0 +1,49 @@
+/** Checks the versions that a promotion would write, for secrets that go back and for secrets from sample files. */
+import { fieldsOf, valueSource } from '../../hub/index.ts'
+import type { SecretData } from '../../vault/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import type { Hold, Return } from '../../core/plan/index.ts'
+import { checkoutId, readReturns, type RevokedValues, secretsFromSamples } from '../../core/replaced/index.ts'
+import type { Side } from './side.ts'
+import type { Version } from './versions-to-copy.ts'
+
+interface Checking {
+  readonly from: Side
+  readonly to: Side
+  /** Of both Vaults: a value that is revoked in the source must not spread either. */
+  readonly revoked: readonly RevokedValues[]
+  readonly target: Entry
+  /** The target's newest version before this promotion began. */
+  readonly version: number
+  readonly present: SecretData | undefined
+}
+
+interface Checked extends Hold {
+  /** The secrets that the target gets for the first time, from a sample file. */
+  readonly created: Hold['samples']
+  /** Without the older versions if one of them goes back, because tasks would read it for a moment. */
+  readonly due: readonly Version[]
+}
+
+/** @throws {CommandError | VaultError} */
+export async function checkVersions(due: readonly Version[], checking: Checking): Promise<Checked> {
+  const { from, to, revoked, target, version } = checking
+  const { path, declared, stored } = target
+  const kv = kvMount(to.client, to.mount, { signal: to.signal })
+  const present = checking.present && fieldsOf(target, checking.present)
+  const files = { marks: stored?.customMetadata ?? {}, checkout: checkoutId(to.hub) }
+  const returnsOf = ({ data }: Version): Promise<Return[]> =>
+    readReturns(kv, { entry: target, path, version, present, after: fieldsOf(target, data), files, revoked })
+  const sourceOf = (field: string) =>
+    declared?.external !== false || ['generate', 'prompt'].includes(declared.fields.get(field)?.kind ?? '')
+      ? { text: from.environment, isSample: false }
+      : valueSource(declared, field, to)
+  const last = due.at(-1)
+  if (last === undefined) return { returns: [], samples: [], created: [], due }
+  const returns = (await returnsOf(last)).map((one) => ({ ...one, source: sourceOf(one.field).text }))
+  const change = { entry: target, present, after: fieldsOf(target, last.data) }
+  const found = { returns, ...secretsFromSamples(change, to.target, sourceOf) }
+  for (const older of due.slice(0, -1)) if ((await returnsOf(older)).length > 0) return { ...found, due: [last] }
+  return { ...found, due }
+}

@@ -1,0 +1,27 @@
+/** The fields of an entry by their dotted names, in whatever form Vault stores them. */
+import { isJsonObject, type JsonObject, parseJsonText } from '../airflow/index.ts'
+import { type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { readUri } from './connection-uri.ts'
+import { assembleData, flattenData } from './entry-data.ts'
+import type { DeclaredEntry } from './hub.ts'
+
+/** A connection that is stored as a URI, and an `extra` that is stored as text, are taken apart. */
+export function fieldsOf(
+  { kind, id }: Pick<DeclaredEntry, 'kind' | 'id'>,
+  data: Sensitive<JsonObject>,
+): ReadonlyMap<string, Sensitive<Json>> {
+  if (kind !== 'connection') return flattenData(kind, data)
+  const { conn_uri: first, uri: second, ...rest } = data.reveal()
+  const uri = first ?? second
+  const isOnlyUri = typeof uri === 'string' && Object.keys(rest).every((key) => key === 'description')
+  const reading = isOnlyUri ? readUri(id, sensitive(uri)) : undefined
+  const record =
+    reading?.kind === 'fields' ? { ...rest, ...assembleData(kind, reading.fields).reveal() } : data.reveal()
+  const extra = typeof record['extra'] === 'string' ? objectIn(record['extra']) : undefined
+  return flattenData(kind, sensitive(extra === undefined ? record : { ...record, extra }))
+}
+
+/** The JSON object in a text, with its numbers as they are written. */
+export function objectIn(text: string): JsonObject | undefined {
+  return isJsonObject(parseJsonText(text)?.value) ? (parseExactJson(text) as JsonObject) : undefined
+}

@@ -1,0 +1,33 @@
+/** Says where the value of a declared field comes from, in this checkout and this process. */
+import { basename, relative } from 'node:path'
+import { URI_FIELD } from './connection-uri.ts'
+import type { DeclaredEntry } from './hub.ts'
+import { describeReference, formatPosition } from './messages.ts'
+import { isOverridden } from './override-merge.ts'
+import { layersOf, type ResolveOptions, type ValueSource } from './resolve.ts'
+
+/** Samples are made to be copied, and hold no secrets. */
+export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
+
+/** Stricter for the file of a `file` reference, so that `example.com.key` is not taken for one. */
+const SAMPLE_FILE = /\.(?:example|sample|template|dist)(?:\.(?:json|pem|txt|key))?$/
+
+export function valueSource(entry: DeclaredEntry, field: string, options: ResolveOptions): ValueSource {
+  const { hub, env } = options
+  const reference = entry.fields.get(field) ?? (entry.kind === 'connection' ? entry.fields.get(URI_FIELD) : undefined)
+  if (reference === undefined || reference.kind === 'literal') {
+    const { at } = (isOverridden(entry, field) ? entry.override : undefined) ?? entry
+    return { text: formatPosition(at, hub.folder), isSample: false }
+  }
+  if (reference.kind !== 'env') {
+    const isSample = reference.kind === 'file' && SAMPLE_FILE.test(basename(reference.path).toLowerCase())
+    return { text: describeReference(reference, hub), isSample }
+  }
+  const { name } = reference
+  const file = layersOf(options).files.find(({ content }) => content?.values.has(name))
+  if (file === undefined || env.get(name) !== undefined) return { text: `${name} in the environment`, isSample: false }
+  return {
+    text: `${name} in ${relative(hub.folder, file.path)}`,
+    isSample: SAMPLE.test(basename(file.path).toLowerCase()),
+  }
+}

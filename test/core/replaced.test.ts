@@ -1,0 +1,307 @@
+/** A replaced value stays replaced, whichever checkout, pipeline, import or promotion comes with the old one. */
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { renderPlan } from '../../src/core/plan/index.ts'
+import { withoutRevokedRules } from '../../src/hub/index.ts'
+import * as plenum from '../../src/index.ts'
+import { CANARY, clean } from '../support/entries.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
+import { clientOf, HOW, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
+
+useTwoVaults()
+
+const PROJECTS = `
+env_files: [.env, .env.example]
+projects:
+  shop:
+    connections:
+      broker: { conn_type: http, host: one, password: { env: PASSWORD }, extra: { api_key: { env: KEY } } }
+      follower: { conn_type: http, password: { vault: { path: airflow/connections/broker, field: password } } }
+    variables: { shift: night, max_tokens: 100, api_token: { env: TOKEN } }
+    secrets:
+      radio: { code: { env: CODE } }`
+
+const envOf = (values = {}) =>
+  Object.entries({ PASSWORD: 'leaked', KEY: 'key', TOKEN: 'token', CODE: 'code', ...values })
+    .map(([name, value]) => `${name}=${CANARY}-${value}\n`)
+    .join('')
+
+const applied = (projects = PROJECTS) => new TwoVaults(projects).put('.env', envOf()).apply('prod')
+const edit = (hub, old, now) => hub.put('plenum.yaml', hub.text().replace(old, now))
+const password = async (hub, id = 'broker', environment = 'prod') =>
+  (await hub.versions(environment, `connections/${id}`)).at(-1).password.replace(`${CANARY}-`, '')
+const replace = (hub, text) => hub.set('prod', 'broker', 'password', `${CANARY}-${text}`)
+const PLAIN = Object.fromEntries(['good', 'bad', 'warn', 'dim', 'bold'].map((name) => [name, (text) => text]))
+
+/** Another checkout, with the files as they are now. */
+function checkout(hub) {
+  const folder = mkdtempSync(join(dirname(hub.folder), 'checkout-'))
+  cpSync(hub.folder, folder, { recursive: true })
+  return folder
+}
+
+async function apply(folder, { project, ...how } = {}) {
+  const warnings = []
+  const observer = { tell: (event) => clean(event).kind === 'warning' && warnings.push(event) }
+  const hub = plenum.openHub({ hub: folder, environment: 'prod' }, plenum.silent, 'unchecked')
+  const result = clean(await plenum.applyHub(hub, { ...HOW, observer, project, ...how }))
+  const text = renderPlan(result.plan, { paint: PLAIN, all: true, now: 0 })
+  return { ...result.plan, isApplied: plenum.isApplied(result), text, warnings }
+}
+
+const run = (hub, ...args) =>
+  runPlenum([...args, '-e', 'prod', '--yes'], {
+    cwd: hub.folder,
+    env: { HOME: hub.folder, XDG_CONFIG_HOME: process.env.XDG_CONFIG_HOME, PROD_TOKEN: process.env.PROD_TOKEN },
+  }).then(clean)
+
+async function revokedAndGone(hub, path = 'connections/broker') {
+  expect((await run(hub, 'revoke', 'broker')).status).toBe(0)
+  await replace(hub, 'new')
+  expect((await run(hub, 'revoke', 'broker', '--lift')).status).toBe(0)
+  await hub.post('prod', 'destroy', path, { versions: [1] })
+}
+
+describe('a secret', () => {
+  it('is held back in every kind of entry, while the rest is applied, until somebody overwrites', async () => {
+    const hub = await applied()
+    await hub.put('.env', envOf({ PASSWORD: 2, KEY: 2, TOKEN: 2, CODE: 2 })).apply('prod')
+    await hub.put('.env', envOf({ PASSWORD: 3, KEY: 2, TOKEN: 2, CODE: 2 })).apply('prod')
+    edit(hub.put('.env', envOf()), 'night', 'day')
+
+    const held = await apply(hub.folder)
+    expect(held.isApplied).toBe(false)
+    expect(held.changes.map(({ address }) => address)).toEqual(['variable:shift'])
+    expect(held.drifted.flatMap(({ returns }) => returns.map(({ field }) => field))).toEqual([
+      'extra.api_key',
+      'password',
+      'value',
+      'code',
+    ])
+    expect(held.text).toContain('password goes back to the value of version 1, from PASSWORD in .env')
+    expect([await password(hub), await password(hub, 'follower')]).toEqual(['3', '3'])
+
+    const forced = await apply(hub.folder, { overwrite: true })
+    expect(forced.text).toContain('password goes back to the value of version 1')
+    expect([forced.isApplied, await password(hub), await password(hub, 'follower')]).toEqual([true, 'leaked', 'leaked'])
+    expect(await hub.pending('prod')).toEqual([])
+  })
+
+  it('comes back with `restore`, and so does the entry that copies it', async () => {
+    const hub = await applied()
+    await replace(hub, 'new')
+    await hub.apply('prod')
+    await plenum.restoreEntry(hub.open('prod'), 'broker', 1, HOW)
+    expect((await apply(hub.folder)).isApplied).toBe(true)
+    expect(await password(hub, 'follower')).toBe('leaked')
+  })
+
+  it('is found inside a URI', async () => {
+    const uri = (host, text) => `URI=http://me:${CANARY}-${text}@${host}`
+    const hub = new TwoVaults(
+      '\nenv_files: [.env]\nprojects: { shop: { connections: { broker: { uri: { env: URI } } } } }',
+    )
+    for (const [host, text] of [
+      ['a', 1],
+      ['b', 2],
+      ['a', 2],
+    ])
+      await hub.put('.env', uri(host, text)).apply('prod')
+    const { text } = await apply(hub.put('.env', uri('c', 1)).folder)
+    expect(text).toContain('password goes back to the value of version 1, from URI in .env')
+  })
+
+  it('does not come back with an entry that was removed, which may be declared again as it was', async () => {
+    const hub = await applied(PROJECTS.replace(/ +follower.*\n/, ''))
+    const stale = checkout(hub)
+    await replace(hub, 'new')
+    await edit(hub, 'host: one', 'host: two').apply('prod')
+    const current = checkout(hub)
+    await edit(hub, / +connections:\n.*\n/, '').apply('prod')
+    expect((await apply(stale)).drifted).toMatchObject([{ address: 'connection:broker', reason: 'goes-back' }])
+    expect((await apply(current)).isApplied).toBe(true)
+    expect(await password(hub)).toBe('new')
+  })
+
+  it('is held back by an import, which names its file', async () => {
+    const hub = await new TwoVaults('\nprojects: { shop: {} }').apply('prod')
+    const load = (text) => {
+      hub.put('old.env', `AIRFLOW_CONN_BROKER=http://me:${CANARY}-${text}@one\n`)
+      return run(hub, 'import', 'env-file', 'old.env', '--project', 'shop')
+    }
+    for (const text of ['leaked', 'new']) expect(await load(text)).toMatchObject({ status: 0 })
+    const { status, stdout, stderr } = await load('leaked')
+    expect(stdout + stderr).toContain('password goes back to the value of version 1, from old.env:1')
+    expect([status, await password(hub)]).toEqual([1, 'new'])
+  })
+})
+
+describe('a revoked secret', () => {
+  it('stays dead for the pipeline after its version is gone, also under a new id', async () => {
+    const hub = await applied()
+    const stale = checkout(hub)
+    await revokedAndGone(hub)
+    const { text, isApplied } = await hub.as('ci', () => apply(stale))
+    expect(text).toContain('password goes back to a revoked value, from PASSWORD in .env')
+    expect([isApplied, await password(hub)]).toEqual([false, 'new'])
+    writeFileSync(join(stale, 'plenum.yaml'), hub.text().replaceAll('broker', 'dealer'))
+    expect((await hub.as('ci', () => apply(stale))).drifted).toMatchObject([{ address: 'connection:dealer' }])
+  })
+
+  it('is recognised from a record in format 1, and a record of another format stops the write', async () => {
+    const hub = await new TwoVaults(PROJECTS).put('.env', envOf({ PASSWORD: 'new' })).apply('prod')
+    const store = (data) =>
+      clientOf('prod').request('POST', `${hub.name}/data/plenum/${hub.name}/revoked/airflow/shop`, { body: { data } })
+    await store(JSON.parse(readFileSync(join(import.meta.dirname, '../older-hubs/revoked-1/record.json'), 'utf8')))
+    expect((await apply(hub.put('.env', envOf()).folder)).drifted).toMatchObject([{ returns: [{ reason: 'revoked' }] }])
+    await store({ format: 2 })
+    await expect(apply(hub.folder)).rejects.toMatchObject({ code: 'revoked-values-unreadable' })
+  })
+
+  it('is named when the revocation is lifted too early, and when somebody sets it again', async () => {
+    const hub = await applied()
+    expect((await run(hub, 'revoke', 'broker')).stdout).toContain(
+      'password comes from PASSWORD in .env, any pipeline that applies prod and other checkouts',
+    )
+    await replace(hub, 'new')
+    const { stderr } = await run(hub, 'revoke', 'broker', '--lift')
+    expect(stderr).toContain('not replaced since it was revoked: extra.api_key of connection broker\n')
+    expect((await replace(hub, 'leaked')).notes).toContain('DANGER: this value of password was revoked')
+  })
+
+  it("is known to a team's pipeline, which cannot read another team's digests", async () => {
+    const hub = await applied(`\nteams: apart${PROJECTS.replace(/ +follower.*\n/, '')}\n  yard: {}`)
+    const stale = checkout(hub)
+    await revokedAndGone(hub, 'connections/shop/broker')
+    const { drifted, warnings } = await hub.as('ci-shop', () => apply(stale, { project: 'shop' }))
+    expect([drifted[0].returns[0].reason, warnings]).toEqual(['revoked', []])
+    const may = (role, path) => hub.mayRead(role, `plenum/${hub.name}/revoked/${path}`)
+    for (const role of ['ci-yard', 'team-shop', 'project-shop', 'airflow-shared'])
+      expect([role, await may(role, 'airflow/shop'), await may(role, 'secrets/shop')]).toEqual([role, false, false])
+    expect([await may('sync', 'airflow/shop'), await may('sync', 'secrets/shop')]).toEqual([true, false])
+  })
+
+  it.each([
+    ['ci', undefined],
+    ['ci-shop', 'shop'],
+  ])('only warns %s, whose policy is from an earlier release', async (role, project) => {
+    const hub = await applied(`\nteams: apart${PROJECTS.replace(/ +follower.*\n/, '')}`)
+    for (const [name, text] of plenum.accessOf(hub.open('prod').hub).policies)
+      await clientOf('prod').request('PUT', `sys/policies/acl/${name}`, { body: { policy: withoutRevokedRules(text) } })
+    hub.put('.env', envOf({ PASSWORD: 'new' }))
+    const { isApplied, warnings } = await hub.as(role, () => apply(hub.folder, { project }))
+    expect([isApplied, warnings.map(({ code }) => code).sort()]).toEqual([
+      true,
+      ['apply-left-to-operator', 'revoked-values-unchecked'],
+    ])
+    hub.put('.env', envOf())
+    expect((await hub.as(role, () => apply(hub.folder, { project }))).isApplied).toBe(false)
+  })
+})
+
+describe('another field', () => {
+  it('toggles', async () => {
+    const hub = await applied()
+    const before = hub.text()
+    hub.put('plenum.yaml', before.replace('host: one', 'host: two').replace('night', 'day'))
+    await edit(hub, 'max_tokens: 100', 'max_tokens: 200').apply('prod')
+    const { isApplied, changes, text } = await apply(hub.put('plenum.yaml', before).folder)
+    expect([isApplied, changes.length]).toEqual([true, 3])
+    expect(text).toMatch(/from plenum\.yaml:\d+:\d+: host/)
+  })
+
+  it('is held back in other checkouts until a `set` has arrived there, and can be reverted then', async () => {
+    const hub = await applied()
+    const [before, pipeline] = [hub.text(), checkout(hub)]
+    await hub.set('prod', 'broker', 'host', 'two')
+    await hub.set('prod', 'broker', 'extra.region', 'eu')
+    expect(await hub.pending('prod')).toEqual([])
+    await hub.apply('prod')
+    const held = await hub.as('ci', () => apply(pipeline))
+    expect(held.drifted[0].returns).toMatchObject([{ field: 'extra.region' }, { field: 'host', reason: 'set' }])
+    expect(held.text).toContain('these files lack a change that `plenum set` made')
+
+    writeFileSync(join(pipeline, 'plenum.yaml'), hub.text())
+    expect(await hub.as('ci', () => apply(pipeline))).toMatchObject({ isApplied: true, changes: [] })
+    expect((await hub.stored('prod', 'connections/broker')).customMetadata).not.toHaveProperty('plenum-set')
+    writeFileSync(join(pipeline, 'plenum.yaml'), before)
+    expect(await hub.as('ci', () => apply(pipeline))).toMatchObject({
+      isApplied: true,
+      changes: [{ action: 'update' }],
+    })
+  })
+
+  it('can be reverted in the checkout of the `set` once that has applied it, and get a new value anywhere', async () => {
+    const hub = await applied()
+    const [before, other] = [hub.text(), checkout(hub)]
+    await hub.set('prod', 'shift', 'value', 'day')
+    const after = hub.text()
+    expect((await apply(hub.put('plenum.yaml', before).folder)).isApplied).toBe(false)
+    await hub.put('plenum.yaml', after).apply('prod')
+    expect((await apply(hub.put('plenum.yaml', before).folder)).isApplied).toBe(true)
+    await hub.set('prod', 'shift', 'value', 'day')
+    writeFileSync(join(other, 'plenum.yaml'), before.replace('night', 'noon'))
+    expect((await apply(other)).isApplied).toBe(true)
+  })
+})
+
+describe('a sample file', () => {
+  it.each(['placeholder', ''])('never replaces a secret with "%s", and warns when it creates one', async (value) => {
+    const hub = new TwoVaults(PROJECTS).put('.env.example', envOf({ PASSWORD: 'sample' }))
+    const { warnings } = await apply(hub.folder)
+    expect(warnings).toMatchObject([{ code: 'plan-sample-value' }])
+    expect(warnings[0].text).toContain('password of broker (PASSWORD in .env.example)')
+    expect((await apply(hub.put('.env', envOf()).folder)).text).toContain('password ($PASSWORD in .env)')
+
+    hub.put('.env', '').put('.env.example', `${envOf()}PASSWORD=${value}\n`)
+    const { blocked, isApplied } = await apply(hub.folder, { overwrite: true })
+    expect(blocked).toMatchObject([
+      { text: 'password comes from PASSWORD in .env.example: a sample file never replaces a secret' },
+    ])
+    expect([isApplied, await password(hub)]).toEqual([false, 'leaked'])
+    await hub.put('.env', envOf()).apply('dev')
+    const { steps } = (await hub.put('.env', '').promote({ ids: ['broker'], overwrite: true })).plan
+    expect(steps).toMatchObject([{ action: 'blocked' }])
+  })
+})
+
+describe('a promotion', () => {
+  const EXTERNAL = '\nprojects: { shop: { variables: { api_token: { external: true } } } }'
+
+  it("does not write the target's stale .env", async () => {
+    const hub = await (await applied()).apply('dev')
+    await replace(hub, 'new')
+    const { steps } = (await hub.put('.env', envOf()).promote({ ids: ['broker'] })).plan
+    expect(steps).toMatchObject([
+      { action: 'conflict', reason: 'password goes back to the value of version 1, from PASSWORD in .env' },
+    ])
+    expect(await password(hub)).toBe('new')
+  })
+
+  it('does not follow the source back without --overwrite, nor pass through a replaced value', async () => {
+    const hub = await new TwoVaults(EXTERNAL).apply('dev')
+    await hub.write('dev', 'api_token', 'aba')
+    await hub.promote()
+    await hub.write('dev', 'api_token', 'b')
+    expect((await hub.promote()).plan.steps).toMatchObject([{ action: 'conflict', returns: [{ source: 'dev' }] }])
+    await hub.write('dev', 'api_token', 'c')
+    await hub.promote()
+    await hub.write('dev', 'api_token', 'a')
+    await hub.promote({ overwrite: true })
+    expect(await hub.texts('prod', 'api_token')).toBe('abaca')
+  })
+
+  it('that is cut off leaves neither the plan nor verify green, and a second run finishes it', async () => {
+    const hub = await new TwoVaults(EXTERNAL.replace('api_token', 'one: x, api_token')).apply('dev')
+    await hub.promote({ ids: ['one'] })
+    await hub.write('dev', 'api_token', 'abac')
+    await hub.promoteLosing(3, 'outage', 'api_token')
+    const text = 'its promotion from dev was interrupted, so version 1 may be an old value'
+    expect(await hub.pending('prod')).toMatchObject([{ address: 'variable:api_token', text }])
+    const { status, stdout, stderr } = await run(hub, 'up')
+    expect([status, (stdout + stderr).split(text).length - 1]).toEqual([1, 2])
+    await hub.promote()
+    expect([await hub.texts('prod', 'api_token'), await hub.pending('prod')]).toEqual(['abac', []])
+  })
+})
