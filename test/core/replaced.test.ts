@@ -191,9 +191,9 @@ describe('a revoked secret', () => {
       await clientOf('prod').request('PUT', `sys/policies/acl/${name}`, { body: { policy: withoutRevokedRules(text) } })
     hub.put('.env', envOf({ PASSWORD: 'new' }))
     const { isApplied, warnings } = await hub.as(role, () => apply(hub.folder, { project }))
-    expect([isApplied, warnings.map(({ code }) => code).sort()]).toEqual([
+    expect([isApplied, warnings.map(({ code }) => code)]).toEqual([
       true,
-      ['apply-left-to-operator', 'revoked-values-unchecked'],
+      ['revoked-values-unchecked', 'apply-left-to-operator'],
     ])
     hub.put('.env', envOf())
     expect((await hub.as(role, () => apply(hub.folder, { project }))).isApplied).toBe(false)

@@ -91,8 +91,7 @@ async function check(
   const present = data && fieldsOf(entry, data)
   const after = fieldsAfter(resolved, present)
   const sourceOf = (field: string) => resolved.source ?? valueSource(entry, field, open)
-  // The history in a store that environments of an older release shared has the values of all of them.
-  const isOwnHistory = resolved.followsHistory !== version && !open.stores.copies.includes(open.environment)
+  const isOwnHistory = resolved.followsHistory !== version && open.hasMixedHistory !== true
   const returns = await readReturns(kv, {
     entry,
     path,

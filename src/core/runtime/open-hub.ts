@@ -20,7 +20,7 @@ import { type ConfigFolder, configFolder } from './config-folder.ts'
 import { CommandError, type Problem, ProblemsError, systemHint } from '../../base/findings/failure.ts'
 import { findHub, type FoundHub } from './find-hub.ts'
 import { type RunFolder, runFolder, runPath } from './run-folder.ts'
-import { findStores, type Stores } from './stores.ts'
+import { findStores, isMixed, type Stores } from './stores.ts'
 import { type Observer, silent } from './observer.ts'
 import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from './process-env.ts'
 
@@ -46,6 +46,8 @@ export interface OpenHub {
   readonly files: HubFiles
   readonly run: RunFolder
   readonly stores: Stores
+  /** The embedded store has the history of other environments too. Default false. */
+  readonly hasMixedHistory?: boolean
   readonly config: ConfigFolder
 }
 
@@ -96,7 +98,18 @@ export function openHubText(
   if (target === undefined) throw unknownEnvironment(hub, environment)
   const stores = findStores(runPath(folder), embeddedOf(hub))
   const run = runFolder(folder, environment, stores.first)
-  return { hub, environment, target, env, files: DISK, run, stores, config: configFolder({ env: env.all() }) }
+  const hasMixedHistory = target.kind === 'embedded' && isMixed(run.path, stores, environment)
+  return {
+    hub,
+    environment,
+    target,
+    env,
+    files: DISK,
+    run,
+    stores,
+    hasMixedHistory,
+    config: configFolder({ env: env.all() }),
+  }
 }
 
 /**

@@ -40,6 +40,11 @@ export function findStores(runPath: string, embedded: readonly string[]): Stores
   return readStores(runPath) ?? decideStores(embedded, isShared)
 }
 
+/** Whether the environment's store is still as an older version left it, with the values of several environments. */
+export function isMixed(runPath: string, { copies }: Stores, environment: string): boolean {
+  return copies.includes(environment) || (copies.length > 0 && !existsSync(fileIn(runPath)))
+}
+
 /** Writes `stores.json` if there is none. Has to be called before a store is created. */
 export function keepStores(runPath: string, stores: Stores): void {
   if (readStores(runPath) === undefined) writeStores(runPath, stores)
