@@ -68,7 +68,8 @@ const TABLE = parseTable({
   'core/access': 'server/policy',
   'core/apply': 'core/plan core/store hub vault',
   'core/audit-log': 'core/cluster core/runtime node:crypto node:fs node:fs/promises node:path node:zlib',
-  'core/backups': 'hub vault zod',
+  'core/backups':
+    'base/system core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
   'core/cluster': 'core/runtime server/hcl node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
     'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:path zod',
@@ -91,7 +92,7 @@ const TABLE = parseTable({
   'features/agent/model': 'core/audit-log core/credentials vault node:crypto',
   'features/backup': 'features/cluster',
   'features/backup/cli': 'features/cluster/cli',
-  'features/backup/model': 'core/backups vault node:crypto node:timers/promises node:zlib aws4fetch zod',
+  'features/backup/model': 'core/backups vault',
   'features/ci/model': 'core/plan hub yaml',
   'features/cluster': 'features/credentials features/people',
   'features/cluster/cli': 'features/credentials/cli',

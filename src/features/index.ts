@@ -35,7 +35,7 @@ export { type AirflowConfig, type AirflowConfigOptions, configureAirflow } from 
 export { type LastReview, readLastReview } from './access/last-review.ts'
 export { requireRecentReview, reviewAccess, type ReviewOptions } from './access/review.ts'
 export { type AccessShown, showAccess } from './access/show.ts'
-export { type BackupPlaceOptions, listBackups, type StoredBackupOptions } from './backup/find.ts'
+export { type BackupPlaceOptions, listBackups, type ListedBackup, type StoredBackupOptions } from './backup/find.ts'
 export { proveBackup } from './backup/restore-test.ts'
 export { restoreBackup } from './backup/restore.ts'
 export type { BackupRestored, RestoreBackupOptions } from './backup/restore-options.ts'

@@ -30,7 +30,12 @@ export const BACKUP = {
   },
   'backup-damaged': {
     happened: 'a snapshot or its encrypted file is missing, cut off or altered; nothing was restored',
-    hint: 'take another copy or another backup',
+    hint: '`plenum backup list` shows which backups are whole: name one of them, or take another copy',
+  },
+  'backup-misdated': {
+    happened:
+      "a warning: a backup's time is in the future or contradicts the order of the backups, so a clock was wrong",
+    hint: "check this machine's clock; `plenum backup list` shows the order, and a name chooses any backup",
   },
   'backup-foreign': {
     happened: 'the backup is of another cluster, kind of server or seal; nothing was restored',

@@ -14,6 +14,7 @@ interface Recorded {
   /** The folder or the s3:// address. */
   readonly place: string
   readonly takenAt: number
+  readonly sequence?: number | undefined
 }
 
 export interface BackupState {
@@ -23,7 +24,7 @@ export interface BackupState {
   readonly failed?: (Recorded & { readonly code: string }) | undefined
 }
 
-const RECORDED = z.object({ name: z.string(), place: z.string(), takenAt: z.number() })
+const RECORDED = z.object({ name: z.string(), place: z.string(), takenAt: z.number(), sequence: z.int().optional() })
 const STORED = z.object({
   version: z.literal(1),
   last: RECORDED.optional(),

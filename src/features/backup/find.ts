@@ -6,19 +6,29 @@ import type { Credentials } from '../../core/runtime/credential-files.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { folderPlace } from './folder-destination.ts'
+import { folderPlace } from '../../core/backups/folder.ts'
 import type { BackupKeys } from './keys.ts'
 import { decodeLogin } from './snapshot.ts'
-import { isWhole } from './model/archive.ts'
+import { isWhole } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
-import type { Destination } from './model/destination.ts'
-import { s3Place } from './model/s3.ts'
-import { type Backup, findStored, listStored, readEncrypted } from './model/stored.ts'
+import type { Destination } from '../../core/backups/destination.ts'
+import { s3Place } from '../../core/backups/s3.ts'
+import { misdated } from '../../core/backups/order.ts'
+import {
+  type Backup,
+  type CheckedBackup,
+  checkFiles,
+  findStored,
+  listStored,
+  readEncrypted,
+} from '../../core/backups/stored.ts'
 
 export interface BackupPlaceOptions extends OperationOptions {
   /** A folder, or `s3://BUCKET/FOLDER`. */
   readonly place: string
   readonly s3Endpoint?: string | undefined
+  /** Check stored files by presence and size, and do not read them for their checksums. Default false. */
+  readonly sizeOnly?: boolean | undefined
 }
 
 export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {
@@ -26,6 +36,11 @@ export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {
   readonly name?: string | undefined
   /** Unix ms. Leaves out what was taken later. */
   readonly at?: number | undefined
+}
+
+export interface ListedBackup extends CheckedBackup {
+  /** Its time is in the future or contradicts the order of the backups: a clock was wrong. */
+  readonly misdated: boolean
 }
 
 /** A backup without its outer encryption. The snapshot is still under the server's seal. */
@@ -44,8 +59,16 @@ export function placeOf({ env }: OpenHub, { place, s3Endpoint, signal }: BackupP
   )
 }
 
-/** The newest first. */
-export function listBackups(open: OpenHub, options: BackupPlaceOptions): Promise<Backup[]> {
+/** The newest first, each with the state of its file. */
+export async function listBackups(hub: OpenHub, options: BackupPlaceOptions): Promise<ListedBackup[]> {
+  const check = options.sizeOnly === true ? 'size' : 'checksum'
+  const backups = await checkFiles(placeOf(hub, options), await listDescribed(hub, options), check)
+  const wrong = misdated(backups, Date.now())
+  return backups.map((one) => ({ ...one, misdated: wrong.has(one) }))
+}
+
+/** The newest first, whatever the state of their files. */
+export function listDescribed(open: OpenHub, options: BackupPlaceOptions): Promise<Backup[]> {
   const { hub, environment } = open
   return listStored(placeOf(open, options), { hub: hub.name, environment }, ({ message, code }) =>
     warn(options.observer, message, 'it is left as it is', code),
@@ -55,10 +78,7 @@ export function listBackups(open: OpenHub, options: BackupPlaceOptions): Promise
 export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
   const { name, at = Infinity } = options
   const place = placeOf(hub, options)
-  const backup =
-    name === undefined
-      ? (await listBackups(hub, options)).find(({ takenAt, replaced }) => takenAt <= at && replaced === undefined)
-      : await findStored(place, name)
+  const backup = name === undefined ? await newestAt(hub, options) : await findStored(place, name)
   if (backup === undefined || backup.takenAt > at) {
     const which = name === undefined ? `of ${hub.hub.name} in ${hub.environment}` : visible(name)
     throw new BackupError(
@@ -68,6 +88,24 @@ export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Pr
   }
   if (backup.hub !== hub.hub.name) throw new BackupError('backup-foreign', `${backup.name} is of the hub ${backup.hub}`)
   return backup
+}
+
+/** A damaged backup is chosen like any other, and then fails: nobody gets an older one than they asked for unawares. */
+async function newestAt(hub: OpenHub, options: StoredBackupOptions): Promise<Backup | undefined> {
+  const { at, observer } = options
+  const all = await listDescribed(hub, options)
+  const wrong = misdated(all, Date.now())
+  const candidates = all.filter(({ replaced }) => replaced === undefined)
+  const index = candidates.findIndex((one) => at === undefined || (!wrong.has(one) && one.takenAt <= at))
+  const doubtful = at === undefined || index === -1 ? candidates : candidates.slice(0, index)
+  for (const { name } of doubtful.filter((one) => wrong.has(one)))
+    warn(
+      observer,
+      `${name} has an unreliable time, so ${at === undefined ? 'its time is ignored in choosing the newest backup' : '--at skips it'}`,
+      undefined,
+      'backup-misdated',
+    )
+  return candidates[index]
 }
 
 export async function openBackup(hub: OpenHub, backup: Backup, options: StoredBackupOptions): Promise<Fetched> {

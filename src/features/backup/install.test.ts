@@ -10,7 +10,7 @@ import type { FoundCluster } from '../cluster/keys/nodes.ts'
 import { endpointAt } from '../../core/runtime/endpoint.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { serveInstalled } from './install.ts'
-import type { Backup } from './model/stored.ts'
+import type { Backup } from '../../core/backups/stored.ts'
 
 const backup = { name: 'last-night', origin: 'production' } as Backup
 const SEAL = {

@@ -24,7 +24,7 @@ import { waitUntil } from '../../base/system/wait-until.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { stateWrittenAt } from '../../core/backups/state.ts'
-import type { Backup } from './model/stored.ts'
+import type { Backup } from '../../core/backups/stored.ts'
 
 type Shares = readonly Sensitive<string>[]
 
@@ -60,7 +60,8 @@ export async function install(
 /** The answer to a restore comes before the restore itself. */
 async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: number): Promise<boolean> {
   try {
-    return (await stateWrittenAt(client, hub.hub)) < markedAt
+    const writtenAt = await stateWrittenAt(client, hub.hub)
+    return markedAt !== 0 && writtenAt !== markedAt
   } catch (error) {
     if (!(error instanceof VaultError) || error.code === 'vault-unreachable') throw error
     return (

@@ -8,7 +8,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { BackupError } from '../../core/backups/errors.ts'
-import type { Backup } from './model/stored.ts'
+import type { Backup } from '../../core/backups/stored.ts'
 
 export interface BackupKeys {
   readonly identities?: Identities | undefined

@@ -3,22 +3,29 @@ import { VaultError } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { BackupError } from '../../core/backups/errors.ts'
-import type { Destination } from './model/destination.ts'
+import type { Destination } from '../../core/backups/destination.ts'
+import { type Dated, isInFuture, newestFirst } from '../../core/backups/order.ts'
 import { type BackupState, changeBackupState, stateWrittenAt } from '../../core/backups/state.ts'
-import type { Backup } from './model/stored.ts'
+import type { Backup } from '../../core/backups/stored.ts'
 
-type Outcome = { readonly kind: 'taken' | 'proven' } | { readonly kind: 'failed'; readonly code: string }
+/** `proven` is the newest backup in the place that is proven, whole and correctly dated. */
+type Outcome =
+  | { readonly kind: 'taken'; readonly proven: Backup | undefined }
+  | { readonly kind: 'proven' }
+  | { readonly kind: 'failed'; readonly code: string }
 
 /**
- * Writes the record again, unchanged, and returns the server's time of that write. A snapshot that has this write has
- * all earlier ones. Undefined if Vault refuses it, which `record` then reports.
+ * Writes the record again, unchanged, and returns it with the server's time of that write. A snapshot that has this write
+ * has all earlier ones. There is no time if Vault refuses it, which `record` then reports.
  */
-export async function mark({ client, hub }: Session): Promise<number | undefined> {
+export async function mark({ client, hub }: Session): Promise<{ state: BackupState; markedAt: number | undefined }> {
+  let state: BackupState = {}
   try {
-    await changeBackupState(client, hub, (state) => state)
-    return await stateWrittenAt(client, hub)
+    await changeBackupState(client, hub, (present) => (state = present))
+    return { state, markedAt: await stateWrittenAt(client, hub) }
   } catch (error) {
-    if (error instanceof BackupError || (error instanceof VaultError && error.status !== undefined)) return undefined
+    if (error instanceof BackupError || (error instanceof VaultError && error.status !== undefined))
+      return { state, markedAt: undefined }
     throw error
   }
 }
@@ -26,30 +33,45 @@ export async function mark({ client, hub }: Session): Promise<number | undefined
 export async function record(
   { client, hub, observer }: Session,
   place: Destination,
-  { name, takenAt }: Backup,
+  backup: Backup,
   outcome: Outcome,
 ): Promise<void> {
-  const one = { name, place: place.address, takenAt }
-  const change = (state: BackupState): BackupState => {
-    const { proven, failed } = state
-    if (outcome.kind === 'taken') return { ...state, last: one }
-    if (takenAt < (proven?.takenAt ?? 0)) return state
-    if (outcome.kind === 'failed') return { ...state, failed: { ...one, code: outcome.code } }
-    return {
-      ...state,
-      proven: { ...one, provenAt: Date.now() },
-      failed: takenAt < (failed?.takenAt ?? 0) ? failed : undefined,
-    }
-  }
   try {
-    await changeBackupState(client, hub, change)
+    await changeBackupState(client, hub, (state) => stateAfter(state, place.address, backup, outcome, Date.now()))
   } catch (error) {
     if (!(error instanceof VaultError || error instanceof BackupError)) throw error
     warn(
       observer,
-      `Vault has no record of ${name} as ${outcome.kind}: ${error.message}`,
+      `Vault has no record of ${backup.name} as ${outcome.kind}: ${error.message}`,
       undefined,
       'backup-unrecorded',
     )
+  }
+}
+
+function stateAfter(state: BackupState, place: string, backup: Backup, outcome: Outcome, now: number): BackupState {
+  // Of this machine's clock and the server's, the earlier one counts: an age is never understated.
+  const recorded = ({ name, sequence, takenAt, markedAt = takenAt }: Backup) => ({
+    name,
+    place,
+    sequence,
+    takenAt: Math.min(takenAt, markedAt),
+  })
+  const one = recorded(backup)
+  const isOlderThan = (other: Dated | undefined): boolean => other !== undefined && newestFirst(now)(other, one) < 0
+  const { proven, failed } = state
+  if (outcome.kind === 'taken') {
+    const found = outcome.proven?.proof && { ...recorded(outcome.proven), provenAt: outcome.proven.proof.at }
+    const isElsewhere = proven !== undefined && proven.place !== place && !isInFuture(proven, now)
+    return { ...state, last: one, proven: isElsewhere ? proven : found }
+  }
+  if (proven?.name !== one.name && isOlderThan(proven)) return state
+  const isStillFailed = failed?.name !== one.name && isOlderThan(failed)
+  if (outcome.kind === 'proven')
+    return { ...state, proven: { ...one, provenAt: now }, failed: isStillFailed ? failed : undefined }
+  return {
+    ...state,
+    proven: proven?.name === one.name ? undefined : proven,
+    failed: isStillFailed ? failed : { ...one, code: outcome.code },
   }
 }

@@ -20,11 +20,10 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
-import { type Fetched, placeOf } from './find.ts'
+import { type Fetched, listDescribed, placeOf } from './find.ts'
 import { dropFirstKeys, keepFirstKeys, readFirstKeys } from './first-keys.ts'
 import { initialiseFor, install, isWrongShares, serveInstalled } from './install.ts'
 import { sharesOf } from './keys.ts'
-import { mark } from './record.ts'
 import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
 import { withScratch } from './scratch.ts'
 import { recipientsOf, save } from './take.ts'
@@ -145,9 +144,8 @@ async function replace(
   return withClient(connect(hub, { as: 'operator', endpoint }), async (client) => {
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
     await withScratch(session, fetched, options, async () => undefined)
-    const markedAt = await mark(session)
-    const { backup: before } = await save(session, place, recipients, { markedAt, replaced: true })
-    await install(cluster, fetched, tokensFor(hub, { as: 'operator', endpoint }), markedAt)
+    const { backup: before } = await save(session, place, recipients, await listDescribed(hub, options), true)
+    await install(cluster, fetched, tokensFor(hub, { as: 'operator', endpoint }), before.markedAt)
     await serveInstalled(cluster, fetched.backup, options.shares ?? [])
     dropFirstKeys(hub)
     return { outcome: 'restored', name, before: before.name, notes: NOTES }

@@ -12,9 +12,9 @@ import { withScratch } from './scratch.ts'
 import { asBackup } from './snapshot.ts'
 import { compareMounts } from './model/compare.ts'
 import { BackupError } from '../../core/backups/errors.ts'
-import type { Destination } from './model/destination.ts'
+import type { Destination } from '../../core/backups/destination.ts'
 import { stateWrittenAt } from '../../core/backups/state.ts'
-import { type Backup, writeDescription } from './model/stored.ts'
+import { type Backup, writeDescription } from '../../core/backups/stored.ts'
 
 const FAULTS_SHOWN = 10
 

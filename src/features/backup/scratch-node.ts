@@ -35,7 +35,7 @@ import { inScratchFolder } from './scratch-folder.ts'
 import { tokensFor } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { BackupError } from '../../core/backups/errors.ts'
-import type { Backup } from './model/stored.ts'
+import type { Backup } from '../../core/backups/stored.ts'
 
 const WAIT_MS = 120_000
 

@@ -9,7 +9,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Fetched } from './find.ts'
 import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
 import { inScratchFolder } from './scratch-folder.ts'
-import type { Backup } from './model/stored.ts'
+import type { Backup } from '../../core/backups/stored.ts'
 
 type Content = Awaited<ReturnType<typeof readStored>>
 type Work<T> = (client: VaultClient) => Promise<T>

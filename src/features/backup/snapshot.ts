@@ -10,7 +10,7 @@ import type { Credentials } from '../../core/runtime/credential-files.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { isWhole } from './model/archive.ts'
+import { isWhole } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
 

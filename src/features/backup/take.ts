@@ -2,6 +2,7 @@
  * `plenum backup`: takes a snapshot, stores it encrypted, proves it when that is due, and removes the oldest.
  *
  * Invariant: nothing is removed by a run whose backup or proof has failed, and never a backup of another cluster.
+ * A backup whose file is missing or damaged counts neither as kept nor as proven.
  */
 import { existsSync } from 'node:fs'
 import { encryptFor, kindOf, readRecipients, type Recipient } from '../../base/encryption/index.ts'
@@ -15,11 +16,13 @@ import { type BackupKeys, isLocked } from './keys.ts'
 import { prove } from './restore-test.ts'
 import { mark, record } from './record.ts'
 import { asBackup, encodeLogin, takeSnapshot } from './snapshot.ts'
-import { sha256 } from './model/archive.ts'
+import { sha256 } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
-import type { Destination } from './model/destination.ts'
+import type { Destination } from '../../core/backups/destination.ts'
+import { rememberDestination } from '../../core/backups/known-destinations.ts'
+import { misdated, nextSequence } from '../../core/backups/order.ts'
 import { isProofDue, surplus } from './model/retention.ts'
-import { type Backup, backupName, removeStored, store } from './model/stored.ts'
+import { type Backup, backupName, removeStored, store } from '../../core/backups/stored.ts'
 
 export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
   /** `age1…`, or files of public age or PGP keys. */
@@ -47,13 +50,20 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
     })
   const earlier = await listBackups(hub, options)
   return asBackup(hub, options, async (session) => {
-    const saved = await save(session, place, recipients, { markedAt: await mark(session) })
+    const saved = await save(session, place, recipients, earlier)
     let { backup } = saved
-    await record(session, place, backup, { kind: 'taken' })
     const older = earlier.filter(({ origin }) => origin === backup.origin)
+    for (const { name, file } of older)
+      if (file !== 'ok')
+        warn(options.observer, `${name} is ${file}, and does not count as a backup`, undefined, 'backup-damaged')
+    const wrong = misdated([backup, ...earlier], Date.now())
+    const usable = older.flatMap((one) =>
+      one.file !== 'ok' ? [] : wrong.has(one) ? { ...one, proof: undefined } : one,
+    )
+    await record(session, place, backup, { kind: 'taken', proven: usable.find(({ proof }) => proof !== undefined) })
     if (options.prove === true) backup = await prove(session, place, saved, options)
-    else if (isProofDue([backup, ...older], proveEvery)) backup = await proveUnasked(session, place, saved, options)
-    const removed = surplus([backup, ...older], keep)
+    else if (isProofDue([backup, ...usable], proveEvery)) backup = await proveUnasked(session, place, saved, options)
+    const removed = surplus([{ ...backup, file: 'ok' as const }, ...older], keep)
     for (const one of removed) await removeStored(place, one)
     return { backup, place: place.address, removed: removed.map(({ name }) => name) }
   })
@@ -70,13 +80,18 @@ export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'reci
   return recipients
 }
 
+/** `earlier` are the backups in the place. */
 export async function save(
   session: Session,
   place: Destination,
   recipients: readonly Recipient[],
-  facts: Pick<Backup, 'markedAt' | 'replaced'>,
+  earlier: readonly Backup[],
+  replaced?: true,
 ): Promise<Fetched> {
-  const takenAt = Date.now()
+  const { state, markedAt } = await mark(session)
+  let takenAt = Date.now()
+  // A clock that was set back must not lead to the name of another backup.
+  while (earlier.some((one) => one.takenAt === takenAt)) takenAt += 1
   const { snapshot, login } = await againAfterLostAnswer(() => takeSnapshot(session))
   const { type, shares, threshold, storageType, clusterId } = await sealStatus(session.client, session.signal)
   if (clusterId === undefined) throw new BackupError('vault-sealed', 'Vault was sealed during the backup')
@@ -87,7 +102,9 @@ export async function save(
     name: backupName(owner, takenAt),
     ...owner,
     takenAt,
-    ...facts,
+    sequence: nextSequence([...earlier, state.last, state.proven, state.failed]),
+    markedAt,
+    replaced,
     server: storageType === 'raft' ? 'raft' : 'plenum',
     origin: clusterId,
     seal: { type, shares, threshold },
@@ -98,6 +115,7 @@ export async function save(
     login: login === undefined ? undefined : (await encryptFor(recipients, encodeLogin(login))).toString('base64'),
   }
   await store(place, backup, encrypted)
+  rememberDestination(session, place)
   return { backup, snapshot, login }
 }
 

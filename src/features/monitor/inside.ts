@@ -1,5 +1,6 @@
 /** The checks that the monitor makes with its own login. They read metadata and Plenum's records, and no secret. */
-import { readBackupState } from '../../core/backups/state.ts'
+import { type Dated, isInFuture } from '../../core/backups/order.ts'
+import { readBackupStatus } from '../../core/backups/status.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, type Hub, TIMER, writtenVersion } from '../../hub/index.ts'
 import { type MetricName, type Sample, sample, type Checked } from './model/metrics.ts'
@@ -80,15 +81,23 @@ export async function checkDrift(session: Session): Promise<Checked> {
   return { samples: byProject('plenum_drift', hub, [...settings, ...entries.flat()]), gaps: plan.hidden.map(unseen) }
 }
 
-export async function checkBackup({ client, hub }: Session): Promise<Checked> {
-  const { last, proven, failed } = await readBackupState(client, hub)
+export async function checkBackup(session: Session): Promise<Checked> {
+  const { last, lastLost, proven, provenLost, failed } = await readBackupStatus(session.client, session)
   return {
     samples: [
-      sample('plenum_backup_age_seconds', -secondsUntil(last?.takenAt ?? -Infinity)),
-      sample('plenum_proven_backup_age_seconds', -secondsUntil(proven?.takenAt ?? -Infinity)),
+      backupAge('plenum_backup_age_seconds', last, lastLost),
+      backupAge('plenum_proven_backup_age_seconds', proven, provenLost),
       sample('plenum_backup_proof_failed', failed !== undefined, {}, failed && [`${failed.name}: ${failed.code}`]),
     ],
   }
+}
+
+/** A backup that is lost, or dated in the future, counts as none. */
+function backupAge(metric: MetricName, backup: Dated | undefined, lost: string | undefined): Sample {
+  const isMisdated = backup !== undefined && isInFuture(backup, Date.now())
+  const why = lost ?? (isMisdated ? 'it is dated in the future, so its age is unknown' : undefined)
+  if (why !== undefined) return sample(metric, Infinity, {}, [why])
+  return sample(metric, -secondsUntil(backup?.takenAt ?? -Infinity))
 }
 
 export async function checkReview({ client, hub }: Session): Promise<Checked> {

@@ -6,7 +6,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { makeServerFolder, startServer } from '../../support/database-process.helper.ts'
-import { s3Place } from '../../../src/features/backup/model/s3.ts'
+import { s3Place } from '../../../src/core/backups/s3.ts'
 
 const KEYS = { AWS_ACCESS_KEY_ID: 'backups', AWS_SECRET_ACCESS_KEY: 'planted/s3+key' }
 
@@ -37,10 +37,10 @@ it('writes, lists, reads and removes with signatures that a real server takes', 
   const file = folder.write('key', `${KEYS.AWS_SECRET_ACCESS_KEY}\r\n`)
   const place = bucket(port, { AWS_ACCESS_KEY_ID: 'backups', AWS_SECRET_ACCESS_KEY_FILE: file })
   const bytes = randomBytes(5000)
-  expect(await place.list('a-')).toEqual([])
+  expect(await place.list('a-')).toEqual(new Map())
   for (const name of ['a-1', 'a-2', 'b-1']) await place.write(name, bytes)
   await place.remove('a-1')
-  expect(await place.list('a-')).toEqual(['a-2'])
+  expect(await place.list('a-')).toEqual(new Map([['a-2', 5000]]))
   expect([await place.read('a-1'), await place.read('a-2')]).toEqual([undefined, bytes])
   await expect(bucket(port, { ...KEYS, AWS_SECRET_ACCESS_KEY: 'other' }).list('')).rejects.toThrow(
     'SignatureDoesNotMatch',
@@ -52,8 +52,8 @@ it('asks again after a 503, reads every page, follows no redirect, and repeats n
   const more = '<IsTruncated>true</IsTruncated><NextContinuationToken>a+b=</NextContinuationToken>'
   const answers: [number, string][] = [
     [503, ''],
-    [200, `<ListBucketResult><Key>one</Key>${more}`],
-    [200, '<ListBucketResult><Key>two</Key>'],
+    [200, `<ListBucketResult><Contents><Key>one</Key><Size>1</Size></Contents>${more}`],
+    [200, '<ListBucketResult><Contents><Key>two</Key><Size>0</Size></Contents>'],
     [307, ''],
     [400, '<Code>InvalidToken</Code><Token-0>planted</Token-0>'],
     [200, '<html>'],
@@ -67,7 +67,7 @@ it('asks again after a 503, reads every page, follows no redirect, and repeats n
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   const place = bucket(port, KEYS, 's3://safe')
-  expect(await place.list('')).toEqual(['one', 'two'])
+  expect(Object.fromEntries(await place.list(''))).toEqual({ one: 1, two: 0 })
   expect(asked[2]).toContain('continuation-token=a%2Bb%3D')
   await expect(place.read('one')).rejects.toThrow(': 307')
   await expect(place.read('one')).rejects.toThrow(/safe: 400 InvalidToken$/)

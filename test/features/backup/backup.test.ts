@@ -1,5 +1,14 @@
 /** Backups of the embedded server, and all that is the same for a cluster: retention, bad files, the comparison, one entry. */
-import { existsSync, readdirSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
@@ -11,6 +20,9 @@ import { deleteSecretVersion, removeSecret, type VaultClient, writeSecret } from
 import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } from '../../support/backup.helper.ts'
 import { goodPlace, keyFile, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
 import { compareMounts } from '../../../src/features/backup/model/compare.ts'
+import { checkBackup } from '../../../src/features/monitor/inside.ts'
+import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
+import { findBackup } from '../../../src/features/backup/find.ts'
 import { readBackupState } from '../../../src/core/backups/state.ts'
 
 const DAY = 86_400_000
@@ -26,7 +38,16 @@ async function laptop() {
   const inVault = <T>(work: (client: VaultClient) => Promise<T>) =>
     withVault({ hub, observer: silent, work: (_, client) => work(client) })
   await inVault((client) => writeValues(client, REPORT, 1, 4))
-  return { ...backups, place, hub, inVault }
+  const alerts = () =>
+    withVault({
+      hub,
+      observer: silent,
+      async work(endpoint, client) {
+        const { samples = [] } = await checkBackup({ ...hub, ...backups.how, endpoint, client, mount: 'secret' })
+        return firingOf(samples).map(({ name, notes }) => `${name}: ${notes.join()}`)
+      },
+    })
+  return { ...backups, place, hub, inVault, alerts }
 }
 
 it('brings back one entry of a week ago with its history, and changes nothing else', async () => {
@@ -69,7 +90,7 @@ it('removes the oldest, but not the proven one, one of another store, or what it
   const [foreign, newer] = ['demo-dev-20200101T000000.000Z', 'demo-dev-20200102T000000.000Z']
   writeFileSync(
     join(how.place, `${foreign}.json`),
-    JSON.stringify({ ...proven, name: foreign, takenAt: 1, origin: 'other' }),
+    JSON.stringify({ ...proven, name: foreign, takenAt: 1, sequence: undefined, origin: 'other' }),
   )
   writeFileSync(join(how.place, `${newer}.json`), JSON.stringify({ ...proven, name: newer, version: 2 }))
   await take()
@@ -79,6 +100,55 @@ it('removes the oldest, but not the proven one, one of another store, or what it
   expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-format' }))
   await expect(takeBackup(hub, { ...how, keep: 1, prove: true, seal: 'absent' })).rejects.toThrow('no key file')
   expect(readdirSync(how.place)).toHaveLength(8)
+})
+
+it('counts no backup whose file is missing, cut off or altered', async () => {
+  const { place, hub, how, alerts } = await laptop()
+  const files: string[] = []
+  for (let left = 4; left > 0; left -= 1)
+    files.unshift(join(how.place, `${(await takeBackup(hub, how)).backup.name}.snap.age`))
+  const [cut = '', altered = '', good = '', proven = ''] = files
+  const list = (...more: string[]) => plenum(place, ['backup', 'list', '--from', how.place, ...more])
+  expect(await list()).toMatchObject({ status: 0, stderr: expect.stringContaining('size and SHA-256') })
+  expect(await alerts()).toEqual([])
+
+  writeFileSync(altered, readFileSync(altered).reverse())
+  expect(await list('--size-only')).toMatchObject({ status: 0, stderr: expect.stringContaining('were not compared') })
+  truncateSync(cut, 1000)
+  rmSync(proven)
+  const { status, stdout } = await list()
+  expect([status, stdout.match(/cut off|altered|missing|\w*proven/g)]).toEqual([
+    1,
+    ['cut off', 'altered', 'unproven', 'missing'],
+  ])
+  expect(await alerts()).toEqual([
+    expect.stringMatching(/^PlenumBackupOld: .* is cut off$/),
+    expect.stringMatching(/^PlenumBackupUnproven: .* is missing$/),
+  ])
+  await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toMatchObject({ code: 'backup-damaged' })
+
+  const { backup, removed } = await takeBackup(hub, { ...how, keep: 2 })
+  expect([backup.proof !== undefined, existsSync(good), removed.length]).toEqual([true, true, 1])
+  expect(await alerts()).toEqual([])
+})
+
+it.each([400, -400])('is not misled by a backup that was taken with a clock %i days off', async (days) => {
+  const { hub, how, alerts } = await laptop()
+  const take = async (options = {}) => (await takeBackup(hub, { ...how, ...options })).backup.name
+  const [first, second] = [await take(), await take()]
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + days * DAY, shouldAdvanceTime: true })
+  const wrong = await take({ prove: true })
+  vi.useRealTimers()
+  expect((await alerts()).map((one) => one.split(':')[0])).toEqual(['PlenumBackupOld', 'PlenumBackupUnproven'])
+  expect((await findBackup(hub, how)).name).toBe(wrong)
+  expect((await findBackup(hub, { ...how, at: Date.now() })).name).toBe(second)
+
+  await expect(take({ prove: true, seal: 'absent' })).rejects.toThrow('no key file')
+  expect(await alerts()).toEqual([expect.stringContaining('PlenumBackupProofFailed')])
+  const { backup, removed } = await takeBackup(hub, { ...how, keep: 2, prove: true })
+  expect(removed).toEqual([wrong, second, first])
+  expect((await findBackup(hub, how)).name).toBe(backup.name)
+  expect(await alerts()).toEqual([])
 })
 
 it('refuses a backup that is stale, of another store, for another key or cut off', async () => {

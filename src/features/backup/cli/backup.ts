@@ -1,9 +1,10 @@
 /** `plenum backup` and its subcommands: calls the operations, and says what came of them. */
-import { listBackups } from '../find.ts'
+import { listBackups, type ListedBackup } from '../find.ts'
 import { proveBackup } from '../restore-test.ts'
 import { restoreBackup } from '../restore.ts'
 import { type BackupOptions, type BackupTaken, recipientsOf, takeBackup } from '../take.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
+import type { Observer } from '../../../core/runtime/observer.ts'
 import { openHub, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
@@ -32,14 +33,40 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
 }
 
 export async function list(flags: ListFlags, screen: Screen): Promise<number> {
-  const backups = await run(flags, flags.from, screen, listBackups)
-  for (const one of backups)
-    screen.print(
-      `${one.name}  ${sizeOf(one).padStart(9)}  ${proofOf(one)}${one.replaced ? '; saved by a restore' : ''}`,
-    )
-  if (backups.length === 0) screen.say(`${flags.from} has no backup of this hub in ${flags.environment}`)
+  let unreadable = 0
+  const observer: Observer = {
+    tell(event) {
+      if (event.kind === 'warning' && event.code === 'backup-format') unreadable += 1
+      screen.tell(event)
+    },
+  }
+  const backups = await run(flags, flags.from, screen, (hub, options) => listBackups(hub, { ...options, observer }))
+  for (const one of backups) screen.print(`${one.name}  ${sizeOf(one).padStart(9)}  ${stateOf(one)}`)
   screen.document({ backups: backups.map(published) })
-  return 0
+  const damaged = unreadable + backups.filter(({ file }) => file !== 'ok').length
+  const total = unreadable + backups.length
+  if (total === 0) screen.say(`${flags.from} has no backup of this hub in ${flags.environment}`)
+  else
+    screen.say(
+      flags.sizeOnly === true
+        ? 'checked that each file exists and has the right size; checksums were not compared'
+        : 'checked the size and SHA-256 of each file',
+    )
+  if (damaged === 0) return 0
+  screen.fail(
+    `${damaged} of ${total} backups cannot be restored`,
+    'put the files back from a copy, or delete the NAME.json of each; then run `plenum backup --prove`',
+    'backup-damaged',
+  )
+  return 1
+}
+
+function stateOf(one: ListedBackup): string {
+  return [
+    one.file === 'ok' ? proofOf(one) : `DAMAGED: its snapshot is ${one.file}`,
+    ...(one.misdated ? ['its time is unreliable'] : []),
+    ...(one.replaced ? ['saved by a restore'] : []),
+  ].join('; ')
 }
 
 export async function prove(name: string | undefined, flags: ProveFlags, screen: Screen): Promise<number> {

@@ -13,6 +13,7 @@ function parseNumber(text: string): number {
 const PLACE = 'a folder, or s3://BUCKET/FOLDER'
 const ENDPOINT = { '--s3-endpoint <url>': 'an S3-compatible server (default: AWS_ENDPOINT_URL, else Amazon)' } as const
 const FROM = { '--from <place>': { help: PLACE, required: true }, ...ENDPOINT } as const
+const SIZE_ONLY = { '--size-only': 'check stored backups by size, without reading them for their checksums' } as const
 const AT = {
   '--at <time>': { help: 'the newest backup at that time: 7d, 2026-01-31T12:00Z', parse: parseMoment },
 } as const
@@ -30,12 +31,13 @@ export const BACKUP_OPTIONS = {
   '--keep <number>': { help: 'how many backups stay; 0 keeps all (default: 30)', parse: parseNumber },
   '--prove': 'prove this one; asks for shares if the seal needs them',
   '--prove-every <number>': { help: 'prove one in so many; 0 proves none (default: 7)', parse: parseNumber },
+  ...SIZE_ONLY,
   ...KEYS,
   ...scheduleOptions(),
 } as const
 export type BackupFlags = Flags<typeof BACKUP_OPTIONS>
 
-export const LIST_OPTIONS = FROM
+export const LIST_OPTIONS = { ...FROM, ...SIZE_ONLY } as const
 export type ListFlags = Flags<typeof LIST_OPTIONS>
 
 export const PROVE_OPTIONS = { ...FROM, ...AT, ...KEYS } as const

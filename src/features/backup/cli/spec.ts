@@ -21,8 +21,9 @@ export const BACKUP_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'list',
-      summary: 'the backups in a place, and which are proven',
-      description: "Lists this environment's backups, the newest first. Needs neither a key nor the Vault.",
+      summary: 'list backups, and check that their files are whole',
+      description:
+        "Lists this environment's backups, the newest first, and compares each file's size and SHA-256 with its description. Exits with status 1 if one is missing or damaged. Needs neither a key nor the Vault.",
       options: LIST_OPTIONS,
       examples: ['plenum backup list -e prod --from /var/backups/plenum'],
       run: async (options, screen) => (await commands()).list(options, screen),

@@ -2,15 +2,21 @@
 import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { bucketUrl } from './s3.ts'
-import { isWhole } from './archive.ts'
+import { bucketUrl } from '../../../core/backups/s3.ts'
+import { isWhole } from '../../../core/backups/archive.ts'
 import { versionsToWrite } from './history.ts'
 import { isProofDue, surplus } from './retention.ts'
 
 const proof = { at: 0, entries: 1, versions: 1, changedSince: 0 }
-/** `P` is a proven backup. */
+/** `P` is a proven backup, and `X` a proven one whose file is missing. */
 const backups = (text: string) =>
-  text.split('').map((letter, at) => ({ at, proof: letter === 'P' ? proof : undefined }))
+  text
+    .split('')
+    .map((letter, at) => ({
+      at,
+      proof: letter === '.' ? undefined : proof,
+      file: letter === 'X' ? ('missing' as const) : ('ok' as const),
+    }))
 
 it('proves the first backup, every seventh, and each one after a proof was missed', () => {
   const due = ['.', '.P', '......P', '.......P', '........P'].map((text) => isProofDue(backups(text), 7))
@@ -21,6 +27,11 @@ it('proves the first backup, every seventh, and each one after a proof was misse
 it('keeps the newest proven backup, however old it is', () => {
   expect(surplus(backups('...P.P'), 2).map(({ at }) => at)).toEqual([2, 4, 5])
   expect(surplus(backups('...'), 0)).toEqual([])
+})
+
+it('removes no whole backup in favour of a damaged one', () => {
+  expect(surplus(backups('.XX.X.P'), 2).map(({ at }) => at)).toEqual([4, 5])
+  expect(surplus(backups('.XXX'), 2)).toEqual([])
 })
 
 it('ends with all saved values and the newest on top, wherever a first run was cut off', () => {

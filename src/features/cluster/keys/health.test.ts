@@ -19,6 +19,8 @@ it.each<[RegExp, SeenNode[], Inside]>([
   [/^warning .* ends in 12 days/, [{ ...A, certificateEnds: 12 * DAY }], {}],
   [/^warning .* one audit device/, [A], { audit: ['x'] }],
   [/^warning a root token/, [A], { rootTokens: 1 }],
+  [/^warning n is dated in the future/, [A], { backup: { last: taken(-400), proven: taken(-400) } }],
+  [/^warning n is missing.*unproven$/, [A], { backup: { last: taken(0), provenLost: 'n is missing' } }],
   [/^warning the backups are unproven$/, [A], { backup: { last: taken(0) } }],
   [/^warning .* 3 days old.*proven backup is 9 days/, [A], { backup: { last: taken(3), proven: taken(9) } }],
 ])('finds %s', (expected, nodes, inside) => {

@@ -1,5 +1,6 @@
 /** Decides what is wrong with a cluster, and what to do about it. An error is broken now; a warning will hurt later. Pure. */
-import type { BackupState } from '../../../core/backups/state.ts'
+import { isInFuture } from '../../../core/backups/order.ts'
+import type { BackupStatus } from '../../../core/backups/status.ts'
 import type { FindingCode } from '../../../base/findings/index.ts'
 import type { RaftMember } from '../../../vault/index.ts'
 import type { Problem } from '../../../base/findings/failure.ts'
@@ -10,7 +11,7 @@ import { type NodeState, problemsOfNodes } from './nodes.ts'
 export interface Inside {
   readonly members?: readonly RaftMember[] | undefined
   readonly credentials?: readonly HeldCredential[] | undefined
-  readonly backup?: BackupState | undefined
+  readonly backup?: BackupStatus | undefined
   readonly audit?: readonly string[] | undefined
   readonly rootTokens?: number | undefined
 }
@@ -151,11 +152,18 @@ function certificateProblems({ address, certificateEnds = Infinity }: SeenNode, 
   ]
 }
 
-function backupProblems({ last, proven }: BackupState, now: number): Problem[] {
+function backupProblems({ last, lastLost, proven, provenLost }: BackupStatus, now: number): Problem[] {
   const prove = 'run `plenum backup --prove`'
   if (last === undefined) return when(true, 'cluster-backup', 'there is no backup', prove)
   const age = ({ takenAt }: typeof last): number => Math.floor((now - takenAt) / DAY)
+  const misdated = [last, proven].flatMap((one) => (one !== undefined && isInFuture(one, now) ? one.name : []))
+  const doubts = [
+    lastLost,
+    provenLost,
+    ...misdated.map((name) => `${name} is dated in the future, so its age is unknown`),
+  ]
   return [
+    ...[...new Set(doubts)].flatMap((doubt) => when(doubt !== undefined, 'cluster-backup', doubt ?? '', prove)),
     ...when(
       age(last) >= 2,
       'cluster-backup',

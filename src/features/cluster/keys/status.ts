@@ -3,7 +3,7 @@
  * becomes a finding, and the other parts are still shown.
  */
 import { unlessDenied } from '../../../core/apply/index.ts'
-import { readBackupState } from '../../../core/backups/state.ts'
+import { readBackupStatus } from '../../../core/backups/status.ts'
 import {
   listAuditDevices,
   listRootTokens,
@@ -124,7 +124,7 @@ async function lookInside(
   const [members, holdings, backup, audit, roots] = await Promise.all([
     hasMembers ? part(() => readRaftMembers(client, signal)) : undefined,
     isDeclared(hub, endpoint) ? part(() => readHoldings(hub, endpoint, client, cluster)) : undefined,
-    part(() => readBackupState(client, hub.hub)),
+    part(() => readBackupStatus(client, hub)),
     isWhole ? part(() => listAuditDevices(client, signal)) : undefined,
     part(() => listRootTokens(client, signal)),
   ])

@@ -110,7 +110,7 @@ export function firingOf(samples: readonly Sample[]): Firing[] {
 }
 
 function notesOf({ metric, value, notes }: Sample): readonly string[] {
-  if (!metric.endsWith('_seconds')) return notes
+  if (!metric.endsWith('_seconds') || notes.length > 0) return notes
   if (!Number.isFinite(value)) return ['there never was one']
   const word = metric.includes('_age_') ? 'old' : value < 0 ? 'over' : 'left'
   return [`${Math.abs(value / DAY).toFixed(1)} days ${word}`]

@@ -1,15 +1,16 @@
 /**
  * A backup in its place is two files: `NAME.snap.age` (or `.pgp`), which decrypts to the server's own snapshot, and
- * `NAME.json`, which describes it in clear, so that listing and retention need no key.
+ * `NAME.json`, which describes it in plaintext, so that listing and retention need no key.
  *
  * Invariant: the description is written after the snapshot was read back, so a backup that is listed was whole.
  */
 import { z } from 'zod'
-import { mapBounded } from '../../../base/concurrency/index.ts'
-import { textWithGaps } from '../../../base/text/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { textWithGaps } from '../../base/text/index.ts'
 import { sha256 } from './archive.ts'
-import { BackupError } from '../../../core/backups/errors.ts'
+import { BackupError } from './errors.ts'
 import type { Destination } from './destination.ts'
+import { newestFirst } from './order.ts'
 
 /** Times are Unix ms. */
 export interface Backup {
@@ -18,6 +19,8 @@ export interface Backup {
   readonly hub: string
   readonly environment: string
   readonly takenAt: number
+  /** Orders the backups of an environment, see order.ts. Absent in those of older releases. */
+  readonly sequence?: number | undefined
   /** When the record of backups was written, just before the snapshot and by the server's clock. */
   readonly markedAt?: number | undefined
   /** It holds what a restore replaced. Only its name chooses it, so that a repeated restore does not take itself back. */
@@ -36,6 +39,13 @@ export interface Backup {
   readonly proof?: Readonly<Record<'at' | 'entries' | 'versions' | 'changedSince', number>> | undefined
 }
 
+export interface CheckedBackup extends Backup {
+  /** The state of the encrypted snapshot. `ok` says only as much as `checked`. */
+  readonly file: 'ok' | 'missing' | 'cut off' | 'altered'
+  /** `size` compares presence and size with the description. `checksum` also reads the file and compares its SHA-256. */
+  readonly checked: 'size' | 'checksum'
+}
+
 const NAME = /^\w[\w.-]*-\d{8}T\d{6}\.\d{3}Z$/
 const word = z.string().regex(/^[\w.-]+$/)
 const time = z.number().min(0).max(8e15)
@@ -46,6 +56,11 @@ const DESCRIPTION: z.ZodType<Backup> = z.object({
   hub: word,
   environment: word,
   takenAt: time,
+  sequence: z
+    .int()
+    .min(1)
+    .max(2 ** 48)
+    .optional(),
   markedAt: time.optional(),
   replaced: z.literal(true).optional(),
   server: z.enum(['plenum', 'raft']),
@@ -61,8 +76,8 @@ const DESCRIPTION: z.ZodType<Backup> = z.object({
 
 type Owner = Pick<Backup, 'hub' | 'environment'>
 
-export function backupName({ hub, environment }: Owner, takenAt: number): string {
-  return `${hub}-${environment}-${new Date(takenAt).toISOString().replaceAll(/[-:]/g, '')}`
+export function backupName(owner: Owner, takenAt: number): string {
+  return `${prefixOf(owner)}${new Date(takenAt).toISOString().replaceAll(/[-:]/g, '')}`
 }
 
 /** The newest first. One whose description cannot be used is passed to `skipped`, and so is never removed. */
@@ -71,7 +86,7 @@ export async function listStored(
   { hub, environment }: Owner,
   skipped: (error: BackupError) => void,
 ): Promise<Backup[]> {
-  const files = (await place.list(`${hub}-${environment}-`)).filter((file) => file.endsWith('.json'))
+  const files = [...(await place.list(prefixOf({ hub, environment }))).keys()].filter((file) => file.endsWith('.json'))
   const found = await mapBounded(files, 8, async (file) => {
     try {
       const backup = await findStored(place, file)
@@ -82,7 +97,37 @@ export async function listStored(
       return []
     }
   })
-  return found.flat().sort((a, b) => b.takenAt - a.takenAt)
+  return found.flat().sort(newestFirst(Date.now()))
+}
+
+/** For backups of one environment. Files are read one at a time, because each may be large. */
+export async function checkFiles(
+  place: Destination,
+  backups: readonly Backup[],
+  checked: CheckedBackup['checked'],
+): Promise<CheckedBackup[]> {
+  if (backups[0] === undefined) return []
+  const sizes = await place.list(prefixOf(backups[0]))
+  return mapBounded(backups, 1, async (backup) => {
+    const bySize = stateBySize(backup, sizes.get(fileOf(backup)))
+    const isRead = bySize === 'ok' && checked === 'checksum'
+    return { ...backup, checked, file: isRead ? stateByContent(backup, await place.read(fileOf(backup))) : bySize }
+  })
+}
+
+function stateBySize({ bytes }: Backup, size: number | undefined): CheckedBackup['file'] {
+  if (size === undefined) return 'missing'
+  return size === bytes ? 'ok' : size < bytes ? 'cut off' : 'altered'
+}
+
+function stateByContent(backup: Backup, content: Buffer | undefined): CheckedBackup['file'] {
+  const bySize = stateBySize(backup, content?.length)
+  return bySize === 'ok' && content !== undefined && sha256(content) !== backup.sha256 ? 'altered' : bySize
+}
+
+/** The beginning of the names of an environment's backups. */
+export function prefixOf({ hub, environment }: Owner): string {
+  return `${hub}-${environment}-`
 }
 
 /** `given` is the name of a backup, or of one of its files. */
@@ -111,9 +156,9 @@ export function writeDescription(place: Destination, backup: Backup): Promise<vo
 
 export async function readEncrypted(place: Destination, backup: Backup): Promise<Buffer> {
   const bytes = await place.read(fileOf(backup))
-  if (bytes !== undefined && sha256(bytes) === backup.sha256) return bytes
-  const how = bytes === undefined ? 'is missing' : bytes.length < backup.bytes ? 'is cut off' : 'was altered'
-  throw new BackupError('backup-damaged', `${fileOf(backup)} in ${place.address} ${how}`)
+  const state = stateByContent(backup, bytes)
+  if (bytes !== undefined && state === 'ok') return bytes
+  throw new BackupError('backup-damaged', `${fileOf(backup)} in ${place.address} is ${state}`)
 }
 
 /** The description goes last, so that the next run finds what this one left. */

@@ -1,9 +1,9 @@
 /** Keeps backups in a folder. A write waits for the disk, because older backups are removed next. */
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { readdir, readFile, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { writeDurably } from '../../base/system/private-files.ts'
-import { BackupError } from '../../core/backups/errors.ts'
-import type { Destination } from './model/destination.ts'
+import { BackupError } from './errors.ts'
+import type { Destination } from './destination.ts'
 
 export function folderPlace(folder: string): Destination {
   const fail = (error: NodeJS.ErrnoException): never => {
@@ -13,7 +13,14 @@ export function folderPlace(folder: string): Destination {
   const write: Destination['write'] = async (name, bytes) => writeDurably(join(folder, name), bytes)
   return {
     address: folder,
-    list: async (prefix) => ((await readdir(folder).catch(unlessAbsent)) ?? []).filter((one) => one.startsWith(prefix)),
+    async list(prefix) {
+      const sizes = new Map<string, number>()
+      for (const name of (await readdir(folder).catch(unlessAbsent)) ?? []) {
+        const found = name.startsWith(prefix) ? await stat(join(folder, name)).catch(unlessAbsent) : undefined
+        if (found?.isFile() === true) sizes.set(name, found.size)
+      }
+      return sizes
+    },
     read: (name) => readFile(join(folder, name)).catch(unlessAbsent),
     write: (name, bytes) => write(name, bytes).catch(fail),
     remove: (name) => rm(join(folder, name), { force: true }).catch(fail),

@@ -6,9 +6,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AwsV4Signer } from 'aws4fetch'
-import { readBytes, textWithGaps } from '../../../base/text/index.ts'
+import { readBytes, textWithGaps } from '../../base/text/index.ts'
 import { sha256 } from './archive.ts'
-import { BackupError } from '../../../core/backups/errors.ts'
+import { BackupError } from './errors.ts'
 import type { Destination } from './destination.ts'
 
 export interface S3Options {
@@ -24,18 +24,22 @@ export function s3Place(address: string, options: S3Options): Destination {
   const [, bucket, path = ''] = /^s3:\/\/([a-z\d][a-z\d.-]+)((?:\/[\w=-][\w.=-]*)*)\/?$/.exec(address) ?? []
   if (bucket === undefined) throw refusal('a bucket is written s3://BUCKET/FOLDER, with letters, digits and . _ - =')
   const folder = `${path}/`.slice(1)
-  const send = senderTo(bucket, options)
+  const { env } = options
+  const s3Endpoint = options.endpoint || env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'] || undefined
+  const send = senderTo(bucket, { ...options, endpoint: s3Endpoint })
   return {
     address,
+    s3Endpoint,
     async list(prefix) {
-      const names: string[] = []
+      const sizes = new Map<string, number>()
       const query = new URLSearchParams({ 'list-type': '2', prefix: `${folder}${prefix}` })
       for (;;) {
         const xml = String(await send('GET', `?${query.toString()}`))
         if (!xml.includes('<ListBucketResult')) throw refusal(`the server of ${address} does not answer as S3 does`)
-        names.push(...textsOf(xml, 'Key').map((key) => key.slice(folder.length)))
+        for (const item of xml.split('<Contents>').slice(1))
+          for (const key of textsOf(item, 'Key')) sizes.set(key.slice(folder.length), Number(textsOf(item, 'Size')[0]))
         const [next] = textsOf(xml, 'NextContinuationToken')
-        if (next === undefined || textsOf(xml, 'IsTruncated')[0] !== 'true') return names
+        if (next === undefined || textsOf(xml, 'IsTruncated')[0] !== 'true') return sizes
         query.set('continuation-token', next)
       }
     },
@@ -51,7 +55,7 @@ export function s3Place(address: string, options: S3Options): Destination {
 
 function senderTo(bucket: string, { endpoint, env, signal }: S3Options) {
   const region = env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || 'us-east-1'
-  const base = bucketUrl(bucket, region, endpoint || env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'])
+  const base = bucketUrl(bucket, region, endpoint)
   const signing = { ...credentialsOf(env), region, service: 's3' }
   return async (method: string, rest: string, body?: Buffer): Promise<Buffer | undefined> => {
     const headers = { 'x-amz-content-sha256': sha256(body ?? Buffer.alloc(0)) }

@@ -1,0 +1,50 @@
+/** Remembers where this machine has stored an environment's backups, for commands that are given no destination. */
+import { accessSync, constants, existsSync } from 'node:fs'
+import { z } from 'zod'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { BackupError } from './errors.ts'
+import { readLocal, writeLocal } from './local-files.ts'
+
+export interface KnownDestination {
+  readonly address: string
+  readonly s3Endpoint?: string | undefined
+}
+
+const MAX_DESTINATIONS = 4
+const STORED = z.object({
+  version: z.literal(1),
+  destinations: z.array(z.object({ address: z.string(), s3Endpoint: z.string().optional() })),
+})
+
+/** The one that was used last comes first. */
+export function readKnownDestinations(hub: OpenHub): KnownDestination[] {
+  return readLocal(hub, 'backup-destinations', STORED)?.destinations ?? []
+}
+
+/** Does nothing in a read-only hub, such as that of a Kubernetes job. */
+export function rememberDestination(hub: OpenHub, { address, s3Endpoint }: KnownDestination): void {
+  if (!isWritable(existsSync(hub.run.path) ? hub.run.path : hub.hub.folder)) return
+  const others = readableDestinations(hub).filter((one) => one.address !== address)
+  writeLocal(hub, 'backup-destinations', {
+    destinations: [{ address, s3Endpoint }, ...others].slice(0, MAX_DESTINATIONS),
+  })
+}
+
+/** A damaged file must not stop backups, so it is replaced. */
+function readableDestinations(hub: OpenHub): KnownDestination[] {
+  try {
+    return readKnownDestinations(hub)
+  } catch (error) {
+    if (error instanceof BackupError) return []
+    throw error
+  }
+}
+
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}

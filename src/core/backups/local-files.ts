@@ -1,0 +1,34 @@
+/** The small JSON files about backups in `.plenum`, one of each kind for an environment. None holds a secret. */
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import type { z } from 'zod'
+import { writeDurably } from '../../base/system/private-files.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import { prepareRunFolder } from '../runtime/run-folder.ts'
+import { BackupError } from './errors.ts'
+
+type Kind = 'backup-destinations' | 'revocation-log' | 'unfinished-restore'
+
+export function localPath({ run, environment }: OpenHub, kind: Kind): string {
+  return join(run.path, `${kind}.${environment}.json`)
+}
+
+/** Undefined if there is no such file. @throws {BackupError} if it is damaged */
+export function readLocal<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T | undefined {
+  const path = localPath(hub, kind)
+  if (!existsSync(path)) return undefined
+  try {
+    return schema.parse(JSON.parse(readFileSync(path, 'utf8')))
+  } catch (cause) {
+    throw new BackupError('backup-format', `${shown(path)} is unreadable, damaged or from a newer Plenum`, cause)
+  }
+}
+
+export function writeLocal(hub: OpenHub, kind: Kind, content: object): void {
+  prepareRunFolder(hub.run)
+  writeDurably(localPath(hub, kind), `${JSON.stringify({ version: 1, ...content })}\n`)
+}
+
+export function removeLocal(hub: OpenHub, kind: Kind): void {
+  rmSync(localPath(hub, kind), { force: true })
+}
