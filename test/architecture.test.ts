@@ -77,7 +77,7 @@ const TABLE = parseTable({
     'airflow airflow/detect base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/plan': 'airflow hub',
   'core/reconcile':
-    'base/system core/apply core/credentials core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
+    'base/system core/apply core/backups core/credentials core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':
     'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads zod',
@@ -90,7 +90,7 @@ const TABLE = parseTable({
   'features/adopt/model':
     'airflow airflow/detect core/runtime features/doctor hub sources/clean-up sources/dags sources/read node:path diff yaml',
   'features/agent/model': 'core/audit-log core/credentials vault node:crypto',
-  'features/backup': 'features/cluster',
+  'features/backup': 'features/cluster features/people features/revoke features/rotate',
   'features/backup/cli': 'features/cluster/cli',
   'features/backup/model': 'core/backups vault',
   'features/ci/model': 'core/plan hub yaml',

@@ -30,7 +30,7 @@ const DEFINITIONS = [
 /** What each file may use, and why. */
 const EXCEPTIONS = {
   'src/core/apply/publish.ts': ['deleteSecret writeSecret', 'catalogs are generated records, not entries'],
-  'src/core/backups/state.ts': ['writeSecret', 'the record of backups is not an entry'],
+  'src/core/backups/vault-record.ts': ['writeSecret', 'the record of backups and the revocation log are not entries'],
   'src/core/replaced/revoked.ts': ['writeSecret', 'the digests of revoked values are not an entry'],
   'src/features/access/last-review.ts': ['writeSecret', 'the record of the last access review is not an entry'],
   'src/features/rotate/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],

@@ -7,7 +7,7 @@ import { connect } from '../../src/core/runtime/connect.ts'
 import { findCluster, openNode } from '../../src/features/cluster/keys/nodes.ts'
 import { putIntoService } from '../../src/features/cluster/keys/unseal.ts'
 import { writeCredentials } from '../../src/core/runtime/credential-files.ts'
-import { applyHub, proveBackup, restoreBackup, takeBackup } from '../../src/features/index.ts'
+import { applyHub, proveBackup, restoreBackup, revoke, takeBackup } from '../../src/features/index.ts'
 import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import * as vault from '../../src/vault/index.ts'
@@ -53,7 +53,7 @@ async function production(seal: 'static' | 'shamir') {
     for (const { name } of folder.nodes) rmSync(join(folder.path, name, 'data'), { recursive: true })
     for (const { name } of folder.nodes) await nodes.start(name)
   }
-  return { ...backups, hub, endpoint: cluster.endpoint, keys, root, temporary, loseNodes }
+  return { ...backups, hub, endpoint: cluster.endpoint, keys, root, rootToken, temporary, loseNodes }
 }
 
 it(
@@ -119,7 +119,7 @@ it(
 it(
   'needs shares for a proof and a restore, and finishes a restore that wrong ones have stopped',
   async () => {
-    const { hub, how, root, keys, warnings, loseNodes } = await production('shamir')
+    const { hub, how, root, rootToken, keys, warnings, loseNodes } = await production('shamir')
     expect((await takeBackup(hub, how)).backup.proof).toBeUndefined()
     expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-unproven' }))
     await expect(proveBackup(hub, { ...how, shares: keys.slice(2) })).rejects.toThrow('needs 2 of its unseal shares')
@@ -133,11 +133,19 @@ it(
 
     await expect(restoreBackup(hub, how)).rejects.toMatchObject({ code: 'backup-target-in-use' })
     const before = await allBut(root, 'plenum/demo/backup')
+    await revoke(hub, 'role:airflow', how)
     await loseNodes()
     const wrong = ['01', '02'].map((byte) => sensitive(byte.repeat(33)))
     await expect(restoreBackup(hub, { ...how, shares: wrong })).rejects.toMatchObject({ code: 'backup-locked' })
-    expect(await restoreBackup(hub, { ...how, shares: keys })).toMatchObject({ outcome: 'restored' })
+    // The restored nodes do not know the token, so the revocation has to wait for another login.
+    expect(await restoreBackup(hub, { ...how, shares: keys })).toMatchObject({
+      outcome: 'restored',
+      unfinished: expect.any(String),
+    })
     expect(await allBut(root, 'plenum/demo/backup')).toEqual(before)
+    vi.stubEnv('VAULT_TOKEN', rootToken.reveal())
+    expect(await restoreBackup(hub, how)).toMatchObject({ shutOut: [{ state: 'shut out' }], unfinished: null })
+    expect(await vault.readPolicy(root, 'plenum-demo-airflow')).toContain('deny')
     expect(readdirSync(hub.run.path)).not.toContain('restoring-prod')
   },
   SLOW,

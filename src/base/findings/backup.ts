@@ -37,6 +37,18 @@ export const BACKUP = {
       "a warning: a backup's time is in the future or contradicts the order of the backups, so a clock was wrong",
     hint: "check this machine's clock; `plenum backup list` shows the order, and a name chooses any backup",
   },
+  'restore-unfinished': {
+    happened: 'a restore has not yet shut out what was revoked, removed or retired after its backup',
+    hint: 'run the same `plenum backup restore` again; --leave-open accepts that these things work again',
+  },
+  'revocation-log-gap': {
+    happened: 'a warning: a copy of the revocation log is missing, damaged or may be incomplete',
+    hint: 'after a restore, check the audit log for later revocations and removals, and repeat them',
+  },
+  'revocation-unlogged': {
+    happened: 'a warning: the change is made, but a restore after the loss of Vault would not know of it',
+    hint: 'run `plenum backup`, which copies the revocation log to the backups',
+  },
   'backup-foreign': {
     happened: 'the backup is of another cluster, kind of server or seal; nothing was restored',
     hint: "check -e and the backup's name; a new cluster needs the seal of the old one, with the same key",

@@ -1,4 +1,5 @@
 /** What goes wrong with a backup. The advice for each code is in `base/findings/backup.ts`. */
+import { describeFailure } from '../../base/findings/failure.ts'
 import type { FindingCode } from '../../base/findings/index.ts'
 
 export class BackupError extends Error {
@@ -7,4 +8,11 @@ export class BackupError extends Error {
     super(message, cause === undefined ? undefined : { cause })
     this.code = code
   }
+}
+
+/** Any error in one line, with its advice, for work that goes on without the part that failed. */
+export function reasonOf(error: unknown): string {
+  return describeFailure(error)
+    .problems.map(({ message, hint }) => (hint === undefined ? message : `${message} (${hint})`))
+    .join('; ')
 }

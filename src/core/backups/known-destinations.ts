@@ -18,14 +18,14 @@ const STORED = z.object({
 
 /** The one that was used last comes first. */
 export function readKnownDestinations(hub: OpenHub): KnownDestination[] {
-  return readLocal(hub, 'backup-destinations', STORED)?.destinations ?? []
+  return readLocal(hub, 'destinations', STORED)?.destinations ?? []
 }
 
 /** Does nothing in a read-only hub, such as that of a Kubernetes job. */
 export function rememberDestination(hub: OpenHub, { address, s3Endpoint }: KnownDestination): void {
   if (!isWritable(existsSync(hub.run.path) ? hub.run.path : hub.hub.folder)) return
   const others = readableDestinations(hub).filter((one) => one.address !== address)
-  writeLocal(hub, 'backup-destinations', {
+  writeLocal(hub, 'destinations', {
     destinations: [{ address, s3Endpoint }, ...others].slice(0, MAX_DESTINATIONS),
   })
 }

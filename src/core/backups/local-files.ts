@@ -7,7 +7,7 @@ import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { prepareRunFolder } from '../runtime/run-folder.ts'
 import { BackupError } from './errors.ts'
 
-type Kind = 'backup-destinations' | 'revocation-log' | 'unfinished-restore'
+type Kind = 'destinations' | 'revocations' | 'unfinished-restore'
 
 export function localPath({ run, environment }: OpenHub, kind: Kind): string {
   return join(run.path, `${kind}.${environment}.json`)

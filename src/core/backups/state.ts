@@ -4,9 +4,8 @@
  */
 import { z } from 'zod'
 import { type Hub, ownFolder } from '../../hub/index.ts'
-import { sensitive } from '../../base/sensitive/index.ts'
-import { readSecret, type VaultClient, VaultError, writeSecret } from '../../vault/index.ts'
-import { BackupError } from './errors.ts'
+import { readSecret, type VaultClient } from '../../vault/index.ts'
+import { changeRecord, readRecord, type VaultRecord } from './vault-record.ts'
 
 /** Times are Unix ms. */
 interface Recorded {
@@ -22,16 +21,21 @@ export interface BackupState {
   readonly proven?: (Recorded & { readonly provenAt: number }) | undefined
   /** A backup newer than the proven one whose proof failed, with the code of the error. */
   readonly failed?: (Recorded & { readonly code: string }) | undefined
+  /** A restore has left something open that was revoked, removed or retired after its backup. */
+  readonly restoreUnfinished?: true | undefined
 }
 
 const RECORDED = z.object({ name: z.string(), place: z.string(), takenAt: z.number(), sequence: z.int().optional() })
-const STORED = z.object({
-  version: z.literal(1),
-  last: RECORDED.optional(),
-  proven: RECORDED.extend({ provenAt: z.number() }).optional(),
-  failed: RECORDED.extend({ code: z.string() }).optional(),
-})
-const ATTEMPTS = 5
+const RECORD: VaultRecord<BackupState> = {
+  pathOf: statePath,
+  schema: z.object({
+    last: RECORDED.optional(),
+    proven: RECORDED.extend({ provenAt: z.number() }).optional(),
+    failed: RECORDED.extend({ code: z.string() }).optional(),
+    restoreUnfinished: z.literal(true).optional(),
+  }),
+  empty: {},
+}
 
 /** Below the hub's mount. */
 export function statePath(hub: Hub): string {
@@ -39,41 +43,20 @@ export function statePath(hub: Hub): string {
 }
 
 /** Empty before the first backup. */
-export async function readBackupState(client: VaultClient, hub: Hub): Promise<BackupState> {
-  return (await read(client, hub)).state
+export async function readBackupState(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<BackupState> {
+  return (await readRecord(RECORD, { client, hub, signal })).content
 }
 
 /** When the record was last written, by the server's clock. 0 if there is none. */
-export async function stateWrittenAt(client: VaultClient, hub: Hub): Promise<number> {
-  const found = await readSecret(client, hub.vault.mount, statePath(hub))
+export async function stateWrittenAt(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<number> {
+  const found = await readSecret(client, hub.vault.mount, statePath(hub), { signal })
   return found.kind === 'found' ? found.createdAt : 0
 }
 
-export async function changeBackupState(
+export function changeBackupState(
   client: VaultClient,
   hub: Hub,
   change: (state: BackupState) => BackupState,
 ): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    const { state, cas } = await read(client, hub)
-    const data = sensitive(JSON.parse(JSON.stringify({ version: 1, ...change(state) })))
-    try {
-      await writeSecret(client, hub.vault.mount, statePath(hub), data, cas)
-      return
-    } catch (error) {
-      if (attempt === ATTEMPTS || !(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
-    }
-  }
-}
-
-async function read(client: VaultClient, hub: Hub): Promise<{ state: BackupState; cas: number }> {
-  const found = await readSecret(client, hub.vault.mount, statePath(hub))
-  if (found.kind !== 'found') return { state: {}, cas: found.kind === 'absent' ? 0 : found.version }
-  const { data } = STORED.safeParse(found.data.reveal())
-  if (data === undefined)
-    throw new BackupError(
-      'backup-format',
-      `${hub.vault.mount}/${statePath(hub)} is not a record of backups of version 1`,
-    )
-  return { state: { last: data.last, proven: data.proven, failed: data.failed }, cas: found.version }
+  return changeRecord(RECORD, { client, hub }, change)
 }

@@ -6,6 +6,7 @@ import { BackupError } from './errors.ts'
 import { folderPlace } from './folder.ts'
 import { type BackupState, readBackupState } from './state.ts'
 import { checkFiles, findStored } from './stored.ts'
+import { hasUnfinishedRestore } from './unfinished-restore.ts'
 
 export interface BackupStatus extends BackupState {
   /** What is wrong with the files of the last backup, which still shows as `last`. */
@@ -17,7 +18,14 @@ export interface BackupStatus extends BackupState {
 export async function readBackupStatus(client: VaultClient, hub: OpenHub): Promise<BackupStatus> {
   const state = await readBackupState(client, hub.hub)
   const [lastLost, provenLost] = [await lossOf(hub, state.last), await lossOf(hub, state.proven)]
-  return { ...state, proven: provenLost === undefined ? state.proven : undefined, lastLost, provenLost }
+  const restoreUnfinished = hasUnfinishedRestore(hub) || state.restoreUnfinished
+  return {
+    ...state,
+    proven: provenLost === undefined ? state.proven : undefined,
+    lastLost,
+    provenLost,
+    restoreUnfinished,
+  }
 }
 
 /** Checks presence and size, and only in a folder that this machine has backed up to: elsewhere the path means nothing. */

@@ -74,7 +74,7 @@ const DESCRIPTION: z.ZodType<Backup> = z.object({
   proof: z.object({ at: time, entries: z.int(), versions: z.int(), changedSince: z.int() }).optional(),
 })
 
-type Owner = Pick<Backup, 'hub' | 'environment'>
+export type Owner = Pick<Backup, 'hub' | 'environment'>
 
 export function backupName(owner: Owner, takenAt: number): string {
   return `${prefixOf(owner)}${new Date(takenAt).toISOString().replaceAll(/[-:]/g, '')}`

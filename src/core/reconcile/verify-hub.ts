@@ -4,6 +4,8 @@
  */
 import { accessOf, type HubRole, readersOf, roleOf, centralReader } from '../../hub/index.ts'
 import { fingerprintKey, type FingerprintKey } from '../../base/sensitive/index.ts'
+import { ProblemsError } from '../../base/findings/failure.ts'
+import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../backups/unfinished-restore.ts'
 import { noToken } from '../../vault/index.ts'
 import {
   type Cause,
@@ -47,6 +49,7 @@ export interface RealReport {
 export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Promise<Verified> {
   const { python, project, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
+  if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
   const access = accessOf(hub.hub, hub.target)
   const key = fingerprintKey()
   return withVault({

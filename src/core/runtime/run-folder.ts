@@ -11,6 +11,7 @@
  *     port                           where Airflow was told that the embedded server listens
  *     environments/<env>/            the same five, vault/ to port, for every other embedded environment
  *     removed/                       the files that declared what `plenum remove` took out; no secret in them
+ *     *.<env>.json                   where backups go, the revocation log, an unfinished restore; see core/backups
  *     airflow.env                    Airflow's settings in environment dev; no secret in it
  *     airflow.<env>.env              the same for every other environment
  *     credentials/<env>/<role>/      role_id, secret_id (0600); for airflow also backend_kwargs.json, for a project service.json

@@ -1,18 +1,15 @@
 /** Finds the place of the backups, lists them, and fetches and decrypts the one that somebody means. */
-import { resolve } from 'node:path'
 import { decryptWith } from '../../base/encryption/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
-import { wrongCall } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { folderPlace } from '../../core/backups/folder.ts'
 import type { BackupKeys } from './keys.ts'
 import { decodeLogin } from './snapshot.ts'
 import { isWhole } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import type { Destination } from '../../core/backups/destination.ts'
-import { s3Place } from '../../core/backups/s3.ts'
+import { openDestination } from '../../core/backups/open-destination.ts'
 import { misdated } from '../../core/backups/order.ts'
 import {
   type Backup,
@@ -51,12 +48,7 @@ export interface Fetched {
 }
 
 export function placeOf({ env }: OpenHub, { place, s3Endpoint, signal }: BackupPlaceOptions): Destination {
-  if (place.startsWith('s3://')) return s3Place(place, { endpoint: s3Endpoint, env: env.all(), signal })
-  if (place !== '' && !/^\w+:\//.test(place) && s3Endpoint === undefined) return folderPlace(resolve(place))
-  throw wrongCall(
-    'a place is a folder or s3://BUCKET/FOLDER',
-    'give the address of an S3-compatible server with --s3-endpoint, beside an s3:// place',
-  )
+  return openDestination({ address: place, s3Endpoint }, env.all(), signal)
 }
 
 /** The newest first, each with the state of its file. */

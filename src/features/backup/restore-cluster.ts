@@ -19,7 +19,8 @@ import {
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
+import { writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
+import { beginRestore } from './begin-restore.ts'
 import { type Fetched, listDescribed, placeOf } from './find.ts'
 import { dropFirstKeys, keepFirstKeys, readFirstKeys } from './first-keys.ts'
 import { initialiseFor, install, isWrongShares, serveInstalled } from './install.ts'
@@ -33,12 +34,16 @@ import { withClient } from '../../vault/with-client.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 
 const NOTES = [
-  "shares, passwords and credentials are those of the backup's time, and what was revoked since is back",
+  "shares, passwords and credentials are those of the backup's time",
   'next: `plenum cluster login`, `plenum cluster renew`, `plenum verify`, and a new backup',
 ]
 const AFTER_A_BREAK = 'if `plenum cluster status` shows a node that stays behind after this break, restart all nodes'
 
-export async function restoreCluster(
+export async function isInitialised(hub: OpenHub, options: RestoreBackupOptions): Promise<boolean> {
+  return (await readNodeStates(await findCluster(hub, options))).some(({ state }) => state !== 'uninitialised')
+}
+
+export async function restoreInto(
   hub: OpenHub,
   fetched: Fetched,
   given: RestoreBackupOptions,
@@ -57,7 +62,7 @@ export async function restoreCluster(
   if (isInUse) return replace(cluster, fetched, options)
   if (!(await options.approve([`restore everything from ${name} into the new nodes`], cluster.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
-  prepareRunFolder(hub.run)
+  const restore = await beginRestore(hub, backup, options)
   const first = begun ?? (await initialiseFor(cluster, backup))
   keepFirstKeys(hub, snapshot, first)
   try {
@@ -74,6 +79,7 @@ export async function restoreCluster(
     )
     throw error
   }
+  writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
   dropFirstKeys(hub)
   return { outcome: 'restored', name, notes: begun === undefined ? NOTES : [...NOTES, AFTER_A_BREAK] }
 }
@@ -145,8 +151,10 @@ async function replace(
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
     await withScratch(session, fetched, options, async () => undefined)
     const { backup: before } = await save(session, place, recipients, await listDescribed(hub, options), true)
+    const restore = await beginRestore(hub, fetched.backup, options, (work) => work(session))
     await install(cluster, fetched, tokensFor(hub, { as: 'operator', endpoint }), before.markedAt)
     await serveInstalled(cluster, fetched.backup, options.shares ?? [])
+    writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
     dropFirstKeys(hub)
     return { outcome: 'restored', name, before: before.name, notes: NOTES }
   })

@@ -16,6 +16,8 @@ import { withStore } from '../../core/entries/write.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import { readVaultLog } from '../../core/backups/revocation-log.ts'
+import { beginEntryRestore } from './begin-restore.ts'
 import type { Fetched } from './find.ts'
 import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
 import { withScratch } from './scratch.ts'
@@ -52,18 +54,25 @@ async function restore(
 ): Promise<BackupRestored> {
   const { name } = fetched.backup
   const key = fingerprintKey()
-  const { old, saved } = await withScratch(session, fetched, options, async (client) => {
+  const { old, saved, inBackup } = await withScratch(session, fetched, options, async (client) => {
     const found = await entryNamed({ ...session, client }, id)
     if (found === undefined || !isLive(found.stored))
       throw new BackupError('backup-lacks-entry', `${name} has no value for ${visible(id)}`)
-    return { old: found, saved: await digestedVersions({ ...session, client }, found, key) }
+    return {
+      old: found,
+      saved: await digestedVersions({ ...session, client }, found, key),
+      inBackup: await readVaultLog({ ...session, client }),
+    }
   })
   const entry = (await entryNamed(session, `${old.kind}:${old.id}`)) ?? { ...old, stored: undefined }
   await requireChangeable(session, entry)
   const present = await digestedVersions(session, entry, key)
   const wanted = versionsToWrite(saved, isLive(entry.stored) ? present : [...present, { digest: undefined }])
-  if (wanted.length === 0 && entry.stored?.customMetadata[TIMER_DUE] === undefined)
+  const begin = () => beginEntryRestore(session, fetched.backup, { entry: `${old.kind}:${old.id}`, inBackup }, options)
+  if (wanted.length === 0 && entry.stored?.customMetadata[TIMER_DUE] === undefined) {
+    await begin()
     return { outcome: 'unchanged', name, notes: await finishCopies(session, entry) }
+  }
   const first = versionOf(entry) + 1
   const steps = wanted.map(
     ({ version, createdAt }, at) =>
@@ -74,6 +83,7 @@ async function restore(
   const head = `restore ${titleOf(entry)} from ${name}, and keep all its present versions`
   if (!(await options.approve([head, ...steps], session.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
+  await begin()
   await writeVersions(session, entry, old, wanted)
   const versions = wanted.map(({ version }, at) => ({ was: version, is: first + at }))
   const notes = [...notesOn(session, entry, old, saved), ...(await finishCopies(session, entry))]

@@ -1,4 +1,6 @@
 /** The options and the result that all kinds of restore share. */
+import type { LoginCheck } from '../rotate/index.ts'
+import type { Coverage } from './model/coverage.ts'
 import type { StoredBackupOptions } from './find.ts'
 
 export interface RestoreBackupOptions extends StoredBackupOptions {
@@ -7,11 +9,33 @@ export interface RestoreBackupOptions extends StoredBackupOptions {
   /** Allows a Vault that is initialised. A cluster is first backed up for `recipient`. */
   readonly replace?: boolean | undefined
   readonly recipient?: readonly string[] | undefined
-  /** Asked once, before anything is changed. */
+  /** Accept that what was revoked, removed or retired after the backup works again. Default false. */
+  readonly leaveOpen?: boolean | undefined
+  /** Asked before anything is changed, and again before anything is shut out. */
   readonly approve: (steps: readonly string[], address: string) => Promise<boolean>
 }
 
-export interface BackupRestored {
+export interface ShutOut {
+  /** `role:ci was revoked` */
+  readonly what: string
+  /** `left open` is what `leaveOpen` asks for. */
+  readonly state: 'shut out' | 'open' | 'left open'
+  /** Why it is open. */
+  readonly reason: string | null
+}
+
+export interface AfterRestore {
+  readonly revocationLog: Coverage
+  /** What was revoked, removed or retired after the backup, and came back with it. */
+  readonly shutOut: readonly ShutOut[]
+  /** The restored entries with a rotate rule, tested at their providers. */
+  readonly rotated: readonly LoginCheck[]
+  /** Why the restore has to be run again. Null if it is finished. */
+  readonly unfinished: string | null
+}
+
+/** The fields of `AfterRestore` are absent if the restore was declined. */
+export interface BackupRestored extends Partial<AfterRestore> {
   readonly outcome: 'restored' | 'unchanged' | 'declined'
   /** The backup's name. */
   readonly name: string

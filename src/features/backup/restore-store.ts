@@ -11,12 +11,20 @@ import { callFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { prepareHome } from '../../core/runtime/run-folder.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { keepStores } from '../../core/runtime/stores.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { readUnfinishedRestore, writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { beginRestore } from './begin-restore.ts'
 import type { Fetched } from './find.ts'
 import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
 import { withScratchStore } from './scratch-store.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 
-export async function restoreStore(
+export async function isInitialised({ run }: OpenHub): Promise<boolean> {
+  return existsSync(run.vault)
+}
+
+export async function restoreInto(
   hub: OpenHub,
   fetched: Fetched,
   options: RestoreBackupOptions,
@@ -27,7 +35,13 @@ export async function restoreStore(
     throw new BackupError('backup-foreign', `${backup.name} is of a cluster, and ${hub.environment} is embedded`)
   await requireStopped(hub)
   const aside = existsSync(run.vault) ? `${run.vault}.before-${Date.now()}` : undefined
-  if (aside !== undefined && options.replace !== true)
+  // A run that was killed just after the new store took its place has not noted that.
+  const earlier = readUnfinishedRestore(hub)
+  if (
+    aside !== undefined &&
+    options.replace !== true &&
+    (earlier?.name !== backup.name || earlier.entries !== undefined)
+  )
     throw new CommandError('backup-target-in-use', `${hub.environment} has a store already`, {
       hint: '--replace moves it aside; --entry ID brings back one entry',
     })
@@ -44,9 +58,19 @@ export async function restoreStore(
   keepStores(run.path, hub.stores)
   const draft = `${run.vault}.new`
   await build(draft, snapshot)
+  const { observer, signal } = options
+  const withReplaced = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
+    withVault({
+      hub,
+      observer,
+      isLook: true,
+      work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
+    })
+  const restore = await beginRestore(hub, backup, options, aside === undefined ? undefined : withReplaced)
   await requireStopped(hub)
   if (aside !== undefined) renameSync(run.vault, aside)
   renameSync(draft, run.vault)
+  writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
   return { outcome: 'restored', name: backup.name, before: aside, notes: [`\`${callFor('up', hub)}\` serves it`] }
 }
 

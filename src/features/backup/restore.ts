@@ -1,15 +1,46 @@
-/** `plenum backup restore`: fetches the backup, and chooses between one entry, the embedded store and a cluster. */
+/** `plenum backup restore`: fetches the backup, restores one entry, the embedded store or a cluster, and finishes up. */
+import type { Backup } from '../../core/backups/stored.ts'
+import { readUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { findBackup, openBackup } from './find.ts'
 import type { RestoreBackupOptions, BackupRestored } from './restore-options.ts'
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
-  const fetched = await openBackup(hub, await findBackup(hub, options), options)
-  if (options.entry !== undefined)
-    return (await import('./restore-history.ts')).restoreHistory(hub, fetched, options.entry, options)
-  if (fetched.backup.proof === undefined) warn(options.observer, `${fetched.backup.name} was never proven`)
-  if (hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR'))
-    return (await import('./restore-store.ts')).restoreStore(hub, fetched, options)
-  return (await import('./restore-cluster.ts')).restoreCluster(hub, fetched, options)
+  const backup = await findBackup(hub, options)
+  const done = await (options.entry === undefined
+    ? restoreAll(hub, backup, options)
+    : restoreEntry(hub, backup, options.entry, options))
+  const restore = done.outcome === 'declined' ? undefined : readUnfinishedRestore(hub)
+  if (restore === undefined) return done
+  const { finishRestore } = await import('./finish-restore.ts')
+  return { ...done, ...(await finishRestore(hub, backup, restore, options)) }
+}
+
+async function restoreEntry(
+  hub: OpenHub,
+  backup: Backup,
+  id: string,
+  options: RestoreBackupOptions,
+): Promise<BackupRestored> {
+  const { restoreHistory } = await import('./restore-history.ts')
+  return restoreHistory(hub, await openBackup(hub, backup, options), id, options)
+}
+
+async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOptions): Promise<BackupRestored> {
+  const { name } = backup
+  const isEmbedded = hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR')
+  const { restoreInto, isInitialised } = await (isEmbedded
+    ? import('./restore-store.ts')
+    : import('./restore-cluster.ts'))
+  const earlier = readUnfinishedRestore(hub)
+  if (earlier?.name === name && earlier.isInstalled && (await isInitialised(hub, options)))
+    return {
+      outcome: 'restored',
+      name,
+      notes: ['an earlier run had replaced the store; this one only went on from there'],
+    }
+  const fetched = await openBackup(hub, backup, options)
+  if (backup.proof === undefined) warn(options.observer, `${name} was never proven`)
+  return restoreInto(hub, fetched, options)
 }

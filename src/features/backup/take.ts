@@ -17,10 +17,11 @@ import { prove } from './restore-test.ts'
 import { mark, record } from './record.ts'
 import { asBackup, encodeLogin, takeSnapshot } from './snapshot.ts'
 import { sha256 } from '../../core/backups/archive.ts'
-import { BackupError } from '../../core/backups/errors.ts'
+import { BackupError, reasonOf } from '../../core/backups/errors.ts'
 import type { Destination } from '../../core/backups/destination.ts'
 import { rememberDestination } from '../../core/backups/known-destinations.ts'
 import { misdated, nextSequence } from '../../core/backups/order.ts'
+import { addToStoredLog, readLocalLog, readVaultLog } from '../../core/backups/revocation-log.ts'
 import { isProofDue, surplus } from './model/retention.ts'
 import { type Backup, backupName, removeStored, store } from '../../core/backups/stored.ts'
 
@@ -116,7 +117,27 @@ export async function save(
   }
   await store(place, backup, encrypted)
   rememberDestination(session, place)
+  await copyRevocationLog(session, place, earlier)
   return { backup, snapshot, login }
+}
+
+/** The backup stands without it, and a restore says up to when the log is complete. */
+async function copyRevocationLog(session: Session, place: Destination, earlier: readonly Backup[]): Promise<void> {
+  const { hub, environment, observer, signal } = session
+  const gap = (text: string): void => warn(observer, text, undefined, 'revocation-log-gap')
+  const unlessFailed = <T>(what: string, work: () => Promise<T>): Promise<T | undefined> =>
+    work().catch((error: unknown) => {
+      signal.throwIfAborted()
+      gap(`${what}: ${reasonOf(error)}`)
+      return undefined
+    })
+  const fromVault = await unlessFailed("Vault's revocation log cannot be read", () => readVaultLog(session))
+  const others = (await unlessFailed('a revocation log cannot be read', async () => readLocalLog(session))) ?? []
+  const was = await unlessFailed('the revocation log was not stored', () =>
+    addToStoredLog(place, { hub: hub.name, environment }, { fromVault, others }),
+  )
+  if (was === 'damaged' || (was === 'missing' && earlier.some(({ sequence }) => sequence !== undefined)))
+    gap(`the revocation log in ${place.address} was ${was}, and is rebuilt from Vault's copy and this machine's`)
 }
 
 /** A proof that is merely due asks nobody for shares, and the backup stands without it. */

@@ -7,6 +7,7 @@ import { networkInterfaces } from 'node:os'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { AUTH_MOUNT, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
 import { destroySecretId, listSecretIds, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
+import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, type AccessStep, takeSteps } from '../../core/runtime/steps.ts'
@@ -61,7 +62,7 @@ export async function retireOnEvidence(
     const doubts = new Set<string | undefined>()
     for (const old of replaced) {
       const doubt = await doubtOf(holding, old)
-      if (doubt === undefined) await destroy(client, holding, old, signal)
+      if (doubt === undefined) await destroy(hub, client, holding, old, options)
       doubts.add(doubt)
     }
     for (const why of doubts)
@@ -104,7 +105,7 @@ export function retireCredentials(
               `destroy the old secret-id of ${role}, for good (issued ${isoMinute(old.createdAt)}, ${used})`,
               '  whoever still has it fails at the next login, until restarted with the new one',
             ],
-            take: () => destroy(client, holding, old, signal),
+            take: () => destroy(hub, client, holding, old, options),
           })
         }
       }
@@ -127,7 +128,19 @@ async function replacedOf(client: VaultClient, holding: Holding, signal: AbortSi
   })
 }
 
-async function destroy(client: VaultClient, holding: Holding, old: SecretIdInfo, signal: AbortSignal): Promise<void> {
+async function destroy(
+  hub: OpenHub,
+  client: VaultClient,
+  holding: Holding,
+  old: SecretIdInfo,
+  { observer, signal }: CredentialOptions,
+): Promise<void> {
+  // Logged first, because a second run would not find a destroyed one.
+  await logRevocation(
+    hub,
+    { client, observer },
+    { kind: 'retired-secret-id', name: holding.name, accessor: old.accessor },
+  )
   await destroySecretId(client, AUTH_MOUNT, holding.name, old.accessor, signal)
   forget(holding, old.accessor)
 }

@@ -7,6 +7,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { declarationPath, type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
@@ -74,7 +75,10 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
           }
           return write(session, entry, { kind: isLive(stored) ? 'delete' : 'none' })
         },
-        finish: () => copySteps(session, entry, { kind: 'delete' }),
+        finish: () => [
+          () => logRevocation(hub, session, { kind: 'removed-entry', name: `${entry.kind}:${entry.id}` }),
+          ...copySteps(session, entry, { kind: 'delete' }),
+        ],
       },
       options,
     )

@@ -33,6 +33,7 @@ import {
   propose,
   requireChangeable,
 } from '../../core/entries/review.ts'
+import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { fieldKeys } from '../../core/entries/sources.ts'
 import { copySteps, mark, withStore, write } from '../../core/entries/write.ts'
 
@@ -81,6 +82,12 @@ export function renameEntry(
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
         save: () => move(session, entry, target, data, losses),
         finish: (version) => [
+          () =>
+            logRevocation(hub, session, {
+              kind: 'renamed-entry',
+              name: `${entry.kind}:${entry.id}`,
+              to: `${target.kind}:${target.id}`,
+            }),
           () => mark(session, target, version, movedMarks(marks, version - versionOf(entry))),
           ...copySteps(session, target, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),

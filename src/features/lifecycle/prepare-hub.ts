@@ -5,6 +5,7 @@
 import { renderSettings } from '../../airflow/index.ts'
 import { accessOf, readersOf, shortRoleName, type ResolvedEntry } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
+import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
 import { settingsFile } from '../../core/credentials/airflow-files.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
@@ -46,6 +47,7 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
   for (const warning of settings.warnings) warn(observer, warning)
   await warnOfEndings(hub, access, endpoint.storeId, observer)
   const verify = withValuesAsWarnings(await verifyWithCredentials(hub, { access, endpoint, observer, signal }))
+  const { message: text, hint } = UNFINISHED_RESTORE
 
   return {
     hub: hub.hub.name,
@@ -57,7 +59,7 @@ export async function makeReady(hub: OpenHub, options: ReadyOptions): Promise<Up
       data: endpoint.kind === 'embedded' ? shown(hub.run.home) : undefined,
     },
     apply,
-    leftAlone: leftAloneOf(plan),
+    leftAlone: [...leftAloneOf(plan), ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : [])],
     credentials,
     verify,
     airflow: {

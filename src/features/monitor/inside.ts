@@ -82,12 +82,16 @@ export async function checkDrift(session: Session): Promise<Checked> {
 }
 
 export async function checkBackup(session: Session): Promise<Checked> {
-  const { last, lastLost, proven, provenLost, failed } = await readBackupStatus(session.client, session)
+  const { last, lastLost, proven, provenLost, failed, restoreUnfinished } = await readBackupStatus(
+    session.client,
+    session,
+  )
   return {
     samples: [
       backupAge('plenum_backup_age_seconds', last, lastLost),
       backupAge('plenum_proven_backup_age_seconds', proven, provenLost),
       sample('plenum_backup_proof_failed', failed !== undefined, {}, failed && [`${failed.name}: ${failed.code}`]),
+      sample('plenum_restore_unfinished', restoreUnfinished === true),
     ],
   }
 }

@@ -24,6 +24,7 @@ import {
   writeRole,
 } from '../../vault/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { logRevocation, withLog } from '../../core/backups/log-revocation.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { originOf, DEFAULT_ORIGIN } from '../../core/runtime/ui-address.ts'
 import {
@@ -76,7 +77,9 @@ export async function changeGroup(
     const { mount, accessor } = await findMethod(at, options.oidcMount)
     try {
       const found = await find(at, mount, { name, accessor })
-      return await takeSteps(at, await decide(found, change, callback), options)
+      const steps = await decide(found, change, callback)
+      const log = () => logRevocation(hub, at, { kind: 'removed-group', name, mount })
+      return await takeSteps(at, change.kind === 'remove' ? withLog(steps, log) : steps, options)
     } catch (cause) {
       if (!(cause instanceof VaultError) || cause.code !== 'vault-denied') throw cause
       throw new CommandError('people-needs-administrator', `this token may not ${cause.method} ${cause.path}`, {
@@ -85,6 +88,12 @@ export async function changeGroup(
       })
     }
   })
+}
+
+/** The steps of `plenum people remove --group`. @throws {CommandError | VaultError} */
+export async function groupRemoval(at: AtVault, name: string, oidcMount: string): Promise<AccessStep[]> {
+  const { mount, accessor } = await findMethod(at, oidcMount)
+  return decide(await find(at, mount, { name, accessor }), { kind: 'remove' }, '')
 }
 
 async function findMethod({ client, signal }: AtVault, named: string | undefined) {

@@ -1,3 +1,4 @@
 /** What other features use of `people`. */
 export { notPlenums } from './grants.ts'
-export { loginName, passwordSignInStep } from './person.ts'
+export { groupRemoval } from './group.ts'
+export { loginName, passwordSignInStep, personRemoval } from './person.ts'

@@ -6,6 +6,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { isMarkedPolicy, unlessDenied } from '../../core/apply/index.ts'
+import { logRevocation, withLog } from '../../core/backups/log-revocation.ts'
 import { hasDenial, peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import {
@@ -74,12 +75,19 @@ export async function changePerson(
   const welcome = `${originOf(options.url ?? DEFAULT_ORIGIN)}/ui/${hub.environment}/welcome`
   return atVault(hub, options, async (at) => {
     const person = new PersonSteps(at, user, Math.ceil((options.validMs ?? DAY_MS) / 1000))
-    const changed = await takeSteps(at, await person.decide(change), options)
+    const steps = await person.decide(change)
+    const log = () => logRevocation(hub, at, { kind: 'removed-person', name: user.name })
+    const changed = await takeSteps(at, change.kind === 'remove' ? withLog(steps, log) : steps, options)
     const { wrapped, sessions } = person
     if (wrapped === undefined) return { ...changed, sessions, link: undefined }
     const url = sensitive(`${welcome}#wrap=${encodeURIComponent(wrapped.token.reveal())}`)
     return { ...changed, sessions, link: { url, expiresAt: wrapped.expiresAt } }
   })
+}
+
+/** The steps of `plenum people remove`. @throws {CommandError | VaultError} */
+export function personRemoval(at: AtVault, name: string): Promise<AccessStep[]> {
+  return new PersonSteps(at, { mount: peopleMount(at.hub), name: loginName(name) }, 0).decide({ kind: 'remove' })
 }
 
 /** The name as Vault keeps it. @throws {CommandError} */

@@ -9,6 +9,7 @@ import { unlessDenied } from '../../core/apply/index.ts'
 import { type Denial, denialsIn, namePrefix, withDenial } from '../../hub/index.ts'
 import { serverTime } from '../../vault/index.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
+import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import { inSession, type Session } from '../../core/entries/find.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
@@ -53,7 +54,7 @@ export interface Revoked extends Closed, ReadsFound {
   readonly since: number
 }
 
-const NOT_REMEMBERED =
+export const NOT_REMEMBERED =
   'this token may not record the revoked values, so only their history keeps an apply from writing them again'
 const WEEK_MS = 7 * 86_400_000
 /** A drill's reads become about as many writes again, and a write takes about twice as long. */
@@ -75,6 +76,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     const began = performance.now()
     const closed = await close(session, scope, isDrill)
     const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
+    if (!isDrill) await logRevocation(hub, session, { kind: 'revoked', name: scope.of })
     const gaps = [...scope.gaps]
     if (!isDrill && !(await rememberValues(session, scope.owned))) {
       gaps.push(NOT_REMEMBERED)
@@ -89,7 +91,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
   return { outcome: isDrill ? 'drill' : 'revoked', ...result, reach, ...reads }
 }
 
-async function close(session: Session, { of, denials, logins }: Scope, isDrill: boolean): Promise<Closed> {
+export async function close(session: Session, { of, denials, logins }: Scope, isDrill: boolean): Promise<Closed> {
   const at = await serverTime(session.client, session.signal)
   const deny = async ({ policy, patterns, loses }: PolicyDenial, safeAt: Denial['safeAt']): Promise<void> => {
     if (isDrill) return
@@ -122,7 +124,7 @@ async function close(session: Session, { of, denials, logins }: Scope, isDrill: 
   return { secretIds, tokens: tokens === 'hidden' ? 0 : tokens, batchTokensEndAt, notEnded }
 }
 
-function stepsOf({ hub }: Session, { denials, logins, reach }: Scope): string[] {
+export function closingStepsOf({ hub }: Session, { denials, logins }: Scope): string[] {
   const short = (name: string): string => name.replace(namePrefix(hub), '')
   const ending = ({ kind, name, mount }: Login): string =>
     ({
@@ -130,7 +132,6 @@ function stepsOf({ hub }: Session, { denials, logins, reach }: Scope): string[] 
       platform: `end the service tokens of ${short(name)}; only its platform can end what it shows to auth/${mount}`,
       person: `end the password and the sessions of ${name}, for good`,
     })[kind]
-  const rotating = reach.filter(rotatesAlone)
   return [
     ...denials.map(({ policy, loses }) =>
       loses === 'everything'
@@ -138,6 +139,14 @@ function stepsOf({ hub }: Session, { denials, logins, reach }: Scope): string[] 
         : `deny to ${short(policy)} ${abridged(loses.map(titleOf), 8)}: what needs that STOPS WORKING`,
     ),
     ...logins.map(ending),
+  ]
+}
+
+function stepsOf(session: Session, scope: Scope): string[] {
+  const { reach } = scope
+  const rotating = reach.filter(rotatesAlone)
+  return [
+    ...closingStepsOf(session, scope),
     ...(rotating.length === 0
       ? []
       : [`rotate ${abridged(rotating.map(titleOf), 8)}: whoever still uses an old value fails`]),

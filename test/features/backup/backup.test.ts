@@ -96,10 +96,10 @@ it('removes the oldest, but not the proven one, one of another store, or what it
   await take()
   const last = await take()
   expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([last.name, proven.name, foreign])
-  expect(readdirSync(how.place)).toHaveLength(6)
+  expect(readdirSync(how.place)).toHaveLength(7)
   expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-format' }))
   await expect(takeBackup(hub, { ...how, keep: 1, prove: true, seal: 'absent' })).rejects.toThrow('no key file')
-  expect(readdirSync(how.place)).toHaveLength(8)
+  expect(readdirSync(how.place)).toHaveLength(9)
 })
 
 it('counts no backup whose file is missing, cut off or altered', async () => {

@@ -1,9 +1,11 @@
 /** `plenum backup` and its subcommands: calls the operations, and says what came of them. */
 import { listBackups, type ListedBackup } from '../find.ts'
 import { proveBackup } from '../restore-test.ts'
+import type { BackupRestored } from '../restore-options.ts'
 import { restoreBackup } from '../restore.ts'
 import { type BackupOptions, type BackupTaken, recipientsOf, takeBackup } from '../take.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
+import { visible } from '../../../base/sensitive/index.ts'
 import type { Observer } from '../../../core/runtime/observer.ts'
 import { openHub, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
@@ -86,7 +88,36 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   }
   for (const text of [texts[done.outcome], ...done.notes]) screen.say(text)
   screen.document(done)
-  return done.outcome === 'declined' ? 1 : 0
+  if (done.outcome === 'declined') return 1
+  printAfterRestore(done, screen)
+  if (done.unfinished === null || done.unfinished === undefined) return 0
+  screen.fail(
+    `the restore is not finished: ${done.unfinished}`,
+    'run the same command again, if necessary after `plenum cluster login`; until then `plenum verify` fails',
+    'restore-unfinished',
+  )
+  return 1
+}
+
+function printAfterRestore(
+  { revocationLog, shutOut = [], rotated = [], unfinished }: BackupRestored,
+  screen: Screen,
+): void {
+  for (const { what, state, reason } of shutOut)
+    if (state === 'shut out') screen.say(`shut out again: ${what}`)
+    else screen.warn(`${state.toUpperCase()}: ${what} after the backup, and works again`, reason ?? undefined)
+  const knownUntil = revocationLog?.knownUntil ?? null
+  if (shutOut.length === 0 && unfinished === null && knownUntil !== null)
+    screen.say(`the revocation log has nothing to shut out, up to ${isoMinute(knownUntil)}`)
+  for (const { kind, id, status, reason, fix, ...check } of rotated) {
+    const title = `${kind} ${visible(id)}`
+    const why = visible(reason ?? '')
+    if (status === 'works') screen.say(`${title} works at its provider`)
+    else if (status === 'stale') screen.warn(`${title} is stale: ${why}`, fix ?? undefined, 'rotation-stale')
+    else if (check.cause === 'no-provider')
+      screen.say(`${title} has the value of the backup, and was not tested: ${why}`)
+    else screen.warn(`${title} was not tested, and may be stale: ${why}`, fix ?? undefined)
+  }
 }
 
 async function run<T>(

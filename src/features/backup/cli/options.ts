@@ -49,6 +49,7 @@ export const RESTORE_OPTIONS = {
   '--entry <id>': 'only this connection, variable or secret, into the running Vault',
   '--replace': { help: 'replace all that an initialised Vault holds, after saving it', conflicts: ['entry'] },
   '--recipient <key>': { help: 'who can open what --replace saves', repeat: true },
+  '--leave-open': 'do not shut out what was revoked, removed or retired after the backup: it WORKS AGAIN',
   ...KEYS,
   ...YES,
 } as const

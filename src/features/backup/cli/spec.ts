@@ -42,7 +42,7 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'restore',
       summary: 'everything into a new cluster, or one entry with its history',
       description:
-        "Restores everything into nodes that run with the old seal and were never initialised: do not run `cluster init` first. With --entry it writes that entry's lost versions on top of its present ones, and changes nothing else.",
+        "Restores everything into nodes that run with the old seal and were never initialised: do not run `cluster init` first. With --entry it writes that entry's lost versions on top of its present ones, and changes nothing else. Then it lists what was revoked, removed or retired after the backup, asks, shuts it out again, and tests rotated entries at their providers.",
       arguments: NAME,
       options: RESTORE_OPTIONS,
       examples: [

@@ -10,13 +10,11 @@ import { isProofDue, surplus } from './retention.ts'
 const proof = { at: 0, entries: 1, versions: 1, changedSince: 0 }
 /** `P` is a proven backup, and `X` a proven one whose file is missing. */
 const backups = (text: string) =>
-  text
-    .split('')
-    .map((letter, at) => ({
-      at,
-      proof: letter === '.' ? undefined : proof,
-      file: letter === 'X' ? ('missing' as const) : ('ok' as const),
-    }))
+  text.split('').map((letter, at) => ({
+    at,
+    proof: letter === '.' ? undefined : proof,
+    file: letter === 'X' ? ('missing' as const) : ('ok' as const),
+  }))
 
 it('proves the first backup, every seventh, and each one after a proof was missed', () => {
   const due = ['.', '.P', '......P', '.......P', '........P'].map((text) => isProofDue(backups(text), 7))

@@ -1,6 +1,7 @@
 /** Decides what is wrong with a cluster, and what to do about it. An error is broken now; a warning will hurt later. Pure. */
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { BackupStatus } from '../../../core/backups/status.ts'
+import { UNFINISHED_RESTORE } from '../../../core/backups/unfinished-restore.ts'
 import type { FindingCode } from '../../../base/findings/index.ts'
 import type { RaftMember } from '../../../vault/index.ts'
 import type { Problem } from '../../../base/findings/failure.ts'
@@ -40,6 +41,7 @@ export function judgeCluster(nodes: readonly SeenNode[], inside: Inside, now: nu
       ...(members === undefined ? [] : memberProblems(nodes, members)),
       ...ofCredentials('ended', 'no longer work', 'run `plenum cluster login`, then `plenum cluster renew`'),
       ...(audit?.length === 0 ? auditProblems(0) : []),
+      ...(backup?.restoreUnfinished === true ? [UNFINISHED_RESTORE] : []),
       ...when(
         backup?.failed !== undefined,
         'cluster-backup',

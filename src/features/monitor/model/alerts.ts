@@ -47,6 +47,12 @@ export const ALERTS: readonly Alert[] = [
     'a rotation stopped halfway, and tasks may be locked out',
   ),
   critical('PlenumLoginStale', ['plenum_login_stale', '>', 0], 0, 'the provider rejects the value in Vault'),
+  critical(
+    'PlenumRestoreUnfinished',
+    ['plenum_restore_unfinished', '>', 0],
+    0,
+    'revoked access may work again after a restore',
+  ),
   warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check cannot be made'),
   warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is away or behind'),
   warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault refuses logins'),

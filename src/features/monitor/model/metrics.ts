@@ -25,6 +25,7 @@ export const METRICS = {
   plenum_backup_age_seconds: 'Age of the last backup',
   plenum_proven_backup_age_seconds: 'Age of the last proven backup',
   plenum_backup_proof_failed: 'Whether the last proof of a backup failed',
+  plenum_restore_unfinished: 'Whether a restore has yet to shut out what was revoked after its backup',
   plenum_access_review_age_seconds: 'Age of the last access review',
   plenum_access_review_left_seconds: 'Time until an access review is due',
   plenum_sync_age_seconds: "Sync's lag",

@@ -1,0 +1,19 @@
+/** Chooses between a folder and a bucket. Connects to nothing yet. */
+import { resolve } from 'node:path'
+import { wrongCall } from '../../base/findings/failure.ts'
+import type { Destination } from './destination.ts'
+import { folderPlace } from './folder.ts'
+import { s3Place } from './s3.ts'
+
+export function openDestination(
+  { address, s3Endpoint }: Pick<Destination, 'address' | 's3Endpoint'>,
+  env: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Destination {
+  if (address.startsWith('s3://')) return s3Place(address, { endpoint: s3Endpoint, env, signal })
+  if (address !== '' && !/^\w+:\//.test(address) && s3Endpoint === undefined) return folderPlace(resolve(address))
+  throw wrongCall(
+    'a place is a folder or s3://BUCKET/FOLDER',
+    'give the address of an S3-compatible server with --s3-endpoint, beside an s3:// place',
+  )
+}

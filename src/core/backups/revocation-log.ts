@@ -1,0 +1,113 @@
+/**
+ * The three copies of the revocation log.
+ *
+ *   in Vault, `plenum/HUB/revocation-log`   the events that this store reflects; a snapshot has those before it
+ *   `HUB.ENV.revocations.json`              beside the backups: all events, also after Vault and the machine are lost
+ *   `.plenum/revocations.ENV.json`       this machine's events, for logins that cannot write the other two
+ *
+ * Invariant: an event enters Vault's copy only with the change that it describes. So the events that a restored store
+ * lacks are those after its backup, whatever the clocks said.
+ */
+import { z } from 'zod'
+import { ownFolder } from '../../hub/index.ts'
+import { textWithGaps } from '../../base/text/index.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { sha256 } from './archive.ts'
+import type { Destination } from './destination.ts'
+import { readLocal, writeLocal } from './local-files.ts'
+import { EVENTS, mergeEvents, type RevocationEvent } from './revocation-events.ts'
+import type { Owner } from './stored.ts'
+import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from './vault-record.ts'
+
+type Events = readonly RevocationEvent[]
+
+/** Keeps Vault's copy far below the size limit of an entry. A retirement that drops out is at worst looked up again. */
+const MAX_RETIREMENTS = 1000
+
+const IN_VAULT: VaultRecord<{ events: Events }> = {
+  pathOf: (hub) => `${ownFolder(hub)}/revocation-log`,
+  schema: z.object({ events: EVENTS }),
+  empty: { events: [] },
+}
+
+export async function readVaultLog(at: RecordTarget): Promise<Events> {
+  return (await readRecord(IN_VAULT, at)).content.events
+}
+
+export function addToVaultLog(at: RecordTarget, added: Events): Promise<void> {
+  return changeRecord(IN_VAULT, at, ({ events }) => {
+    const all = mergeEvents(events, added)
+    const dropped = new Set(all.filter(({ kind }) => kind === 'retired-secret-id').slice(0, -MAX_RETIREMENTS))
+    return { events: all.filter((one) => !dropped.has(one)) }
+  })
+}
+
+const LOCAL = z.object({ version: z.literal(1), events: EVENTS })
+
+export function readLocalLog(hub: OpenHub): Events {
+  return readLocal(hub, 'revocations', LOCAL)?.events ?? []
+}
+
+export function addToLocalLog(hub: OpenHub, added: Events): void {
+  writeLocal(hub, 'revocations', { events: mergeEvents(readLocalLog(hub), added) })
+}
+
+export interface StoredLog {
+  readonly state: 'ok' | 'missing' | 'damaged'
+  readonly events: Events
+  /** When it last received all of Vault's copy, in Unix ms. Undefined if it never has. */
+  readonly syncedAt?: number | undefined
+}
+
+const STORED = z.object({
+  version: z.literal(1),
+  syncedAt: z.number().min(0).max(8e15).optional(),
+  events: z.unknown(),
+  sha256: z.string(),
+})
+
+export function logFileOf({ hub, environment }: Owner): string {
+  return `${hub}.${environment}.revocations.json`
+}
+
+export async function readStoredLog(place: Destination, owner: Owner): Promise<StoredLog> {
+  return decode(await place.read(logFileOf(owner)))
+}
+
+/**
+ * Returns the state that the file had. A damaged one is kept under another name. Two writers at once can lose an event
+ * here, which the next write adds again from its other copies.
+ */
+export async function addToStoredLog(
+  place: Destination,
+  owner: Owner,
+  { fromVault, others }: { readonly fromVault: Events | undefined; readonly others: Events },
+): Promise<StoredLog['state']> {
+  const file = logFileOf(owner)
+  const bytes = await place.read(file)
+  const before = decode(bytes)
+  if (bytes !== undefined && before.state === 'damaged') await place.write(`${file}.damaged`, bytes)
+  const events = mergeEvents(before.events, fromVault ?? [], others)
+  const syncedAt = fromVault === undefined ? before.syncedAt : Date.now()
+  const content = { version: 1, syncedAt, events, sha256: sumOf(events) }
+  await place.write(file, Buffer.from(`${JSON.stringify(content, undefined, 2)}\n`))
+  return before.state
+}
+
+function decode(bytes: Buffer | undefined): StoredLog {
+  if (bytes === undefined) return { state: 'missing', events: [] }
+  try {
+    const { data } = STORED.safeParse(JSON.parse(textWithGaps({ bytes })))
+    const { data: events } = EVENTS.safeParse(data?.events)
+    if (events !== undefined && data?.sha256 === sumOf(data?.events))
+      return { state: 'ok', events, syncedAt: data.syncedAt }
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
+  }
+  return { state: 'damaged', events: [] }
+}
+
+/** Detects damage. It does not authenticate: whoever can write the file can also delete it. */
+function sumOf(events: unknown): string {
+  return sha256(Buffer.from(JSON.stringify(events)))
+}

@@ -1,0 +1,131 @@
+/**
+ * Finishes a restore: shuts out again what was revoked, removed or retired after the backup, and tests rotated entries.
+ *
+ * Invariant: the marker, and the flag in Vault that other machines see, go only when nothing is left open. Every step can
+ * be taken twice, so a second run finishes one that was cut off.
+ */
+import { describeFailure } from '../../base/findings/failure.ts'
+import { reasonOf } from '../../core/backups/errors.ts'
+import {
+  describeRevocation,
+  eventsAfter,
+  mergeEvents,
+  type Revocation,
+  targetsOf,
+} from '../../core/backups/revocation-events.ts'
+import { addToVaultLog, logFileOf, readStoredLog, readVaultLog } from '../../core/backups/revocation-log.ts'
+import { changeBackupState, readBackupState } from '../../core/backups/state.ts'
+import type { Backup } from '../../core/backups/stored.ts'
+import { removeUnfinishedRestore, type UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { AccessStep } from '../../core/runtime/steps.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { revokedNames } from '../revoke/index.ts'
+import { checkRotatedEntries, markUntested } from '../rotate/index.ts'
+import { placeOf } from './find.ts'
+import { coverageOf } from './model/coverage.ts'
+import type { AfterRestore, RestoreBackupOptions, ShutOut } from './restore-options.ts'
+import { shutOutSteps } from './shut-out.ts'
+
+type Outcome = Pick<AfterRestore, 'shutOut' | 'rotated' | 'unfinished'>
+
+/** Vault has been changed by now, so an error is returned in `unfinished`. Only an interrupt and a usage error are thrown. */
+export async function finishRestore(
+  hub: OpenHub,
+  backup: Backup,
+  restore: UnfinishedRestore,
+  options: RestoreBackupOptions,
+): Promise<AfterRestore> {
+  const { observer, signal } = options
+  const place = placeOf(hub, options)
+  const stored = await readStoredLog(place, backup)
+  const file = `${logFileOf(backup)} in ${place.address}`
+  const revocationLog = coverageOf({ file, stored, backup, replacedAt: restore.replacedAt })
+  for (const gap of revocationLog.gaps) warn(observer, gap, undefined, 'revocation-log-gap')
+
+  const all = { ...restore, events: restore.entries === undefined ? mergeEvents(stored.events, restore.events) : [] }
+  const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
+  const work = async (session: Session): Promise<void> => {
+    outcome.shutOut = await shutOutAgain(session, all, options)
+    const names = rotatedNames(session, restore)
+    await markUntested(session, names)
+    outcome.rotated = await checkRotatedEntries(session, { names })
+  }
+  try {
+    // New nodes may know no login of today, so none is required where there is nothing to do.
+    if (all.events.length + all.revoked.length + rotatedNames(hub, restore).length > 0)
+      await withVault({
+        hub,
+        observer,
+        // Not where Airflow would find an embedded server that is started for this.
+        port: 0,
+        work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
+      })
+    if (outcome.shutOut.some(({ state }) => state === 'open')) outcome.unfinished = 'what is listed as open works again'
+    else removeUnfinishedRestore(hub)
+  } catch (error) {
+    if (signal.aborted || describeFailure(error).status === 2) throw error
+    outcome.unfinished = reasonOf(error)
+  }
+  return { revocationLog, ...outcome }
+}
+
+function rotatedNames({ hub }: OpenHub, { entries }: UnfinishedRestore): string[] {
+  const names = hub.entries.flatMap(({ kind, id, rotate }) => (rotate === undefined ? [] : `${kind}:${id}`))
+  return names.filter((name) => entries?.includes(name) ?? true)
+}
+
+async function shutOutAgain(
+  session: Session,
+  { events, revoked, entries }: UnfinishedRestore,
+  { approve, leaveOpen = false }: RestoreBackupOptions,
+): Promise<ShutOut[]> {
+  const since = eventsAfter(events, await readVaultLog(session))
+  const inForce = revoked.length === 0 ? [] : await revokedNames(session, 'finished')
+  const lost = revoked.flatMap((name): Revocation[] => (inForce.includes(name) ? [] : [{ kind: 'revoked', name }]))
+  const planned: { what: string; steps: AccessStep[]; why?: string }[] = []
+  for (const target of targetsOf([...since, ...lost])) {
+    const what = describeRevocation(target)
+    try {
+      const steps = await shutOutSteps(session, target)
+      if (steps.length > 0) planned.push({ what, steps })
+    } catch (error) {
+      session.signal.throwIfAborted()
+      planned.push({ what, steps: [], why: reasonOf(error) })
+    }
+  }
+  if (planned.length > 0) await setFlag(session, true)
+  const lines = planned.flatMap(({ what, steps, why }) =>
+    why === undefined
+      ? [`${what} after the backup:`, ...steps.flatMap(({ says }) => says.map((one) => `  ${one}`))]
+      : [],
+  )
+  const isApproved = !leaveOpen && lines.length > 0 && (await approve(lines, session.endpoint.address))
+  const results: ShutOut[] = []
+  for (const { what, steps, why } of planned) {
+    const reason = leaveOpen ? null : (why ?? (isApproved ? await failureOf(session, steps) : 'declined'))
+    results.push({ what, state: leaveOpen ? 'left open' : reason === null ? 'shut out' : 'open', reason })
+  }
+  if (results.some(({ state }) => state === 'open')) return results
+  if (since.length > 0) await addToVaultLog(session, since)
+  if (entries === undefined || revoked.length > 0) await setFlag(session, false)
+  return results
+}
+
+/** One that fails does not keep the others open. */
+async function failureOf({ signal }: Session, steps: readonly AccessStep[]): Promise<string | null> {
+  try {
+    for (const step of steps) await step.take()
+    return null
+  } catch (error) {
+    signal.throwIfAborted()
+    return reasonOf(error)
+  }
+}
+
+async function setFlag({ client, hub, signal }: Session, isSet: boolean): Promise<void> {
+  if (((await readBackupState(client, hub, signal)).restoreUnfinished === true) === isSet) return
+  await changeBackupState(client, hub, (state) => ({ ...state, restoreUnfinished: isSet || undefined }))
+}

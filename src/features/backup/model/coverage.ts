@@ -1,0 +1,44 @@
+/** Says how far a restore knows what was revoked, removed or retired after its backup. Pure. */
+import { isoMinute } from '../../../base/text/time.ts'
+import type { StoredLog } from '../../../core/backups/revocation-log.ts'
+import type { Backup } from '../../../core/backups/stored.ts'
+
+export interface Coverage {
+  /** The state of the log beside the backups. */
+  readonly file: StoredLog['state']
+  /** Up to when the events are known, in Unix ms. Null if no copy of the log is known to be complete. */
+  readonly knownUntil: number | null
+  /** What may be missing. Each was a warning too. */
+  readonly gaps: readonly string[]
+}
+
+interface Sources {
+  /** The log's file, for messages. */
+  readonly file: string
+  readonly stored: StoredLog
+  readonly backup: Pick<Backup, 'sequence' | 'markedAt'>
+  /** When the log in Vault was read, before this restore changed it. */
+  readonly replacedAt: number | undefined
+}
+
+const UNKNOWN = 'anything that was revoked, removed or retired'
+
+export function coverageOf({ file, stored: { state, syncedAt }, backup, replacedAt }: Sources): Coverage {
+  const gaps: string[] = []
+  const isKnown = replacedAt !== undefined
+  if (state !== 'ok')
+    gaps.push(
+      `the revocation log ${file} is ${state}: ${isKnown ? "only Vault's copy and this machine's were used" : `${UNKNOWN} after the backup may work again`}`,
+    )
+  else if (!isKnown)
+    gaps.push(
+      syncedAt === undefined
+        ? `the revocation log ${file} may be incomplete: ${UNKNOWN} after the backup may work again`
+        : `the revocation log is complete only up to ${isoMinute(syncedAt)}: ${UNKNOWN} later may work again`,
+    )
+  if (backup.sequence === undefined)
+    gaps.push(`this backup is from a Plenum that kept no revocation log: ${UNKNOWN} with that release may work again`)
+  else if (backup.markedAt === undefined)
+    gaps.push('Vault has no record of this backup, so other machines may not have logged what they revoked after it')
+  return { file: state, knownUntil: replacedAt ?? syncedAt ?? null, gaps }
+}

@@ -1,0 +1,58 @@
+/** Plans how one event of the revocation log is repeated in a restored Vault, with the steps of the command that made it. */
+import type { Revocation } from '../../core/backups/revocation-events.ts'
+import { isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
+import { requireChangeable } from '../../core/entries/review.ts'
+import { copySteps, write } from '../../core/entries/write.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { AccessStep } from '../../core/runtime/steps.ts'
+import { AUTH_MOUNT, namePrefix } from '../../hub/index.ts'
+import { destroySecretId, listSecretIds, readRole } from '../../vault/index.ts'
+import { groupRemoval, personRemoval } from '../people/index.ts'
+import { revocationSteps } from '../revoke/index.ts'
+
+/** Empty if the restored Vault does not have the thing. No step changes a file, or anything that is not the hub's. */
+export async function shutOutSteps(session: Session, event: Revocation): Promise<AccessStep[]> {
+  try {
+    return (await stepsOf(session, event)).filter(({ says }) => says.length > 0)
+  } catch (error) {
+    if (error instanceof CommandError && ['people-unknown', 'people-no-oidc'].includes(error.code)) return []
+    throw error
+  }
+}
+
+async function stepsOf(session: Session, event: Revocation): Promise<AccessStep[]> {
+  switch (event.kind) {
+    case 'revoked':
+      return revocationSteps(session, event.name)
+    case 'removed-person':
+      return personRemoval(session, event.name)
+    case 'removed-group':
+      return groupRemoval(session, event.name, event.mount)
+    case 'removed-entry':
+      return entryRemoval(session, event.name)
+    case 'retired-secret-id':
+      return retirement(session, event.name, event.accessor)
+    case 'renamed-entry':
+      return []
+  }
+}
+
+/** The copies go first, so that a second run still finds the original. */
+async function entryRemoval(session: Session, name: string): Promise<AccessStep[]> {
+  const entry = await entryNamed(session, name)
+  if (entry === undefined || !isLive(entry.stored)) return []
+  await requireChangeable(session, entry)
+  const undo = `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`
+  const take = async (): Promise<void> => {
+    for (const step of copySteps(session, entry, { kind: 'delete' })) await step()
+    await write(session, entry, { kind: 'delete' })
+  }
+  return [{ says: [`delete ${titleOf(entry)}; \`${undo}\` brings it back`], take }]
+}
+
+async function retirement({ hub, client, signal }: Session, role: string, accessor: string): Promise<AccessStep[]> {
+  if (!role.startsWith(namePrefix(hub)) || (await readRole(client, AUTH_MOUNT, role, signal)) === undefined) return []
+  if (!(await listSecretIds(client, AUTH_MOUNT, role, signal)).some((one) => one.accessor === accessor)) return []
+  return [{ says: ['destroy it'], take: () => destroySecretId(client, AUTH_MOUNT, role, accessor, signal) }]
+}

@@ -1,0 +1,65 @@
+/**
+ * Repeats a revocation in a restored Vault. It rotates nothing: the providers have moved on since the backup, and a
+ * restore into a test cluster must not change production's passwords.
+ */
+import { CommandError } from '../../base/findings/failure.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { titleOf } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { AccessStep } from '../../core/runtime/steps.ts'
+import { namePrefix, vaultNameOf } from '../../hub/index.ts'
+import { denialsOf, readHubPolicies } from './policies.ts'
+import { close, closingStepsOf, NOT_REMEMBERED } from './revoke.ts'
+import { readScope, type Scope } from './scope.ts'
+import { rememberValues } from './values.ts'
+
+/** The revocations in force. `finished` leaves out those that did not get to end all credentials. */
+export async function revokedNames(session: Session, which: 'all' | 'finished'): Promise<string[]> {
+  const denials = denialsOf(await readHubPolicies(session))
+  const unfinished = denials.flatMap(({ of, safeAt }) => (which === 'finished' && safeAt === undefined ? of : []))
+  return [...new Set(denials.map(({ of }) => of))].filter((of) => !unfinished.includes(of))
+}
+
+/** Empty if Vault has nothing of this name. `of` is `kind:name`. @throws {CommandError | VaultError} */
+export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {
+  const scope = await scopeOf(session, of)
+  const { observer } = session
+  if (scope === undefined) return []
+  if (scope.denials.length + scope.reach.length === 0) {
+    warn(observer, `${of} was revoked, and has no value in this backup`, 'do not apply its leaked value again')
+    return []
+  }
+  const take = async (): Promise<void> => {
+    const { notEnded } = await close(session, scope, false)
+    if (notEnded.length > 0)
+      throw new CommandError('revocation-denied', `this token may not end ${notEnded.join(', ')}`)
+    if (!(await rememberValues(session, scope.owned))) warn(observer, NOT_REMEMBERED)
+    for (const gap of scope.gaps) warn(observer, gap)
+    if (scope.reach.length > 0)
+      warn(
+        observer,
+        `the values from before ${of} was revoked are back in ${abridged(scope.reach.map(titleOf), 8)}`,
+        'replace them before you lift the revocation; `plenum revoke NAME` lists them all, and rotates those with a rule',
+      )
+  }
+  return [{ says: [`revoke ${of}`, ...closingStepsOf(session, scope)], take }]
+}
+
+async function scopeOf(session: Session, of: string): Promise<Scope | undefined> {
+  try {
+    return await readScope(session, of)
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.code !== 'revocation-unknown') throw error
+  }
+  const name = of.slice(of.indexOf(':') + 1)
+  const left = [...(await readHubPolicies(session)).keys()].find((policy) =>
+    of.startsWith('role:')
+      ? policy === `${namePrefix(session.hub)}${name}`
+      : of.startsWith('project:') && policy === `${namePrefix(session.hub)}project-${vaultNameOf(session.hub, name)}`,
+  )
+  if (left === undefined) return undefined
+  throw new CommandError('revocation-unknown', `Vault has policy ${left}, which plenum.yaml no longer declares`, {
+    hint: '`plenum apply` deletes it',
+  })
+}

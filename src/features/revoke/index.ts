@@ -1,0 +1,2 @@
+/** What other features use of `revoke`. */
+export { revocationSteps, revokedNames } from './again.ts'

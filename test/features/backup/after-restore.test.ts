@@ -1,0 +1,227 @@
+/** What a restore does about everything that was revoked, removed, retired or rotated after its backup. */
+import { once } from 'node:events'
+import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
+import { readKnownDestinations, rememberDestination } from '../../../src/core/backups/known-destinations.ts'
+import { logRevocation } from '../../../src/core/backups/log-revocation.ts'
+import { addToStoredLog, readLocalLog, readStoredLog } from '../../../src/core/backups/revocation-log.ts'
+import { folderPlace } from '../../../src/core/backups/folder.ts'
+import { readBackupStatus } from '../../../src/core/backups/status.ts'
+import { readUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'
+import { readCredentials } from '../../../src/core/runtime/credential-files.ts'
+import { withVault } from '../../../src/core/runtime/with-vault.ts'
+import { restoreBackup, silent, takeBackup } from '../../../src/features/index.ts'
+import * as vault from '../../../src/vault/index.ts'
+import { backupsOf, textsIn } from '../../support/backup.helper.ts'
+import { goodPlace, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
+
+useGoodPlace()
+afterEach(() => void vi.useRealTimers().unstubAllEnvs())
+
+const OWNER = { hub: 'demo', environment: 'dev' }
+const KEY = 'variable:project_trading_key'
+
+/** A hub whose server runs until `stop`. */
+async function running(moreVariables = '') {
+  const place = goodPlace()
+  appendFileSync(join(place.hub, 'plenum.yaml'), moreVariables)
+  const { how, identity, warnings, open } = await backupsOf(place)
+  const run = async (line: string, status = 0) => {
+    const ran = await plenum(place, line.split(' '))
+    expect(ran.status, ran.stdout + ran.stderr).toBe(status)
+    return ran.stdout + ran.stderr
+  }
+  onTestFinished(async () => void (await plenum(place, ['down'])))
+  await plenum(place, [...UP, '--detach'])
+  const inVault = <T>(work: (client: vault.VaultClient) => Promise<T>) =>
+    withVault({ hub: open(), port: 0, observer: silent, work: (_, client) => work(client) })
+  const restore = `backup restore --from ${how.place} --identity ${identity}`
+  const log = join(how.place, 'demo.dev.revocations.json')
+  return { place, how, warnings, open, run, inVault, restore, log }
+}
+
+it('shuts out again what came after the backup, and only that, when the store and the machine are lost', async () => {
+  const { place, how, open, run, inVault, restore } = await running()
+  await takeBackup(open(), how)
+  for (const name of ['leaver', 'victim', 'cleared'])
+    await run(`people add ${name} --right review --all-projects --yes`)
+  await run('revoke person:cleared --yes')
+  await run('revoke person:cleared --lift --yes')
+  const held = ['airflow', 'project-trading'].map((role) => ({
+    role: `plenum-demo-${role}`,
+    credentials: readCredentials(open().run.credentials('dev', role)),
+  }))
+  // The clock decides nothing: by it, all that follows is before this backup.
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 200_000, shouldAdvanceTime: true })
+  await takeBackup(open(), how)
+  vi.useRealTimers()
+
+  await run('people remove leaver --yes')
+  await run('revoke person:victim --yes')
+  await run('credentials renew airflow')
+  await run('credentials retire airflow --yes')
+  await run('revoke role:project-trading --yes')
+  await run('revoke role:project-trading --lift --at-once --yes')
+  await run('remove project_trading_symbols --yes')
+  await run('rename project_trading_key project_trading_token --yes')
+  await run('revoke project_trading_token --yes')
+  await run('down')
+  for (const { credentials } of held) expect(textsIn(how.place)).not.toContain(credentials?.secretId.reveal())
+  expect(textsIn(how.place)).not.toContain('planted-trading-key')
+
+  rmSync(place.run, { recursive: true })
+  const declared = readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')
+  const said = await run(`${restore} --yes`)
+  expect(said).toContain('the revocation log is complete only up to')
+  expect(said.match(/(?<=shut out again: ).*/g)).toEqual([
+    'person:victim was revoked',
+    'role:project-trading was revoked',
+    `${KEY} was revoked`,
+    'person:leaver was removed',
+    expect.stringMatching(/^a secret ID of plenum-demo-airflow .* was retired$/),
+    'variable:project_trading_symbols was removed',
+  ])
+  expect(readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')).toBe(declared)
+  await inVault(async (client) => {
+    for (const { role, credentials } of held)
+      expect(credentials && [await vault.lookupSecretId(client, 'approle', role, credentials.secretId)]).toEqual([
+        undefined,
+      ])
+    expect(await vault.listUsers(client, 'plenum-demo')).toEqual(['cleared', 'victim'])
+    expect(await vault.readPolicy(client, 'plenum-demo-person-victim')).toContain('deny')
+    expect(await vault.readPolicy(client, 'plenum-demo-person-cleared')).not.toContain('deny')
+    expect(await vault.readPolicy(client, 'plenum-demo-airflow')).toMatch(/project_trading_key.*deny/)
+    expect((await vault.readSecret(client, 'secret', 'airflow/variables/project_trading_symbols')).kind).toBe('deleted')
+  })
+  expect(readUnfinishedRestore(open())).toBeUndefined()
+})
+
+it('stays red after a no or an interrupt, until a second run has shut out what only the replaced store knew', async () => {
+  const { place, how, open, run, inVault, restore, log } = await running()
+  await takeBackup(open(), how)
+  await run('revoke role:project-trading --yes')
+  await run('down')
+  for (const file of [log, join(place.run, 'revocations.dev.json')]) rmSync(file)
+  const isRed = async () => (await inVault((client) => readBackupStatus(client, open()))).restoreUnfinished
+
+  const stop = new AbortController()
+  const approve = async (steps: readonly string[]) => {
+    if (steps.join().includes('was revoked')) stop.abort()
+    return true
+  }
+  await expect(restoreBackup(open(), { ...how, replace: true, approve, signal: stop.signal })).rejects.toThrow('abort')
+  expect(await run('verify', 1)).toContain('a restore is not finished')
+  expect(await restoreBackup(open(), { ...how, approve: async () => false })).toMatchObject({
+    shutOut: [{ what: 'role:project-trading was revoked', state: 'open', reason: 'declined' }],
+    unfinished: expect.any(String),
+  })
+  // Another machine sees it too.
+  const marker = join(place.run, 'unfinished-restore.dev.json')
+  renameSync(marker, `${marker}.away`)
+  expect(await isRed()).toBe(true)
+  renameSync(`${marker}.away`, marker)
+
+  expect(await run('up --port 0 --detach', 1)).toContain('a restore is not finished')
+  await run(restore, 2)
+  expect(await run(`${restore} --replace --yes`)).toMatch(
+    /is missing: only Vault's[^]*shut out again: role:project-trading/,
+  )
+  expect([await isRed(), existsSync(marker)]).toEqual([undefined, false])
+  expect(await run('revoke')).toContain('role:project-trading')
+})
+
+it('says when the log is missing or damaged, and lets it do nothing but take access of this hub away', async () => {
+  const { place, how, warnings, open, run, inVault, log } = await running()
+  await run('down')
+  const foreign = await inVault(async (client) => {
+    await vault.writeRole(client, 'approle', 'other-team', {})
+    return vault.generateSecretId(client, 'approle', 'other-team')
+  })
+  await takeBackup(open(), how)
+  const restore = (options = {}) => {
+    rmSync(place.run, { recursive: true })
+    return restoreBackup(open(), { ...how, ...options })
+  }
+  const others = [
+    { id: '1', at: 0, kind: 'retired-secret-id', name: 'other-team', accessor: foreign.accessor },
+    { id: '2', at: 0, kind: 'removed-entry', name: 'variable:../../plenum/demo/backup' },
+    { id: '3', at: 0, kind: 'removed-person', name: 'nobody' },
+    { id: '4', at: 0, kind: 'removed-group', name: 'none', mount: 'oidc' },
+    { id: '5', at: 0, kind: 'revoked', name: 'role:airflow' },
+  ] as const
+  await addToStoredLog(folderPlace(how.place), OWNER, { fromVault: [], others })
+  expect(await restore({ leaveOpen: true })).toMatchObject({
+    shutOut: [{ what: 'role:airflow was revoked', state: 'left open' }],
+    unfinished: null,
+  })
+  expect(await inVault((client) => vault.listSecretIds(client, 'approle', 'other-team'))).toHaveLength(1)
+
+  writeFileSync(log, readFileSync(log, 'utf8').replace('role:airflow', 'role:airfloW'))
+  const gaps = (text: string) => [expect.stringContaining(`is ${text}: anything that was revoked`)]
+  expect((await restore()).revocationLog).toEqual({ file: 'damaged', knownUntil: null, gaps: gaps('damaged') })
+  await takeBackup(open(), how)
+  expect(warnings.at(-1)).toMatchObject({ text: expect.stringContaining('was damaged, and is rebuilt') })
+  expect(existsSync(`${log}.damaged`)).toBe(true)
+  rmSync(log)
+  expect((await restore()).revocationLog).toEqual({ file: 'missing', knownUntil: null, gaps: gaps('missing') })
+})
+
+it('revokes although no destination responds, and logs it with the next backup', async () => {
+  const { how, warnings, open, run, inVault } = await running()
+  await takeBackup(open(), how)
+  renameSync(how.place, `${how.place}.unmounted`)
+  expect(await run('revoke role:airflow --yes')).toContain('not in the revocation log beside the backups yet')
+  expect(existsSync(how.place)).toBe(false)
+  renameSync(`${how.place}.unmounted`, how.place)
+  await takeBackup(open(), how)
+  expect((await readStoredLog(folderPlace(how.place), OWNER)).events).toMatchObject([{ name: 'role:airflow' }])
+
+  const silentServer = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => silentServer.close().closeAllConnections())
+  await once(silentServer, 'listening')
+  vi.stubEnv('AWS_ACCESS_KEY_ID', 'id').stubEnv('AWS_SECRET_ACCESS_KEY', 'key')
+  const s3Endpoint = `http://127.0.0.1:${(silentServer.address() as AddressInfo).port}`
+  rememberDestination(open(), { address: 's3://safe', s3Endpoint })
+  await inVault((client) => logRevocation(open(), { ...how, client }, { kind: 'revoked', name: 'role:ci' }))
+  expect(warnings.at(-1)).toMatchObject({ code: 'revocation-unlogged', text: expect.stringContaining('within 5 s') })
+  expect((await readStoredLog(folderPlace(how.place), OWNER)).events).toHaveLength(2)
+})
+
+it('names stale and untested entries after a restore of one entry or of all, and revokes a restored value again', async () => {
+  const { place, how, open, run, restore } = await running(
+    `      tide: { generate: {}, rotate: { every: 90d, by: command, command: [sh, provider.sh] } }
+      manual: { generate: {}, rotate: { every: 90d, by: hand } }\n`,
+  )
+  const provider =
+    'v=$(cat); case $1 in set) echo "$v" >key ;; test) [ "$v" = "$(cat key)" ] ;; retire) [ "$v" != "$(cat key)" ] ;; esac'
+  writeFileSync(join(place.hub, 'provider.sh'), provider)
+  await run('rotate tide --yes --after 0s')
+  await takeBackup(open(), how)
+  expect(await run(`${restore} --entry tide --yes`)).toContain('variable tide works at its provider')
+  await run('revoke tide --yes')
+  await run('revoke tide --lift --yes')
+  const current = readFileSync(join(place.hub, 'key'), 'utf8')
+
+  const ofOne = await run(`${restore} --entry tide --yes`)
+  expect(ofOne).toMatch(/shut out again: variable:tide was revoked[^]*variable tide is stale/)
+  expect(ofOne).not.toContain('manual')
+  await run('down')
+  expect(await run(`${restore} --replace --yes`)).toMatch(/variable tide is stale[^]*variable manual was not tested/)
+  expect(readFileSync(join(place.hub, 'key'), 'utf8')).toBe(current)
+  await plenum(place, [...UP, '--detach'])
+  expect(await run('monitor --once', 1)).toContain('PlenumLoginStale')
+})
+
+it('reads what version 1 has stored', async () => {
+  const path = join(import.meta.dirname, '../../vectors/backup')
+  const hub = (await backupsOf(goodPlace())).open()
+  const stored = { ...hub, run: { ...hub.run, path } }
+  const { state, events } = await readStoredLog(folderPlace(path), OWNER)
+  expect([state, new Set(events.map(({ kind }) => kind)).size]).toEqual(['ok', 6])
+  expect(readLocalLog(stored)).toEqual(events)
+  expect(readUnfinishedRestore(stored)).toMatchObject({ isInstalled: true, events, revoked: ['role:ci'] })
+  expect(readKnownDestinations(stored)).toMatchObject([{ address: 's3://safe' }])
+})
