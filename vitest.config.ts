@@ -57,6 +57,8 @@ const ALSO_OPENBAO = [
   'revoke',
   'key-rotation',
   'rotation',
+  'stale',
+  'timer',
   'security-requests',
   'security-tokens',
   'sync',

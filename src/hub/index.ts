@@ -105,6 +105,7 @@ export {
   WRITTEN_VERSION,
   writtenVersion,
 } from './marks.ts'
+export { DATABASE_OPTIONS, mayShareUser } from './database-users.ts'
 export { carryLoginMark, LOGIN, loginMark, type LoginState, readLoginMark } from './login-mark.ts'
 export { describeReference, formatHubMessage, formatPosition, unsetVariable } from './messages.ts'
 export {

@@ -1,9 +1,9 @@
-/** The roles of what runs with nobody there. `plenum cluster harden` writes them, and they are no part of a plan. */
+/** The roles of what runs with nobody there. They are no part of a plan. */
 import { namePrefix } from './access-policies.ts'
 import type { Hub } from './hub.ts'
 
 /** Their short names, which are also those of their folders of credentials. */
-export const TIMER = { backup: 'backup', renew: 'renew', monitor: 'monitor' } as const
+export const TIMER = { backup: 'backup', renew: 'renew', monitor: 'monitor', rotate: 'rotate' } as const
 
 /** The name of a timer's AppRole and of its policy. */
 export function timerRoleName(hub: Pick<Hub, 'name'>, timer: keyof typeof TIMER): string {

@@ -1,4 +1,5 @@
 /** `--schedule`: in place of running, a command writes a timer that repeats its command line. */
+import type { TimerLogin } from '../core/schedule/login.ts'
 import { type Period, PERIODS, SCHEDULERS } from '../core/schedule/periods.ts'
 import type { Flags } from './globals.ts'
 import type { Screen } from './screen.ts'
@@ -11,7 +12,11 @@ export interface ScheduledJob {
   readonly summary: string
   /** Flags that a run without a person needs, such as `--yes`. */
   readonly flags?: readonly string[]
+  /** Default: it needs the operator's login. */
+  readonly login?: TimerLogin
 }
+
+export const hardenedLogin = (role: 'backup' | 'renew'): TimerLogin => ({ role, fix: 'run `plenum cluster harden`' })
 
 export function scheduleOptions(usual: Period = 'day') {
   return {
@@ -45,6 +50,7 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
     cron: `sudo install -m 644 ${files} /etc/cron.d/`,
     kubernetes: `kubectl apply -f ${files}`,
   }[schedule]
+  if (written.warning !== undefined) screen.warn(written.warning)
   for (const file of written.kept) screen.say(`the file had another text, which is now in ${shown(file)}`)
   screen.say(
     schedule === 'kubernetes'

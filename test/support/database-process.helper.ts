@@ -19,7 +19,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
 import { freePort } from '../ports.helper.ts'
 
@@ -92,6 +92,11 @@ export function makeServerFolder(what: string, user: ServerUser = DATABASE_USER)
     },
     remove,
   }
+}
+
+export function findProgram(command: string, fits: (path: string) => boolean = () => true): string | undefined {
+  const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/usr/bin', '/usr/local/sbin']
+  return folders.map((folder) => join(folder, command)).find((path) => existsSync(path) && fits(path))
 }
 
 const TEMPLATES = join(import.meta.dirname, '../../.cache/database-templates')

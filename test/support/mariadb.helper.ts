@@ -1,15 +1,19 @@
 /**
- * Starts a MariaDB for one suite, where the machine has one: on loopback, on a free port. Elsewhere it prints the
+ * Starts a MariaDB or MySQL for one suite, where the machine has one: on loopback, on a free port. Elsewhere it prints the
  * reason and returns undefined, so that the suite can skip.
  */
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync, statSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { statSync } from 'node:fs'
+import { userInfo } from 'node:os'
+import { join } from 'node:path'
 import { createConnection } from 'mysql2/promise'
 import {
   fillFromTemplate,
+  findProgram,
   makeServerFolder,
   type RunningDatabase,
+  type ServerFolder,
   type StartOptions,
   startServer,
 } from './database-process.helper.ts'
@@ -28,26 +32,46 @@ const SETTINGS = [
 ]
 
 export async function startMariadb({ tls }: StartOptions = {}): Promise<RunningDatabase | undefined> {
-  const mariadbd = find('mariadbd')
-  const install = find('mariadb-install-db')
+  const mariadbd = findProgram('mariadbd')
+  const install = findProgram('mariadb-install-db')
   if (mariadbd === undefined || install === undefined) {
     process.stderr.write(
       'skipped: no MariaDB on this machine (mariadbd and mariadb-install-db on PATH or in /usr/sbin)\n',
     )
     return undefined
   }
-  const password = randomBytes(12).toString('hex')
   const folder = makeServerFolder('mariadb')
   const options = ['--auth-root-authentication-method=normal', '--skip-test-db', ...SETTINGS]
   const data = await fillFromTemplate(folder, [mariadbd, statSync(mariadbd).mtimeMs, options], (empty) =>
     folder.run(install, ['--no-defaults', `--datadir=${empty}`, ...options]),
   )
+  const more =
+    tls === undefined
+      ? []
+      : [`--ssl-cert=${folder.write('cert', tls.cert)}`, `--ssl-key=${folder.write('key', tls.key)}`]
   // Removes the anonymous user, who would keep `user` from logging in from this host.
+  const first = "DELETE FROM mysql.global_priv WHERE User = '';\nFLUSH PRIVILEGES;\n"
+  return serve(folder, mariadbd, [`--datadir=${data}`, ...more], first)
+}
+
+/** Needs MySQL 8.4. MariaDB also installs a program of this name. */
+export async function startMysql(): Promise<RunningDatabase | undefined> {
+  const mysqld = findProgram('mysqld', (path) => execFileSync(path, ['--version']).includes(' Ver 8.4.'))
+  if (mysqld === undefined) return undefined
+  // The program may be in a folder that only root can enter.
+  const folder = makeServerFolder('mysql', {})
+  const options = [`--user=${userInfo().username}`, '--mysqlx=OFF', '--skip-log-bin', '--performance-schema=OFF']
+  const data = await fillFromTemplate(folder, [mysqld, statSync(mysqld).mtimeMs, options, SETTINGS], (empty) =>
+    folder.run(mysqld, ['--no-defaults', '--initialize-insecure', `--datadir=${empty}`, ...options, ...SETTINGS]),
+  )
+  return serve(folder, mysqld, [`--datadir=${data}`, ...options])
+}
+
+async function serve(folder: ServerFolder, command: string, options: string[], first = ''): Promise<RunningDatabase> {
+  const password = randomBytes(12).toString('hex')
   const setUp = folder.write(
     'set-up.sql',
-    `DELETE FROM mysql.global_priv WHERE User = '';
-FLUSH PRIVILEGES;
-CREATE USER '${user}'@'%' IDENTIFIED BY '${password}';
+    `${first}CREATE USER '${user}'@'%' IDENTIFIED BY '${password}';
 GRANT ALL ON *.* TO '${user}'@'%' WITH GRANT OPTION;
 `,
   )
@@ -61,19 +85,16 @@ GRANT ALL ON *.* TO '${user}'@'%' WITH GRANT OPTION;
       ...(database === undefined ? {} : { database }),
     })
   const { port, stop } = await startServer(folder, {
-    command: mariadbd,
+    command,
     args: (free) => [
       '--no-defaults',
-      `--datadir=${data}`,
       `--socket=${join(folder.path, 'socket')}`,
       `--port=${free}`,
       `--bind-address=${host}`,
       `--pid-file=${join(folder.path, 'pid')}`,
       `--init-file=${setUp}`,
       ...SETTINGS,
-      ...(tls === undefined
-        ? []
-        : [`--ssl-cert=${folder.write('cert', tls.cert)}`, `--ssl-key=${folder.write('key', tls.key)}`]),
+      ...options,
     ],
     signal: 'TERM',
     probe: async (free) => (await open(free)).end(),
@@ -99,9 +120,4 @@ GRANT ALL ON *.* TO '${user}'@'%' WITH GRANT OPTION;
       await query(undefined, `CREATE DATABASE \`${name}\` CHARACTER SET utf8mb4`)
     },
   }
-}
-
-function find(command: string): string | undefined {
-  const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/usr/bin', '/usr/local/sbin']
-  return folders.map((folder) => join(folder, command)).find((path) => existsSync(path))
 }

@@ -14,7 +14,15 @@ export type SqlValue = string | number | boolean | null
 
 export type SqlRow = Readonly<Record<string, unknown>>
 
+/** What a server sends of a SCRAM verifier at login. `salt` is base64. */
+export interface ScramSalt {
+  readonly salt: string
+  readonly iterations: number
+}
+
 export interface Session {
+  /** Only after a PostgreSQL login with SCRAM. */
+  readonly scramSalt?: ScramSalt | undefined
   query(sql: string, values?: readonly SqlValue[]): Promise<readonly SqlRow[]>
 }
 

@@ -5,22 +5,7 @@
  * MySQL's errors carry the statement. For the same reason there is no `cause`.
  */
 import type { FindingCode } from '../../base/findings/index.ts'
-import { AirflowDatabaseError } from './errors.ts'
-
-type Failure =
-  | 'refused'
-  | 'host'
-  | 'timeout'
-  | 'login'
-  | 'unknown'
-  | 'tls'
-  | 'permission'
-  | 'tables'
-  | 'columns'
-  | 'busy'
-  | 'read-only'
-  | 'lost'
-  | 'changed'
+import { AirflowDatabaseError, type Failure } from './errors.ts'
 
 /** SQLSTATEs of PostgreSQL, names of MySQL's errors, and what the system and TLS say. */
 const FAILURES: ReadonlyMap<string, Failure> = new Map([
@@ -38,8 +23,14 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['28000', 'login'],
   ['ER_ACCESS_DENIED_ERROR', 'login'],
   ['ER_ACCESS_DENIED_NO_PASSWORD_ERROR', 'login'],
-  ['ER_HOST_NOT_PRIVILEGED', 'login'],
-  ['ER_HOST_IS_BLOCKED', 'login'],
+  ['ER_ACCOUNT_HAS_BEEN_LOCKED', 'login'],
+  ['ER_MUST_CHANGE_PASSWORD', 'login'],
+  ['ER_MUST_CHANGE_PASSWORD_LOGIN', 'login'],
+  // MySQL 8.4 also answers so for some users that do not exist.
+  ['ER_PLUGIN_IS_NOT_LOADED', 'login'],
+  ['ER_HOST_NOT_PRIVILEGED', 'origin'],
+  ['ER_HOST_IS_BLOCKED', 'origin'],
+  ['ER_NOT_VALID_PASSWORD', 'password-policy'],
   ['3D000', 'unknown'],
   ['ER_BAD_DB_ERROR', 'unknown'],
   ['HANDSHAKE_NO_SSL_SUPPORT', 'tls'],
@@ -66,6 +57,8 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['40P01', 'busy'],
   ['55P03', 'busy'],
   ['ER_CON_COUNT_ERROR', 'busy'],
+  ['ER_TOO_MANY_USER_CONNECTIONS', 'busy'],
+  ['ER_USER_LIMIT_REACHED', 'busy'],
   ['ER_LOCK_WAIT_TIMEOUT', 'busy'],
   ['ER_LOCK_DEADLOCK', 'busy'],
   ['25006', 'read-only'],
@@ -110,7 +103,7 @@ export function failureOf(error: unknown, attempt: Attempt): AirflowDatabaseErro
 /** The error for a failure that another part of this folder has recognised itself. */
 export function failed(failure: Failure, attempt: Attempt): AirflowDatabaseError {
   const { code, text, hint } = MESSAGES[failure](attempt)
-  return new AirflowDatabaseError(code, `${attempt.label}: ${text}`, { hint })
+  return Object.assign(new AirflowDatabaseError(code, `${attempt.label}: ${text}`, { hint }), { failure })
 }
 
 export function codeOf(error: unknown): string | undefined {
@@ -149,6 +142,16 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
     code: 'import-database-login',
     text: 'the database does not let this user in',
     hint: 'check user and password in the URL (percent-encoded?), and whether the server takes this user from this machine',
+  }),
+  origin: () => ({
+    code: 'import-database-login',
+    text: 'the database does not let this user in from this machine',
+    hint: "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
+  }),
+  'password-policy': () => ({
+    code: 'import-database-failed',
+    text: "the password does not meet the database's password policy",
+    hint: "see the server's password validation settings",
   }),
   unknown: () => ({
     code: 'import-database-unknown',

@@ -12,7 +12,7 @@ import { changeRowsIn } from './change-rows.ts'
 import type { RowChange } from './database.ts'
 import { type Endpoint, nameOf, type ServerDsn } from './dsn.ts'
 import { readTlsFiles, type TlsMode } from './dsn-tls.ts'
-import type { DatabaseReader, ServerEngine, Session, SqlRow, SqlValue } from './engine.ts'
+import type { DatabaseReader, ScramSalt, ServerEngine, Session, SqlRow, SqlValue } from './engine.ts'
 import { type Attempt, codeOf, failed, failureOf, inTime } from './failures.ts'
 import { NOTIFY_CHANNEL } from './notify.ts'
 import { postgresCatalogue, postgresIdentity } from './postgres-catalogue.ts'
@@ -28,6 +28,7 @@ export class PostgresEngine implements ServerEngine {
   #client: Client | undefined
   #listener: Client | undefined
   #onNotify: (() => void) | undefined
+  #scramSalt: ScramSalt | undefined
 
   constructor(dsn: ServerDsn, attempt: Attempt, timeoutMs: number) {
     this.#dsn = dsn
@@ -98,6 +99,7 @@ export class PostgresEngine implements ServerEngine {
       void client.end()
     }
     return {
+      scramSalt: this.#scramSalt,
       query: async (sql: string, values: readonly SqlValue[] = []): Promise<readonly SqlRow[]> => {
         const work = client.query<Record<string, unknown>>(sql, [...values])
         const { rows } = await inTime(work, this.#timeoutMs, this.#attempt, cut)
@@ -161,6 +163,10 @@ export class PostgresEngine implements ServerEngine {
     // Without a listener a lost connection would end the process.
     client.on('error', () => onLost(client))
     client.on('end', () => onLost(client))
+    client.connection.on('authenticationSASLContinue', ({ data }: { data: string }) => {
+      const [, salt, iterations] = /,s=([A-Za-z\d+/=]+),i=(\d+)/.exec(data) ?? []
+      this.#scramSalt = salt === undefined ? undefined : { salt, iterations: Number(iterations) }
+    })
     try {
       await inTime(client.connect(), this.#timeoutMs, this.#attempt, () => undefined)
       return client
@@ -179,6 +185,11 @@ export class PostgresEngine implements ServerEngine {
       if (error.message === 'The server does not support SSL connections') return new NoTlsError()
       if (error.message.startsWith('SASL:')) return failed('login', this.#attempt)
     }
+    const message = error instanceof Error ? error.message : ''
+    // PgBouncer has one code for all of its errors.
+    if (codeOf(error) === '08P01' && /auth(?:entication)? failed|no such user|wrong password type/i.test(message))
+      return failed('login', this.#attempt)
+    if (codeOf(error) === '28000' && message.includes('pg_hba.conf')) return failed('origin', this.#attempt)
     const label =
       this.#dsn.endpoints.length === 1 ? this.#attempt.label : `${this.#attempt.label} (${nameOf(endpoint)})`
     return failureOf(error, { ...this.#attempt, label })

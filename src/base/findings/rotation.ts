@@ -16,6 +16,10 @@ export const ROTATION = {
     happened: 'another process is rotating this entry',
     mend: 'let it finish; one that died on another machine counts as gone after ten minutes',
   },
+  'rotation-unfinished': {
+    happened: 'an entry cannot be renamed while its rotation is open',
+    mend: 'finish the rotation, or give it up with `--abandon`',
+  },
   'rotation-changed': {
     happened: 'somebody changed the value or the rule while a rotation was open',
     mend: 'take the change back, or keep it with `--abandon`',

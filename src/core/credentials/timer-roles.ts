@@ -1,14 +1,17 @@
 /**
- * The AppRole roles of what runs with nobody there: `backup`, `renew` and `monitor`. Pure.
+ * The AppRole roles of what runs with nobody there: `backup`, `renew`, `monitor` and `rotate`. Pure.
  *
- * `plenum cluster harden` writes them. Their policies lack the hub's mark, so an older `plenum apply` deletes none.
+ * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` the last. Their policies lack the hub's
+ * mark, so an older `plenum apply` deletes none.
  */
 import { backupPolicy, backupRole } from '../backups/policy.ts'
 import { statePath } from '../backups/state.ts'
 import {
   accessOf,
   AUTH_MOUNT,
+  type Hub,
   type HubRole,
+  mayShareUser,
   namePrefix,
   ownFolder,
   placeOfRole,
@@ -19,7 +22,16 @@ import {
   timerRoleName,
   vaultRoles,
 } from '../../hub/index.ts'
-import { entryRules, mayRead, MOUNT_RULES, platformRoleRules, POLICIES, ROLES } from '../../hub/access-policies.ts'
+import { layoutPolicies } from '../../hub/access.ts'
+import {
+  CI_ON_ENTRIES,
+  entryRules,
+  mayRead,
+  MOUNT_RULES,
+  platformRoleRules,
+  POLICIES,
+  ROLES,
+} from '../../hub/access-policies.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
@@ -30,17 +42,23 @@ export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
 
 const MEMBERS = ['sys/storage/raft/configuration', 'sys/storage/raft/autopilot/state', 'sys/ha-status']
 
+/** The roles that `plenum cluster harden` writes. */
+export function clusterTimerRoles(hub: Pick<OpenHub, 'hub' | 'target'>): TimerRole[] {
+  return timerRoles(hub).filter(({ short }) => short !== TIMER.rotate)
+}
+
 export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): TimerRole[] {
   // Like sync's, this secret-id does not expire: backups must not stop because another timer has.
   const backup = { name: backupRole(hub), settings: { ...roleSettings('sync', [backupRole(hub)]) } }
   const name = timerRoleName(hub, TIMER.renew)
   const renewer = { name, settings: { ...roleSettings('ci', [name]) } }
   const monitor = monitorRole({ hub, target })
+  const rotate = rotateRole(hub)
   const others = accessOf(hub, target).roles.filter(
     ({ login, purpose }) => login === undefined && purpose.kind !== 'operator',
   )
   const rules = [
-    ...[...others, backup, renewer, monitor].flatMap(renewalRules),
+    ...[...others, backup, renewer, monitor, rotate].flatMap(renewalRules),
     ...[...MEMBERS, `${hub.vault.mount}/data/${statePath(hub)}`].map(
       (exact): PolicyRule => ({ path: { exact }, capabilities: ['read'], why: 'plenum cluster status' }),
     ),
@@ -49,6 +67,7 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
     { ...backup, short: TIMER.backup, policy: backupPolicy(hub) },
     { ...renewer, short: TIMER.renew, policy: policyText([`Renews the credentials of the hub ${hub.name}.`], rules) },
     monitor,
+    rotate,
   ]
 }
 
@@ -75,15 +94,63 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     { path: { below: `${own}/rotation/records` }, capabilities: ['read'], why: 'the dates of rotations' },
     { path: { startingWith: `${POLICIES}/${prefix}` }, capabilities: ['read'], why: "compare the hub's policies" },
     ...platformRoleRules(hub, [...methods], 'read'),
-    ...[...appRoles, backupRole(hub), timerRoleName(hub, TIMER.renew), name].flatMap((role): PolicyRule[] => [
-      mayRead(`${ROLES}/${role}`, 'compare its settings'),
-      { path: { exact: `${ROLES}/${role}/secret-id` }, capabilities: ['list'], why },
-      { path: { exact: `${ROLES}/${role}/secret-id/lookup` }, capabilities: ['update'], why },
-      { path: { exact: `${ROLES}/${role}/secret-id-accessor/lookup` }, capabilities: ['update'], why },
-    ]),
+    ...[...appRoles, backupRole(hub), timerRoleName(hub, TIMER.renew), timerRoleName(hub, TIMER.rotate), name].flatMap(
+      (role): PolicyRule[] => [
+        mayRead(`${ROLES}/${role}`, 'compare its settings'),
+        { path: { exact: `${ROLES}/${role}/secret-id` }, capabilities: ['list'], why },
+        { path: { exact: `${ROLES}/${role}/secret-id/lookup` }, capabilities: ['update'], why },
+        { path: { exact: `${ROLES}/${role}/secret-id-accessor/lookup` }, capabilities: ['update'], why },
+      ],
+    ),
   ]
   const policy = policyText([`Watches the hub ${hub.name}.`], rules)
   return { name, short: TIMER.monitor, settings: { ...roleSettings('airflow', [name]) }, policy }
+}
+
+/**
+ * It writes only the entries that have a rule. It reads their admins, and the entries that may log in as the same database
+ * user. Its secret ID does not expire, because rotations must not stop when another timer has.
+ */
+export function rotateRole(hub: Hub): TimerRole {
+  const { mount } = hub.vault
+  const name = timerRoleName(hub, TIMER.rotate)
+  const rotated = hub.entries.filter(({ rotate }) => rotate !== undefined)
+  const read = hub.entries.filter(
+    (other) =>
+      other.rotate === undefined &&
+      rotated.some(
+        (one) => (other.kind === 'connection' && other.id === one.rotate?.admin) || mayShareUser(hub, one, other),
+      ),
+  )
+  const own = `${ownFolder(hub)}/rotation`
+  const rules: PolicyRule[] = [
+    ...rotated
+      .flatMap(({ path, copies = [] }) => [path, ...copies])
+      .flatMap((path) =>
+        CI_ON_ENTRIES.filter(({ api }) => api !== 'delete').map(
+          ({ api, parameters }): PolicyRule => ({
+            path: { exact: `${mount}/${api}/${path}` },
+            capabilities: ['create', 'read', 'update'],
+            parameters,
+            why: 'a rotated entry',
+          }),
+        ),
+      ),
+    ...read.flatMap(({ path }) =>
+      ['data', 'metadata'].map((api) =>
+        mayRead(`${mount}/${api}/${path}`, 'an admin, or perhaps the same database user'),
+      ),
+    ),
+    {
+      path: { below: `${mount}/data/${own}` },
+      capabilities: ['create', 'read', 'update'],
+      why: 'the state of rotations',
+    },
+    { path: { below: `${mount}/metadata/${own}` }, capabilities: ['read'], why: 'its versions' },
+    ...layoutPolicies(hub).map((policy) => mayRead(`${POLICIES}/${policy}`, 'whether entries are being moved')),
+  ]
+  const policy = policyText([`Rotates the entries of the hub ${hub.name}.`], rules)
+  return { name, short: TIMER.rotate, settings: { ...roleSettings('sync', [name]) }, policy }
 }
 
 /** Whoever can issue a role's credentials has its rights. So the timer can do that only where they expire. */

@@ -5,6 +5,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { objectPath, optionKey, teamFolders } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
+import type { Job } from '../runtime/connect.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
@@ -27,8 +28,10 @@ export function inSession<T>(
   { observer, signal }: EntryOptions,
   purpose: 'look' | 'change',
   work: (session: Session) => Promise<T>,
+  as?: Job,
 ): Promise<T> {
   return withVault({
+    as,
     hub,
     observer,
     isLook: purpose === 'look',

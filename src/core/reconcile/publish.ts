@@ -8,6 +8,8 @@ import { type Actual, idOf, type Plan } from '../plan/index.ts'
 import { capabilitiesSelf, type VaultClient } from '../../vault/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
 import { settleArrivals } from './arrivals.ts'
+import { refreshTimerPolicy } from '../credentials/timer-login.ts'
+import { rotateRole } from '../credentials/timer-roles.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 
 export interface PublishOptions extends OperationOptions {
@@ -24,9 +26,11 @@ export async function publishHub(hub: Hub, { client, project, observer, signal }
     project !== undefined && hub.teams === 'apart'
       ? []
       : await unlessDenied(() => publishPolicies(client, hub, project, signal))
+  const isTimerLeft = project === undefined && !(await refreshTimerPolicy(rotateRole(hub), { client, signal }))
   const left = [
     ...(catalogs === 'hidden' ? ['the catalog for the web page'] : []),
     ...(taken === 'hidden' ? ['the policies for people'] : []),
+    ...(isTimerLeft ? ["the rotation timer's policy"] : []),
   ]
   if (left.length > 0) leaveToOperator(left.join(' and '), observer)
   for (const name of taken === 'hidden' ? [] : taken)

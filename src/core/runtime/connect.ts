@@ -4,6 +4,7 @@
  *   as             1                2                3                4
  *   operator       VAULT_TOKEN      saved session    `auth`
  *   sync, backup   VAULT_TOKEN      its own files    saved session    `auth`
+ *   rotate         VAULT_TOKEN      its own files    saved session    `auth`
  *   renew          VAULT_TOKEN      saved session    its own files    `auth`
  *   monitor        its own files    VAULT_TOKEN      saved session    `auth`
  *   a `HubRole`    its own files, or its platform's token: these callers test what the role itself can read

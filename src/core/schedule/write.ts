@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
+import { requireTimerLogin, type TimerLogin } from './login.ts'
 import type { Scheduler } from './periods.ts'
 import { isSchedulable, type Timer, timerFiles } from './timer.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
@@ -14,6 +15,8 @@ export interface WrittenSchedule {
   readonly files: readonly string[]
   /** Copies of the files that were there with another text. */
   readonly kept: readonly string[]
+  /** What the timer still needs in order to log in. */
+  readonly warning?: string | undefined
 }
 
 /** Variables that say where things are. The timer gets them, so that it finds what this command found. */
@@ -26,7 +29,7 @@ const MAX_NAME_LENGTH = 52
 export function scheduleJob(
   hub: OpenHub,
   scheduler: Scheduler,
-  job: Omit<Timer, 'folder' | 'user' | 'env'>,
+  { login, ...job }: Omit<Timer, 'folder' | 'user' | 'env'> & { readonly login?: TimerLogin },
 ): WrittenSchedule {
   const name = timerName(`plenum-${job.name}-${hub.hub.name}-${hub.environment}`)
   const all = hub.env.all()
@@ -42,6 +45,7 @@ export function scheduleJob(
       'a path or an argument has a backslash or a line break',
       'a timer cannot pass that on: choose another name',
     )
+  const warning = requireTimerLogin(hub, scheduler, name, login)
   const folder = join(dirname(hub.hub.file), 'schedule')
   mkdirSync(folder, { recursive: true })
   const kept: string[] = []
@@ -55,7 +59,7 @@ export function scheduleJob(
     writePublicFile(file, text)
     return file
   })
-  return { name, files, kept }
+  return { name, files, kept, warning }
 }
 
 /** A name that has to be changed ends with a digest, so that two hubs never share a timer. */

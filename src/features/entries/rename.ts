@@ -59,6 +59,8 @@ export function renameEntry(
     const { data } = content
     if (data === undefined) throw denied(hub.hub, found, 'read')
     const target = await targetOf(session, found, newName)
+    if ((found.declared ?? target.declared)?.rotate !== undefined)
+      await (await import('../rotate/index.ts')).Journal.requireFinished(session, found)
     const entry = { ...found, copies: renamed(target, found.id).copies }
     const edits = redeclared(session, entry, target)
     const losses: string[] = []

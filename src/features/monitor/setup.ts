@@ -1,35 +1,23 @@
 /** Prepares monitoring: the monitor's role in Vault, and the files for Prometheus, Alertmanager and Grafana. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { AUTH_MOUNT, hasDenial } from '../../hub/index.ts'
 import { dashboardText, isMailAddress, type Mail, routesText, rulesText } from './model/files.ts'
-import { readPolicy, writePolicy, writeRole } from '../../vault/index.ts'
 import { readIfThere } from '../../core/cluster/folder.ts'
-import { issueOne, issuerId } from '../../core/credentials/credentials.ts'
+import { setUpTimerLogin } from '../../core/credentials/timer-login.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { wrongCall } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { monitorRole } from '../../core/credentials/timer-roles.ts'
-import { requireOwnServer } from '../../core/runtime/own-server.ts'
 
 /** Needs an operator's token, and keeps a secret-id that works. @throws {CommandError | VaultError} */
 export function setUpMonitor(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
   const role = monitorRole(open)
-  const files = open.run.credentials(open.environment, role.short)
-  return inSession(open, options, 'change', async ({ endpoint, client, signal }) => {
-    await requireOwnServer(open, endpoint)
-    if (hasDenial(await readPolicy(client, role.name, signal)))
-      throw new CommandError('revocation-in-force', `a revocation is in force in the policy ${role.name}`, {
-        hint: 'lift it first: see `plenum revoke --help`',
-      })
-    await writePolicy(client, role.name, role.policy, signal)
-    await writeRole(client, AUTH_MOUNT, role.name, role.settings, signal)
-    const clusterId = await issuerId(endpoint)
-    await issueOne(role, files, { client, hub: open, endpoint, clusterId, now: Date.now(), signal })
-    return { role: role.name, folder: files.folder }
-  })
+  return inSession(open, options, 'change', async (session) => ({
+    role: role.name,
+    folder: await setUpTimerLogin(open, role, session),
+  }))
 }
 
 export interface MonitoringFilesOptions extends Mail {

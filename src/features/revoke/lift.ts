@@ -13,7 +13,7 @@ import { abridged } from '../../base/text/plural.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, takeSteps } from '../../core/runtime/steps.ts'
-import { monitorRole, timerRoles } from '../../core/credentials/timer-roles.ts'
+import { monitorRole, rotateRole, timerRoles } from '../../core/credentials/timer-roles.ts'
 import { endLogin, endTokens } from './revoke-logins.ts'
 import { denialsOf, editPolicy, type Policies, readHubPolicies } from './policies.ts'
 import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
@@ -130,5 +130,6 @@ function issuerOf(hub: OpenHub, { kind, name }: Login): string[] {
   if (kind === 'platform') return []
   if (kind === 'person') return [`plenum people link ${name}`]
   if (name === monitorRole(hub).name) return ['plenum monitor setup']
+  if (name === rotateRole(hub.hub).name) return ['plenum rotate --due --schedule systemd']
   return [timerRoles(hub).some((timer) => timer.name === name) ? 'plenum cluster harden' : 'plenum up']
 }

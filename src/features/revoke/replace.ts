@@ -60,7 +60,7 @@ async function replace(
       begin: 'anew',
     })
     return status === 'rotated'
-      ? { state: 'rotated', text: `its ${rule.field} is rotated` }
+      ? { state: 'rotated', text: [`its ${rule.field} is rotated`, ...notes].join('; ') }
       : failed([status, ...notes])
   } catch (error) {
     if (signal.aborted) throw error

@@ -11,7 +11,7 @@ import { ownFolder } from '../../hub/index.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions, VaultError, writeSecret } from '../../vault/index.ts'
 import { type Entry, titleOf } from '../../core/entries/entry.ts'
-import type { Session } from '../../core/entries/find.ts'
+import { nameOf, type Session } from '../../core/entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { isAlive } from '../../core/runtime/server-file.ts'
@@ -47,6 +47,16 @@ export class Journal {
     if ('version' in read) journal.#version = read.version
     if (read.kind === 'found') journal.#record = parseRecord(read.data.reveal()) ?? journal.#unreadable('records')
     return journal
+  }
+
+  /** A record is stored under its entry's id. A token that may not read it is let through. @throws {CommandError | VaultError} */
+  static async requireFinished(session: Session, entry: Named): Promise<void> {
+    const path = new Journal(session, entry).#path('records')
+    const read = await unlessDenied(() => readSecret(session.client, session.mount, path))
+    if (read !== 'hidden' && read.kind === 'found' && parseRecord(read.data.reveal())?.open)
+      throw new CommandError('rotation-unfinished', `the rotation of ${titleOf(entry)} is unfinished`, {
+        hint: `finish it with \`plenum rotate ${nameOf(session, entry)}\`, or give it up with --abandon`,
+      })
   }
 
   get record(): RotationRecord {

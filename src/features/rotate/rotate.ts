@@ -4,23 +4,28 @@ import { titleOf } from '../../core/entries/entry.ts'
 import { findEntry, inSession, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
+import { usesOwnRole } from '../../core/runtime/connect.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { Journal } from './journal.ts'
-import { checkRotations, needsAction } from './check.ts'
+import { checkRotatedEntries, needsAction } from './check.ts'
 import { rotationOf } from './list.ts'
 import { recordLogin } from './login.ts'
 import type { LoginCheck, Rotated, RotateOptions } from './outcome.ts'
 import { type Halt, Stages } from './stages.ts'
 import { readSubject, type Subject, testAtProvider } from './subject.ts'
-import { ProviderError } from './model/rotator.ts'
+import { ProviderError, UnchangedError } from './model/rotator.ts'
 
 const UNCHANGED: Halt = { status: 'unchanged', notes: [] }
 const DECLINED: Halt = { status: 'declined', notes: [] }
 
 /** Goes on with the entry's open rotation, or begins one. @throws {CommandError | VaultError} */
 export function rotateEntry(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
-  return withRotation(hub, name, options, async (session, subject, journal) => {
+  return inSession(hub, options, 'change', (session) => rotateIn(session, name, options))
+}
+
+function rotateIn(session: Session, name: string, options: RotateOptions): Promise<Rotated> {
+  return withRotation(session, name, async (subject, journal) => {
     const { begin, retired, approve } = options
     const rotation = rotationOf(subject.entry, subject.rule, journal.record)
     const isOpen = rotation.stage !== null
@@ -45,30 +50,43 @@ export interface RotatedDue {
   readonly needsAttention: boolean
 }
 
-/** One that fails holds up no other. */
-export async function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
+/** Uses the timer's own login where this machine has it. One that fails holds up no other. */
+export function rotateDue(hub: OpenHub, options: RotateOptions): Promise<RotatedDue> {
+  return inSession(hub, options, 'change', (session) => rotateDueIn(session, options), 'rotate')
+}
+
+const OUTDATED_POLICY = "the operator's next `plenum apply` gives the rotation timer access to new rules"
+
+async function rotateDueIn(session: Session, options: RotateOptions): Promise<RotatedDue> {
+  const isTimer = usesOwnRole(session, 'rotate', session.endpoint)
   const rotations: Rotated[] = []
   const doubtful: string[] = []
   const errors: Problem[] = []
-  for (const { kind, id } of hub.hub.entries.filter(({ rotate }) => rotate !== undefined)) {
+  for (const { kind, id } of session.hub.entries.filter(({ rotate }) => rotate !== undefined)) {
     try {
-      const rotated = await rotateEntry(hub, `${kind}:${id}`, { ...options, begin: 'due' })
+      const rotated = await rotateIn(session, `${kind}:${id}`, { ...options, begin: 'due' })
       if (rotated.status !== 'unchanged') rotations.push(rotated)
       if (rotated.login === 'stale' || rotated.login === 'untested') doubtful.push(`${kind}:${id}`)
     } catch (error) {
       const { problems, status } = describeFailure(error)
       if (options.signal.aborted || status === 2) throw error
-      errors.push(...problems)
+      errors.push(
+        ...problems.map((one) => (isTimer && one.code === 'entry-denied' ? { ...one, hint: OUTDATED_POLICY } : one)),
+      )
     }
   }
   const isStuck = rotations.some(({ status, isDue }) => status === 'needs-person' || (status !== 'rotated' && isDue))
-  const checks = doubtful.length === 0 ? [] : await checkRotations(hub, { ...options, names: doubtful })
+  const checks = await checkRotatedEntries(session, { names: doubtful })
   return { rotations, errors, checks, needsAttention: isStuck || errors.length > 0 || checks.some(needsAction) }
 }
 
 /** Gives an open rotation up, if the provider accepts what the entry holds. @throws {CommandError | VaultError} */
 export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
-  return withRotation(hub, name, options, async (session, subject, journal) => {
+  return inSession(hub, options, 'change', (session) => abandonIn(session, name, options))
+}
+
+function abandonIn(session: Session, name: string, options: RotateOptions): Promise<Rotated> {
+  return withRotation(session, name, async (subject, journal) => {
     const { entry, rule } = subject
     if (journal.record.open === null) return UNCHANGED
     if ((await options.approve?.(rotationOf(entry, rule, journal.record), rule)) === false) return DECLINED
@@ -92,29 +110,26 @@ async function patiently(first: Halt, stages: Stages, { wait, signal, observer }
   return halt
 }
 
-function withRotation(
-  hub: OpenHub,
+async function withRotation(
+  session: Session,
   name: string,
-  options: RotateOptions,
-  work: (session: Session, subject: Subject, journal: Journal) => Promise<Halt>,
+  work: (subject: Subject, journal: Journal) => Promise<Halt>,
 ): Promise<Rotated> {
-  return inSession(hub, options, 'change', async (session) => {
-    const subject = await readSubject(session, name)
-    const { entry, rule } = subject
-    const journal = await Journal.read(session, entry)
-    try {
-      const halt = await work(session, subject, journal)
-      const after = halt === UNCHANGED ? entry : await findEntry(session, `${entry.kind}:${entry.id}`)
-      return { ...rotationOf(after, rule, journal.record), ...halt }
-    } catch (error) {
-      if (!(error instanceof ProviderError)) throw error
-      const stage = journal.record.open?.stage
-      throw new CommandError('rotation-provider', `${titleOf(entry)}: ${error.message}`, {
-        hint:
-          stage === undefined
-            ? 'nothing was changed; correct that, and try again'
-            : `Vault keeps both values, and \`plenum rotate ${nameOf(session, entry)}\` goes on at the stage ${stage}`,
-      })
-    }
-  })
+  const subject = await readSubject(session, name)
+  const { entry, rule } = subject
+  const journal = await Journal.read(session, entry)
+  try {
+    const halt = await work(subject, journal)
+    const after = halt === UNCHANGED ? entry : await findEntry(session, `${entry.kind}:${entry.id}`)
+    return { ...rotationOf(after, rule, journal.record), ...halt }
+  } catch (error) {
+    if (!(error instanceof ProviderError)) throw error
+    const stage = journal.record.open?.stage
+    throw new CommandError('rotation-provider', `${titleOf(entry)}: ${error.message}`, {
+      hint:
+        stage === undefined
+          ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; fix that, and try again`
+          : `Vault keeps both values: \`plenum rotate ${nameOf(session, entry)}\` continues at the stage ${stage}, and --abandon gives up`,
+    })
+  }
 }

@@ -20,7 +20,9 @@ import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
 import { changedMeanwhile, holds, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
 import { type OpenRotation, type Stage, STAGES } from './model/record.ts'
-import type { Change } from './model/rotator.ts'
+import { fittingValue, widened } from './model/password-policy.ts'
+import { type Change, type PasswordPolicy, RejectedError, type Rotator, UnchangedError } from './model/rotator.ts'
+import { requireOwnUser } from './shared-user.ts'
 
 export type Halt = Pick<Rotated, 'status' | 'notes'>
 
@@ -29,6 +31,8 @@ export class Stages {
   readonly #subject: Subject
   readonly #journal: Journal
   readonly #options: RotateOptions
+  /** What the checks before this run's rotation found, short of a refusal. */
+  #caveats: readonly string[] = []
 
   constructor(session: Session, subject: Subject, journal: Journal, options: RotateOptions) {
     this.#session = session
@@ -40,12 +44,21 @@ export class Stages {
   async begin(): Promise<Halt> {
     const subject = await this.#readAgain()
     const { current: old, rule } = subject
-    await (await rotatorOf(this.#session, subject)).check?.(old)
-    const value = await this.#make()
+    const rotator = await rotatorOf(this.#session, subject)
+    const login = rule.users.find((user) => user !== old.login) ?? old.login
+    const shared = await requireOwnUser(this.#session, subject)
+    // A leaked password is replaced even if the new one expires early.
+    const neededUntil = Date.now() + (this.#options.begin === 'anew' ? 0 : (rule.everyMs ?? 0))
+    const { notes = [], policy } =
+      (await rotator.check?.({ old, login, neededUntil }).catch((error: unknown) =>
+        // With an admin, the login that was rejected is the admin's.
+        rule.admin === undefined ? this.#failStale(this.#session, subject, error) : Promise.reject(error),
+      )) ?? {}
+    const value = await this.#make(policy)
     if (value === undefined) return this.#askPerson('make a new value at its provider, and enter it with', '')
     if (value.reveal() === '' || isSame(value, old.value))
       throw badValue('this is no new value', 'make another one at its provider')
-    const next = { login: rule.users.find((user) => user !== old.login) ?? old.login, value }
+    const next = { login, value }
     await this.#journal.holding(async () => {
       const values = await this.#journal.keepValues({ old, next })
       await this.#journal.save({
@@ -53,6 +66,7 @@ export class Stages {
       })
       await this.#work()
     })
+    this.#caveats = [...notes, ...shared]
     return this.goOn()
   }
 
@@ -65,14 +79,14 @@ export class Stages {
         // Clears the name of a process that died just as the waiting began.
         const { holder } = journal.record
         if (holder !== null && !isAtWork(holder)) await journal.holding(async () => undefined)
-        return halt
+        return { ...halt, notes: [...halt.notes, ...this.#caveats] }
       }
       await journal.holding(async () => {
         if (open?.stage === 'wait') await this.#reach(open, 'retire')
         await this.#work()
       })
     }
-    return { status: 'rotated', notes: [] }
+    return { status: 'rotated', notes: this.#caveats }
   }
 
   /** Goes on to the end, or to the stage `wait`. Ctrl-C does not stop it, because one user's tasks fail until `write`. */
@@ -95,7 +109,7 @@ export class Stages {
     if (open.stage === 'set') {
       // The record stays behind if the entry is renamed before the rotation is finished, and this mark does not.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
-      await rotator.set?.(change)
+      await this.#set(session, subject, rotator, change)
       return this.#reach(open, 'test')
     }
     if (open.stage === 'write') {
@@ -105,11 +119,34 @@ export class Stages {
       return this.#reach({ ...open, written }, hasOld ? 'wait' : 'retire')
     }
     // Days may lie between the first test and the end of the old value.
-    await rotator.test?.(change.next)
+    await rotator
+      .test?.(change.next)
+      .catch((error: unknown) =>
+        open.stage === 'retire' ? this.#failStale(session, subject, error) : Promise.reject(error),
+      )
     if (open.stage === 'test') return this.#reach(open, 'write')
     await recordLogin(session, subject.entry, 'works')
     await rotator.retire?.(change.old)
     return this.#journal.save({ open: null, rotatedAt: open.written[0]?.at ?? Date.now() })
+  }
+
+  /** A refused value is dropped, because the provider may refuse it again on every later run. */
+  async #set(session: Session, { entry }: Subject, rotator: Rotator, change: Change): Promise<void> {
+    try {
+      await rotator.set?.(change)
+    } catch (error) {
+      if (error instanceof UnchangedError) {
+        await recordLogin(session, entry, 'works')
+        await this.#journal.save({ open: null })
+      }
+      throw error
+    }
+  }
+
+  /** Rethrows the error of a login with what the entry holds, and records a rejection. */
+  async #failStale(session: Session, { entry }: Subject, error: unknown): Promise<never> {
+    if (error instanceof RejectedError) await recordLogin(session, entry, 'stale')
+    throw error
   }
 
   async #wait(open: OpenRotation): Promise<Halt | undefined> {
@@ -133,7 +170,7 @@ export class Stages {
     throw changedMeanwhile(session, subject.entry, 'value')
   }
 
-  async #make(): Promise<Sensitive<string> | undefined> {
+  async #make(policy: PasswordPolicy | undefined): Promise<Sensitive<string> | undefined> {
     const { entry, rule, content } = this.#subject
     if (rule.by === 'hand') {
       const value = await this.#options.value?.(`new ${visible(rule.field)} of ${titleOf(entry)}`)
@@ -142,7 +179,10 @@ export class Stages {
       return value
     }
     const declared = entry.declared?.fields.get(rule.field)
-    return generateValue(declared?.kind === 'generate' ? declared : DEFAULT_RECIPE, randomBytes)
+    const recipe = declared?.kind === 'generate' ? declared : DEFAULT_RECIPE
+    if (policy === undefined) return generateValue(recipe, randomBytes)
+    const isDefault = recipe.alphabet === DEFAULT_RECIPE.alphabet && recipe.length >= DEFAULT_RECIPE.length
+    return fittingValue(policy, () => generateValue(isDefault ? widened(recipe, policy) : recipe, randomBytes))
   }
 
   #reach(open: OpenRotation, stage: Stage): Promise<void> {

@@ -51,14 +51,16 @@ it('reports a changed login until a test shows that it works', async () => {
   expect(await alerts(hub)).toEqual([])
 })
 
-it('keeps the result through changes of other fields and a rename, and not through a foreign write', async () => {
+it('keeps the result through changes of other fields, a rename and a move, and not through a foreign write', async () => {
   const hub = await start()
   await hub.rotate('api', NOW)
   await hub.having(declaring(COMMAND, 'second'))
   await hub.set('api', 'description', 'third')
   await hub.rename('api', 'partner')
-  expect(await hub.run(listRotations)).toMatchObject([{ id: 'partner', login: 'works' }])
-  await hub.write('connections/trading/partner', { conn_type: 'http', password: FIRST })
+  const moved = { connections: { partner: declaring(COMMAND, 'third').connections.api } }
+  await hub.declare({ projects: JSON.stringify({ trading: {}, platform: moved }) }).apply({ atOnce: true })
+  expect(await hub.run(listRotations)).toMatchObject([{ id: 'partner', project: 'platform', login: 'works' }])
+  await hub.write('connections/platform/partner', { conn_type: 'http', password: FIRST })
   expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:partner'])
   expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: true, checks: [{ status: 'stale' }] })
 })
@@ -85,11 +87,12 @@ it('judges an entry that an earlier release rotated by the time of its newest ve
   expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:api'])
 })
 
-it('reports a rotation that failed, also after its entry is renamed', async () => {
+it('reports a rotation that failed, also after a rename by a token that cannot see the rotation', async () => {
   const hub = (await start()).put('provider.sh', 'test "$1" = set')
   await expect(hub.rotate('api')).rejects.toMatchObject({ code: 'rotation-provider' })
   expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api'])
-  await hub.rename('api', 'partner')
+  await expect(hub.rename('api', 'partner')).rejects.toMatchObject({ code: 'rotation-unfinished' })
+  await hub.as('ci', () => hub.rename('api', 'partner'))
   expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:partner'])
 })
 

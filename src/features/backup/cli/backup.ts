@@ -11,7 +11,7 @@ import { openHub, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { writeSchedule } from '../../../terminal/schedule.ts'
+import { hardenedLogin, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags } from './options.ts'
@@ -24,7 +24,11 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
     throw wrongCall('--to has to say where the backup goes', 'give a folder, or s3://BUCKET/FOLDER')
   if (flags.schedule !== undefined) {
     await recipientsOf(flags)
-    return writeSchedule({ name: 'backup', summary: "Back up the hub's Vault" }, flags, screen)
+    return writeSchedule(
+      { name: 'backup', summary: "Back up the hub's Vault", login: hardenedLogin('backup') },
+      flags,
+      screen,
+    )
   }
   const taken = await run(flags, flags.to, screen, takeBackup)
   screen.print(taken.backup.name)

@@ -3,13 +3,17 @@ import { renewCluster } from '../renew.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { sayRenewal } from '../../credentials/cli/index.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { writeSchedule } from '../../../terminal/schedule.ts'
+import { hardenedLogin, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RenewFlags } from './options.ts'
 
 export async function renew(options: RenewFlags, screen: Screen): Promise<number> {
   if (options.schedule !== undefined)
-    return writeSchedule({ name: 'renew', summary: 'Renew certificates and credentials' }, options, screen)
+    return writeSchedule(
+      { name: 'renew', summary: 'Renew certificates and credentials', login: hardenedLogin('renew') },
+      options,
+      screen,
+    )
   const hub = openHub(options, screen, 'unchecked')
   const { nodes, credentials, problems } = await interruptible((signal) =>
     renewCluster(hub, { ...options, observer: screen, signal }),

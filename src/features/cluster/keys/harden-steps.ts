@@ -23,7 +23,7 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import { notPlenums, passwordSignInStep } from '../../people/index.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
-import { timerRoles } from '../../../core/credentials/timer-roles.ts'
+import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
 import { auditProblems } from './health.ts'
 import { type FoundCluster, refuseAny } from './nodes.ts'
 
@@ -88,7 +88,7 @@ export async function accessStep({ hub, client, observer, signal }: Hardening): 
 export function timerSteps(at: Hardening): Promise<AccessStep[]> {
   const { hub, client, signal } = at
   return Promise.all(
-    timerRoles(hub).map(async ({ name, policy, settings }) => {
+    clusterTimerRoles(hub).map(async ({ name, policy, settings }) => {
       const text = await readPolicy(client, name, signal)
       const role = hasMethod(at, AUTH_MOUNT, 'approle') ? await readRole(client, AUTH_MOUNT, name, signal) : undefined
       const isRight = text?.trim() === policy.trim() && role !== undefined && sameSettings(settings, role)

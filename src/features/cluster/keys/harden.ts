@@ -17,7 +17,7 @@ import { warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, takeSteps } from '../../../core/runtime/steps.ts'
 import { publishHub } from '../../../core/reconcile/publish.ts'
-import { timerRoles } from '../../../core/credentials/timer-roles.ts'
+import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
 import { administratorSteps } from './administrator.ts'
 import {
   accessStep,
@@ -119,7 +119,7 @@ async function setUpCluster(at: Hardening): Promise<string[]> {
   for (const warning of settings.warnings) warn(observer, warning)
   const issued = [...credentials.issued]
   const clusterId = await issuerId(at.endpoint)
-  for (const role of timerRoles(hub))
+  for (const role of clusterTimerRoles(hub))
     if (await issueOne(role, hub.run.credentials(hub.environment, role.short), { ...at, clusterId, now: Date.now() }))
       issued.push(role.short)
   return issued

@@ -5,7 +5,7 @@ import { renewCredentials } from '../renew.ts'
 import { retireCredentials } from '../retire.ts'
 import { credentialsText, sayRenewal } from './output.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { writeSchedule } from '../../../terminal/schedule.ts'
+import { hardenedLogin, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { ListFlags, RenewFlags, RetireFlags } from './options.ts'
@@ -40,7 +40,11 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
 
 export async function renew(options: RenewFlags, screen: Screen, roles: readonly string[]): Promise<number> {
   if (options.schedule !== undefined)
-    return writeSchedule({ name: 'credentials', summary: 'Renew credentials' }, options, screen)
+    return writeSchedule(
+      { name: 'credentials', summary: 'Renew credentials', login: hardenedLogin('renew') },
+      options,
+      screen,
+    )
   const hub = openHub(options, screen, 'unchecked')
   const renewed = await interruptible((signal) =>
     renewCredentials(hub, { ...options, roles, observer: screen, signal }),

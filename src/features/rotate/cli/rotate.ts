@@ -1,11 +1,12 @@
 /** `plenum rotate`: the list, one entry, or all that are due. */
 import { titleOf } from '../../../core/entries/entry.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
-import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { type CheckOptions, checkRotations, needsAction } from '../check.ts'
 import { listRotations } from '../list.ts'
 import type { RotateOptions } from '../outcome.ts'
 import { abandonRotation, rotateDue, rotateEntry } from '../rotate.ts'
+import { setUpRotationTimer } from '../timer.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -14,14 +15,14 @@ import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
 
+const SET_UP = 'run this command with the `operator` role'
 const NO_RULES = 'no entry has a rule such as  rotate: { every: 90d, by: postgres }'
 
 export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
   requireFitting(options, id)
-  if (options.schedule !== undefined)
-    return writeSchedule({ name: 'rotate', summary: 'Rotate what is due', flags: ['--yes'] }, options, screen)
   const hub = openHub(options, screen, 'unchecked')
+  if (options.schedule !== undefined) return schedule(hub, options, screen)
   const approve: RotateOptions['approve'] = async (rotation, rule) => {
     screen.say(intentText(rotation, rule))
     return confirmOrFail(
@@ -41,6 +42,19 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
     screen.document(rotated)
     return rotated.status === 'declined' || rotated.status === 'needs-person' ? 1 : 0
   })
+}
+
+async function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<number> {
+  const login = await interruptible((signal) => setUpRotationTimer(hub, { observer: screen, signal }))
+  if (login === undefined) screen.warn('this token may not create or update the role of the rotation timer', SET_UP)
+  else screen.say(`the timer logs in as ${login.role}, with the credentials in ${shown(login.folder)}`)
+  const job = {
+    name: 'rotate',
+    summary: 'Rotate what is due',
+    flags: ['--yes'],
+    login: { role: 'rotate', fix: SET_UP },
+  } as const
+  return writeSchedule(job, options, screen)
 }
 
 function requireFitting(

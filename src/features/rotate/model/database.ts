@@ -6,17 +6,14 @@
  * where its own connection points, and changes only the users that the rule names.
  */
 import { randomBytes } from 'node:crypto'
-import {
-  AirflowDatabaseError,
-  mysqlTls,
-  onServer,
-  postgresTls,
-  type ServerDsn,
-  type Session,
-} from '../../../airflow/db/index.ts'
-import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { STATEMENTS } from './passwords.ts'
-import { type Credential, ProviderError, RejectedError, type Rotator } from './rotator.ts'
+import { mysqlTls, postgresTls, type ServerDsn } from '../../../airflow/db/index.ts'
+import { type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
+import { abridged } from '../../../base/text/plural.ts'
+import { changePassword, disablePassword } from './change-password.ts'
+import { DatabaseServer, run } from './database-server.ts'
+import { MYSQL } from './mysql.ts'
+import { POSTGRES } from './postgres.ts'
+import { type Credential, type Intent, type Preflight, ProviderError, type Rotator } from './rotator.ts'
 
 /** The fields of a connection by their dotted names. */
 export type Connection = ReadonlyMap<string, Sensitive<string>>
@@ -32,50 +29,57 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
   const own = dsnOf(kind, connection)
   const admin = adminConnection && dsnOf(kind, adminConnection)
   if (admin !== undefined) requireInCharge(admin, own, users)
-  const statements = STATEMENTS[kind]
-  const as = ({ login, value }: Credential): ServerDsn => ({ ...own, user: login, password: value.reveal() })
-  const test = (credential: Credential): Promise<void> => run(as(credential), async () => undefined)
-  const accepts = (credential: Credential): Promise<boolean> =>
-    test(credential).then(
-      () => true,
-      (error: Error) => {
-        if (error instanceof RejectedError) return false
-        throw error
-      },
-    )
-  const setPassword = async (by: ServerDsn, { login, value }: Credential): Promise<void> => {
-    const refusal = await run(by, (session) => statements.setPassword(session, admin && login, value.reveal()))
-    if (refusal !== undefined) throw new ProviderError(refusal)
+  const server = new DatabaseServer(kind === 'postgres' ? POSTGRES : MYSQL, own, admin)
+  const always: Rotator = {
+    test: async (one) => void (await server.logIn(one)),
+    verify: (one) => server.logIn(one).then(() => requirePasswordsChecked(server, one)),
+    check: (intent) => preflight(server, intent),
+    set: (change) => changePassword(server, change),
   }
-  const requirePasswordsChecked = async (old: Credential): Promise<void> => {
-    if (await accepts(scrambled(old))) throw new ProviderError('the database lets this machine in with any password')
-  }
-  const verify = (one: Credential): Promise<void> => test(one).then(() => requirePasswordsChecked(one))
-  if (admin === undefined)
-    return {
-      test,
-      verify,
-      check: verify,
-      async set({ old, next }) {
-        // After a lost answer the old password no longer works.
-        if (!(await accepts(next))) await setPassword(as(old), next)
-      },
-    }
-  const set: Rotator['set'] = ({ next }) => setPassword(admin, next)
-  if (users.length === 1) return { test, set, check: requirePasswordsChecked }
-  const sessions = ({ login }: Credential) => run(admin, (session) => statements.sessions(session, login))
+  if (admin === undefined || users.length === 1) return always
   return {
-    test,
-    set,
-    sessions,
-    check: (old) => sessions(old).then(() => requirePasswordsChecked(old)),
-    retire: (old) => setPassword(admin, scrambled(old)),
+    ...always,
+    sessions: (old) => server.sessions(old),
+    retire: (old) => disablePassword(server, admin, scrambled(old)),
   }
 }
 
-/** A password that nobody keeps. Its end satisfies a server that asks for every class of character. */
+const MAX_NAMED = 5
+
+async function preflight(server: DatabaseServer, { old, login, neededUntil }: Intent): Promise<Preflight> {
+  const { dialect, admin } = server
+  const users = { current: old.login, next: login, isAdmin: admin !== undefined }
+  const found = await run(admin ?? server.as(old), (session) => dialect.inspect(session, users))
+  if (found.refusal !== undefined) throw new ProviderError(found.refusal)
+  await requirePasswordsChecked(server, old)
+  if (login !== old.login) {
+    await server.sessions(old)
+    const missing = await server.inOwnDatabase(old, (session) => dialect.missingPrivileges(session, users))
+    if (missing.length > 0)
+      throw new ProviderError(
+        `the idle user lacks privileges of the current one: ${visible(abridged(missing, MAX_NAMED))}`,
+      )
+  }
+  const notes = [...(found.notes ?? [])]
+  if (found.expiry !== undefined) {
+    const { at, setting } = found.expiry
+    const text = `the new password ${at <= Date.now() ? 'would have expired' : 'expires'} on ${new Date(at).toISOString().slice(0, 10)} (${setting})`
+    if (at <= Date.now()) throw new ProviderError(`${text}: extend or remove that limit`)
+    if (at <= neededUntil)
+      throw new ProviderError(`${text}, before the next rotation: extend or remove that limit, or shorten \`every\``)
+    notes.push(text)
+  }
+  return { notes, policy: found.policy }
+}
+
+async function requirePasswordsChecked(server: DatabaseServer, old: Credential): Promise<void> {
+  if (await server.accepts(scrambled(old)))
+    throw new ProviderError('the database lets this machine in with any password')
+}
+
+/** A password that nobody keeps. Its end satisfies a policy that asks for several characters of every class. */
 function scrambled({ login }: Credential): Credential {
-  return { login, value: sensitive(`${randomBytes(24).toString('base64url')}aZ9-`) }
+  return { login, value: sensitive(`${randomBytes(24).toString('base64url')}${'aZ9-'.repeat(12)}`) }
 }
 
 function requireInCharge(admin: ServerDsn, own: ServerDsn, users: readonly string[]): void {
@@ -102,18 +106,5 @@ function dsnOf(kind: ServerDsn['kind'], connection: Connection): ServerDsn {
     database: field('schema') || (isPostgres ? 'postgres' : ''),
     tls: { ...(isPostgres ? postgresTls : mysqlTls)(query), cert: undefined, key: undefined },
     options: undefined,
-  }
-}
-
-async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise<T>): Promise<T> {
-  try {
-    return await onServer(dsn, work)
-  } catch (cause) {
-    if (!(cause instanceof AirflowDatabaseError)) throw cause
-    if (cause.code === 'import-database-login') throw new RejectedError(cause.message, { cause })
-    const isRight = cause.code === 'import-database-permission'
-    throw new ProviderError(isRight ? 'the user or its admin lacks a privilege in the database' : cause.message, {
-      cause,
-    })
   }
 }

@@ -12,10 +12,32 @@ export interface Change {
   readonly next: Credential
 }
 
+/** The minimum of each. */
+export interface PasswordPolicy {
+  readonly length: number
+  readonly eachCase: number
+  readonly digits: number
+  readonly special: number
+}
+
+export interface Intent {
+  readonly old: Credential
+  /** The user who gets the new password. */
+  readonly login: string
+  /** Until when the new value has to work, in Unix ms. */
+  readonly neededUntil: number
+}
+
+export interface Preflight {
+  /** What the user should know once it is done. */
+  readonly notes: readonly string[]
+  readonly policy: PasswordPolicy | undefined
+}
+
 /** A rotator has only the methods that its provider needs. They throw `ProviderError`. */
 export interface Rotator {
   /** Changes nothing, and refuses a rotation that could not succeed. */
-  readonly check?: (old: Credential) => Promise<void>
+  readonly check?: (intent: Intent) => Promise<Preflight>
   readonly set?: (change: Change) => Promise<void>
   readonly test?: (credential: Credential) => Promise<void>
   /** Like `test`, and also makes sure that the provider checks the value. */
@@ -31,3 +53,6 @@ export class ProviderError extends Error {
 
 /** The provider answered, and does not accept the credential. */
 export class RejectedError extends ProviderError {}
+
+/** The provider did not take the new value, and the old one was tested and still works. */
+export class UnchangedError extends ProviderError {}

@@ -1,0 +1,85 @@
+/** Logs in to the database of a rotated connection, as its user or its admin. Every failure is a `ProviderError`. */
+import {
+  AirflowDatabaseError,
+  type Failure,
+  onServer,
+  type ScramSalt,
+  type ServerDsn,
+  type Session,
+} from '../../../airflow/db/index.ts'
+import type { Dialect } from './dialect.ts'
+import { type Credential, ProviderError, RejectedError } from './rotator.ts'
+
+/** More than the idle server connections of any usual pool. */
+const MAX_POOLED = 200
+
+export class DatabaseServer {
+  readonly dialect: Dialect
+  readonly admin: ServerDsn | undefined
+  readonly #own: ServerDsn
+
+  constructor(dialect: Dialect, own: ServerDsn, admin: ServerDsn | undefined) {
+    this.dialect = dialect
+    this.#own = own
+    this.admin = admin
+  }
+
+  as({ login, value }: Credential): ServerDsn {
+    return { ...this.#own, user: login, password: value.reveal() }
+  }
+
+  /** Returns the salt of the stored password, if the login used SCRAM. */
+  logIn(credential: Credential): Promise<ScramSalt | undefined> {
+    return run(this.as(credential), async ({ scramSalt }) => scramSalt)
+  }
+
+  /** Like `logIn`, but behind a pooler it gets a server connection that was opened after `since`. */
+  async logInAnew(credential: Credential, since: string): Promise<void> {
+    for (let left = MAX_POOLED; ; left -= 1) {
+      try {
+        return await run(this.as(credential), async (session) => this.dialect.pooling?.requireNewerThan(session, since))
+      } catch (error) {
+        if (left === 0 || this.dialect.pooling === undefined || failureIn(error) !== 'lost') throw error
+      }
+    }
+  }
+
+  async accepts(credential: Credential): Promise<boolean> {
+    try {
+      await this.logIn(credential)
+      return true
+    } catch (error) {
+      if (error instanceof RejectedError || failureIn(error) === 'origin') return false
+      throw error
+    }
+  }
+
+  sessions(old: Credential): Promise<number> {
+    return run(this.admin ?? this.as(old), (session) => this.dialect.sessions(session, old.login))
+  }
+
+  /** PostgreSQL keeps privileges in each database, which the admin may not be allowed to enter. MySQL has them in one place. */
+  async inOwnDatabase<T>(old: Credential, work: (session: Session) => Promise<T>): Promise<T> {
+    const { admin } = this
+    if (admin?.kind === 'mysql') return run(admin, work)
+    const isUser = admin === undefined || (await this.accepts(old))
+    return run(isUser ? this.as(old) : { ...admin, database: this.#own.database }, work)
+  }
+}
+
+export function failureIn(error: unknown): Failure | undefined {
+  return error instanceof ProviderError && error.cause instanceof AirflowDatabaseError ? error.cause.failure : undefined
+}
+
+export async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise<T>): Promise<T> {
+  try {
+    return await onServer(dsn, work)
+  } catch (cause) {
+    if (!(cause instanceof AirflowDatabaseError)) throw cause
+    if (cause.failure === 'login') throw new RejectedError(cause.message, { cause })
+    const isDenied = cause.failure === 'permission'
+    throw new ProviderError(isDenied ? 'the user or its admin lacks a privilege in the database' : cause.message, {
+      cause,
+    })
+  }
+}

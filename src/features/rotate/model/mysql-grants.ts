@@ -1,0 +1,32 @@
+/** Compares the output of SHOW GRANTS for two accounts. Pure. What it returns has no part of an `IDENTIFIED` clause. */
+
+interface Grant {
+  readonly what: string
+  /** `*.*`, `` `db`.* `` or one object. Empty for a role. */
+  readonly on: string
+}
+
+export function missingGrants(current: readonly string[], next: readonly string[]): string[] {
+  const held = next.flatMap(grantsIn)
+  return current
+    .flatMap(grantsIn)
+    .filter((needed) => !held.some((one) => covers(one, needed)))
+    .map(({ what, on }) => (on === '' ? what : `${what} on ${on}`))
+}
+
+function grantsIn(line: string): Grant[] {
+  const [, defaultRole] = /^SET DEFAULT ROLE (.+?) FOR [`']/.exec(line) ?? []
+  if (defaultRole !== undefined) return [{ what: `the default role ${defaultRole}`, on: '' }]
+  const [, list = '', on = ''] = /^GRANT (.+?)(?: ON (.+?))? TO [`']/.exec(line) ?? []
+  // A comma inside parentheses separates columns.
+  const names = list.split(/, ?(?![^(]*\))/).filter((name) => name !== '' && name !== 'USAGE')
+  return names.map((name) => ({ what: on === '' ? `the role ${name}` : name, on }))
+}
+
+function covers(held: Grant, needed: Grant): boolean {
+  if (needed.on === '' || held.on === '') return held.on === needed.on && held.what === needed.what
+  const object = needed.on.replace(/^(?:FUNCTION|PROCEDURE) /, '')
+  const isWithin =
+    held.on === needed.on || held.on === '*.*' || (held.on.endsWith('.*') && object.startsWith(held.on.slice(0, -1)))
+  return isWithin && ['ALL PRIVILEGES', needed.what, needed.what.replace(/ \(.*/, '')].includes(held.what)
+}

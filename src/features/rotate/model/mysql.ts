@@ -1,0 +1,168 @@
+/** Inspects and changes the password of a MySQL or MariaDB user, who has one account for each host it may come from. */
+import { createHash } from 'node:crypto'
+import type { Session } from '../../../airflow/db/index.ts'
+import { type Dialect, type Inspection, type PasswordChange, quoted, type Statements, type Users } from './dialect.ts'
+import { missingGrants } from './mysql-grants.ts'
+import type { PasswordPolicy } from './rotator.ts'
+
+export const MYSQL: Dialect = {
+  inspect,
+  missingPrivileges,
+  change,
+  undo: async (session, user, back) => [await change(session, user, back)],
+  async sessions(session, user) {
+    // Without the privilege PROCESS the list would look empty, whereas this table is refused.
+    await session.query('SELECT COUNT(*) FROM information_schema.innodb_trx')
+    return (await session.query('SELECT 1 FROM information_schema.processlist WHERE user = ?', [user])).length
+  },
+}
+
+interface Server {
+  readonly isMariadb: boolean
+  readonly variables: ReadonlyMap<string, string>
+  /** MariaDB refuses a hash while a plugin validates passwords. */
+  readonly needsPlaintext: boolean
+  /** Why the password would reach a log. */
+  readonly refusal: string | undefined
+}
+
+async function serverOf(session: Session): Promise<Server> {
+  const rows = await session.query(
+    `SHOW GLOBAL VARIABLES WHERE Variable_name LIKE '%password%' OR Variable_name IN ('version', 'log_raw', 'general_log')`,
+  )
+  const variables = new Map(rows.map((row) => [String(row['Variable_name']), String(row['Value'])]))
+  const isMariadb = variables.get('version')?.includes('MariaDB') === true
+  if (!isMariadb) {
+    const refusal =
+      variables.get('log_raw') === 'OFF' ? undefined : 'log_raw is not known to be off, so MySQL could log the password'
+    return { isMariadb, variables, needsPlaintext: true, refusal }
+  }
+  const plugins = await session.query(
+    "SELECT 1 FROM information_schema.plugins WHERE plugin_type = 'PASSWORD VALIDATION' AND plugin_status = 'ACTIVE'",
+  )
+  const needsPlaintext = plugins.length > 0 && variables.get('strict_password_validation') === 'ON'
+  const refusal =
+    needsPlaintext && variables.get('general_log') !== 'OFF'
+      ? 'password validation needs the password in plaintext, and the general log would record it: turn off general_log or strict_password_validation'
+      : undefined
+  return { isMariadb, variables, needsPlaintext, refusal }
+}
+
+async function change(session: Session, user: string | undefined, wanted: PasswordChange): Promise<Statements> {
+  const server = await serverOf(session)
+  if (server.refusal !== undefined) return { refusal: server.refusal }
+  await session.query("SET SESSION sql_mode = 'NO_BACKSLASH_ESCAPES'")
+  if (server.isMariadb && server.needsPlaintext) await session.query('SET SESSION slow_query_log = OFF')
+  const value = valueOf(server, wanted)
+  if (user === undefined) return { sql: [`SET PASSWORD = ${value}`] }
+  const accounts = await accountsOf(session, user)
+  if (accounts.length === 0) return { refusal: NO_ACCOUNT }
+  return { sql: accounts.map(({ name }) => `SET PASSWORD FOR ${name} = ${value}`) }
+}
+
+function valueOf({ isMariadb, needsPlaintext, variables }: Server, { password, replaces }: PasswordChange): string {
+  if (!needsPlaintext) {
+    const hash = createHash('sha1').update(createHash('sha1').update(password).digest())
+    return `'*${hash.digest('hex').toUpperCase()}'`
+  }
+  if (isMariadb) return `PASSWORD(${quoted(password, "'")})`
+  // REPLACE came with this variable, in 8.0.13.
+  const hasReplace = replaces !== undefined && variables.has('password_require_current')
+  return `${quoted(password, "'")}${hasReplace ? ` REPLACE ${quoted(replaces, "'")}` : ''}`
+}
+
+const NO_ACCOUNT = 'the database does not have the user that is to get the new password'
+const PASSWORD_PLUGINS = ['', 'mysql_native_password', 'caching_sha2_password', 'sha256_password']
+const PASSWORDLESS_PLUGINS = ['unix_socket', 'auth_socket', 'mysql_no_login']
+
+interface Account {
+  /** Quoted, for the mode NO_BACKSLASH_ESCAPES. */
+  readonly name: string
+  readonly host: string
+  readonly plugin: string
+}
+
+async function accountsOf(session: Session, user: string): Promise<Account[]> {
+  await session.query("SET SESSION sql_mode = 'NO_BACKSLASH_ESCAPES'")
+  const rows = await session.query('SELECT Host AS host, plugin FROM mysql.user WHERE User = ?', [user])
+  return rows
+    .map((row) => ({ host: String(row['host']), plugin: String(row['plugin']) }))
+    .filter(({ plugin }) => !PASSWORDLESS_PLUGINS.includes(plugin))
+    .map((account) => ({ ...account, name: `${quoted(user, "'")}@${quoted(account.host, "'")}` }))
+}
+
+async function inspect(session: Session, { next, isAdmin }: Users): Promise<Inspection> {
+  const server = await serverOf(session)
+  if (server.refusal !== undefined) return { refusal: server.refusal }
+  const policy = policyOf(server.variables)
+  if (isAdmin) {
+    const accounts = await accountsOf(session, next)
+    if (accounts.length === 0) return { refusal: NO_ACCOUNT }
+    if (accounts.some(({ plugin }) => !PASSWORD_PLUGINS.includes(plugin)))
+      return { refusal: 'an account of this user has an authentication plugin whose password Plenum cannot change' }
+    const names = accounts.map(({ name }) => name)
+    return { policy, expiry: await expiryOf(session, server, names) }
+  }
+  const [row] = await session.query('SELECT CURRENT_USER() AS account')
+  if (!String(row?.['account']).endsWith('@%'))
+    return {
+      refusal:
+        "this machine logs in with an account that is bound to a host (CURRENT_USER()), and workers may use another: add `admin` and `users` to the rule, so that all of the user's accounts change",
+    }
+  const notes = [
+    "only CURRENT_USER(), the account for any host ('%'), was changed; accounts of this user for specific hosts need a rule with `admin`",
+  ]
+  return { policy, notes, expiry: await expiryOf(session, server, ['CURRENT_USER()']) }
+}
+
+async function expiryOf(session: Session, { variables }: Server, accounts: string[]): Promise<Inspection['expiry']> {
+  let days = Infinity
+  for (const account of accounts) {
+    const text = (await textsOf(session, `SHOW CREATE USER ${account}`)).join('\n')
+    const [, own] = / PASSWORD EXPIRE INTERVAL (\d+) DAY/.exec(text) ?? []
+    if (!text.includes(' PASSWORD EXPIRE NEVER'))
+      days = Math.min(days, Number(own ?? variables.get('default_password_lifetime')) || Infinity)
+  }
+  return days === Infinity ? undefined : { at: Date.now() + days * 86_400_000, setting: 'PASSWORD EXPIRE' }
+}
+
+/** The settings of MySQL's validate_password (component or plugin) and MariaDB's simple_password_check. */
+function policyOf(variables: Server['variables']): PasswordPolicy | undefined {
+  const mysql = (name: string) =>
+    variables.get(`validate_password.${name}`) ?? variables.get(`validate_password_${name}`)
+  const mariadb = (name: string) => variables.get(`simple_password_check_${name}`)
+  const length = mysql('length') ?? mariadb('minimal_length')
+  if (length === undefined) return undefined
+  const count = (inMysql: string, inMariadb: string): number =>
+    mysql('policy') === 'LOW' ? 0 : Number(mysql(inMysql) ?? mariadb(inMariadb) ?? 0)
+  return {
+    length: Number(length),
+    eachCase: count('mixed_case_count', 'letters_same_case'),
+    digits: count('number_count', 'digits'),
+    special: count('special_char_count', 'other_characters'),
+  }
+}
+
+async function missingPrivileges(session: Session, { current, next }: Users): Promise<string[]> {
+  const { isMariadb } = await serverOf(session)
+  const grantsOf = async (user: string, { name, host }: Account): Promise<string[]> => {
+    const grants = await textsOf(session, `SHOW GRANTS FOR ${name}`)
+    // MariaDB lists the default role among the grants.
+    if (isMariadb) return grants
+    const sql = 'SELECT DEFAULT_ROLE_USER AS name FROM mysql.default_roles WHERE USER = ? AND HOST = ?'
+    const roles = grants.some((line) => !line.includes(' ON ')) ? await session.query(sql, [user, host]) : []
+    return [...grants, ...roles.map((role) => `SET DEFAULT ROLE \`${String(role['name'])}\` FOR \``)]
+  }
+  const idle = await accountsOf(session, next)
+  const missing: string[] = []
+  for (const account of await accountsOf(session, current)) {
+    const twin = idle.find(({ host }) => host === account.host) ?? idle.find(({ host }) => host === '%')
+    if (twin === undefined) missing.push(`an account for the host ${account.host}`)
+    else missing.push(...missingGrants(await grantsOf(current, account), await grantsOf(next, twin)))
+  }
+  return missing
+}
+
+async function textsOf(session: Session, sql: string): Promise<string[]> {
+  return (await session.query(sql)).map((row) => String(Object.values(row)[0]))
+}

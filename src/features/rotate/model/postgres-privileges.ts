@@ -1,0 +1,59 @@
+/** Compares what two PostgreSQL users may do in one database. Any user may run this query. */
+import type { Session } from '../../../airflow/db/index.ts'
+import type { Users } from './dialect.ts'
+
+/** `acts` is the role that a session takes on at login (`ALTER ROLE … SET role`), else the user. */
+const MISSING = `
+WITH setting AS (
+  SELECT DISTINCT ON (setrole, split_part(line, '=', 1))
+    setrole, split_part(line, '=', 1) AS name, substr(line, strpos(line, '=') + 1) AS value
+  FROM pg_db_role_setting, unnest(setconfig) AS line
+  WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+  ORDER BY setrole, split_part(line, '=', 1), setdatabase DESC
+), who AS (
+  SELECT u.rolname AS name, u.oid AS login, r.oid AS acts, r.rolsuper, r.rolcreatedb, r.rolbypassrls, u.rolreplication,
+    (SELECT value FROM setting WHERE setrole = u.oid AND name = 'search_path') AS search_path
+  FROM pg_roles u JOIN pg_roles r
+    ON r.rolname = coalesce((SELECT nullif(value, 'none') FROM setting WHERE setrole = u.oid AND name = 'role'), u.rolname)
+), a AS (SELECT * FROM who WHERE name = $1), b AS (SELECT * FROM who WHERE name = $2),
+schemas AS (SELECT oid, nspname FROM pg_namespace WHERE nspname !~ '^pg_(temp|toast)'),
+relations AS (SELECT oid, relkind, relowner FROM pg_class WHERE relnamespace IN (SELECT oid FROM schemas))
+SELECT 'CONNECT on the database' AS missing FROM b WHERE NOT has_database_privilege(b.login, current_database(), 'CONNECT')
+UNION ALL SELECT p || ' on the database' FROM a, b, unnest(ARRAY['CREATE', 'TEMPORARY']) p
+  WHERE has_database_privilege(a.acts, current_database(), p) AND NOT has_database_privilege(b.acts, current_database(), p)
+UNION ALL SELECT p FROM a, b, LATERAL (VALUES
+    ('SUPERUSER', a.rolsuper, b.rolsuper), ('CREATEDB', a.rolcreatedb, b.rolcreatedb),
+    ('BYPASSRLS', a.rolbypassrls, b.rolbypassrls), ('REPLICATION', a.rolreplication, b.rolreplication)
+  ) v (p, has, also) WHERE has AND NOT also AND NOT b.rolsuper
+UNION ALL SELECT 'the same search_path' FROM a, b WHERE a.search_path IS DISTINCT FROM b.search_path
+UNION ALL SELECT 'membership in ' || r.rolname FROM a, b, pg_roles r
+  WHERE r.oid <> a.login AND pg_has_role(a.acts, r.oid, 'USAGE') AND NOT pg_has_role(b.acts, r.oid, 'USAGE')
+UNION ALL SELECT p || ' on schema ' || nspname FROM a, b, schemas s, unnest(ARRAY['USAGE', 'CREATE']) p
+  WHERE has_schema_privilege(a.acts, s.oid, p) AND NOT has_schema_privilege(b.acts, s.oid, p)
+UNION ALL SELECT 'ownership of ' || c.oid::regclass FROM a, b, relations c
+  WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND pg_has_role(a.acts, relowner, 'USAGE') AND NOT pg_has_role(b.acts, relowner, 'USAGE')
+UNION ALL SELECT p || ' on ' || c.oid::regclass FROM a, b, relations c,
+    unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'REFERENCES', 'TRIGGER']) p
+  WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND has_table_privilege(a.acts, c.oid, p) AND NOT has_table_privilege(b.acts, c.oid, p)
+UNION ALL SELECT p || ' on column ' || attrelid::regclass || '.' || attname FROM a, b, pg_attribute,
+    unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) p
+  WHERE attacl IS NOT NULL AND has_column_privilege(a.acts, attrelid, attnum, p) AND NOT has_column_privilege(b.acts, attrelid, attnum, p)
+UNION ALL SELECT p || ' on sequence ' || c.oid::regclass FROM a, b, relations c, unnest(ARRAY['USAGE', 'SELECT', 'UPDATE']) p
+  WHERE CASE WHEN relkind = 'S' THEN has_sequence_privilege(a.acts, c.oid, p) AND NOT has_sequence_privilege(b.acts, c.oid, p) END
+UNION ALL SELECT 'EXECUTE on ' || f.oid::regproc FROM a, b, pg_proc f
+  WHERE has_function_privilege(a.acts, f.oid, 'EXECUTE') AND NOT has_function_privilege(b.acts, f.oid, 'EXECUTE')
+UNION ALL SELECT 'the default privilege ' || g.privilege_type || ' on new objects of ' || defaclrole::regrole
+  FROM a, b, pg_default_acl, aclexplode(defaclacl) g
+  WHERE g.grantee = a.acts AND defaclrole <> a.acts AND NOT pg_has_role(b.acts, a.acts, 'USAGE') AND NOT EXISTS (
+    SELECT FROM aclexplode(defaclacl) h WHERE h.privilege_type = g.privilege_type
+      AND CASE WHEN h.grantee = 0 THEN true ELSE pg_has_role(b.acts, h.grantee, 'USAGE') END)
+UNION ALL SELECT 'the row policy ' || polname || ' on ' || polrelid::regclass FROM a, b, pg_policy
+  WHERE a.acts = ANY (polroles) AND NOT EXISTS (SELECT FROM unnest(polroles) r WHERE pg_has_role(b.acts, r, 'USAGE'))`
+
+export async function missingPrivileges(session: Session, { current, next }: Users): Promise<string[]> {
+  // The session may be the admin's, in a database where a team can define functions and operators.
+  await session.query('SET LOCAL search_path = pg_catalog, pg_temp')
+  // Compiling this query would take longer than running it.
+  await session.query("SELECT set_config(name, 'off', true) FROM pg_settings WHERE name = 'jit'")
+  return (await session.query(MISSING, [current, next])).map(({ missing }) => String(missing))
+}

@@ -1,0 +1,71 @@
+/** Inspects and changes the password of a PostgreSQL user, directly or through a pooler such as PgBouncer. */
+import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto'
+import type { ScramSalt, Session } from '../../../airflow/db/index.ts'
+import { type Dialect, type Inspection, quoted, type Users } from './dialect.ts'
+import { missingPrivileges } from './postgres-privileges.ts'
+
+export const POSTGRES: Dialect = {
+  inspect,
+  missingPrivileges,
+  change: async (_, user, { password }) => ({ sql: [alterRole(user, scramVerifier(password))] }),
+  async undo(session, user, { login, password, salt }) {
+    const scram = { sql: [alterRole(user, scramVerifier(password, salt))] }
+    // A pooler that stores a SCRAM verifier can log in only while the server has the same one, salt included.
+    if (salt !== undefined) return [scram]
+    const md5 = { sql: [alterRole(user, `md5${createHash('md5').update(`${password}${login}`).digest('hex')}`)] }
+    const [setting] = await session.query('SHOW password_encryption')
+    return setting?.['password_encryption'] === 'md5' ? [md5, scram, md5] : [scram, md5, scram]
+  },
+  async sessions(session, user) {
+    return (await session.query('SELECT 1 FROM pg_catalog.pg_stat_activity WHERE usename = $1', [user])).length
+  },
+  pooling: {
+    async now(session) {
+      const [row] = await session.query('SELECT EXTRACT(epoch FROM pg_catalog.clock_timestamp())::text AS now')
+      return String(row?.['now'])
+    },
+    async requireNewerThan(session, since) {
+      await session.query('SET LOCAL ROLE NONE')
+      await session.query(
+        `SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity
+         WHERE pid = pg_catalog.pg_backend_pid() AND EXTRACT(epoch FROM backend_start) < $1`,
+        [since],
+      )
+    },
+  },
+}
+
+/** The next transaction begins in the same message, so a pooler does not take the server connection away. */
+function alterRole(user: string | undefined, verifier: string): string {
+  // A user that takes on a common role at login would lack the permission to change itself.
+  const role = user === undefined ? 'SET LOCAL ROLE NONE; ALTER ROLE SESSION_USER' : `ALTER ROLE ${quoted(user, '"')}`
+  return `${role} PASSWORD '${verifier}'; COMMIT; BEGIN`
+}
+
+async function inspect(session: Session, { next, isAdmin }: Users): Promise<Inspection> {
+  const [role] = await session.query(
+    `SELECT rolname, rolcanlogin, EXTRACT(epoch FROM rolvaliduntil)::text AS until
+     FROM pg_catalog.pg_roles WHERE rolname = ${isAdmin ? '$1' : 'SESSION_USER'}`,
+    isAdmin ? [next] : [],
+  )
+  if (role === undefined) return { refusal: 'the database does not have the user that is to get the new password' }
+  // Some hosted proxies take `user@server` or `user.tenant`.
+  const name = String(role['rolname'])
+  if (next !== name && !['@', '.'].some((mark) => next.startsWith(name + mark)))
+    return { refusal: "a pooler logs in to the database as another user, so this password is the pooler's own" }
+  if (role['rolcanlogin'] !== true) return { refusal: 'the user that is to get the new password has NOLOGIN' }
+  const at = Number(role['until'] ?? Infinity) * 1000
+  return at === Infinity ? {} : { expiry: { at: Math.max(0, at), setting: 'VALID UNTIL' } }
+}
+
+/** RFC 5803. NFKC is the part of SASLprep that a typed password can meet. */
+function scramVerifier(password: string, { salt, iterations }: ScramSalt = newSalt()): string {
+  const salted = pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations, 32, 'sha256')
+  const key = (name: string): Buffer => createHmac('sha256', salted).update(name).digest()
+  const keys = [createHash('sha256').update(key('Client Key')).digest(), key('Server Key')]
+  return `SCRAM-SHA-256$${iterations}:${salt}$${keys.map((one) => one.toString('base64')).join(':')}`
+}
+
+function newSalt(): ScramSalt {
+  return { salt: randomBytes(16).toString('base64'), iterations: 4096 }
+}

@@ -1,0 +1,82 @@
+/** Finds the database logins in an entry's fields, and compares them with the one that is to be rotated. Pure. */
+import type { Connection } from './database.ts'
+
+export interface Login {
+  readonly user: string
+  readonly host: string
+  /** Undefined if neither the entry nor its type says. */
+  readonly port: number | undefined
+  readonly password: string | undefined
+}
+
+const URLS =
+  /(?<scheme>[a-z][\w+:-]{0,40}):\/\/(?:(?<user>[^:/?@\s]*)(?::(?<password>[^@\s]*))?@)?(?<hosts>[^/?\s"']*)[^?\s"']*(?:\?(?<query>[^\s"']*))?/gi
+const SETTINGS = /\b(host|server|port|user|uid|password|pwd)=([^\s;&"]+)/gi
+const USER = /^(?:login|user|username|uid)$/
+const HOST = /^(?:host|hostname|server)$/
+
+/** Reads the fields themselves, and the URLs and `key=value` connection strings in them. */
+export function loginsIn(fields: Connection): Login[] {
+  const texts = [...fields].map(([name, value]) => [name, value.reveal()] as const)
+  // `db_user` belongs with `db_host`, and `extra.user` with `extra.host`.
+  const prefixOf = (name: string): string => name.replace(/[^._]*$/, '')
+  return [
+    ...[...new Set([...fields.keys()].map(prefixOf))].flatMap((prefix) =>
+      fromSettings(
+        texts.filter(([name]) => prefixOf(name) === prefix).map(([name, text]) => [name.slice(prefix.length), text]),
+        fields.get('conn_type')?.reveal() ?? '',
+      ),
+    ),
+    ...texts.flatMap(([, text]) => [
+      ...fromUrls(text),
+      ...fromSettings(
+        [...text.matchAll(SETTINGS)].map(([, name = '', value = '']) => [name, value]),
+        '',
+      ),
+    ]),
+  ]
+}
+
+/**
+ * `same` is certain enough to refuse a rotation: the same server, or the same password on another port of its host, as
+ * with a pooler. `maybe` has the same password at another host, which may be another name for the server.
+ */
+export function compareLogins(own: Login, other: Login): 'same' | 'maybe' | undefined {
+  if (own.user !== other.user) return undefined
+  const hasSamePassword = own.password !== undefined && own.password === other.password
+  if (plainHost(own.host) !== plainHost(other.host)) return hasSamePassword ? 'maybe' : undefined
+  return hasSamePassword || other.port === own.port ? 'same' : undefined
+}
+
+function fromSettings(pairs: readonly (readonly [string, string])[], type: string): Login[] {
+  const find = (pattern: RegExp) => pairs.find(([name]) => pattern.test(name.toLowerCase()))?.[1]
+  const [user, host] = [find(USER), find(HOST)]
+  if (user === undefined || host === undefined) return []
+  return [{ user, host, port: Number(find(/^port$/)) || usualPort(type), password: find(/^(?:password|pwd)$/) }]
+}
+
+function fromUrls(text: string): Login[] {
+  return [...text.matchAll(URLS)].flatMap(({ groups: parts = {} }) => {
+    const { scheme = '', hosts = '', query } = parts
+    const given = new URLSearchParams(query)
+    const [user, password] = ['user', 'password'].map((name) => decoded(parts[name]) ?? given.get(name) ?? undefined)
+    if (user === undefined) return []
+    return hosts.split(',').map((one) => {
+      const [, host = one, port] = /^(.*):(\d+)$/.exec(one) ?? []
+      return { user, password, host, port: Number(port) || usualPort(scheme) }
+    })
+  })
+}
+
+export function usualPort(type: string): number | undefined {
+  return /postgres/i.test(type) ? 5432 : /mysql|mariadb/i.test(type) ? 3306 : undefined
+}
+
+function decoded(text: string | undefined): string | undefined {
+  return text?.replaceAll(/(?:%[\da-f]{2})+/gi, (run) => Buffer.from(run.replaceAll('%', ''), 'hex').toString())
+}
+
+function plainHost(host: string): string {
+  const name = host.toLowerCase().replaceAll(/^\[|\]$|\.$/g, '')
+  return ['127.0.0.1', '::1'].includes(name) ? 'localhost' : name
+}

@@ -1,0 +1,92 @@
+/** Refuses to change the password of a database user that something else in the hub logs in with. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import { plural } from '../../base/text/plural.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { textOf } from '../../core/entries/content.ts'
+import { isLive, titleOf } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { DATABASE_OPTIONS, fieldsOf, mayShareUser, readEnvLayers } from '../../hub/index.ts'
+import { readSecret } from '../../vault/index.ts'
+import type { Connection } from './model/database.ts'
+import { ProviderError } from './model/rotator.ts'
+import { compareLogins, type Login, loginsIn, usualPort } from './model/same-user.ts'
+import type { Subject } from './subject.ts'
+
+interface Other {
+  readonly title: string
+  readonly fields: Connection
+}
+
+/** Returns what the user should know. @throws {ProviderError | CommandError | VaultError} */
+export async function requireOwnUser(session: Session, subject: Subject): Promise<string[]> {
+  const { rule, content, current } = subject
+  if (rule.by !== 'postgres' && rule.by !== 'mysql') return []
+  const text = (name: string): string => content.fields.get(name)?.map(String).reveal() ?? ''
+  const server = { host: text('host'), port: Number(text('port')) || usualPort(rule.by) }
+  const own = [...new Set([current.login, ...rule.users])].map(
+    (user): Login => ({ ...server, user, password: user === current.login ? current.value.reveal() : undefined }),
+  )
+  const { others, unread } = await readOthers(session, subject)
+  const found = [...others, ...airflowSettings(session)].map(({ title, fields }) => ({
+    title,
+    verdicts: loginsIn(fields).flatMap((other) => own.map((one) => compareLogins(one, other))),
+  }))
+  const titles = (verdict: 'same' | 'maybe'): string =>
+    found.flatMap(({ title, verdicts }) => (verdicts.includes(verdict) ? title : [])).join(', ')
+  if (titles('same') !== '')
+    throw new ProviderError(
+      `a new password would lock out what logs in with the same host and user: ${titles('same')}. Give each a database user of its own`,
+    )
+  return [
+    ...(titles('maybe') === ''
+      ? []
+      : [`the same user and old password are used for another host, which may be the same server: ${titles('maybe')}`]),
+    ...(unread === 0
+      ? []
+      : [
+          `not searched for the same database user, because this login may not read them: ${plural(unread, 'other value')}`,
+        ]),
+  ]
+}
+
+/** Fails if an entry that probably holds a database login cannot be read. */
+async function readOthers(session: Session, { entry: own }: Subject): Promise<{ others: Other[]; unread: number }> {
+  const { hub, client, mount, signal } = session
+  const inventory = await readInventory(session)
+  const visible = new Set(inventory.map(({ path }) => path))
+  const hidden = hub.entries.filter(({ path }) => !visible.has(path))
+  const live = inventory.filter(({ path, stored }) => path !== own.path && isLive(stored))
+  const others = await mapBounded(live, client.pace, async (entry) => {
+    const read = await unlessDenied(() => readSecret(client, mount, entry.path, { signal }))
+    if (read === 'hidden' && entry.declared !== undefined) hidden.push(entry.declared)
+    if (read === 'hidden' || read.kind !== 'found') return []
+    const fields = new Map([...fieldsOf(entry, read.data)].map(([name, value]) => [name, textOf(value)]))
+    const [option] = [...hub.airflow.options].find(([, id]) => entry.kind === 'secret' && id === entry.id) ?? []
+    return [{ title: titleOf(entry) + (option === undefined ? '' : ` (Airflow's ${option})`), fields }]
+  })
+  const needed = hidden.find((other) => own.declared !== undefined && mayShareUser(hub, own.declared, other))
+  if (needed !== undefined)
+    throw new CommandError(
+      'entry-denied',
+      `this token may not read ${titleOf(needed)}, which may use the same database user as ${titleOf(own)}`,
+      {
+        hint: "use the `operator` role; the operator's next `plenum apply` also updates the rotation timer's policy",
+      },
+    )
+  return { others: others.flat(), unread: hidden.length }
+}
+
+/** Airflow's own database URLs, where they are in the environment or the hub's env files. */
+function airflowSettings({ hub, env, files }: Session): Other[] {
+  const layers = readEnvLayers(hub.envFiles, env, files)
+  return DATABASE_OPTIONS.flatMap((option) => {
+    const title = `AIRFLOW__${option.replace('.', '__').toUpperCase()}`
+    const found = layers.get(title)
+    return found?.kind === 'value'
+      ? { title, fields: new Map<string, Sensitive<string>>([['value', found.value]]) }
+      : []
+  })
+}

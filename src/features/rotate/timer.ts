@@ -1,0 +1,45 @@
+/** Gives the rotation timer a login of its own, and shows that it works. */
+import { CommandError } from '../../base/findings/failure.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { refreshTimerPolicy, setUpTimerLogin } from '../../core/credentials/timer-login.ts'
+import { rotateRole, timerRoles } from '../../core/credentials/timer-roles.ts'
+import { titleOf } from '../../core/entries/entry.ts'
+import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
+import { connect } from '../../core/runtime/connect.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { withClient } from '../../vault/with-client.ts'
+import { rotationsIn } from './list.ts'
+import { ProviderError } from './model/rotator.ts'
+import { requireOwnUser } from './shared-user.ts'
+import { readSubject } from './subject.ts'
+
+/** Undefined if this token may not create the role. @throws {CommandError | VaultError} */
+export function setUpRotationTimer(
+  open: OpenHub,
+  options: EntryOptions,
+): Promise<{ readonly role: string; readonly folder: string } | undefined> {
+  const role = rotateRole(open.hub)
+  return inSession(open, options, 'change', async (session) => {
+    const folder = await unlessDenied(() => setUpTimerLogin(open, role, session))
+    if (folder === 'hidden') return undefined
+    // The monitor and the renewal timer look at this role's secret IDs.
+    for (const other of timerRoles(open)) await refreshTimerPolicy(other, session)
+    const asTimer = connect(open, { as: 'rotate', endpoint: session.endpoint, env: {} })
+    await withClient(asTimer, (client) => rotationsIn({ ...session, client }))
+    await warnOfSharedUsers(session)
+    return { role: role.name, folder }
+  })
+}
+
+/** The timer may not read every entry, so they are searched now, with the operator's permissions. */
+async function warnOfSharedUsers(session: Session): Promise<void> {
+  for (const entry of session.hub.entries.filter(({ rotate }) => rotate?.by === 'postgres' || rotate?.by === 'mysql')) {
+    try {
+      await requireOwnUser(session, await readSubject(session, `connection:${entry.id}`))
+    } catch (error) {
+      if (!(error instanceof ProviderError || error instanceof CommandError)) throw error
+      warn(session.observer, `${titleOf(entry)} cannot be rotated yet: ${error.message}`)
+    }
+  }
+}

@@ -1,0 +1,28 @@
+/** What plenum.yaml alone says about which entries log in to a database as the same user. Pure. */
+import type { DeclaredEntry, Hub } from './hub.ts'
+
+/** Airflow's options that hold the URL of its own database. */
+export const DATABASE_OPTIONS: readonly string[] = [
+  'database.sql_alchemy_conn',
+  'database.sql_alchemy_conn_async',
+  'core.sql_alchemy_conn',
+  'celery.result_backend',
+]
+
+/** Whether `other` is a connection or Airflow's database URL, and only its value can show that it has another user. */
+export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEntry): boolean {
+  const { by, users = [] } = rotated.rotate ?? {}
+  if (other === rotated || (by !== 'postgres' && by !== 'mysql')) return false
+  if (other.kind !== 'connection')
+    return other.kind === 'secret' && DATABASE_OPTIONS.some((option) => hub.airflow.options.get(option) === other.id)
+  if (other.external || other.fields.has('uri')) return true
+  if (!other.fields.has('login') || !other.fields.has('host')) return false
+  const own = users.length > 0 ? users : [literalLogin(rotated)]
+  const login = literalLogin(other)
+  return login === undefined || own.some((user) => user === undefined || user === login)
+}
+
+function literalLogin({ fields }: DeclaredEntry): string | undefined {
+  const login = fields.get('login')
+  return login?.kind === 'literal' && typeof login.value === 'string' ? login.value : undefined
+}

@@ -1,0 +1,285 @@
+/** A database rotation either leaves every task able to work, or is refused with the reason. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { Client } from 'pg'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { checkRotations, listRotations } from '../../../src/index.ts'
+import { startMariadb, startMysql } from '../../support/mariadb.helper.ts'
+import { PGBOUNCER, type PoolerOptions, startPgbouncer } from '../../support/pgbouncer.helper.ts'
+import { startPostgres } from '../../support/postgres.helper.ts'
+import { accepts, FIRST, type Provider, RotatingHub } from '../../support/rotation.helper.ts'
+import { useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const NOW = { afterMs: 0 }
+const ASK = { prompt: 'password' }
+const refused = (words: string) => ({ code: 'rotation-provider', message: expect.stringContaining(words) })
+
+const connection = ({ kind, host, port }: Provider, login: unknown, more: object = {}) => ({
+  conn_type: kind,
+  host,
+  port,
+  login,
+  password: ASK,
+  ...(kind === 'postgres' ? { schema: kind } : {}),
+  ...more,
+})
+const alone = (provider: Provider, login: string, rule: object = {}, more: object = {}) =>
+  new RotatingHub().having({
+    connections: { db: connection(provider, login, { rotate: { by: provider.kind, ...rule }, ...more }) },
+  })
+const withAdmin = (provider: Provider, users: string[]) =>
+  new RotatingHub().having({
+    connections: {
+      db: connection(provider, users.length === 2 ? { prompt: 'which user' } : users[0], {
+        rotate: { by: provider.kind, admin: 'dba', users },
+      }),
+      dba: connection(provider, 'dba'),
+    },
+  })
+
+/** Why the rotation is refused. It must leave the old password in Vault and working, and no rotation open. */
+async function refusalOf(hub: RotatingHub, provider: Provider): Promise<string> {
+  const before = await hub.login('db')
+  const error: unknown = await hub.rotate('db', NOW).catch((thrown: unknown) => thrown)
+  expect(error).toMatchObject({ code: 'rotation-provider' })
+  expect([await hub.login('db'), await accepts(provider, before)]).toEqual([before, true])
+  expect(await hub.run(listRotations)).toMatchObject([{ stage: null }])
+  return String(error)
+}
+
+async function expectRotation(hub: RotatingHub, provider: Provider): Promise<string> {
+  const before = await hub.login('db')
+  const { status, notes } = await hub.rotate('db', NOW)
+  const logins = [await accepts(provider, before), await accepts(provider, await hub.login('db'))]
+  expect([status, ...logins]).toEqual(['rotated', false, true])
+  return notes.join('\n')
+}
+
+describe('PostgreSQL', () => {
+  let server: Provider
+  const sql = (text: string) => server.query('postgres', text)
+  const create = (user: string, more = '') => sql(`CREATE USER ${user} PASSWORD '${FIRST}' ADMIN dba ${more}`)
+  beforeAll(async () => {
+    server = { ...(await startPostgres()), kind: 'postgres' }
+    await sql(`CREATE USER dba CREATEROLE PASSWORD '${FIRST}'`)
+  })
+  afterAll(() => server.stop())
+
+  it('names everything else that logs in as the same user', async () => {
+    await create('shared')
+    const url = `postgresql+psycopg2://shared:other@localhost:${server.port}/airflow`
+    const hub = await new RotatingHub().having({
+      connections: {
+        db: connection(server, 'shared', { rotate: { by: 'postgres' } }),
+        reports: connection(server, 'shared'),
+        unrelated: connection(server, 'dba'),
+      },
+      secrets: { service: { url: ASK } },
+    })
+    await hub.set('trading/service', 'url', url)
+    await hub.add('imported', url.replace('+psycopg2', ''))
+    vi.stubEnv('AIRFLOW__DATABASE__SQL_ALCHEMY_CONN', url)
+    onTestFinished(() => void vi.stubEnv('AIRFLOW__DATABASE__SQL_ALCHEMY_CONN', undefined))
+    const refusal = await refusalOf(hub, server)
+    for (const name of ['connection reports', 'connection imported', 'secret trading/service', 'SQL_ALCHEMY_CONN'])
+      expect(refusal).toContain(name)
+    expect(refusal).not.toContain('unrelated')
+  })
+
+  it('refuses a password that would expire before the next rotation, unless the old one has leaked', async () => {
+    await create('expiring', `VALID UNTIL '${new Date(Date.now() + 30 * 86_400_000).toISOString()}'`)
+    const hub = await alone(server, 'expiring', { every: '90d' })
+    expect(await refusalOf(hub, server)).toContain('(VALID UNTIL), before the next rotation')
+    expect(await hub.rotate('db', { begin: 'anew' })).toMatchObject({ notes: [expect.stringContaining('expires on')] })
+    await sql("ALTER USER expiring VALID UNTIL 'infinity'")
+    expect(await expectRotation(hub, server)).toBe('')
+    await sql("ALTER USER expiring VALID UNTIL '2001-01-01'")
+    await expect(hub.rotate('db')).rejects.toMatchObject(refused('does not let this user in'))
+    expect(await hub.run(listRotations)).toMatchObject([{ login: 'stale' }])
+  })
+
+  it('switches to the idle user only when it can do all that the current one can', async () => {
+    await Promise.all([create('etl_a'), create('etl_b')])
+    await sql('CREATE ROLE etl; CREATE TABLE orders (id serial, total int)')
+    const hub = await withAdmin(server, ['etl_a', 'etl_b'])
+    for (const [statement, words] of [
+      ['GRANT INSERT ON orders TO USER_', 'INSERT on public.orders'],
+      ['GRANT UPDATE (total) ON orders TO USER_', 'UPDATE on column public.orders.total'],
+      ['GRANT USAGE ON orders_id_seq TO USER_', 'USAGE on sequence'],
+      ['ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO USER_', 'the default privilege SELECT'],
+      ['ALTER USER USER_ SET search_path = sales', 'search_path'],
+      ['GRANT etl TO USER_', 'membership in etl'],
+    ] as const) {
+      await sql(statement.replace('USER_', 'etl_a'))
+      expect(await refusalOf(hub, server)).toContain(words)
+      await sql(statement.replace('USER_', 'etl_b'))
+    }
+    await sql('ALTER TABLE orders OWNER TO etl_a')
+    expect(await refusalOf(hub, server)).toContain('ownership of public.orders')
+    await sql('ALTER TABLE orders OWNER TO etl; ALTER USER etl_a SET role = etl; ALTER USER etl_b SET role = etl')
+    await sql("ALTER USER etl_b VALID UNTIL '2001-01-01'")
+    expect(await refusalOf(hub, server)).toContain('would have expired on 2001-01-01')
+    await sql("ALTER USER etl_b VALID UNTIL 'infinity'")
+    await expectRotation(hub, server)
+  })
+
+  it('rotates a user that may have only one connection', async () => {
+    await create('limited', 'CONNECTION LIMIT 1')
+    expect(await expectRotation(await alone(server, 'limited'), server)).toBe('')
+  })
+
+  describe('behind PgBouncer', () => {
+    beforeEach(({ skip }) => skip(PGBOUNCER === undefined, 'this machine has no PgBouncer'))
+    const pooled = async (options?: PoolerOptions, behind = server): Promise<Provider> => {
+      const pooler = await startPgbouncer(behind, options)
+      onTestFinished(() => pooler.stop())
+      return { ...server, port: pooler.port }
+    }
+    const verifierOf = async (user: string): Promise<string> => {
+      const [row] = (await sql(`SELECT rolpassword FROM pg_authid WHERE rolname = '${user}'`)) as {
+        rolpassword: string
+      }[]
+      return String(row?.rolpassword)
+    }
+
+    it('rotates with auth_query', async () => {
+      await create('queried')
+      const hub = await alone(await pooled(), 'queried')
+      await expectRotation(hub, server)
+      expect(await hub.run(checkRotations)).toMatchObject([{ status: 'works' }])
+      expect(await hub.restore('db', 1)).toMatchObject({ login: { status: 'stale' } })
+    })
+
+    it('leaves the old password working if auth_file has it in plaintext', async () => {
+      await create('listed')
+      const pooler = await pooled({ users: { listed: FIRST } })
+      expect(await refusalOf(await alone(pooler, 'listed'), server)).toContain('auth_file')
+      expect(await refusalOf(await withAdmin(pooler, ['listed']), server)).toContain('auth_file')
+    })
+
+    it('puts back the very verifier that auth_file has', async () => {
+      await create('salted')
+      const verifier = await verifierOf('salted')
+      expect(await refusalOf(await alone(await pooled({ users: { salted: verifier } }), 'salted'), server)).toContain(
+        'auth_file',
+      )
+      expect(await verifierOf('salted')).toBe(verifier)
+    })
+
+    it('puts back an MD5 hash where auth_file has one', async () => {
+      const [hba] = (await sql('SHOW hba_file')) as { hba_file: string }[]
+      const file = String(hba?.hba_file)
+      writeFileSync(file, `host all legacy 127.0.0.1/32 md5\n${readFileSync(file, 'utf8')}`)
+      await sql(`SELECT pg_reload_conf(); SET password_encryption = md5; CREATE USER legacy PASSWORD '${FIRST}'`)
+      await expect.poll(() => accepts(server, { login: 'legacy', password: FIRST }), { timeout: 30_000 }).toBe(true)
+      const hash = await verifierOf('legacy')
+      const pooler = await pooled({ users: { legacy: hash }, authType: 'md5' })
+      expect(await refusalOf(await alone(pooler, 'legacy'), server)).toContain('auth_file')
+      expect(await verifierOf('legacy')).toBe(hash)
+    })
+
+    it('is not misled by idle server connections that were opened with the old password', async () => {
+      await create('chained')
+      // The outer pooler learns the new password, and the inner one does not.
+      const outer = await pooled({}, await pooled({ users: { chained: await verifierOf('chained') } }))
+      const hub = await alone(outer, 'chained')
+      const { host, port } = outer
+      const tasks = [1, 2, 3].map(
+        () => new Client({ host, port, user: 'chained', password: FIRST, database: 'postgres' }),
+      )
+      for (const task of tasks) await task.connect().then(() => task.query('BEGIN'))
+      for (const task of tasks) await task.query('COMMIT').then(() => task.end())
+      expect(await refusalOf(hub, server)).toContain('auth_file')
+    })
+
+    it("refuses a password that is only the pooler's own", async () => {
+      await create('forced')
+      const pooler = await pooled({ database: `user=forced password=${FIRST}`, users: { alias: FIRST } })
+      await expect((await alone(pooler, 'alias')).rotate('db')).rejects.toMatchObject(refused('as another user'))
+    })
+  })
+})
+
+describe.each([
+  ['MariaDB', startMariadb],
+  ['MySQL 8.4', startMysql],
+] as const)('%s', (name, start) => {
+  let server: Provider
+  const isMariadb = name === 'MariaDB'
+  const sql = (text: string) => server.query('mysql', text)
+  const create = (...accounts: string[]) =>
+    sql(accounts.map((account) => `CREATE USER ${account} IDENTIFIED BY '${FIRST}'`).join(';'))
+  beforeAll(async () => {
+    const started = await start()
+    if (started === undefined) return
+    server = { ...started, kind: 'mysql' }
+    await create('dba', 'checked', 'custom')
+    await sql('GRANT PROCESS ON *.* TO dba; GRANT SELECT, UPDATE ON mysql.* TO dba')
+  }, 120_000)
+  beforeEach(({ skip }) => skip(server === undefined, `this machine has no ${name}`))
+  afterAll(() => server?.stop())
+
+  it('changes a user with an account per host only through an admin', async () => {
+    await create("loader@'127.0.0.1'", 'loader')
+    expect(await refusalOf(await alone(server, 'loader'), server)).toContain('bound to a host')
+    const hub = await withAdmin(server, ['loader'])
+    await expectRotation(hub, server)
+    await sql("DROP USER loader@'127.0.0.1'")
+    expect(await accepts(server, await hub.login('db'))).toBe(true)
+  })
+
+  it('says that only one account changed, and when its password expires', async () => {
+    await sql(`CREATE USER packer IDENTIFIED BY '${FIRST}' PASSWORD EXPIRE INTERVAL 30 DAY`)
+    expect(await expectRotation(await alone(server, 'packer'), server)).toMatch(/only CURRENT_USER\(\).*\n.*expires on/)
+  })
+
+  it('switches to the idle user only when it has the same grants', async () => {
+    await create('etl_a', 'etl_b')
+    await sql('CREATE DATABASE sales; CREATE TABLE sales.orders (id int); CREATE ROLE etl')
+    const hub = await withAdmin(server, ['etl_a', 'etl_b'])
+    for (const [statement, words] of [
+      ['GRANT SELECT, INSERT ON sales.orders TO USER_', 'SELECT on `sales`.`orders`, INSERT on'],
+      ['GRANT etl TO USER_', 'the role `etl`'],
+      [`SET DEFAULT ROLE etl ${isMariadb ? 'FOR' : 'TO'} USER_`, 'the default role `etl`'],
+    ] as const) {
+      await sql(statement.replace('USER_', 'etl_a'))
+      expect(await refusalOf(hub, server)).toContain(words)
+      await sql(statement.replace('USER_', 'etl_b'))
+    }
+    await sql('GRANT DELETE ON sales.orders TO etl_a; GRANT ALL ON sales.* TO etl_b')
+    await expectRotation(hub, server)
+  })
+
+  it('meets the password policy, and lets no log have a password', async ({ skip }) => {
+    await sql("DROP USER etl_a, etl_b; SET GLOBAL log_output = 'TABLE', GLOBAL general_log = 1")
+    await create('etl_a', 'etl_b')
+    if (isMariadb) {
+      const isMissing = await sql("INSTALL SONAME 'simple_password_check'").then(
+        () => false,
+        (error: { code?: string }) => error.code === 'ER_CANT_OPEN_LIBRARY',
+      )
+      skip(isMissing, 'this MariaDB has no plugin simple_password_check')
+      await sql('SET GLOBAL simple_password_check_other_characters = 3')
+    } else {
+      await sql("INSTALL COMPONENT 'file://component_validate_password'")
+      await sql('SET GLOBAL validate_password.special_char_count = 3; ALTER USER checked PASSWORD REQUIRE CURRENT')
+    }
+    const hub = await alone(server, 'checked')
+    if (isMariadb) {
+      expect(await refusalOf(hub, server)).toContain('password validation')
+      await sql('SET GLOBAL general_log = 0')
+    }
+    await expectRotation(hub, server)
+    const log = JSON.stringify(
+      await sql("SELECT CAST(argument AS CHAR) FROM general_log WHERE user_host LIKE '%checked%'"),
+    )
+    expect(log).toContain('SHOW GLOBAL VARIABLES')
+    for (const password of [FIRST, (await hub.login('db')).password]) expect(log).not.toContain(password)
+    await expectRotation(await withAdmin(server, ['etl_a', 'etl_b']), server)
+
+    const hex = await alone(server, 'custom', {}, { password: { generate: { alphabet: 'hex' } } })
+    await hex.set('db', 'password', FIRST)
+    expect(await refusalOf(hex, server)).toContain('`alphabet`')
+  })
+})

@@ -1,0 +1,94 @@
+/** The rotation timer logs in with a role of its own, and no timer is written without a login. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, assert, beforeAll, expect, it } from 'vitest'
+import { runPlenum } from '../../support/plenum.helper.ts'
+import { accepts, FIRST, type Provider, RotatingHub, startProvider } from '../../support/rotation.helper.ts'
+import { useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+let provider: Provider
+let hub: RotatingHub
+
+const SCHEDULE = 'rotate --due --schedule systemd'
+const TIMER = 'rotate --due --after 0s --yes'
+const plenum = (words: string, token?: string) =>
+  runPlenum([...words.split(' '), '-e', 'dev'], {
+    cwd: hub.folder,
+    env: { HOME: hub.folder, ...(token === undefined ? {} : { VAULT_TOKEN: token }) },
+  })
+
+function projects(variables: object = {}): [object, object] {
+  const place = { conn_type: 'postgres', host: provider.host, port: provider.port, password: { prompt: 'password' } }
+  const rotate = { every: '0s', by: 'postgres', admin: 'dba', users: ['solo'] }
+  return [
+    { connections: { db: { ...place, login: 'solo', rotate, shared: true } }, variables },
+    {
+      connections: {
+        dba: { ...place, login: 'dba' },
+        unknown: { ...place, login: { prompt: 'which user' } },
+        other: { ...place, login: 'reader' },
+      },
+    },
+  ]
+}
+
+beforeAll(async () => {
+  const started = await startProvider('postgres')
+  assert(started)
+  provider = started
+  hub = await new RotatingHub().having(...projects())
+})
+afterAll(() => provider.stop())
+
+it('writes no timer that cannot log in', async () => {
+  for (const words of [SCHEDULE, 'access review --schedule cron', 'credentials renew --schedule systemd'])
+    expect(await plenum(words, await hub.tokenOf('ci')), words).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('could not log in to dev, so it was not written'),
+    })
+  expect(existsSync(join(hub.folder, 'schedule'))).toBe(false)
+})
+
+it('rotates with nothing but its own credentials', async () => {
+  const written = await hub.as('operator', (token) => plenum(SCHEDULE, token))
+  expect(written).toMatchObject({ status: 0, stderr: expect.not.stringContaining('warning') })
+  expect(await plenum(TIMER)).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('db is rotated'),
+    stderr: expect.not.stringContaining('warning'),
+  })
+  const login = await hub.login('db', 'shared')
+  expect([login.password === FIRST, await accepts(provider, login)]).toEqual([false, true])
+  expect(await hub.pending()).toEqual([])
+})
+
+it('writes only rotated entries, and reads only their admins and possible users', async () => {
+  const token = await hub.tokenOf('rotate')
+  const status = async (method: 'GET' | 'POST', path: string, body?: object) =>
+    (await hub.target.request(method, path, { token, body })).status
+  const entry = (api: string, path: string) => `${hub.name}/${api}/airflow/connections/${path}`
+  const reads = ['dba', 'unknown', 'other'].map((id) => status('GET', entry('data', `platform/${id}`)))
+  expect(await Promise.all(reads)).toEqual([200, 200, 403])
+  for (const [path, body] of [
+    [entry('data', 'platform/dba'), { data: {} }],
+    [entry('delete', 'trading/db'), { versions: [1] }],
+    [entry('metadata', 'trading/db'), { max_versions: 1 }],
+    [`sys/policies/acl/plenum-${hub.name}-rotate`, { policy: '' }],
+    [`auth/approle/role/plenum-${hub.name}-rotate/secret-id`, {}],
+  ] as const)
+    expect(await status('POST', path, body), path).toBe(403)
+})
+
+it("gets a new rule with the operator's apply, while a pipeline's only warns", async () => {
+  const [trading, platform] = projects({ key: { generate: {}, rotate: { every: '0s', by: 'generate' } } })
+  hub.declare({ projects: JSON.stringify({ trading, platform }) })
+  expect(await plenum('apply --yes', await hub.tokenOf('ci'))).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("the rotation timer's policy"),
+  })
+  expect(await plenum(TIMER)).toMatchObject({ status: 1, stderr: expect.stringContaining('access to new rules') })
+  await hub.as('operator', () => hub.apply())
+  expect(await plenum(TIMER)).toMatchObject({ status: 0, stdout: expect.stringContaining('key is rotated') })
+})
