@@ -10,6 +10,7 @@ import { describeNoText, readFileValue } from '../hub/index.ts'
 import { badValue } from '../core/entries/change-fields.ts'
 import { CommandError } from '../base/findings/failure.ts'
 import { type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
+import { withoutFinalNewline } from '../base/text/final-newline.ts'
 import { readBytes } from '../base/text/index.ts'
 import type { Io } from './io.ts'
 import { askSecret, askText } from './question.ts'
@@ -31,9 +32,8 @@ export async function enterValue(
   file: string = STANDARD_INPUT,
 ): Promise<Sensitive<string>> {
   const { io } = screen
-  const isTyped = file === STANDARD_INPUT && io.stdin.isTTY === true
-  const read = isTyped ? await ask(question, isSecret, io) : await readValueFile(file, io, signal)
-  const value = file === STANDARD_INPUT ? read : read.map((text) => text.replaceAll('\r\n', '\n'))
+  const readStream = () => (io.stdin.isTTY === true ? ask(question, isSecret, io) : readInput(io, signal))
+  const value = file === STANDARD_INPUT ? await readStream() : readTextFile(file)
   if (value.reveal() === '')
     throw badValue(
       file === STANDARD_INPUT ? `nothing was entered as ${question}` : `${visible(file)} is empty`,
@@ -81,6 +81,20 @@ export function editText(text: Sensitive<string>, { env }: Io): Sensitive<string
   }
 }
 
+/** Line breaks become LF, as in a paste. */
+function readTextFile(path: string): Sensitive<string> {
+  try {
+    return decoded(readBytes(path), path, 'keep').map((text) => withoutFinalNewline(text.replaceAll(/\r\n?/g, '\n')))
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException
+    if (code !== 'ENOENT' && code !== 'EISDIR') throw error
+    throw badValue(
+      `${visible(path)} ${code === 'ENOENT' ? 'does not exist' : 'is a folder'}`,
+      'give the path of a file',
+    )
+  }
+}
+
 async function ask(question: string, isSecret: boolean, io: Io): Promise<Sensitive<string>> {
   return isSecret ? askSecret(question, io) : sensitive(await askText(question, io))
 }
@@ -90,8 +104,8 @@ async function readInput(io: Io, signal: AbortSignal): Promise<Sensitive<string>
   return decoded(bytes, 'standard input')
 }
 
-function decoded(bytes: Buffer, name: string): Sensitive<string> {
-  const reading = readFileValue(bytes, {})
+function decoded(bytes: Buffer, name: string, newline?: 'keep'): Sensitive<string> {
+  const reading = readFileValue(bytes, { newline })
   if (reading.kind === 'value') return reading.value
   throw badValue(describeNoText(reading, name), 'give it as UTF-8, and bytes as base64')
 }

@@ -182,6 +182,19 @@ describe('values that are made', () => {
     expect(empty.results[0]).toMatchObject({ status: 'failed', error: { code: 'apply-empty-answer' } })
   })
 
+  it('are checked: one that is cut off fails its entry, and a doubtful one is written with a warning', async () => {
+    await ready()
+    const asking = sample(['a', 'b'].map((id) => ({ kind: 'variable', id, fields: { value: prompted } })))
+    const answers = ['-----BEGIN PRIVATE KEY-----', '{']
+    const doubtful: string[] = []
+    const { results } = await execute(at.client, await planFor(at.client, asking), asking, {
+      prompt: async () => sensitive(answers.shift() ?? ''),
+      onDoubtfulAnswer: ({ id }) => doubtful.push(id),
+    })
+    expect(results).toMatchObject([{ status: 'failed', error: { code: 'entry-value' } }, { status: 'applied' }])
+    expect(doubtful).toEqual(['b'])
+  })
+
   it('that come from another entry are written after it', async () => {
     const chained = sample([
       { kind: 'connection', id: 'c', fields: { conn_type: 'http', password: takenFrom('projects/p/s', 'key') } },

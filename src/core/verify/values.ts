@@ -29,7 +29,7 @@ export function isOk({ lookups, isolation, values = [] }: Omit<VerifyReport, 'ok
   )
 }
 
-/** For `up`, which also has to start a hub whose values are placeholders. */
+/** For `up` and `adopt`, which also have to work for a hub whose values are placeholders. */
 export function withValuesAsWarnings(report: VerifyReport): VerifyReport {
   const lenient = { ...report, values: (report.values ?? []).map((one) => ({ ...one, severity: 'warning' as const })) }
   return { ...lenient, ok: isOk(lenient) }

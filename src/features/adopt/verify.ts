@@ -7,6 +7,7 @@ import { writtenKwargs } from '../../core/credentials/airflow-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
+import { withValuesAsWarnings } from '../../core/verify/index.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { loadDags, type LoadedDags } from './load-dags.ts'
@@ -55,7 +56,9 @@ export async function prove(
     isLook: airflow === undefined,
     async work(endpoint) {
       const access = accessOf(hub.hub, hub.target)
-      const { ok, lookups, isolation } = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
+      const report = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
+      // A value that was malformed before the adoption is no fault of the adoption.
+      const { ok, lookups, isolation } = withValuesAsWarnings(report)
       const dags = await load(planned, after, after.some(({ readsHub }) => readsHub) ? endpoint : undefined, options)
       const failed = lookups.filter(({ outcome }) => outcome.kind !== 'resolved')
       return {

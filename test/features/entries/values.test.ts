@@ -56,6 +56,7 @@ afterAll(() => target.close())
 it.each([
   ['as it is', Buffer.from(`${KEY_FILE}\n`)],
   ['with a BOM and CRLF', Buffer.from(`\uFEFF${KEY_FILE}\n`.replaceAll('\n', '\r\n'))],
+  ['with CR', Buffer.from(`${KEY_FILE}\n`.replaceAll('\n', '\r'))],
   ['as UTF-16', Buffer.from(`\uFEFF${KEY_FILE}\n`.replaceAll('\n', '\r\n'), 'utf16le')],
 ])('--from-file stores a key file that was saved %s', async (_, bytes) => {
   put('key.json', bytes)
@@ -79,7 +80,7 @@ it.each([
   ['set platform/fernet value', BODY, /not a valid Fernet key/],
   ['add variable other_key', CUT, /cut off/],
   ['add connection db --type Postgres', '', /finds no hook[^]*write postgres/],
-  ['set signing_key --from-file none.pem', '', /no such file.*none\.pem/],
+  ['set signing_key --from-file none.pem', '', /none\.pem does not exist/],
   ['set signing_key --from-file /dev/null', '', /is empty/],
 ])('refuses `%s`', async (line, input, message) => {
   expect.hasAssertions()
@@ -146,6 +147,7 @@ it('`up` and `import` warn of malformed values and write them; `verify` and `why
     { id: 'app/tls', field: 'key', severity: 'error' },
     { id: 'platform/fernet', field: 'value', severity: 'error' },
   ])
+  expect((await plenum('monitor --once')).stdout).toContain('connection db: conn_type has capital letters')
   const why = await plenum('why cloud')
   expect([why.status, why.stdout]).toEqual([1, expect.stringContaining('but cannot use it')])
   expect((await plenum('set cloud password --yes', 'another field')).status).toBe(0)
