@@ -1,5 +1,5 @@
 /** What goes wrong with a backup. The advice for each code is in `base/findings/backup.ts`. */
-import { describeFailure } from '../../base/findings/failure.ts'
+import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import type { FindingCode } from '../../base/findings/index.ts'
 
 export class BackupError extends Error {
@@ -10,9 +10,10 @@ export class BackupError extends Error {
   }
 }
 
-/** Any error in one line, with its advice, for work that goes on without the part that failed. */
+/** Any error in one line, for work that goes on without the part that failed. */
 export function reasonOf(error: unknown): string {
-  return describeFailure(error)
-    .problems.map(({ message, hint }) => (hint === undefined ? message : `${message} (${hint})`))
+  const text = describeFailure(error)
+    .problems.map(({ message }) => message)
     .join('; ')
+  return error instanceof CommandError && error.hint !== undefined ? `${text} (${error.hint})` : text
 }

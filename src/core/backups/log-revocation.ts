@@ -23,8 +23,9 @@ interface LogTarget {
 
 type Attempt<T> = { readonly value: T; readonly why?: undefined } | { readonly value?: undefined; readonly why: string }
 
-/** For each of Vault and the destinations. */
-const TIMEOUT_MS = 5000
+const DESTINATION_TIMEOUT_MS = 5000
+/** Longer, because Vault has just responded, and the next backup depends on its copy. */
+const TIMEOUT_MS = 15_000
 
 /** Does nothing before the first backup, which no event can come after. */
 export async function logRevocation(
@@ -53,7 +54,11 @@ export async function logRevocation(
     return readVaultLog({ client, hub, signal })
   })
   const copies = { fromVault: inVault.value, others: local.value ?? events }
-  const sent = await Promise.all(destinations.map((one) => attempt((signal) => send(open, one, copies, signal))))
+  const sent = await Promise.all(
+    destinations.map((one, at) =>
+      attempt((signal) => send(open, { ...one, isLatest: at === 0 }, copies, signal), DESTINATION_TIMEOUT_MS),
+    ),
+  )
   const failures = [known, ...sent].flatMap(({ why }) => why ?? [])
   if (destinations.length > 0 && failures.length === 0) return
   const why = failures.join('; ') || 'this machine has taken none'
@@ -74,26 +79,26 @@ export function withLog(steps: readonly AccessStep[], log: () => Promise<void>):
 
 async function send(
   { hub, environment, env }: OpenHub,
-  known: KnownDestination,
+  known: KnownDestination & { readonly isLatest: boolean },
   copies: { fromVault: readonly RevocationEvent[] | undefined; others: readonly RevocationEvent[] },
   signal: AbortSignal,
 ): Promise<void> {
   const owner = { hub: hub.name, environment }
   const place = openDestination(known, env.all(), signal)
-  // An unmounted disk looks like an empty folder, where the log would help nobody.
-  if ((await place.list(prefixOf(owner))).size === 0) throw new BackupError('backup-place', `${place.address} is empty`)
-  await addToStoredLog(place, owner, copies)
+  if ((await place.list(prefixOf(owner))).size > 0) await addToStoredLog(place, owner, copies)
+  // An unmounted disk looks like an empty folder. An earlier destination that is empty has been given up.
+  else if (known.isLatest) throw new BackupError('backup-place', `${place.address} has no backups`)
 }
 
 /** The race covers work that ignores its signal, such as a read from a network disk that hangs. */
-async function attempt<T>(work: (signal: AbortSignal) => Promise<T>): Promise<Attempt<T>> {
+async function attempt<T>(work: (signal: AbortSignal) => Promise<T>, ms = TIMEOUT_MS): Promise<Attempt<T>> {
   const timeout = new AbortController()
   const expired = new Promise<never>((_, reject) => {
     timeout.signal.addEventListener('abort', () => reject(timeout.signal.reason as Error))
   })
   const timer = setTimeout(() => {
-    timeout.abort(new BackupError('backup-place', `no response within ${TIMEOUT_MS / 1000} s`))
-  }, TIMEOUT_MS)
+    timeout.abort(new BackupError('backup-place', `no response within ${ms / 1000} s`))
+  }, ms)
   try {
     return { value: await Promise.race([work(timeout.signal), expired]) }
   } catch (error) {

@@ -9,6 +9,12 @@
  */
 export { checkoutId, PENDING_SET, settledSet, withPendingSet } from './pending-set.ts'
 export { readReturns } from './read.ts'
-export { recordRevoked, RevokedValues } from './revoked.ts'
+export {
+  mergeRevokedRecords,
+  readRevokedRecords,
+  recordRevoked,
+  type RevokedRecords,
+  RevokedValues,
+} from './revoked.ts'
 export { secretsFromSamples } from './samples.ts'
 export { type Fields, isSecretValue } from './secrets.ts'

@@ -110,6 +110,40 @@ export async function recordRevoked(
   }
 }
 
+/** By path. */
+export type RevokedRecords = Sensitive<ReadonlyMap<string, RevokedRecord>>
+
+/** All records, for a restore that is about to replace them. @throws {CommandError | VaultError} */
+export async function readRevokedRecords(vault: Vault): Promise<RevokedRecords> {
+  const { hub, client, signal } = vault
+  const records = new Map<string, RevokedRecord>()
+  for (const folder of REVOKED_KINDS.map((kind) => revokedFolder(hub, kind)))
+    for (const name of await listSecrets(client, hub.vault.mount, folder, signal)) {
+      const { record } = await readRecord(vault, `${folder}/${name}`)
+      if (record !== undefined) records.set(`${folder}/${name}`, record)
+    }
+  return sensitive(records)
+}
+
+/** Adds digests and removes none. Returns the paths that have another key, and so cannot take them. */
+export async function mergeRevokedRecords(vault: Vault, records: RevokedRecords): Promise<string[]> {
+  const { hub, client, signal } = vault
+  const left: string[] = []
+  for (const [path, { key, entries }] of records.reveal()) {
+    const { version, record } = await readRecord(vault, path)
+    if (record !== undefined && record.key !== key) {
+      left.push(path)
+      continue
+    }
+    const digests = new Map(Object.entries(record?.entries ?? {}))
+    for (const [address, added] of Object.entries(entries))
+      digests.set(address, [...new Set([...(digests.get(address) ?? []), ...added])])
+    const data = sensitive({ format: 1, key, entries: Object.fromEntries(digests) })
+    await writeSecret(client, hub.vault.mount, path, data, version, signal)
+  }
+  return left
+}
+
 /** 128 bits, so that the record of a project with 10,000 entries stays below Vault's limit of 1 MiB. */
 function digestOf(value: Sensitive<Json>, key: string): string {
   return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)

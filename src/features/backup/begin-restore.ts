@@ -9,12 +9,20 @@ import {
   type UnfinishedRestore,
   writeUnfinishedRestore,
 } from '../../core/backups/unfinished-restore.ts'
+import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { readRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { revokedNames } from '../revoke/index.ts'
 import { type BackupPlaceOptions, placeOf } from './find.ts'
+
+export interface Begun {
+  readonly restore: UnfinishedRestore
+  /** The replaced store's digests of revoked values. They may be stored only in Vault, so a second run lacks them. */
+  readonly digests: RevokedRecords | undefined
+}
 
 /** Runs work on the Vault that is about to be replaced. */
 type WithReplaced = <T>(work: (session: Session) => Promise<T>) => Promise<T>
@@ -25,13 +33,14 @@ export async function beginRestore(
   { name, origin }: Backup,
   options: OperationOptions,
   withReplaced?: WithReplaced,
-): Promise<UnfinishedRestore> {
+): Promise<Begun> {
   const earlier = readUnfinishedRestore(hub)
   const replaced = await unlessUnreadable('the store that is replaced', options, async () =>
     withReplaced?.(async (session) => ({
       events: await readVaultLog(session),
       // Covers revocations by older releases, and those that were cut off before they were logged.
       revoked: await revokedNames(session, 'all'),
+      digests: await readRevokedRecords(session),
       isSameStore: (await sealStatus(session.client, session.signal)).clusterId === origin,
     })),
   )
@@ -46,17 +55,17 @@ export async function beginRestore(
     replacedAt: isCurrent ? Date.now() : earlier?.replacedAt,
   }
   writeUnfinishedRestore(hub, restore)
-  return restore
+  return { restore, digests: replaced?.digests }
 }
 
 /**
- * For one entry, `kind:id`. `inBackup` is the log in the snapshot. A removal of the entry is what this restore undoes, so
- * only its revocation is repeated.
+ * For one entry. `inBackup` is the log in the snapshot. A removal of the entry is what this restore undoes, so
+ * only a revocation of it or of its project is repeated.
  */
 export async function beginEntryRestore(
   session: Session,
   backup: Backup,
-  { entry, inBackup }: { readonly entry: string; readonly inBackup: readonly RevocationEvent[] },
+  { restored, inBackup }: { readonly restored: Entry; readonly inBackup: readonly RevocationEvent[] },
   options: BackupPlaceOptions,
 ): Promise<void> {
   const all = mergeEvents(
@@ -65,7 +74,9 @@ export async function beginEntryRestore(
     await readVaultLog(session),
   )
   const since = targetsOf(eventsAfter(all, inBackup)).flatMap(({ kind, name }) => (kind === 'revoked' ? name : []))
-  const readers = since.filter((name) => /^(?:project|role|person):/.test(name))
+  const entry = `${restored.kind}:${restored.id}`
+  const owners = [entry, `project:${restored.project}`]
+  const readers = since.filter((name) => /^(?:project|role|person):/.test(name) && !owners.includes(name))
   if (readers.length > 0)
     warn(
       options.observer,
@@ -73,7 +84,9 @@ export async function beginEntryRestore(
       'if one of them could read this entry, replace the restored value',
     )
   const earlier = readUnfinishedRestore(session)
-  const revoked = [...new Set([...(earlier?.revoked ?? []), ...since.filter((name) => name === entry)])]
+  const revoked = [
+    ...new Set([...(earlier?.revoked ?? []), ...(since.some((name) => owners.includes(name)) ? [entry] : [])]),
+  ]
   const isAlone = earlier === undefined || earlier.entries !== undefined
   const entries = [...new Set([...(earlier?.entries ?? []), entry])]
   const own = { name: backup.name, entries, isInstalled: false, events: [], replacedAt: Date.now() }

@@ -5,6 +5,7 @@
  * be taken twice, so a second run finishes one that was cut off.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
 import {
   describeRevocation,
@@ -18,12 +19,14 @@ import { changeBackupState, readBackupState } from '../../core/backups/state.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 import { removeUnfinishedRestore, type UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { mergeRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { revokedNames } from '../revoke/index.ts'
 import { checkRotatedEntries, markUntested } from '../rotate/index.ts'
+import type { Begun } from './begin-restore.ts'
 import { placeOf } from './find.ts'
 import { coverageOf } from './model/coverage.ts'
 import type { AfterRestore, RestoreBackupOptions, ShutOut } from './restore-options.ts'
@@ -31,11 +34,14 @@ import { shutOutSteps } from './shut-out.ts'
 
 type Outcome = Pick<AfterRestore, 'shutOut' | 'rotated' | 'unfinished'>
 
+const OF_VALUES = /^(?:connection|variable|secret|project):.* was revoked$/
+const HEADING = 'the backup is restored; now shut out again what came back with it'
+
 /** Vault has been changed by now, so an error is returned in `unfinished`. Only an interrupt and a usage error are thrown. */
 export async function finishRestore(
   hub: OpenHub,
   backup: Backup,
-  restore: UnfinishedRestore,
+  { restore, digests }: Begun,
   options: RestoreBackupOptions,
 ): Promise<AfterRestore> {
   const { observer, signal } = options
@@ -48,7 +54,19 @@ export async function finishRestore(
   const all = { ...restore, events: restore.entries === undefined ? mergeEvents(stored.events, restore.events) : [] }
   const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
   const work = async (session: Session): Promise<void> => {
+    // First, because a revocation adds digests of its own.
+    if (digests !== undefined && options.leaveOpen !== true) await carryOver(session, digests)
     outcome.shutOut = await shutOutAgain(session, all, options)
+    if (
+      digests === undefined &&
+      restore.entries === undefined &&
+      outcome.shutOut.some(({ what }) => OF_VALUES.test(what))
+    )
+      warn(
+        observer,
+        'values that were written after the backup and then revoked are forgotten, so an apply would write them again',
+        'make sure that no .env file or pipeline still has one',
+      )
     const names = rotatedNames(session, restore)
     await markUntested(session, names)
     outcome.rotated = await checkRotatedEntries(session, { names })
@@ -70,6 +88,16 @@ export async function finishRestore(
     outcome.unfinished = reasonOf(error)
   }
   return { revocationLog, ...outcome }
+}
+
+/** They also cover values that were written after the backup, which a stale `.env` would bring back. */
+async function carryOver(session: Session, digests: RevokedRecords): Promise<void> {
+  for (const path of await mergeRevokedRecords(session, digests))
+    warn(
+      session.observer,
+      `the digests of revoked values in ${visible(path)} have another key than the backup's, and were not kept`,
+      'make sure that no .env file or pipeline still has a revoked value',
+    )
 }
 
 function rotatedNames({ hub }: OpenHub, { entries }: UnfinishedRestore): string[] {
@@ -102,7 +130,7 @@ async function shutOutAgain(
       ? [`${what} after the backup:`, ...steps.flatMap(({ says }) => says.map((one) => `  ${one}`))]
       : [],
   )
-  const isApproved = !leaveOpen && lines.length > 0 && (await approve(lines, session.endpoint.address))
+  const isApproved = !leaveOpen && lines.length > 0 && (await approve([HEADING, ...lines], session.endpoint.address))
   const results: ShutOut[] = []
   for (const { what, steps, why } of planned) {
     const reason = leaveOpen ? null : (why ?? (isApproved ? await failureOf(session, steps) : 'declined'))

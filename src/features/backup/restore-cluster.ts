@@ -25,7 +25,7 @@ import { type Fetched, listDescribed, placeOf } from './find.ts'
 import { dropFirstKeys, keepFirstKeys, readFirstKeys } from './first-keys.ts'
 import { initialiseFor, install, isWrongShares, serveInstalled } from './install.ts'
 import { sharesOf } from './keys.ts'
-import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
+import type { Replaced, RestoreBackupOptions } from './restore-options.ts'
 import { withScratch } from './scratch.ts'
 import { recipientsOf, save } from './take.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
@@ -43,11 +43,7 @@ export async function isInitialised(hub: OpenHub, options: RestoreBackupOptions)
   return (await readNodeStates(await findCluster(hub, options))).some(({ state }) => state !== 'uninitialised')
 }
 
-export async function restoreInto(
-  hub: OpenHub,
-  fetched: Fetched,
-  given: RestoreBackupOptions,
-): Promise<BackupRestored> {
+export async function restoreInto(hub: OpenHub, fetched: Fetched, given: RestoreBackupOptions): Promise<Replaced> {
   const { backup, snapshot } = fetched
   const { name } = backup
   const cluster = await findCluster(hub, given)
@@ -62,7 +58,7 @@ export async function restoreInto(
   if (isInUse) return replace(cluster, fetched, options)
   if (!(await options.approve([`restore everything from ${name} into the new nodes`], cluster.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
-  const restore = await beginRestore(hub, backup, options)
+  const { restore } = await beginRestore(hub, backup, options)
   const first = begun ?? (await initialiseFor(cluster, backup))
   keepFirstKeys(hub, snapshot, first)
   try {
@@ -133,11 +129,7 @@ async function whoHasIt(
   return holders.some(({ state }) => state === 'active') ? 'most' : 'few'
 }
 
-async function replace(
-  cluster: FoundCluster,
-  fetched: Fetched,
-  options: RestoreBackupOptions,
-): Promise<BackupRestored> {
+async function replace(cluster: FoundCluster, fetched: Fetched, options: RestoreBackupOptions): Promise<Replaced> {
   const { hub, endpoint, observer, signal } = cluster
   const { name } = fetched.backup
   const recipients = await recipientsOf(options)
@@ -151,11 +143,11 @@ async function replace(
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
     await withScratch(session, fetched, options, async () => undefined)
     const { backup: before } = await save(session, place, recipients, await listDescribed(hub, options), true)
-    const restore = await beginRestore(hub, fetched.backup, options, (work) => work(session))
+    const { restore, digests } = await beginRestore(hub, fetched.backup, options, (work) => work(session))
     await install(cluster, fetched, tokensFor(hub, { as: 'operator', endpoint }), before.markedAt)
     await serveInstalled(cluster, fetched.backup, options.shares ?? [])
     writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
     dropFirstKeys(hub)
-    return { outcome: 'restored', name, before: before.name, notes: NOTES }
+    return { outcome: 'restored', name, before: before.name, digests, notes: NOTES }
   })
 }

@@ -68,7 +68,7 @@ async function restore(
   await requireChangeable(session, entry)
   const present = await digestedVersions(session, entry, key)
   const wanted = versionsToWrite(saved, isLive(entry.stored) ? present : [...present, { digest: undefined }])
-  const begin = () => beginEntryRestore(session, fetched.backup, { entry: `${old.kind}:${old.id}`, inBackup }, options)
+  const begin = () => beginEntryRestore(session, fetched.backup, { restored: old, inBackup }, options)
   if (wanted.length === 0 && entry.stored?.customMetadata[TIMER_DUE] === undefined) {
     await begin()
     return { outcome: 'unchanged', name, notes: await finishCopies(session, entry) }

@@ -1,4 +1,5 @@
 /** The options and the result that all kinds of restore share. */
+import type { RevokedRecords } from '../../core/replaced/index.ts'
 import type { LoginCheck } from '../rotate/index.ts'
 import type { Coverage } from './model/coverage.ts'
 import type { StoredBackupOptions } from './find.ts'
@@ -45,4 +46,9 @@ export interface BackupRestored extends Partial<AfterRestore> {
   readonly versions?: readonly { readonly was: number; readonly is: number }[]
   /** What is left to know or to do. */
   readonly notes: readonly string[]
+}
+
+/** The result of replacing a store, with what `finishRestore` carries over from it. */
+export interface Replaced extends BackupRestored {
+  readonly digests?: RevokedRecords | undefined
 }

@@ -16,7 +16,7 @@ import { readUnfinishedRestore, writeUnfinishedRestore } from '../../core/backup
 import type { Session } from '../../core/entries/find.ts'
 import { beginRestore } from './begin-restore.ts'
 import type { Fetched } from './find.ts'
-import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
+import type { Replaced, RestoreBackupOptions } from './restore-options.ts'
 import { withScratchStore } from './scratch-store.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 
@@ -24,11 +24,7 @@ export async function isInitialised({ run }: OpenHub): Promise<boolean> {
   return existsSync(run.vault)
 }
 
-export async function restoreInto(
-  hub: OpenHub,
-  fetched: Fetched,
-  options: RestoreBackupOptions,
-): Promise<BackupRestored> {
+export async function restoreInto(hub: OpenHub, fetched: Fetched, options: RestoreBackupOptions): Promise<Replaced> {
   const { backup, snapshot } = fetched
   const { run } = hub
   if (backup.server !== 'plenum')
@@ -66,12 +62,18 @@ export async function restoreInto(
       isLook: true,
       work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
     })
-  const restore = await beginRestore(hub, backup, options, aside === undefined ? undefined : withReplaced)
+  const { restore, digests } = await beginRestore(hub, backup, options, aside === undefined ? undefined : withReplaced)
   await requireStopped(hub)
   if (aside !== undefined) renameSync(run.vault, aside)
   renameSync(draft, run.vault)
   writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
-  return { outcome: 'restored', name: backup.name, before: aside, notes: [`\`${callFor('up', hub)}\` serves it`] }
+  return {
+    outcome: 'restored',
+    name: backup.name,
+    before: aside,
+    digests,
+    notes: [`\`${callFor('up', hub)}\` serves it`],
+  }
 }
 
 async function requireStopped(hub: OpenHub): Promise<void> {

@@ -4,17 +4,17 @@ import { readUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { findBackup, openBackup } from './find.ts'
-import type { RestoreBackupOptions, BackupRestored } from './restore-options.ts'
+import type { BackupRestored, Replaced, RestoreBackupOptions } from './restore-options.ts'
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
   const backup = await findBackup(hub, options)
-  const done = await (options.entry === undefined
+  const { digests, ...done }: Replaced = await (options.entry === undefined
     ? restoreAll(hub, backup, options)
     : restoreEntry(hub, backup, options.entry, options))
   const restore = done.outcome === 'declined' ? undefined : readUnfinishedRestore(hub)
   if (restore === undefined) return done
   const { finishRestore } = await import('./finish-restore.ts')
-  return { ...done, ...(await finishRestore(hub, backup, restore, options)) }
+  return { ...done, ...(await finishRestore(hub, backup, { restore, digests }, options)) }
 }
 
 async function restoreEntry(
@@ -27,7 +27,7 @@ async function restoreEntry(
   return restoreHistory(hub, await openBackup(hub, backup, options), id, options)
 }
 
-async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOptions): Promise<BackupRestored> {
+async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOptions): Promise<Replaced> {
   const { name } = backup
   const isEmbedded = hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR')
   const { restoreInto, isInitialised } = await (isEmbedded

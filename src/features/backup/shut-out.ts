@@ -1,13 +1,14 @@
 /** Plans how one event of the revocation log is repeated in a restored Vault, with the steps of the command that made it. */
 import type { Revocation } from '../../core/backups/revocation-events.ts'
-import { isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
 import { copySteps, write } from '../../core/entries/write.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
-import { AUTH_MOUNT, namePrefix } from '../../hub/index.ts'
-import { destroySecretId, listSecretIds, readRole } from '../../vault/index.ts'
+import { AUTH_MOUNT, isCopy, namePrefix, objectPath, teamFolders } from '../../hub/index.ts'
+import { destroySecretId, listSecretIds, readRole, readSecretVersions } from '../../vault/index.ts'
 import { groupRemoval, personRemoval } from '../people/index.ts'
 import { revocationSteps } from '../revoke/index.ts'
 
@@ -43,12 +44,23 @@ async function entryRemoval(session: Session, name: string): Promise<AccessStep[
   const entry = await entryNamed(session, name)
   if (entry === undefined || !isLive(entry.stored)) return []
   await requireChangeable(session, entry)
+  const copies = await storedCopies(session, entry)
   const undo = `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`
   const take = async (): Promise<void> => {
-    for (const step of copySteps(session, entry, { kind: 'delete' })) await step()
+    for (const step of copySteps(session, { ...entry, copies }, { kind: 'delete' })) await step()
     await write(session, entry, { kind: 'delete' })
   }
   return [{ says: [`delete ${titleOf(entry)}; \`${undo}\` brings it back`], take }]
+}
+
+/** plenum.yaml no longer says whom a removed entry was shared with. */
+async function storedCopies({ hub, client, mount, signal }: Session, { kind, id }: Entry): Promise<string[]> {
+  const paths = kind === 'secret' ? [] : teamFolders(hub).map((team) => objectPath(hub.vault, kind, id, team))
+  const found = await mapBounded(paths, client.pace, async (path) => {
+    const stored = await readSecretVersions(client, mount, path, signal)
+    return isLive(stored) && isCopy(stored?.customMetadata ?? {}) ? path : []
+  })
+  return found.flat()
 }
 
 async function retirement({ hub, client, signal }: Session, role: string, accessor: string): Promise<AccessStep[]> {

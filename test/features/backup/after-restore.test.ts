@@ -14,9 +14,10 @@ import { readUnfinishedRestore } from '../../../src/core/backups/unfinished-rest
 import { readCredentials } from '../../../src/core/runtime/credential-files.ts'
 import { withVault } from '../../../src/core/runtime/with-vault.ts'
 import { restoreBackup, silent, takeBackup } from '../../../src/features/index.ts'
+import { objectPath } from '../../../src/hub/index.ts'
 import * as vault from '../../../src/vault/index.ts'
 import { backupsOf, textsIn } from '../../support/backup.helper.ts'
-import { goodPlace, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
+import { goodPlace, newPlace, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
 
 useGoodPlace()
 afterEach(() => void vi.useRealTimers().unstubAllEnvs())
@@ -25,9 +26,9 @@ const OWNER = { hub: 'demo', environment: 'dev' }
 const KEY = 'variable:project_trading_key'
 
 /** A hub whose server runs until `stop`. */
-async function running(moreVariables = '') {
-  const place = goodPlace()
+async function running(moreVariables = '', moreEnv = '', place = goodPlace()) {
   appendFileSync(join(place.hub, 'plenum.yaml'), moreVariables)
+  appendFileSync(join(place.hub, '.env'), moreEnv)
   const { how, identity, warnings, open } = await backupsOf(place)
   const run = async (line: string, status = 0) => {
     const ran = await plenum(place, line.split(' '))
@@ -35,7 +36,7 @@ async function running(moreVariables = '') {
     return ran.stdout + ran.stderr
   }
   onTestFinished(async () => void (await plenum(place, ['down'])))
-  await plenum(place, [...UP, '--detach'])
+  await run('up --port 0 --detach')
   const inVault = <T>(work: (client: vault.VaultClient) => Promise<T>) =>
     withVault({ hub: open(), port: 0, observer: silent, work: (_, client) => work(client) })
   const restore = `backup restore --from ${how.place} --identity ${identity}`
@@ -76,6 +77,7 @@ it('shuts out again what came after the backup, and only that, when the store an
   const declared = readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')
   const said = await run(`${restore} --yes`)
   expect(said).toContain('the revocation log is complete only up to')
+  expect(said).toContain('an apply would write them again')
   expect(said.match(/(?<=shut out again: ).*/g)).toEqual([
     'person:victim was revoked',
     'role:project-trading was revoked',
@@ -213,6 +215,30 @@ it('names stale and untested entries after a restore of one entry or of all, and
   expect(readFileSync(join(place.hub, 'key'), 'utf8')).toBe(current)
   await plenum(place, [...UP, '--detach'])
   expect(await run('monitor --once', 1)).toContain('PlenumLoginStale')
+})
+
+it('deletes the copies of a removed entry, and keeps refusing a value that was written and revoked after the backup', async () => {
+  const { place, how, open, run, inVault, restore } = await running(
+    `      broker_password: { env: BROKER }
+      region: { value: north, share_with: [risk] }
+  risk: {}
+teams: apart\n`,
+    'BROKER=planted-first-password\n',
+    newPlace(),
+  )
+  const copy = () =>
+    inVault((client) => vault.readSecret(client, 'secret', objectPath(open().hub.vault, 'variable', 'region', 'risk')))
+  expect((await copy()).kind).toBe('found')
+  await takeBackup(open(), how)
+  await run('remove region --yes')
+  const env = join(place.hub, '.env')
+  writeFileSync(env, readFileSync(env, 'utf8').replace('first', 'leaked'))
+  await run('apply --yes')
+  await run('revoke broker_password --yes')
+  await run('down')
+  await run(`${restore} --replace --yes`)
+  expect((await copy()).kind).toBe('deleted')
+  expect(await run('up --port 0 --detach', 1)).toMatch(/broker_password.*revoked/)
 })
 
 it('reads what version 1 has stored', async () => {
