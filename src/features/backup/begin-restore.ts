@@ -6,6 +6,7 @@ import { readLocalLog, readStoredLog, readVaultLog } from '../../core/backups/re
 import type { Backup } from '../../core/backups/stored.ts'
 import {
   readUnfinishedRestore,
+  removeUnfinishedRestore,
   type UnfinishedRestore,
   writeUnfinishedRestore,
 } from '../../core/backups/unfinished-restore.ts'
@@ -60,14 +61,15 @@ export async function beginRestore(
 
 /**
  * For one entry. `inBackup` is the log in the snapshot. A removal of the entry is what this restore undoes, so
- * only a revocation of it or of its project is repeated.
+ * only a revocation of it or of its project is repeated. Returns a function that undoes this, for a restore that
+ * then writes nothing.
  */
 export async function beginEntryRestore(
   session: Session,
   backup: Backup,
   { restored, inBackup }: { readonly restored: Entry; readonly inBackup: readonly RevocationEvent[] },
   options: BackupPlaceOptions,
-): Promise<void> {
+): Promise<() => void> {
   const all = mergeEvents(
     (await readStoredLog(placeOf(session, options), backup)).events,
     (await unlessUnreadable("this machine's copy", options, async () => readLocalLog(session))) ?? [],
@@ -91,6 +93,7 @@ export async function beginEntryRestore(
   const entries = [...new Set([...(earlier?.entries ?? []), entry])]
   const own = { name: backup.name, entries, isInstalled: false, events: [], replacedAt: Date.now() }
   writeUnfinishedRestore(session, { ...(isAlone ? own : earlier), revoked })
+  return () => (earlier === undefined ? removeUnfinishedRestore(session) : writeUnfinishedRestore(session, earlier))
 }
 
 async function unlessUnreadable<T>(

@@ -48,7 +48,7 @@ export async function finishRestore(
   const place = placeOf(hub, options)
   const stored = await readStoredLog(place, backup)
   const file = `${logFileOf(backup)} in ${place.address}`
-  const revocationLog = coverageOf({ file, stored, backup, replacedAt: restore.replacedAt })
+  const revocationLog = coverageOf({ file, stored, backup, replacedAt: restore.replacedAt }, Date.now())
   for (const gap of revocationLog.gaps) warn(observer, gap, undefined, 'revocation-log-gap')
 
   const all = { ...restore, events: restore.entries === undefined ? mergeEvents(stored.events, restore.events) : [] }

@@ -83,8 +83,7 @@ async function restore(
   const head = `restore ${titleOf(entry)} from ${name}, and keep all its present versions`
   if (!(await options.approve([head, ...steps], session.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
-  await begin()
-  await writeVersions(session, entry, old, wanted)
+  await writeVersions(session, entry, old, wanted, await begin())
   const versions = wanted.map(({ version }, at) => ({ was: version, is: first + at }))
   const notes = [...notesOn(session, entry, old, saved), ...(await finishCopies(session, entry))]
   return { outcome: 'restored', name, versions, notes }
@@ -101,7 +100,13 @@ async function digestedVersions(
 }
 
 /** Ctrl-C does not stop this halfway, where an old value is the newest. */
-async function writeVersions(session: Session, entry: Entry, old: Entry, wanted: readonly Version[]): Promise<void> {
+async function writeVersions(
+  session: Session,
+  entry: Entry,
+  old: Entry,
+  wanted: readonly Version[],
+  onUntouched: () => void,
+): Promise<void> {
   const marks = movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old))
   let isBegun = false
   try {
@@ -125,6 +130,7 @@ async function writeVersions(session: Session, entry: Entry, old: Entry, wanted:
         `${titleOf(entry)} may have one of its older values now`,
         'run the command again to finish it',
       )
+    else onUntouched()
     throw error
   }
 }

@@ -127,6 +127,7 @@ it('stays red after a no or an interrupt, until a second run has shut out what o
   renameSync(`${marker}.away`, marker)
 
   expect(await run('up --port 0 --detach', 1)).toContain('a restore is not finished')
+  expect(await run('monitor --once', 1)).toContain('PlenumRestoreUnfinished')
   await run(restore, 2)
   expect(await run(`${restore} --replace --yes`)).toMatch(
     /is missing: only Vault's[^]*shut out again: role:project-trading/,

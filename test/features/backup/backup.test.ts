@@ -23,6 +23,7 @@ import { compareMounts } from '../../../src/features/backup/model/compare.ts'
 import { checkBackup } from '../../../src/features/monitor/inside.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
 import { findBackup } from '../../../src/features/backup/find.ts'
+import { hasUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'
 import { readBackupState } from '../../../src/core/backups/state.ts'
 
 const DAY = 86_400_000
@@ -81,6 +82,7 @@ it('brings back a removed entry with its marks, and loses a race with another wr
   await inVault((client) => writeValues(client, REPORT, 5, 5))
   const approve = () => inVault((client) => writeValues(client, REPORT, 6, 6)).then(() => true)
   await expect(restoreBackup(hub, { ...how, entry, approve })).rejects.toMatchObject({ code: 'entry-race' })
+  expect(hasUnfinishedRestore(hub)).toBe(false)
 })
 
 it('removes the oldest, but not the proven one, one of another store, or what it cannot read', async () => {

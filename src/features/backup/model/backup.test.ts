@@ -4,6 +4,7 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { bucketUrl } from '../../../core/backups/s3.ts'
 import { isWhole } from '../../../core/backups/archive.ts'
+import { coverageOf } from './coverage.ts'
 import { versionsToWrite } from './history.ts'
 import { isProofDue, surplus } from './retention.ts'
 
@@ -43,6 +44,19 @@ it('ends with all saved values and the newest on top, wherever a first run was c
       expect(versionsToWrite(saved, whole)).toEqual([])
     }),
   )
+})
+
+it.each([
+  [[], 5, { replacedAt: 5 }],
+  [['complete only up to'], 1, {}],
+  [['may be incomplete'], null, { stored: { state: 'ok', events: [], syncedAt: 9e12 } }],
+  [["only Vault's copy"], 5, { stored: { state: 'damaged', events: [] }, replacedAt: 5 }],
+  [['kept no revocation log'], 5, { backup: { markedAt: 1 }, replacedAt: 5 }],
+  [['Vault has no record'], 5, { backup: { sequence: 1 }, replacedAt: 5 }],
+] as const)('says how far revocations are known: %j', (gaps, knownUntil, change) => {
+  const stored = { state: 'ok', events: [], syncedAt: 1 } as const
+  const sources = { file: 'f', stored, backup: { sequence: 1, markedAt: 1 }, replacedAt: undefined, ...change }
+  expect(coverageOf(sources, 10)).toMatchObject({ knownUntil, gaps: gaps.map((gap) => expect.stringContaining(gap)) })
 })
 
 it('takes an archive for whole only with its last file and its last byte', async () => {

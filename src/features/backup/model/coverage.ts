@@ -1,5 +1,6 @@
 /** Says how far a restore knows what was revoked, removed or retired after its backup. Pure. */
 import { isoMinute } from '../../../base/text/time.ts'
+import { isInFuture } from '../../../core/backups/order.ts'
 import type { StoredLog } from '../../../core/backups/revocation-log.ts'
 import type { Backup } from '../../../core/backups/stored.ts'
 
@@ -23,7 +24,9 @@ interface Sources {
 
 const UNKNOWN = 'anything that was revoked, removed or retired'
 
-export function coverageOf({ file, stored: { state, syncedAt }, backup, replacedAt }: Sources): Coverage {
+export function coverageOf({ file, stored, backup, replacedAt }: Sources, now: number): Coverage {
+  const { state } = stored
+  const syncedAt = isInFuture({ takenAt: stored.syncedAt ?? 0 }, now) ? undefined : stored.syncedAt
   const gaps: string[] = []
   const isKnown = replacedAt !== undefined
   if (state !== 'ok')
