@@ -20,13 +20,17 @@ import { unlessDenied } from '../apply/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { type EntryName, isSecretValue, isSetting } from './secrets.ts'
 
-const RECORD = z.object({
+const RECORD: z.ZodType<RevokedRecord> = z.object({
   format: z.literal(1),
   key: z.base64().length(44),
   entries: z.record(z.string(), z.array(z.string())),
 })
 
-type RevokedRecord = z.infer<typeof RECORD>
+interface RevokedRecord {
+  readonly format: 1
+  readonly key: string
+  readonly entries: Readonly<Record<string, readonly string[]>>
+}
 
 interface Vault {
   readonly hub: Hub
