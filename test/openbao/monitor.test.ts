@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from '
 import { ALERTS, type Firing } from '../../src/features/monitor/model/alerts.ts'
 import { CHECKS } from '../../src/features/monitor/model/checks.ts'
 import { labelsText } from '../../src/base/text/exposition.ts'
+import { removeUnfinishedRestore, writeUnfinishedRestore } from '../../src/core/backups/unfinished-restore.ts'
 import * as plenum from '../../src/features/index.ts'
 import { Monitor, type MonitorOptions } from '../../src/features/monitor/monitor.ts'
 import { writeMonitoringFiles } from '../../src/features/monitor/setup.ts'
@@ -282,11 +283,17 @@ it('sees a sync that cannot write, and keeps that alert when the sync ends', asy
   expect(await look(monitor)).toContain('SyncFailing')
 })
 
+it('sees a restore that has not shut out what was revoked', async () => {
+  writeUnfinishedRestore(hub, { name: 'backup', isInstalled: true, events: [], revoked: ['role:ci'] })
+  onTestFinished(() => removeUnfinishedRestore(hub))
+  expect(await look()).toEqual(['RestoreUnfinished'])
+})
+
 it('sees a proof that fails, and keeps that alert while the node is sealed or gone', async () => {
   vi.stubEnv('PLENUM_OPENBAO', c.at('uninstalled'))
   await expect(plenum.proveBackup(hub, backups())).rejects.toThrow('uninstalled')
   const monitor = watch({ skip: ['audit'] })
-  expect(await look(monitor)).toEqual(['BackupProofFailed'])
+  expect(await look(monitor)).toEqual(['BackupProofFailed', 'BackupUnproven'])
   vi.stubEnv('VAULT_MAX_RETRIES', '0')
   await c.nodes.kill('bao-1')
   expect(await look(monitor)).toEqual(
