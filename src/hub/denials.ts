@@ -42,9 +42,13 @@ export function denialsIn(policy: string | undefined): Denial[] {
   return [...(policy ?? '').matchAll(BLOCK)].map(([, head = '']) => denialFrom(head))
 }
 
-/** Takes the place of an earlier block of the same revocation. `patterns` are in Vault's own form. */
+/** Takes the place of an earlier block of the same revocation, and keeps its rules. `patterns` are in Vault's own form. */
 export function withDenial(policy: string, denial: Denial, patterns: readonly string[]): string {
-  const rules = [...new Set(patterns)].map((one) => `path ${JSON.stringify(one)} { capabilities = ["deny"] }`)
+  const earlier = [...policy.matchAll(BLOCK)].flatMap(([block, head = '']) =>
+    denialFrom(head).of === denial.of ? block.split('\n').filter((line) => line.startsWith('path ')) : [],
+  )
+  const added = patterns.map((one) => `path ${JSON.stringify(one)} { capabilities = ["deny"] }`)
+  const rules = new Set([...earlier, ...added])
   const head = `${BEGIN}${JSON.stringify({ version: 1, ...denial })}`
   return [withoutDenials(policy, denial.of).trimEnd(), '', head, ...rules, END, ''].join('\n')
 }

@@ -27,6 +27,12 @@ export const PROMOTED = 'plenum-promoted'
 /** The number of older versions that an import is writing. It is removed when all of them are written. */
 export const IMPORT_VERSIONS = 'plenum-import-versions'
 
+/** `rename 3 7`: that command is writing older versions after version 3, and has the current value at version 7. */
+export const HISTORY_OPEN = 'plenum-history-open'
+
+/** The id that an entry had before its last rename. */
+export const RENAMED_FROM = 'plenum-renamed-from'
+
 /** Plenum's keys; whatever else stands in custom_metadata is somebody else's. */
 export const OWN_KEYS: readonly string[] = [MANAGED_BY, HUB, PROJECT, OWNER, WRITTEN_VERSION, SOURCE]
 
@@ -77,6 +83,9 @@ export function writtenVersion(metadata: CustomMetadata): number | undefined {
  */
 export function interruptedHistory(metadata: CustomMetadata, version: number): string | undefined {
   if (writtenVersion(metadata) === version) return undefined
+  const [, writer, after, until] = /^(rename|restore) (\d+) (\d+)$/.exec(metadata[HISTORY_OPEN] ?? '') ?? []
+  if (version > Number(after) && version < Number(until))
+    return `its ${writer} was interrupted, so version ${version} may be an old value`
   const [, from, follows] = /^1 (\S+) \d+ (\d+) open$/.exec(metadata[PROMOTED] ?? '') ?? []
   const isPromoting = from !== undefined && version > Number(follows)
   if (!isPromoting && !(version <= Number(metadata[IMPORT_VERSIONS]))) return undefined
@@ -92,6 +101,9 @@ export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, versi
 
 /** On a copy: the path of the original that Plenum keeps it equal to. */
 const COPY_OF = 'plenum-copy-of'
+
+/** On a copy that was the original before a move. */
+export const MOVED = 'plenum-moved'
 
 export function isCopy(metadata: CustomMetadata): boolean {
   return metadata[COPY_OF] !== undefined

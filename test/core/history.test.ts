@@ -160,7 +160,8 @@ const WAYS = [
       const backup = { name: 'backup', server: 'plenum', origin: 'other', seal: { type: 'shamir', threshold: 1 } }
       const fetched = { backup, snapshot: await saveSnapshot(other.client) }
       const shares = [plenum.sensitive(other.unsealKey.toString('hex'))]
-      const { outcome } = await restoreHistory(hub.open(), fetched, ID, { ...hub.how, shares })
+      const place = hub.open().hub.folder
+      const { outcome } = await restoreHistory(hub.open(), fetched, ID, { ...hub.how, shares, place })
       expect(outcome).toBe('restored')
     },
   },

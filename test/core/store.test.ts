@@ -349,7 +349,7 @@ it.each(['response', 'outage'])(
           if (!isCopy(old.marks)) await run()
           expect(await lettersAt(path)).toBe('aba')
           expect(await root.readState(path)).toMatchObject({ marks: source.marks, settings: SETTINGS })
-          expect(await marksAt(source.path)).toEqual(copyMarks(HUB, path, 3))
+          expect(await marksAt(source.path)).toEqual({ ...copyMarks(HUB, path, 3), 'plenum-moved': '1' })
         },
       }
     })

@@ -40,7 +40,7 @@ import { typeOf } from './secrecy.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
-import { copySteps, firstMarks, mark, write, type Write } from './write.ts'
+import { copySteps, finishCopies, firstMarks, mark, outdatedCopies, write, type Write } from './write.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -97,6 +97,7 @@ export async function changeFields(
           inFiles,
           checkoutId(session.hub),
         )
+  const outdated = changed.length === 0 ? await outdatedCopies(session, entry, content?.data) : []
   return propose(
     session,
     {
@@ -110,6 +111,7 @@ export async function changeFields(
       })),
       notes: [
         ...notes,
+        ...outdated.map((path) => `the copy at ${visible(path)} is out of date, and gets this value`),
         ...(await revokedAgain(session, entry, after, changed)),
         ...otherPlaces(session, edits, entry, [...places.keys()]),
         ...overwritten(session, entry, before, [...places.keys()]),
@@ -124,11 +126,14 @@ export async function changeFields(
         content === undefined || how.kind === 'none'
           ? null
           : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
-      save: changed.length === 0 ? undefined : () => write(session, entry, how),
-      finish: (version) => [
-        ...(isOurs ? [() => mark(session, entry, version, marks(version))] : []),
-        ...copySteps(session, entry, how),
-      ],
+      save: changed.length + outdated.length === 0 ? undefined : () => write(session, entry, how),
+      finish: (version) =>
+        outdated.length > 0
+          ? [() => finishCopies(session, entry)]
+          : [
+              ...(isOurs ? [() => mark(session, entry, version, marks(version))] : []),
+              ...copySteps(session, entry, how),
+            ],
     },
     options,
   )

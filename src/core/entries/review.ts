@@ -5,7 +5,7 @@
  * so that the next apply finishes the change.
  */
 import { unlessDenied } from '../apply/index.ts'
-import { accessOf, HUB, type Hub, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
+import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { capabilitiesSelf, isLostAnswer, VaultError } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -13,7 +13,7 @@ import { requireUnchanged } from '../store/index.ts'
 import { shown } from '../runtime/open-hub.ts'
 import { publishHub } from '../reconcile/publish.ts'
 import { requireLayoutApplied } from '../reconcile/team-guards.ts'
-import { denied, type Entry, type Kind, titleOf, versionOf } from './entry.ts'
+import { denied, type Entry, isLive, type Kind, titleOf, versionOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import type { EntryOptions, Session } from './find.ts'
 import { withStore } from './write.ts'
@@ -102,6 +102,11 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
   if (isMarked(marks) && !isMarkedFor(marks, hub.name))
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
       hint: 'change it there',
+    })
+  // The next apply would overwrite the change with the original's value.
+  if (isCopy(marks) && isLive(entry.stored))
+    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} is only a copy at ${visible(entry.path)}`, {
+      hint: 'this plenum.yaml and Vault disagree on where it belongs: update your checkout, or run `plenum apply` first',
     })
   const path = `${mount}/data/${entry.path}`
   const rights = await unlessDenied(() => capabilitiesSelf(client, [path], signal))

@@ -3,9 +3,11 @@
  *
  * Invariant: every write names the version that was reviewed.
  */
-import { type CustomMetadata, marksOf, SOURCE } from '../../hub/index.ts'
+import { unlessDenied } from '../apply/index.ts'
+import { type CustomMetadata, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { readSecretVersions } from '../../vault/index.ts'
+import { readSecretVersions, type SecretData } from '../../vault/index.ts'
+import { isSameData } from '../../vault/kv-mount.ts'
 import { kvMount, kvState } from '../../vault/kv2-mount.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import {
@@ -14,6 +16,7 @@ import {
   type KvMount,
   type KvState,
   remove,
+  syncCopies,
   undelete,
   writeMarks,
   writeVersion,
@@ -76,4 +79,22 @@ export function copySteps(session: Session, entry: Entry, how: Write): (() => Pr
     if (!(await withStore(session, { ...entry, path }, (kv) => copyUpdate(kv, original, path, how)())))
       throw new CommandError('entry-unfinished', `the copy at ${path} is missing, or somebody else wrote it`)
   })
+}
+
+/** The copies that an interrupted change has left behind, as far as this token may read them. */
+export async function outdatedCopies(session: Session, entry: Entry, data: SecretData | undefined): Promise<string[]> {
+  const outdated: string[] = []
+  for (const path of data === undefined ? [] : (entry.copies ?? [])) {
+    const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readValue(path)))
+    if (copy === 'hidden' || !copy.isLive) continue
+    if (!isSameData(copy.data, data) || writtenVersion(copy.marks) !== copy.version) outdated.push(path)
+  }
+  return outdated
+}
+
+/** @throws {CommandError | VaultError} */
+export async function finishCopies(session: Session, entry: Entry): Promise<void> {
+  const [left] = await withStore(session, entry, (kv) => syncCopies(kv, session.hub.name, entry))
+  if (left !== undefined)
+    throw new CommandError('entry-unfinished', `${visible(left)} was changed by somebody else, or has moved`)
 }

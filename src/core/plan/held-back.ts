@@ -29,7 +29,7 @@ export function returnsText(returns: readonly Return[]): string {
   return returns
     .map(({ field, reason, version, source }) => {
       const revoked = reason === 'revoked' ? 'revoked ' : ''
-      const value = version === null ? 'a revoked value' : `the ${revoked}value of version ${version}`
+      const value = version === null ? `a ${reason} value` : `the ${revoked}value of version ${version}`
       return `${field} goes back to ${value}${source === undefined ? '' : `, from ${source}`}`
     })
     .join('; ')

@@ -64,8 +64,10 @@ function listNeeded(hub: Hub, changes: readonly Change[], gone: readonly string[
   const forAll = new Set(
     hub.entries.flatMap(({ kind, id, sharedWith }) => (sharedWith === 'all' ? `${kind}:${id}` : [])),
   )
+  const isMoving = ({ place }: Change): boolean =>
+    place?.kind === 'move' || (place?.kind === 'surplus' && place.endsMove === true)
   for (const one of changes)
-    if (one.place?.kind === 'move' || (one.action === 'create' && isIn(hub, one, SHARED))) forAll.delete(one.address)
+    if (isMoving(one) || (one.action === 'create' && isIn(hub, one, SHARED))) forAll.delete(one.address)
   const lost = changes.filter(
     (one) =>
       one.action === 'delete' && forAll.has(one.address) && ![undefined, ...gone].some((team) => isIn(hub, one, team)),

@@ -23,13 +23,18 @@ import type {
   PlanOptions,
   Shadow,
 } from './plan.ts'
+import { renamesIn } from './renamed.ts'
 import { judgeSettings } from './settings.ts'
 import { groupsOf, standInOf, withPlaces } from './team-folders.ts'
 
-export function makePlan(desired: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {
+export function makePlan(declared: readonly Desired[], stored: readonly Actual[], options: PlanOptions): Plan {
+  const { leftAlone, blocked } = renamesIn(declared, stored, options.overwrite)
+  const desired = declared.filter(({ address }) => !leftAlone.has(address))
+  const actual = stored.filter(({ address }) => !leftAlone.has(address))
   const groups = groupsOf(desired.filter(isEntry), actual.filter(isEntry))
   const originals = [...actual.filter((one) => !isEntry(one)), ...groups.flatMap(standInOf)]
-  return withPlaces(planOriginals(desired, originals, options), groups, options.overwrite)
+  const plan = withPlaces(planOriginals(desired, originals, options), groups, options.overwrite)
+  return { ...plan, blocked: inOrder([...plan.blocked, ...blocked]) }
 }
 
 function planOriginals(all: readonly Desired[], actual: readonly Actual[], options: PlanOptions): Plan {

@@ -5,7 +5,7 @@
  *
  * Invariant: nothing is overwritten or deleted here unless it equals the original, or is a copy as Plenum wrote it.
  */
-import { type EntryPaths, isCopy, isMarked, writtenVersion } from '../../hub/index.ts'
+import { type EntryPaths, isCopy, isMarked, MOVED, writtenVersion } from '../../hub/index.ts'
 import type { ActualEntry, Change, ChangePlace, Drift } from './plan.ts'
 
 /** Finds the original among all that Vault has for one address. The one at `path` counts first. */
@@ -53,12 +53,13 @@ export function placeEntry({ kind, address, found, wanted, action, overwrite }: 
   const isRewritten = action === 'create' || action === 'update'
   const remains = isRewritten || (original !== undefined && action !== 'delete')
   const copies = remains ? (wanted.copies ?? []) : []
+  const moves = original === undefined || original.path === wanted.path ? [] : [original]
   const isUpToDate = (there: ActualEntry | undefined): boolean =>
     !isRewritten &&
     there !== undefined &&
     !there.deleted &&
-    (there === original || (isEqual(there) && isFinished(there)))
-  const moves = original === undefined || original.path === wanted.path ? [] : [original]
+    // After a move, the marks of a copy have to name the new original.
+    (there === original || (moves.length === 0 && isEqual(there) && isFinished(there)))
   const kept = new Set(remains ? [wanted.path, ...copies] : [])
   const changes = [
     ...moves.map(({ path: from, version }) => change({ kind: 'move', path: wanted.path, from, version })),
@@ -67,7 +68,10 @@ export function placeEntry({ kind, address, found, wanted, action, overwrite }: 
       .map((path) => change({ kind: 'copy', path, from: wanted.path })),
     ...[...moves, ...others]
       .filter(({ path }) => isFree(path) && !kept.has(path))
-      .map(({ path }) => change({ kind: 'surplus', path })),
+      .map((one) => {
+        const endsMove = one !== original && (MOVED in one.metadata || !isCopy(one.metadata))
+        return change({ kind: 'surplus', path: one.path, ...(endsMove ? { endsMove } : {}) })
+      }),
   ]
   return { changes, drifted }
 }

@@ -116,13 +116,14 @@ export type FieldChange = { readonly field: string; readonly change: 'added' | '
  *
  * - `move`: the original comes to `path`, and what stays at `from` is a copy from then on. `version` is the one there.
  * - `copy`: `path` gets the data of the original at `from`.
- * - `surplus`: the copy at `path` is deleted.
+ * - `surplus`: the copy at `path` is deleted. With `endsMove`, it is the original that an interrupted move left.
  * - `original`: an original that nobody declares is deleted.
  */
 export type ChangePlace =
   | { readonly kind: 'move'; readonly path: string; readonly from: string; readonly version: number }
   | { readonly kind: 'copy'; readonly path: string; readonly from: string }
-  | { readonly kind: 'surplus' | 'original'; readonly path: string }
+  | { readonly kind: 'surplus'; readonly path: string; readonly endsMove?: true }
+  | { readonly kind: 'original'; readonly path: string }
 
 /** Where the value of a field is declared. */
 export type Origin = {
@@ -142,7 +143,7 @@ export type Return = {
   readonly field: string
   /** `replaced` and `revoked` are said of a secret. `set`: the files lack a change that `plenum set` made to Vault. */
   readonly reason: 'replaced' | 'revoked' | 'set'
-  /** The newest version that had the value. Null for a revoked value that no readable version has. */
+  /** The newest version that had the value. Null if no readable version has it. */
   readonly version: number | null
   /** Where the value comes from now: `BROKER_PASSWORD in .env`. */
   readonly source?: string

@@ -1,8 +1,9 @@
 /** Carries out a plan and sums up the result as plain data, which can be shown here or sent to another process. */
 import { randomBytes } from 'node:crypto'
-import { applyPlan, type ChangeResult } from '../apply/index.ts'
+import { applyPlan, type ChangeResult, unlessDenied } from '../apply/index.ts'
 import type { HubAccess, ResolvedEntry } from '../../hub/index.ts'
-import type { Plan } from '../plan/index.ts'
+import { addressOf, type Plan } from '../plan/index.ts'
+import { recordLeftBehind } from '../replaced/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
@@ -20,6 +21,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
   const { access, resolved, client, observer, signal } = options
   const started = performance.now()
   return withStep(observer, 'apply', async (onProgress) => {
+    await rememberLeftBehind(hub, plan, options)
     const { results } = await applyPlan(plan, {
       client,
       hub: hub.hub,
@@ -35,6 +37,24 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
     for (const { loss } of results) if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
     return sumUp(results, performance.now() - started, signal.aborted)
   })
+}
+
+/**
+ * A copy that becomes the original gets no older versions, so their secrets would no longer count as replaced. A token
+ * that may not record them still gets the warning about the lost history.
+ */
+async function rememberLeftBehind({ hub }: OpenHub, { changes }: Plan, options: ExecuteOptions): Promise<void> {
+  const { resolved, client, signal } = options
+  const moves = new Map(
+    changes.flatMap(({ action, address, place }) =>
+      action === 'update' && place?.kind === 'move' && place.version > 1 ? [[address, place] as const] : [],
+    ),
+  )
+  const entries = resolved.flatMap(({ entry }) => {
+    const move = moves.get(addressOf(entry.kind, entry.id))
+    return move === undefined ? [] : { ...entry, path: move.from, version: move.version - 1 }
+  })
+  await unlessDenied(() => recordLeftBehind({ hub, client, signal }, entries))
 }
 
 /** Pure. */

@@ -12,6 +12,7 @@ export { readReturns } from './read.ts'
 export {
   mergeRevokedRecords,
   readRevokedRecords,
+  recordLeftBehind,
   recordRevoked,
   type RevokedRecords,
   RevokedValues,

@@ -1,4 +1,5 @@
 /** Reads what `returns.ts` needs for one entry. A write that changes no guarded field costs no request. */
+import { RENAMED_FROM } from '../../hub/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import type { Return } from '../plan/index.ts'
 import { readVersionsBefore } from './history.ts'
@@ -26,10 +27,16 @@ export async function readReturns(kv: KvMount, reading: Reading): Promise<Return
   const guarded = guardedFields(write)
   if (guarded.length === 0) return []
   const revoked = new Set<string>()
+  const leftBehind = new Set<string>()
+  const ids = [entry.id, files?.marks[RENAMED_FROM] ?? []].flat()
   for (const field of guarded) {
     const value = after.get(field)
     if (value === undefined || !isSecretValue(entry, after, field)) continue
-    for (const values of reading.revoked) if (await values.has(entry, field, value)) revoked.add(field)
+    for (const values of reading.revoked) {
+      if (await values.has(entry, field, value)) revoked.add(field)
+      else if (reading.present !== undefined && (await values.wasLeftBehind(entry.kind, ids, value)))
+        leftBehind.add(field)
+    }
   }
-  return findReturns(write, await readVersionsBefore(kv, entry, reading), revoked)
+  return findReturns(write, await readVersionsBefore(kv, entry, reading), revoked, leftBehind)
 }

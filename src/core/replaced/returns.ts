@@ -36,13 +36,19 @@ export function guardedFields({ entry, present, after, isPending }: Write): stri
   )
 }
 
-/** `earlier` are the readable versions before the newest, newest first. `revoked` are fields of `write.after`. */
-export function findReturns(write: Write, earlier: readonly Earlier[], revoked: ReadonlySet<string>): Return[] {
+/** `earlier` are the readable versions before the newest, newest first. `revoked` and `leftBehind` are fields of `write.after`. */
+export function findReturns(
+  write: Write,
+  earlier: readonly Earlier[],
+  revoked: ReadonlySet<string>,
+  leftBehind: ReadonlySet<string> = new Set(),
+): Return[] {
   const { entry, present, after } = write
   return guardedFields(write).flatMap((field): Return[] => {
     const had = ({ fields }: Earlier): boolean => isSame(fields.get(field), after.get(field))
     const version = earlier.find(had)?.version ?? null
     if (revoked.has(field)) return [{ field, reason: 'revoked', version }]
+    if (leftBehind.has(field)) return [{ field, reason: 'replaced', version }]
     if (version === null || (present === undefined && !wasReplacedBeforeDeletion(after, earlier, had))) return []
     return [{ field, reason: isSecretValue(entry, after, field) ? 'replaced' : 'set', version }]
   })

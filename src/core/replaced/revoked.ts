@@ -4,6 +4,9 @@
  *
  *   {"format": 1, "key": "<32 random bytes>", "entries": {"connection:broker": ["<HMAC-SHA-256 of a value>"]}}
  *
+ * An optional `replaced` has the same form as `entries`. It holds the earlier secrets of entries that moved without
+ * their history.
+ *
  * Invariant: whoever reads a record can test guesses against it. So it is stored as a secret, and only roles that may
  * read the values themselves may read it.
  */
@@ -24,13 +27,17 @@ const RECORD: z.ZodType<RevokedRecord> = z.object({
   format: z.literal(1),
   key: z.base64().length(44),
   entries: z.record(z.string(), z.array(z.string())),
+  replaced: z.record(z.string(), z.array(z.string())).optional(),
 })
 
 interface RevokedRecord {
   readonly format: 1
   readonly key: string
   readonly entries: Readonly<Record<string, readonly string[]>>
+  readonly replaced?: RevokedRecord['entries'] | undefined
 }
+
+type Versioned = EntryName & { readonly path: string; readonly version: number }
 
 interface Vault {
   readonly hub: Hub
@@ -42,6 +49,8 @@ interface Vault {
 interface Index {
   readonly key: string
   readonly entries: ReadonlyMap<string, readonly string[]>
+  /** By entry. */
+  readonly replaced: ReadonlyMap<string, readonly string[]>
 }
 
 /** The records of one Vault. Each is read once, and only when a secret is about to change. */
@@ -70,6 +79,17 @@ export class RevokedValues {
     return false
   }
 
+  /** Whether one of these ids had the secret in a version that a move left behind. @throws {CommandError | VaultError} */
+  async wasLeftBehind(kind: EntryName['kind'], ids: readonly string[], value: Sensitive<Json>): Promise<boolean> {
+    for (const path of (await (this.#listed ??= this.#list())).paths) {
+      const index = await this.#read(path)
+      if (typeof index !== 'object') continue
+      const digest = digestOf(value, index.key)
+      if (ids.some((id) => index.replaced.get(`${kind}:${id}`)?.includes(digest))) return true
+    }
+    return false
+  }
+
   async #list(): Promise<{ readonly paths: readonly string[]; readonly isComplete: boolean }> {
     const { hub, client, signal } = this.#vault
     const lists = await mapBounded(REVOKED_KINDS, 2, async (kind) => {
@@ -88,10 +108,16 @@ export class RevokedValues {
 }
 
 /** Records the secrets in all readable versions of these entries. @throws {CommandError | VaultError} */
-export async function recordRevoked(
-  vault: Vault,
-  entries: readonly (EntryName & { readonly path: string; readonly version: number })[],
-): Promise<void> {
+export function recordRevoked(vault: Vault, entries: readonly Versioned[]): Promise<void> {
+  return addDigests(vault, entries, 'entries')
+}
+
+/** The same for entries whose versions are about to be left behind. @throws {CommandError | VaultError} */
+export function recordLeftBehind(vault: Vault, entries: readonly Versioned[]): Promise<void> {
+  return addDigests(vault, entries, 'replaced')
+}
+
+async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'entries' | 'replaced'): Promise<void> {
   const { hub, client, signal } = vault
   const kv = kvMount(client, hub.vault.mount, { signal })
   const byRecord = new Map<string, (readonly [address: string, value: Sensitive<Json>])[]>()
@@ -104,12 +130,18 @@ export async function recordRevoked(
   for (const [path, values] of byRecord) {
     const { version, record } = await readRecord(vault, path)
     const key = record?.key ?? randomBytes(32).toString('base64')
-    const digests = new Map(Object.entries(record?.entries ?? {}))
+    const digests = new Map(Object.entries(record?.[part] ?? {}))
     const before = [...digests.values()].flat().length
     for (const [address, value] of values)
       digests.set(address, [...new Set([...(digests.get(address) ?? []), digestOf(value, key)])])
     if ([...digests.values()].flat().length === before) continue
-    const data = sensitive({ format: 1, key, entries: Object.fromEntries(digests) })
+    const data = sensitive({
+      format: 1,
+      key,
+      entries: record?.entries ?? {},
+      ...leftBehindIn(record),
+      [part]: Object.fromEntries(digests),
+    })
     await writeSecret(client, hub.vault.mount, path, data, version, signal)
   }
 }
@@ -142,10 +174,14 @@ export async function mergeRevokedRecords(vault: Vault, records: RevokedRecords)
     const digests = new Map(Object.entries(record?.entries ?? {}))
     for (const [address, added] of Object.entries(entries))
       digests.set(address, [...new Set([...(digests.get(address) ?? []), ...added])])
-    const data = sensitive({ format: 1, key, entries: Object.fromEntries(digests) })
+    const data = sensitive({ ...leftBehindIn(record), format: 1, key, entries: Object.fromEntries(digests) })
     await writeSecret(client, hub.vault.mount, path, data, version, signal)
   }
   return left
+}
+
+function leftBehindIn(record: RevokedRecord | undefined): { replaced?: RevokedRecord['entries'] } {
+  return record?.replaced === undefined ? {} : { replaced: record.replaced }
 }
 
 /** 128 bits, so that the record of a project with 10,000 entries stays below Vault's limit of 1 MiB. */
@@ -159,7 +195,7 @@ async function readIndex(vault: Vault, path: string): Promise<Index | undefined>
   const entries = new Map<string, string[]>()
   for (const [address, digests] of Object.entries(record.entries))
     for (const digest of digests) append(entries, digest, address)
-  return { key: record.key, entries }
+  return { key: record.key, entries, replaced: new Map(Object.entries(record.replaced ?? {})) }
 }
 
 async function readRecord(

@@ -7,7 +7,7 @@
  * the target lacks afterwards is returned as a loss. Deleted and destroyed versions cannot be read, and are not copied.
  */
 import { plural } from '../../base/text/plural.ts'
-import { type CustomMetadata, TIMER_DUE } from '../../hub/marks.ts'
+import { type CustomMetadata, HISTORY_OPEN, TIMER_DUE } from '../../hub/marks.ts'
 import type { KvMount, KvState, KvVersion, SecretData } from '../../vault/kv-mount.ts'
 import type { SecretSettings } from '../../vault/kv2-settings.ts'
 import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
@@ -47,6 +47,8 @@ interface HistoryWrite extends History {
    * anything is written. `isNeeded` is false if nothing is lost on a mount with the default limit.
    */
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
+  /** Set where readers may use the target meanwhile. A mark then tells `verify` and `plan` of an interruption. */
+  readonly announce?: { readonly command: 'rename' | 'restore'; readonly marks?: CustomMetadata }
   readonly onWritten?: (version: number) => void
 }
 
@@ -92,15 +94,33 @@ export async function writeHistory(
   const due = isTimerDue ? { [TIMER_DUE]: '1' } : {}
   let written: KvVersion = before
   if (openingMarks !== undefined) written = await writeMarks(kv, before, (now) => ({ ...openingMarks(now), ...due }))
+  written = await markOpen(kv, written, versions.length - done, history.announce)
   for (const data of versions.slice(done)) {
     written = await writeVersion(kv, written, { kind: 'put', data })
     onWritten?.(written.version)
   }
   if (history.isPartial === true) return { written, loss: undefined }
   if (isTimerDue) await writeSettings(kv, await kv.readState(seen.path), { versions: [], settings, onDenied })
-  const { [TIMER_DUE]: mark, ...rest } = written.marks
-  if (mark !== undefined) written = await writeMarks(kv, written, () => rest)
+  const { [TIMER_DUE]: mark, [HISTORY_OPEN]: open, ...rest } = written.marks
+  if ((mark ?? open) !== undefined) written = await writeMarks(kv, written, () => rest)
   return { written, loss: await historyLoss(kv, seen.path, versions.length, settings) }
+}
+
+/** A person's token cannot mark an empty path, and goes on without the mark. */
+async function markOpen(
+  kv: KvMount,
+  seen: KvVersion,
+  count: number,
+  announce: HistoryWrite['announce'],
+): Promise<KvVersion> {
+  if (announce === undefined || count < 2) return seen
+  const mark = `${announce.command} ${seen.version} ${seen.version + count}`
+  try {
+    return await writeMarks(kv, seen, (present) => ({ ...present, ...announce.marks, [HISTORY_OPEN]: mark }))
+  } catch (error) {
+    if (kv.failureOf(error) === 'denied') return seen
+    throw error
+  }
 }
 
 /** The settings that the target needs while it gets these versions. */

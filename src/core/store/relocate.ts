@@ -4,7 +4,7 @@
  * Invariant: wherever this is interrupted, the entry has an original, and the next plan finishes the work. The target
  * is marked as a copy before it gets data. A move then makes the target the original, and only then the source a copy.
  */
-import { movedMarks } from '../../hub/marks.ts'
+import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'
 import { isSameData, type KvMount, type KvValue, type KvVersion, type SecretData } from '../../vault/kv-mount.ts'
 import { closeCopy, isUnfinished, openCopyMarks, type Original, writeCopy } from './copies.ts'
 import { historyLoss, readHistory, writeHistory } from './history.ts'
@@ -43,7 +43,7 @@ export async function relocate(
     await closeCopy(kv, original, written)
   } else {
     await writeMarks(kv, written, () => movedMarks(source.marks, written.version - source.version))
-    await closeCopy(kv, { hub, path }, source)
+    await writeMarks(kv, source, () => ({ ...copyMarks(hub, path, source.version), [MOVED]: '1' }))
   }
   return { version: written.version, loss }
 }

@@ -41,7 +41,7 @@ export function writeMarks(
     const changed = Object.keys({ ...present, ...marks }).filter((key) => present[key] !== marks[key])
     const patch = Object.fromEntries(changed.map((key) => [key, marks[key] ?? null]))
     // People may only patch custom metadata, and pipelines may only replace it.
-    if (changed.length > 0 && !(kv.patchesMarks && (await isAllowed(kv, kv.patchMarks(path, patch)))))
+    if (changed.length > 0 && !(kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch)))))
       await kv.putMarks(path, marks)
     return { ...seen, marks }
   })
@@ -81,10 +81,10 @@ function isUnchanged({ version, isLive }: Expected, now: KvVersion): boolean {
   return now.version === version && (isLive === undefined || now.isLive === isLive)
 }
 
-async function isAllowed(kv: KvMount, request: Promise<unknown>): Promise<boolean> {
+/** False if the token may not patch, or the path has no metadata yet. */
+async function isPatched(kv: KvMount, request: Promise<unknown>): Promise<boolean> {
   try {
-    await request
-    return true
+    return (await request) !== false
   } catch (error) {
     if (kv.failureOf(error) === 'denied') return false
     throw error

@@ -115,6 +115,7 @@ async function writeVersions(
         versions: wanted.map(({ data }) => data),
         ...inheritedSettings(seen, kvState(old.path, old.stored)),
         room: seen.versions.length + wanted.length,
+        announce: { command: 'restore' },
         openingMarks: seen.version === 0 ? () => marks : undefined,
         onDenied(error) {
           throw error

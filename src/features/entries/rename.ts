@@ -3,20 +3,31 @@
  * and what refers to it in plenum.yaml follows. Where the file has the new id already, only Vault is changed: that is how
  * the other environments follow.
  *
- * Invariant: the old path is deleted only after the new one has everything.
+ * Invariant: the old path is deleted last, so the same command finishes a rename that was interrupted.
  */
-import { readHistory, removeVersions, writeHistory } from '../../core/store/index.ts'
-import { decidingPath, movedMarks, renameKey, setValue, SOURCE } from '../../hub/index.ts'
-import { isLostAnswer, type SecretData } from '../../vault/index.ts'
+import { type History, readHistory, removeVersions, requireUnchanged, writeHistory } from '../../core/store/index.ts'
+import {
+  decidingPath,
+  HISTORY_OPEN,
+  interruptedHistory,
+  movedMarks,
+  RENAMED_FROM,
+  renameKey,
+  setValue,
+  SOURCE,
+} from '../../hub/index.ts'
+import { isLostAnswer, readSecretVersions, readVersions } from '../../vault/index.ts'
+import { isSameData } from '../../vault/kv-mount.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { freePlace } from './add.ts'
 import { readContent } from '../../core/entries/content.ts'
 import { allCopiers, writtenPlaces } from '../../core/entries/declarations.ts'
-import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { denied, type Entry, isInSync, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import {
+  entryNamed,
   findEntry,
   inSession,
   missing,
@@ -54,11 +65,19 @@ export function renameEntry(
         `sync keeps ${titleOf(found)} equal to its row in Airflow's database`,
         { hint: 'rename it in Airflow' },
       )
+    const interrupted = interruptedHistory(marks, versionOf(found))
+    if (interrupted !== undefined)
+      throw new CommandError('entry-unfinished', `${titleOf(found)} cannot be renamed: ${interrupted}`, {
+        hint: 'run that command again first',
+      })
     const content = await readContent(session, found)
     if (content === undefined) throw missing(session, found)
     const { data } = content
     if (data === undefined) throw denied(hub.hub, found, 'read')
-    const target = await targetOf(session, found, newName)
+    const history = await withStore(session, found, (kv) =>
+      readHistory(kv, { path: found.path, version: versionOf(found), data }),
+    )
+    const { target, present } = await targetOf(session, found, newName, history)
     if ((found.declared ?? target.declared)?.rotate !== undefined)
       await (await import('../rotate/index.ts')).Journal.requireFinished(session, found)
     const entry = { ...found, copies: renamed(target, found.id).copies }
@@ -82,7 +101,7 @@ export function renameEntry(
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
-        save: () => move(session, entry, target, data, losses),
+        save: () => copyHistory(session, entry, target, { ...history, present }, losses),
         finish: (version) => [
           () =>
             logRevocation(hub, session, {
@@ -90,9 +109,13 @@ export function renameEntry(
               name: `${entry.kind}:${entry.id}`,
               to: `${target.kind}:${target.id}`,
             }),
-          () => mark(session, target, version, movedMarks(marks, version - versionOf(entry))),
+          async () => {
+            const moved = { ...movedMarks(marks, version - versionOf(entry)), [RENAMED_FROM]: entry.id }
+            await mark(session, { ...target, stored: await storedAt(session, target) }, version, moved)
+          },
           ...copySteps(session, target, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
+          async () => void (await write(session, entry, { kind: 'delete' })),
         ],
       },
       options,
@@ -102,16 +125,48 @@ export function renameEntry(
   })
 }
 
-async function targetOf(session: Session, entry: Entry, newName: string): Promise<Entry> {
+interface Target {
+  readonly target: Entry
+  /** The numbers of its versions that have the first values of the history already. */
+  readonly present: readonly number[]
+}
+
+async function targetOf(session: Session, entry: Entry, newName: string, history: History): Promise<Target> {
   const { kind = entry.kind, id: given } = parseName(newName)
   const folder = projectPart(entry)
   const id = given.includes('/') ? given : folder + given
   if (kind !== entry.kind || !id.startsWith(folder))
     throw wrongCall('an entry keeps its kind and its project', 'give only the new name')
+  const begun = entry.declared === undefined ? await entryNamed(session, `${kind}:${id}`) : undefined
+  if (begun !== undefined && isLive(begun.stored) && isBegunByRename(begun)) {
+    const present = await overlap(session, begun, history)
+    const isWhole = present.length === history.versions.length
+    if (isWhole || (present.length > 0 && !isInSync(begun.stored))) {
+      await requireChangeable(session, begun)
+      return { target: begun, present }
+    }
+  }
   const known = await requireFree(session, kind, id)
-  if (known?.declared === undefined) return freePlace(session, renamed(entry, id))
-  if (entry.declared !== undefined) throw taken(session, known)
-  return freePlace(session, known)
+  if (known?.declared !== undefined && entry.declared !== undefined) throw taken(session, known)
+  const target = await freePlace(session, known?.declared === undefined ? renamed(entry, id) : known)
+  // Its newest version is deleted, so the current value is written in any case.
+  return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
+}
+
+/** A rename edits the files first, and marks the target before it writes older versions. */
+function isBegunByRename({ declared, stored }: Entry): boolean {
+  return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
+}
+
+/** The last readable versions of `target`, as far as they repeat the beginning of the history. */
+async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
+  const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)
+  const start = found.findIndex((_, from) => found.slice(from).every(({ data }, at) => isSameData(data, versions[at])))
+  return start < 0 ? [] : found.slice(start).map(({ version }) => version)
+}
+
+function storedAt({ client, mount }: Session, { path }: Entry): Promise<Entry['stored']> {
+  return readSecretVersions(client, mount, path)
 }
 
 function renamed(entry: Entry, id: string): Entry {
@@ -143,30 +198,33 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
   return edits
 }
 
-/** Adds to `losses` what the new path lacks of the history. */
-async function move(
+/** Returns the newest version of the target. Adds to `losses` what it lacks of the history. */
+async function copyHistory(
   session: Session,
   entry: Entry,
   target: Entry,
-  data: SecretData,
+  { present, ...history }: History & Pick<Target, 'present'>,
   losses: string[],
 ): Promise<number> {
   const written: number[] = []
-  let isLeaving = false
+  const newest = versionOf(target) + history.versions.length - present.length
   try {
-    const { loss } = await withStore(session, target, async (kv, seen) => {
-      const history = await readHistory(kv, { path: entry.path, version: versionOf(entry), data })
-      return writeHistory(kv, seen, { ...history, onWritten: (version) => written.push(version) })
-    })
-    isLeaving = true
-    await write(session, entry, { kind: 'delete' })
+    const { loss } = await withStore(session, target, (kv, seen) =>
+      writeHistory(kv, seen, {
+        ...history,
+        announce: { command: 'rename', marks: { [RENAMED_FROM]: entry.id } },
+        done: present.length,
+        room: newest - (present[0] ?? versionOf(target) + 1) + 1,
+        onWritten: (version) => written.push(version),
+      }),
+    )
+    await withStore(session, entry, requireUnchanged)
     if (loss !== undefined) losses.push(loss)
-    return versionOf(target) + written.length
+    return newest
   } catch (error) {
-    // Half a history would serve an old password under the new id. The new path stays if the old one may be gone.
-    if (written.length > 0 && !(isLeaving && isLostAnswer(error)))
-      await withStore(session, target, (kv) => removeVersions(kv, target.path, written))
-    if (isLeaving || !isLostAnswer(error)) throw error
+    // Half a history would serve an old password under the new id.
+    if (written.length > 0) await withStore(session, target, (kv) => removeVersions(kv, target.path, written))
+    if (!isLostAnswer(error)) throw error
     throw new CommandError(error.code, error.message, {
       hint: `it keeps its old id; remove ${target.id} if a part has arrived there, and try again`,
       cause: error,

@@ -1,8 +1,16 @@
 /** Works out what a revocation has to deny, whose credentials it ends, and which entries were within reach. Only reads. */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { policiesOfRole } from '../../core/apply/read-access.ts'
-import { accessOf, isReader } from '../../hub/index.ts'
-import { capabilitiesSelf, lookupSelf, readPolicy, readRole, readUserPolicies } from '../../vault/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { accessOf, folderOfPolicy, isReader, layoutPolicies, objectPath } from '../../hub/index.ts'
+import {
+  capabilitiesSelf,
+  lookupSelf,
+  readPolicy,
+  readRole,
+  readSecretVersions,
+  readUserPolicies,
+} from '../../vault/index.ts'
 import { copiersOf, type Entry, titleOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -69,7 +77,7 @@ export async function readScope(session: Session, name: string): Promise<Scope> 
         loses: 'everything',
       }),
     ),
-    ...entryDenials(session, policies, cut, owned, gaps),
+    ...entryDenials(session, policies, cut, cut.length === 0 ? await asStored(session, policies, owned) : owned, gaps),
   ]
   await requireRights(session, denials)
   return { of, denials, logins, reach, owned, gaps }
@@ -100,6 +108,27 @@ async function rightsBeside(
   return rightsIn(texts)
 }
 
+/** Adds each path at which Vault has the id: this plenum.yaml may be older or newer than what was applied. */
+function asStored(
+  { hub, client, mount, signal }: Session,
+  policies: Policies,
+  owned: readonly Entry[],
+): Promise<Entry[]> {
+  const folders = [undefined, ...[...policies.keys()].flatMap((name) => folderOfPolicy(hub, name) ?? [])]
+  return mapBounded(owned, client.pace, async (entry) => {
+    const { kind, id, path, copies = [], declared } = entry
+    // Several teams may each have an undeclared entry of the same id.
+    if (kind === 'secret' || declared === undefined) return entry
+    const others: string[] = []
+    for (const other of folders.map((folder) => objectPath(hub.vault, kind, id, folder))) {
+      if (other === path || copies.includes(other)) continue
+      const stored = await unlessDenied(() => readSecretVersions(client, mount, other, signal))
+      if (stored !== 'hidden' && stored?.versions.some((one) => stateOf(one) === 'kept') === true) others.push(other)
+    }
+    return { ...entry, copies: [...copies, ...others] }
+  })
+}
+
 /** Those who manage the entries keep them, because they have to replace the values. */
 function entryDenials(
   session: Session,
@@ -111,9 +140,16 @@ function entryDenials(
   const isLiteral = ({ path }: Entry): boolean => !/\*|\{\{|\$\{|\/\+(?:\/|$)/.test(path)
   for (const entry of owned)
     if (!isLiteral(entry)) gaps.push(`no policy can name ${titleOf(entry)}, so it is not denied: remove it`)
-  return accessOf(session.hub, session.target).roles.flatMap(({ name: policy, purpose }) => {
+  const { hub, target } = session
+  const declared = accessOf(hub, target).roles.flatMap(({ name, purpose }) =>
+    isReader(purpose) || purpose.kind === 'project' ? name : [],
+  )
+  const stored = [...policies.keys()].filter(
+    (name) => layoutPolicies(hub).includes(name) || folderOfPolicy(hub, name) !== undefined,
+  )
+  return [...new Set([...declared, ...stored])].flatMap((policy) => {
     const text = policies.get(policy)
-    if (text === undefined || cut.includes(policy) || !(isReader(purpose) || purpose.kind === 'project')) return []
+    if (text === undefined || cut.includes(policy)) return []
     const rights = rightsIn([text])
     const open = (entry: Entry) => dataPaths(session, entry).filter((path) => rights.may('read', path))
     const loses = owned.filter((entry) => isLiteral(entry) && open(entry).length > 0)

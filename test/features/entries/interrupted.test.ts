@@ -1,0 +1,137 @@
+/** Commands for one entry after an interruption, and from a checkout that is out of date. */
+import { afterEach, expect, it, vi } from 'vitest'
+import { revoke } from '../../../src/index.ts'
+import { VaultClient } from '../../../src/vault/index.ts'
+import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
+import { agreeing } from '../../support/people.helper.ts'
+import { field } from '../../support/target.helper.ts'
+import { useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+afterEach(() => vi.restoreAllMocks())
+
+const PRICES = 'prices: { conn_type: http, host: prices, password: { env: PRICES }, share_with: [analytics] }'
+const HANDED_OVER = 'prices: { conn_type: http, host: prices, password: { env: PRICES } }'
+
+function start(): Promise<EntriesHub> {
+  return new EntriesHub()
+    .put('.env', `PRICES=${CANARY}-1\n`)
+    .declare()
+    .edit(/prices: .*/, PRICES)
+    .up()
+}
+
+/** Stops a command for good at its first write that matches, as a kill does. */
+async function killAt(pattern: RegExp, command: () => Promise<unknown>, skip = 0): Promise<void> {
+  const request = Reflect.get(VaultClient.prototype, 'request')
+  let matches = 0
+  await new Promise<void>((resolve, reject) => {
+    vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (this: VaultClient, method, path, options) {
+      if (method !== 'GET' && pattern.test(path)) matches += 1
+      if (matches <= skip) return request.call(this, method, path, options)
+      resolve()
+      return new Promise(() => undefined)
+    })
+    command().then(() => reject(new Error('the command finished')), reject)
+  })
+  vi.restoreAllMocks()
+}
+
+async function metadata(hub: EntriesHub, path: string, ...keys: string[]): Promise<unknown> {
+  return field(await hub.target.request('GET', `${hub.name}/metadata/airflow/connections/${path}`), 'data', ...keys)
+}
+
+it('a second set updates the copies that the first did not reach', async () => {
+  const hub = await start()
+  const set = () => hub.set('prices', 'password', `${CANARY}-2`)
+  await killAt(/data\/.*analytics\/prices/, set)
+  expect(await set()).toMatchObject({ status: 'saved', version: 2, unfinished: [] })
+  expect(await hub.read('connections/analytics/prices')).toMatchObject({ password: `${CANARY}-2` })
+  expect(await set()).toMatchObject({ status: 'unchanged' })
+})
+
+it.each([
+  ['between two versions', /\/data\/.*trading\/quotes/, 1],
+  ['before the new copy', /analytics\/quotes/, 0],
+  ['before the old copy is deleted', /delete\/.*analytics\/prices/, 0],
+  ['before the old entry is deleted', /delete\/.*trading\/prices/, 0],
+])('a second rename finishes one that was killed %s', async (_, pattern, skip) => {
+  const hub = await start()
+  await hub.set('prices', 'password', `${CANARY}-2`)
+  await killAt(pattern, () => hub.rename('prices', 'quotes'), skip)
+  expect(await hub.rename('prices', 'quotes')).toMatchObject({ status: 'saved', version: 2, unfinished: [] })
+  for (const team of ['trading', 'analytics']) {
+    expect(await hub.read(`connections/${team}/quotes`)).toMatchObject({ password: `${CANARY}-2` })
+    expect(await hub.read(`connections/${team}/prices`)).toBe(404)
+  }
+  expect((await hub.pending()).filter((line) => !line.includes('policy:'))).toEqual([])
+})
+
+it('half a renamed history fails verify, and an apply keeps the old entry', async () => {
+  const hub = await start()
+  await hub.set('broker', 'password', `${CANARY}-2`)
+  await killAt(/\/data\/.*trading\/dealer/, () => hub.rename('broker', 'dealer'), 1)
+  await hub.apply()
+  expect(await hub.problems()).toEqual([expect.stringContaining('its rename was interrupted')])
+  await expect(hub.rename('dealer', 'agent')).rejects.toMatchObject({ code: 'entry-unfinished' })
+  await hub.rename('broker', 'dealer')
+  expect([await hub.reveal('dealer'), await hub.problems()]).toEqual([`${CANARY}-2`, []])
+})
+
+it('a rename there and back keeps the oldest version, and repeats none', async () => {
+  const hub = await start()
+  for (let version = 2; version <= 8; version += 1) await hub.set('broker', 'host', `host-${version}`)
+  await hub.rename('broker', 'dealer')
+  expect(await hub.rename('dealer', 'broker')).toMatchObject({ version: 9 })
+  expect(await hub.read('connections/trading/broker?version=1')).toMatchObject({ host: 'broker' })
+})
+
+it('an apply with the old id leaves a renamed entry alone, unless it overwrites', async () => {
+  const hub = await start()
+  await hub.rename('prices', 'quotes')
+  await hub.declare().apply()
+  expect((await hub.plan()).blocked).toMatchObject([{ text: expect.stringContaining('renamed to quotes') }])
+  expect(await hub.read('connections/analytics/quotes')).toMatchObject({ host: 'prices' })
+  expect(await hub.read('connections/trading/prices')).toBe(404)
+  await hub.up({ overwrite: true })
+  expect(await hub.read('connections/trading/quotes')).toBe(404)
+})
+
+it('set refuses a path that is only a copy', async () => {
+  const hub = await start()
+  hub.edit(`    ${PRICES}\n`, '').edit('warehouse:', `${HANDED_OVER}\n    warehouse:`)
+  await expect(hub.set('prices', 'password', `${CANARY}-2`)).rejects.toMatchObject({ code: 'entry-decided-elsewhere' })
+})
+
+it('a password stays replaced after a copy has become the original', async () => {
+  const hub = await start()
+  await hub.edit(PRICES, HANDED_OVER).up({ overwrite: true })
+  await hub.set('prices', 'password', `${CANARY}-2`)
+  await hub.edit(HANDED_OVER, PRICES).up({ overwrite: true })
+  await hub.edit(`    ${PRICES}\n`, '').edit('warehouse:', `${HANDED_OVER}\n    warehouse:`).up()
+  const { drifted } = await hub.put('.env', `PRICES=${CANARY}-1\n`).plan()
+  expect(drifted).toMatchObject([{ address: 'connection:prices', returns: [{ reason: 'replaced', version: null }] }])
+})
+
+it('a second apply finishes the hand-over of an entry that is shared with all', async () => {
+  const hub = await start()
+  const logs = 'logs: { conn_type: http, host: logs, password: { generate: {} }, shared: true }'
+  hub.edit(`    ${logs}\n`, '').edit('warehouse:', `${logs}\n    warehouse:`)
+  await killAt(/delete\/.*trading\/logs/, () => hub.apply())
+  await hub.up()
+  expect(await metadata(hub, 'shared/logs', 'custom_metadata', 'plenum-copy-of')).toBe(
+    'airflow/connections/analytics/logs',
+  )
+})
+
+it('revoke denies an entry where Vault has it, and a second run takes no denial back', async () => {
+  const hub = await start()
+  await hub.declare({ teams: 'moving' }).up()
+  await revoke(hub.declare({ teams: 'apart' }).edit(PRICES, HANDED_OVER).open(), 'prices', agreeing())
+  const reads = () =>
+    Promise.all([hub.read('connections/prices', 'airflow'), hub.read('connections/analytics/prices', 'team-analytics')])
+  expect(await reads()).toEqual([403, 403])
+  await hub.target.request('POST', `${hub.name}/delete/airflow/connections/prices`, { body: { versions: [1] } })
+  await revoke(hub.open(), 'prices', agreeing())
+  expect(await reads()).toEqual([403, 403])
+})
