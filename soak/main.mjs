@@ -4,6 +4,7 @@
  *
  *   npm run soak                             every part, at its full length (hours)
  *   npm run soak -- kill --kills=1000        one part
+ *   npm run soak -- simulation --steps=500   random sequences of commands against one hub
  *   npm run soak -- kill --seed=4711         the same writes again; when exactly kills come depends on the machine
  */
 import { randomInt } from 'node:crypto'

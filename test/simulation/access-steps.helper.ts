@@ -1,5 +1,5 @@
 /** The steps that give and end access: credentials, revocations and people. */
-import { ROLES } from './access.helper.ts'
+import { type Reads, ROLES } from './access.helper.ts'
 import { SECRET_FIELDS, TEAMS } from './hub.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
 import { applying, ENTRIES, lacking, mustSucceed } from './value-steps.helper.ts'
@@ -22,12 +22,11 @@ function revoke({ at, oracle }: Context, name: string, onDone: () => void, reads
     at,
     line: `revoke ${name} -e prod --yes`,
     after(_, isDone) {
-      oracle.access.revoked.set(name, isDone ? reads : (oracle.access.revoked.get(name) ?? []))
+      oracle.access.revoke(name, isDone ? reads : [])
       if (isDone) onDone()
     },
   }
 }
-type Reads = readonly { role: string; path: string }[]
 
 export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
   renew: { weight: 2, writes: 1, onHost: true, plan: (context) => [renew(context, chooseRole(context))] },
@@ -63,10 +62,11 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
     writes: 3,
     async plan(context) {
       const { access, values } = context.oracle
-      const { id, lookups } = context.entry(ENTRIES)
+      const { id, path: original, lookups } = context.entry(ENTRIES)
       const paths = lookups.flatMap((lookup) => lookup.paths)
       const reads = (await access.readsOf(id, values.prod.contents)).filter(({ path }) => paths.includes(path))
-      return [revoke(context, id, () => undefined, reads)]
+      const leaked = values.prod.secret(original)
+      return [revoke(context, id, () => void (leaked !== undefined && values.prod.revoked.add(leaked)), reads)]
     },
   },
 
@@ -88,21 +88,23 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
       const [name] = oracle.access.revoked.keys()
       if (name === undefined) return []
       const isRole = name.startsWith('role:')
-      if (isRole && !world.isReal && context.choose([true, true, true, false])) {
+      const atOnce = isRole && (world.isReal || context.choose([true, false, false, false]))
+      if (isRole && !atOnce && context.choose([true, true, true, false])) {
         world.pass(2 * 3_600_000)
         note('2 hours pass')
       }
+      // Only a revocation that has finished is lifted early: otherwise the credentials themselves would work again.
+      const first = atOnce ? [{ ...revoke(context, name, () => undefined), isPreparation: true }] : []
       const lift: Action = {
         at,
-        line: `revoke ${name} --lift -e prod --yes`,
-        after({ writes, cutAt }) {
-          // A refused lift goes to the end of the queue.
-          const reads = oracle.access.revoked.get(name) ?? []
+        line: `revoke ${name} --lift -e prod --yes${atOnce ? ' --at-once' : ''}`,
+        after({ output }) {
+          if (atOnce) oracle.access.forgetTokens(name.replace('role:', ''))
           oracle.access.revoked.delete(name)
-          if (writes.length === 0 && cutAt === undefined && isRole) oracle.access.revoked.set(name, reads)
+          if (output.includes('[revocation-too-early]')) oracle.access.revoke(name, [])
         },
       }
-      return isRole ? [lift, applying(context, at, 'up -e prod --yes')] : [lift]
+      return isRole ? [...first, lift, applying(context, at, 'up -e prod --yes')] : [lift]
     },
   },
 
@@ -163,8 +165,8 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
       const remove: Action = {
         at,
         line: `people remove ${name} -e prod --yes`,
-        after: (_, isDone) => void (isDone && end()),
-        unfinished: mustSucceed,
+        after: ({ output }, isDone) => void ((isDone || output.includes('[people-unknown]')) && end()),
+        unfinished: () => (oracle.access.people.has(name) ? [`${name} is not removed`] : []),
       }
       return choose([false, false, true])
         ? [{ ...revoke(context, `person:${name}`, end), isPreparation: true }, remove]

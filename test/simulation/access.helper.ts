@@ -14,6 +14,8 @@ export interface Person {
   readonly token: string
 }
 
+export type Reads = readonly { readonly role: string; readonly path: string }[]
+
 interface Issued extends Credential {
   readonly role: string
   /** From a login with it. */
@@ -25,7 +27,8 @@ export class Access {
   /** Each person who has opened the invitation, and was not removed or revoked. */
   readonly people: Map<string, Person> = new Map()
   /** What is revoked and not lifted, with the reads that worked before and are now denied. */
-  readonly revoked: Map<string, readonly { role: string; path: string }[]> = new Map()
+  readonly revoked: Map<string, Reads> = new Map()
+  readonly #everRevoked = new Set<string>()
   readonly #world: World
   readonly #issued = new Map<string, Issued>()
   readonly #formerPeople: Person[] = []
@@ -67,6 +70,21 @@ export class Access {
       if (issued.role === role && issued.secret_id !== kept && issued.endedBy !== 'revoke') issued.endedBy = by
   }
 
+  revoke(name: string, reads: Reads): void {
+    this.#everRevoked.add(name)
+    this.revoked.set(name, [...reads, ...(this.revoked.get(name) ?? [])])
+  }
+
+  /** A restore repeats revocations, even those that were lifted. */
+  expectRevokedAgain(): void {
+    for (const name of this.#everRevoked) this.revoke(name, [])
+  }
+
+  /** docs/emergency.md: after `--lift --at-once`, a stolen token works for the rest of its hour. */
+  forgetTokens(role: string): void {
+    for (const issued of this.#issued.values()) if (issued.role === role) issued.token = undefined
+  }
+
   endPerson(name: string): void {
     const person = this.people.get(name)
     if (person !== undefined) this.#formerPeople.push(person)
@@ -88,7 +106,7 @@ export class Access {
   }
 
   /** The reads of an entry that work now. */
-  async readsOf(id: string, contents: Contents): Promise<{ role: string; path: string }[]> {
+  async readsOf(id: string, contents: Contents): Promise<Reads> {
     const reads = []
     for (const role of READERS)
       for (const path of contents.keys())

@@ -84,6 +84,8 @@ export interface Entry {
   readonly teams: readonly string[]
   /** The path of the original. */
   readonly path: string
+  /** Those of the original and its copies. */
+  readonly paths: readonly string[]
   /** Each role that has to get it, with the paths that it tries in turn. */
   readonly lookups: readonly { readonly role: string; readonly paths: readonly string[] }[]
 }
@@ -107,24 +109,30 @@ export function entryOf(
   if (section === 'secrets') {
     const path = `projects/${project}/${id}`
     const lookups = [{ role: `project-${project}`, paths: [path] }]
-    return { ...common, id: `${project}/${id}`, teams: [project], path, lookups }
+    return { ...common, id: `${project}/${id}`, teams: [project], path, paths: [path], lookups }
   }
   const at = (folder: string): string => `airflow/${section}/${folder}${id}`
   const teams = shared ? TEAMS : [project, ...share_with]
   const apart = teams.map((team) => ({ role: `team-${team}`, paths: [at(`${team}/`), at('shared/')] }))
   const together = [{ role: 'airflow', paths: [at('')] }]
+  const inFolders = [project, ...(shared ? ['shared'] : share_with)].map((folder) => at(`${folder}/`))
   return {
     ...common,
     id,
     teams,
     path: at(mode === 'apart' ? `${project}/` : ''),
+    paths: { apart: inFolders, together: [at('')], moving: [at(''), ...inFolders] }[mode],
     lookups: { apart, together, moving: [...apart, ...together] }[mode],
   }
 }
 
+export function idAt(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1)
+}
+
 /** The first id of the entry that a path or an id belongs to. */
 export function nameAt(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1).replace(RENAMED, '')
+  return idAt(path).replace(RENAMED, '')
 }
 
 export function secretAt(path: string, data: Data | undefined): string | undefined {

@@ -76,8 +76,9 @@ export class Oracle {
   }
 
   /** Runs `verify` and `monitor` when something is broken, and otherwise only if `always` is set. */
-  async checkHealth(always: boolean): Promise<'broken' | 'green' | 'alerting' | undefined> {
+  async checkHealth(always: boolean, isRestoring: boolean): Promise<'broken' | 'green' | 'alerting' | undefined> {
     const broken = await this.#broken()
+    if (isRestoring) broken.push(...(await this.access.revokedThatWork(this.values.prod.contents, false)))
     if (broken.length === 0 && !always) return undefined
     for (const line of HEALTH_CHECKS) {
       const ran = await this.world.run({ at: this.world.alice, line })

@@ -32,8 +32,7 @@ export const LAYOUT_STEPS: Readonly<Record<string, Kind>> = {
             const renamed = entriesOf(at.declaration).find(({ id }) => id === newId)
             if (renamed === undefined) return [`plenum.yaml does not declare ${newId}`]
             const values = oracle.values[environment]
-            const oldPaths = new Set(entry.lookups.flatMap(({ paths }) => paths))
-            const left = [...oldPaths].filter((path) => values.secret(path) !== undefined)
+            const left = entry.paths.filter((path) => values.secret(path) !== undefined)
             const current = writes.length > 0 && !values.replaced.has(value ?? '') ? value : values.secret(renamed.path)
             return [
               ...left.map((path) => `${path} still has a value`),

@@ -2,7 +2,7 @@
  * What the simulation remembers about the values in one Vault. It predicts nothing: it compares the contents before and
  * after each command, and knows only whether the command was allowed to go back.
  */
-import { nameAt, secretAt } from './hub.helper.ts'
+import { idAt, nameAt, secretAt } from './hub.helper.ts'
 import type { Contents, Data } from './vault.helper.ts'
 
 /** KV keeps this many versions of an entry by default. */
@@ -12,6 +12,7 @@ export interface Change {
   /** Whether the command was told to bring back an earlier value of this entry. */
   readonly isOrdered: (name: string) => boolean
   readonly isCut: boolean
+  readonly isRename: boolean
   /** The old values that a copy of a history passes through. Empty for other commands. */
   readonly passing: ReadonlySet<string>
 }
@@ -24,15 +25,20 @@ export interface Findings {
 export class Values {
   contents: Contents
   readonly replaced: Set<string>
+  readonly revoked: Set<string>
   /** The old value at each path where a copy of a history was cut off. */
   readonly halfway: Map<string, string>
+  /** The ids that a rename has left. */
+  readonly #formerIds: Set<string>
   /** By entry: each acknowledged content, and the number of changes since. */
   readonly #acknowledged: Map<string, Map<string, number>>
 
   constructor(contents: Contents, from?: Values) {
     this.contents = contents
     this.replaced = new Set(from?.replaced)
+    this.revoked = new Set(from?.revoked)
     this.halfway = new Map(from?.halfway)
+    this.#formerIds = new Set(from === undefined ? [] : from.#formerIds)
     this.#acknowledged = from === undefined ? new Map() : structuredClone(from.#acknowledged)
     if (from === undefined) this.#acknowledge(new Map(), contents)
   }
@@ -49,7 +55,9 @@ export class Values {
     return findings
   }
 
-  #comeBack(before: Contents, { isOrdered, isCut, passing }: Change): string[] {
+  #comeBack(before: Contents, { isOrdered, isCut, isRename, passing }: Change): string[] {
+    const [idsBefore, idsNow] = [liveIds(before), liveIds(this.contents)]
+    for (const id of idsBefore) if (isRename && !idsNow.has(id)) this.#formerIds.add(id)
     const back: string[] = []
     const displaced: string[] = []
     const arrived: string[] = []
@@ -63,10 +71,16 @@ export class Values {
         this.halfway.set(path, now)
         continue
       }
-      if (this.replaced.has(now) && !isOrdered(nameAt(path))) back.push(`${path} has the replaced value ${now} again`)
+      // docs/commands.md: where the rename has not been run, an apply of the new id creates a new entry.
+      const isNewEntry = !isRename && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
+      // docs/replaced-values.md: only a revoked value is remembered after its versions have dropped out.
+      const isKnown = this.revoked.has(now) || secretsIn(before, nameAt(path)).includes(now)
+      if (this.replaced.has(now) && isKnown && !isNewEntry && !isOrdered(nameAt(path)))
+        back.push(`${path} has the replaced value ${now} again`)
       if (old !== undefined && !wasHalfway) displaced.push(old)
       arrived.push(now)
     }
+    for (const id of idsNow) if (!idsBefore.has(id)) this.#formerIds.delete(id)
     for (const value of displaced) this.replaced.add(value)
     for (const value of arrived) this.replaced.delete(value)
     return back
@@ -97,6 +111,17 @@ export class Values {
       this.#acknowledged.set(name, (this.#acknowledged.get(name) ?? new Map<string, number>()).set(textOf(live), 0))
     }
   }
+}
+
+/** Those of all versions of an entry, soft-deleted ones included. */
+function secretsIn(contents: Contents, name: string): string[] {
+  return [...contents].flatMap(([path, { versions }]) =>
+    nameAt(path) === name ? versions.flatMap(({ data }) => secretAt(path, data) ?? []) : [],
+  )
+}
+
+function liveIds(contents: Contents): Set<string> {
+  return new Set([...contents].flatMap(([path, { live }]) => (live === undefined ? [] : idAt(path))))
 }
 
 /** The content of each version at any path of an entry. */

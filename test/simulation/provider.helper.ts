@@ -11,6 +11,8 @@ import type { Data } from './vault.helper.ts'
 
 export interface Provider {
   readonly connections: { ledger: Fields; warehouse: Fields; dba?: Fields }
+  /** The login of `warehouse`, if it has two users that take turns. */
+  readonly firstUser?: string
   /** Creates the accounts with the passwords that Plenum generated. */
   open(stored: (name: string) => Data): Promise<void>
   accepts(name: string, data: Data): Promise<boolean>
@@ -65,11 +67,12 @@ export function postgresProvider(database: RunningDatabase, prefix: string): Pro
       ledger: { ...server, login: ledger, rotate: { ...RULE, by: 'postgres' } },
       warehouse: {
         ...server,
-        login: { prompt: first },
+        login: { prompt: 'the current user' },
         rotate: { ...RULE, by: 'postgres', admin: 'dba', users: [first, second] },
       },
       dba: { ...server, login: dba },
     },
+    firstUser: first,
     async open(stored) {
       const statements = [
         `CREATE USER ${dba} CREATEROLE PASSWORD '${stored('dba')['password']}'`,

@@ -56,7 +56,7 @@ class Run {
   readonly #backups: Backup[] = []
   /** Each starts with the command that was cut off. */
   readonly #interrupted: Action[][] = []
-  /** Whether a restore of everything was cut off, and so has not yet revoked again what its snapshot brought back. */
+  /** docs/backup.md: until a restore has finished, revoked access may be back, and `verify` has to fail. */
   #isRestoring = false
 
   constructor(oracle: Oracle, tally: Tally) {
@@ -97,7 +97,7 @@ class Run {
     }
     if (step.usesGit && at.push()) world.log.push(`${at.name}$ git commit -a && git push`)
     if (own === undefined) await this.#oracle.access.refresh()
-    const health = await this.#oracle.checkHealth(step.serial % 8 === 0)
+    const health = await this.#oracle.checkHealth(step.serial % 8 === 0, this.#isRestoring)
     if (health !== undefined) this.#tally.health[health] += 1
   }
 
@@ -115,12 +115,14 @@ class Run {
     if (ran.writes.some((write) => write.includes('/snapshot'))) {
       action.replacesVault?.()
       if (isCut && (await this.#world.vaults.prod.unseal())) this.#world.log.push('# alice unseals prod')
-      this.#isRestoring = isCut
+      this.#isRestoring = true
     }
+    if (action.replacesVault !== undefined && !isCut && ran.status === 0) this.#isRestoring = false
     const history = copiesHistoryOf === undefined ? [] : oracle.values[copiesHistoryOf].replaced
     await oracle.checkValues({
       isOrdered: (name) => orders === 'all' || orders.includes(name),
       isCut,
+      isRename: line.startsWith('rename'),
       passing: new Set([...history].filter((value) => value !== restores)),
     })
     await oracle.access.refresh()

@@ -59,6 +59,7 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
           orders: [entry.name],
           copiesHistoryOf: 'prod',
           restores: value,
+          after: () => oracle.access.expectRevokedAgain(),
           unfinished: () => (value === undefined ? [] : lacking(oracle, 'prod', entry, value)),
         },
       ]
@@ -82,6 +83,8 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
             oracle.values.prod = new Values(values.contents, values)
             restoreSharing()
           },
+          after: () => oracle.access.expectRevokedAgain(),
+          unfinished: mustSucceed,
         },
       ]
     },

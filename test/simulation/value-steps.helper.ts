@@ -26,7 +26,7 @@ export function mustSucceed({ status }: Ran): string[] {
 /** The paths of an entry and its copies that have another value. A copy that does not exist yet is left to `apply`. */
 export function lacking(oracle: Oracle, environment: Environment, entry: Entry, value: string | undefined): string[] {
   const values = oracle.values[environment]
-  const copies = entry.lookups.flatMap(({ paths }) => paths).filter((path) => values.secret(path) !== undefined)
+  const copies = entry.paths.filter((path) => values.secret(path) !== undefined)
   return [...new Set([entry.path, ...copies])]
     .filter((path) => values.secret(path) !== value)
     .map((path) => `${path} has ${values.secret(path) ?? 'no value'} instead of ${value}`)
@@ -53,7 +53,7 @@ export function applying({ oracle }: Context, at: Checkout, line: string): Actio
       const { contents } = oracle.values.prod
       return entriesOf(at.declaration).flatMap(({ id, path, lookups }) => {
         const original = contents.get(path)?.live
-        if (status !== 0 && output.includes(id)) return []
+        if (status !== 0 && new RegExp(`^ *[!x] +\\w+ +${id} `, 'm').test(output)) return []
         if (original === undefined) return id.startsWith('reports') ? [] : [`${path} has no value`]
         return lookups
           .filter(({ paths }) => textOf(paths.map((one) => contents.get(one)?.live).find(Boolean)) !== textOf(original))

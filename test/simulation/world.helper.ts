@@ -101,14 +101,20 @@ export class World {
     this.#sql(createTables('sqlite', '3.3'))
     this.saveInAirflow(`${CANARY}crm-0`)
 
-    const must = async (line: string): Promise<void> => {
-      const { status, output } = await this.run({ at: alice, line, as: 'admin' })
+    const must = async (line: string, input = ''): Promise<void> => {
+      const { status, output } = await this.run({ at: alice, line, input, as: 'admin' })
       if (status !== 0) throw new Error(`plenum ${line} failed during setup:\n${output}`)
     }
-    // A `prompt` field needs a terminal, so the first apply has its value written out.
-    alice.write('plenum.yaml', alice.read('plenum.yaml').replace(/\n +prompt:/, ''))
+    if (provider.firstUser !== undefined) {
+      // Without a terminal only `set` fills a `prompt` field, and it needs the mount that an apply creates.
+      const { declaration } = alice
+      delete declaration.projects['trading']?.connections?.['warehouse']
+      alice.declaration = declaration
+      await must('apply -e dev --yes')
+      alice.declaration = this.repository.head
+      await must('set warehouse login -e dev --yes', provider.firstUser)
+    }
     await must('apply -e dev --yes')
-    alice.declaration = this.repository.head
     await must(`${IMPORT} -e dev`)
     alice.push()
     bob.pull()
@@ -119,6 +125,8 @@ export class World {
     const contents = await this.vaults.prod.contents(this.hub)
     const entries = entriesOf(alice.declaration)
     await provider.open((name) => contents.get(entries.find((one) => one.name === name)?.path ?? '')?.live ?? {})
+    // docs/rotation.md: an entry that was never rotated or tested raises no alert.
+    await must('rotate --check -e prod')
   }
 
   /** Runs a command line in this process. A cut is a kill: the files stay as they were at that moment. */
