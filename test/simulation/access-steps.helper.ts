@@ -28,6 +28,35 @@ function revoke({ at, oracle }: Context, name: string, onDone: () => void, reads
   }
 }
 
+/** `how` concerns roles, whose batch tokens outlive a revocation by an hour. */
+function lift(context: Context, name: string, how: 'wait' | 'at once' | 'too early'): Action[] {
+  const { at, oracle, world, note } = context
+  const isRole = name.startsWith('role:')
+  const atOnce = isRole && how === 'at once'
+  if (isRole && how === 'wait') {
+    world.pass(2 * 3_600_000)
+    note('2 hours pass')
+  }
+  // After a revocation that was cut off, --at-once would make the credentials themselves work again.
+  const finish = atOnce ? [{ ...revoke(context, name, () => undefined), isPreparation: true }] : []
+  return [
+    ...finish,
+    {
+      at,
+      line: `revoke ${name} --lift -e prod --yes${atOnce ? ' --at-once' : ''}`,
+      after({ output }) {
+        if (atOnce) oracle.access.forgetTokens(name.replace('role:', ''))
+        oracle.access.revoked.delete(name)
+        if (output.includes('[revocation-too-early]')) oracle.access.revoke(name, [])
+      },
+    },
+  ]
+}
+
+export function liftAll(context: Context): Action[] {
+  return [...context.oracle.access.revoked.keys()].flatMap((name) => lift(context, name, 'at once'))
+}
+
 export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
   renew: { weight: 2, writes: 1, onHost: true, plan: (context) => [renew(context, chooseRole(context))] },
 
@@ -84,27 +113,11 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
     writes: 2,
     onHost: true,
     plan(context) {
-      const { at, oracle, world, note } = context
+      const { at, oracle, world, choose } = context
       const [name] = oracle.access.revoked.keys()
       if (name === undefined) return []
-      const isRole = name.startsWith('role:')
-      const atOnce = isRole && (world.isReal || context.choose([true, false, false, false]))
-      if (isRole && !atOnce && context.choose([true, true, true, false])) {
-        world.pass(2 * 3_600_000)
-        note('2 hours pass')
-      }
-      // Only a revocation that has finished is lifted early: otherwise the credentials themselves would work again.
-      const first = atOnce ? [{ ...revoke(context, name, () => undefined), isPreparation: true }] : []
-      const lift: Action = {
-        at,
-        line: `revoke ${name} --lift -e prod --yes${atOnce ? ' --at-once' : ''}`,
-        after({ output }) {
-          if (atOnce) oracle.access.forgetTokens(name.replace('role:', ''))
-          oracle.access.revoked.delete(name)
-          if (output.includes('[revocation-too-early]')) oracle.access.revoke(name, [])
-        },
-      }
-      return isRole ? [...first, lift, applying(context, at, 'up -e prod --yes')] : [lift]
+      const lifting = lift(context, name, world.isReal ? 'at once' : choose(['wait', 'wait', 'at once', 'too early']))
+      return name.startsWith('role:') ? [...lifting, applying(context, at, 'up -e prod --yes')] : lifting
     },
   },
 

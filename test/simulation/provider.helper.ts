@@ -16,6 +16,8 @@ export interface Provider {
   /** Creates the accounts with the passwords that Plenum generated. */
   open(stored: (name: string) => Data): Promise<void>
   accepts(name: string, data: Data): Promise<boolean>
+  /** Makes it accept this login. */
+  reset(name: string, data: Data): Promise<void>
 }
 
 const RULE = { every: '30d', grace: '0s' }
@@ -51,6 +53,7 @@ export function scriptProvider(folder: string): Provider {
     async open(stored) {
       for (const name of ['ledger', 'warehouse']) writeFileSync(join(folder, name), `${stored(name)['password']}\n`)
     },
+    reset: async (name, data) => writeFileSync(join(folder, name), `${data['password']}\n`),
     accepts: async (name, data) =>
       readFileSync(join(folder, name), 'utf8')
         .split('\n')
@@ -81,6 +84,9 @@ export function postgresProvider(database: RunningDatabase, prefix: string): Pro
         `CREATE USER ${second} ADMIN ${dba}`,
       ]
       await database.query('postgres', statements.join(';'))
+    },
+    async reset(_, data) {
+      await database.query('postgres', `ALTER USER ${data['login']} PASSWORD '${data['password']}'`)
     },
     accepts: (_, data) =>
       accepts({ ...database, kind: 'postgres' }, { login: data['login'] ?? '', password: data['password'] ?? '' }),

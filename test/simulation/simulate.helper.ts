@@ -4,6 +4,7 @@ import { CANARY, entriesOf, entryOf } from './hub.helper.ts'
 import { Oracle, requireNone, Violation } from './invariants.helper.ts'
 import { LAYOUT_STEPS } from './layout-steps.helper.ts'
 import type { Cut } from './network.helper.ts'
+import { REPAIR } from './repair.helper.ts'
 import type { Tally } from './report.helper.ts'
 import type { Action, Backup, Context, Kind, Step } from './step.helper.ts'
 import { TIME_STEPS } from './time-steps.helper.ts'
@@ -15,9 +16,13 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   ...LAYOUT_STEPS,
   ...ACCESS_STEPS,
   ...TIME_STEPS,
+  repair: REPAIR,
   /** Goes on with the oldest step that was cut off and left. */
   rerun: { weight: 8, writes: 0, plan: () => [] },
 }
+
+/** The number of steps after which a broken hub is repaired. */
+const PATIENCE = 4
 
 export interface Failure {
   readonly violation: Violation
@@ -37,6 +42,7 @@ export async function simulate(steps: readonly Step[], tally: Tally, real?: Real
     for (const [index, step] of steps.entries()) {
       try {
         await run.take(step)
+        if (run.brokenFor >= PATIENCE) await run.repair(step)
       } catch (error) {
         if (!(error instanceof Violation)) throw new Error(world.log.join('\n'), { cause: error })
         return { violation: error, steps: steps.slice(0, index + 1), log: world.log, output: run.output }
@@ -50,6 +56,8 @@ export async function simulate(steps: readonly Step[], tally: Tally, real?: Real
 
 class Run {
   output = ''
+  /** For how many steps a lookup or a login has been failing. */
+  brokenFor = 0
   readonly #oracle: Oracle
   readonly #world: World
   readonly #tally: Tally
@@ -97,8 +105,16 @@ class Run {
     }
     if (step.usesGit && at.push()) world.log.push(`${at.name}$ git commit -a && git push`)
     if (own === undefined) await this.#oracle.access.refresh()
-    const health = await this.#oracle.checkHealth(step.serial % 8 === 0, this.#isRestoring)
+    const health = await this.#oracle.checkHealth(step.serial % 8 === 0 || step.kind === 'repair', this.#isRestoring)
+    this.brokenFor = health === 'broken' ? this.brokenFor + 1 : 0
     if (health !== undefined) this.#tally.health[health] += 1
+  }
+
+  async repair(after: Step): Promise<void> {
+    const step = { ...after, usesGit: true, cut: undefined }
+    while (this.#interrupted.length > 0) await this.take({ ...step, kind: 'rerun' })
+    if (this.brokenFor > 0) await this.take({ ...step, kind: 'repair' })
+    this.brokenFor = 0
   }
 
   async #execute(action: Action, cut: Cut | undefined): Promise<Ran> {

@@ -1,4 +1,6 @@
 /** A Vault as the simulation's oracle reads it: with plain requests, and without Plenum's client. */
+import { once } from 'node:events'
+import { type IncomingMessage, request as httpRequest } from 'node:http'
 import { type LocalServer, startServer } from '../../src/server/index.ts'
 
 export type Data = Readonly<Record<string, string>>
@@ -87,8 +89,9 @@ export class Vault {
   /** The embedded server needs a socket only for snapshots. */
   async send({ method, path, headers, body }: RawRequest): Promise<RawResponse> {
     if (this.#answer === undefined || path.includes('/snapshot')) {
-      const response = await fetch(this.address + path, { method, headers, body })
-      return { status: response.status, bytes: Buffer.from(await response.arrayBuffer()) }
+      const sent = httpRequest(this.address + path, { method, headers }).end(body ?? undefined)
+      const [response] = (await once(sent, 'response')) as [IncomingMessage]
+      return { status: response.statusCode ?? 0, bytes: Buffer.concat(await response.toArray()) }
     }
     const lowered = Object.fromEntries(Object.entries(headers).map(([name, text]) => [name.toLowerCase(), text]))
     const { status, text } = await this.#answer({ method, path, headers: lowered, body: body?.toString() })
