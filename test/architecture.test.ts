@@ -99,7 +99,7 @@ const TABLE = parseTable({
   'features/cluster/model': 'core/cluster server/hcl',
   'features/doctor/cli': 'features/adopt features/adopt/cli',
   'features/doctor/model': 'airflow airflow/db airflow/detect sources/dags sources/read node:path zod',
-  'features/entries': 'features/rotate',
+  'features/entries': 'features/revoke features/rotate',
   'features/import': 'features/doctor',
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',

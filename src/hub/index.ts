@@ -122,7 +122,7 @@ export {
 } from './resolve.ts'
 export { withoutRevokedRules } from './revoked-rules.ts'
 export { fieldsOf, objectIn } from './stored-fields.ts'
-export { SAMPLE, valueSource } from './value-source.ts'
+export { isSampleFile, SAMPLE, valueSource } from './value-source.ts'
 export { accessOfProject, hubOfProject } from './project-part.ts'
 export { centralReader, foldersAsked, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'
 export { BORROWED_FOR } from './team-ci-policy.ts'

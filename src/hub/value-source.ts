@@ -10,7 +10,11 @@ import { layersOf, type ResolveOptions, type ValueSource } from './resolve.ts'
 export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
 
 /** Stricter for the file of a `file` reference, so that `example.com.key` is not taken for one. */
-const SAMPLE_FILE = /\.(?:example|sample|template|dist)(?:\.(?:json|pem|txt|key))?$/
+const SAMPLE_EXTENSION = /\.(?:example|sample|template|dist)(?:\.(?:json|pem|txt|key))?$/
+
+export function isSampleFile(path: string): boolean {
+  return SAMPLE.test(basename(path).toLowerCase())
+}
 
 export function valueSource(entry: DeclaredEntry, field: string, options: ResolveOptions): ValueSource {
   const { hub, env } = options
@@ -20,7 +24,7 @@ export function valueSource(entry: DeclaredEntry, field: string, options: Resolv
     return { text: formatPosition(at, hub.folder), isSample: false }
   }
   if (reference.kind !== 'env') {
-    const isSample = reference.kind === 'file' && SAMPLE_FILE.test(basename(reference.path).toLowerCase())
+    const isSample = reference.kind === 'file' && SAMPLE_EXTENSION.test(basename(reference.path).toLowerCase())
     return { text: describeReference(reference, hub), isSample }
   }
   const { name } = reference
@@ -28,6 +32,6 @@ export function valueSource(entry: DeclaredEntry, field: string, options: Resolv
   if (file === undefined || env.get(name) !== undefined) return { text: `${name} in the environment`, isSample: false }
   return {
     text: `${name} in ${relative(hub.folder, file.path)}`,
-    isSample: SAMPLE.test(basename(file.path).toLowerCase()),
+    isSample: isSampleFile(file.path),
   }
 }

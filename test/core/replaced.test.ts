@@ -124,6 +124,23 @@ describe('a secret', () => {
     expect(await password(hub)).toBe('new')
   })
 
+  it('does not come back when its id is changed in plenum.yaml, and the old entry stays until then', async () => {
+    const hub = await applied()
+    await hub.set('prod', 'api_token', 'value', `${CANARY}-new`)
+    const current = hub.text('.env')
+    const { text, changes } = await apply(edit(hub.put('.env', envOf()), 'api_token', 'shop_token').folder)
+    expect(text).toContain('value goes back to the value of version 1 of api_token, from TOKEN in .env')
+    expect(changes).toEqual([])
+    const renamed = await apply(hub.put('.env', current).folder)
+    expect([renamed.isApplied, renamed.changes.length]).toEqual([true, 2])
+  })
+
+  it('is named beside the drift that an overwrite would undo', async () => {
+    const hub = await applied()
+    await hub.write('prod', 'api_token', 'x')
+    expect((await apply(hub.folder)).text).toContain('with --overwrite, value goes back to the value of version 1')
+  })
+
   it('is held back by an import, which names its file', async () => {
     const hub = await new TwoVaults('\nprojects: { shop: {} }').apply('prod')
     const load = (text) => {
@@ -166,8 +183,25 @@ describe('a revoked secret', () => {
     )
     await replace(hub, 'new')
     const { stderr } = await run(hub, 'revoke', 'broker', '--lift')
-    expect(stderr).toContain('not replaced since it was revoked: extra.api_key of connection broker\n')
+    expect(stderr).toContain(
+      'since it was revoked: extra.api_key of connection broker, password of connection follower\n',
+    )
     expect((await replace(hub, 'leaked')).notes).toContain('DANGER: this value of password was revoked')
+  })
+
+  it('is found in other entries, and keeps its id while it is revoked', async () => {
+    const hub = await new TwoVaults(PROJECTS).put('.env', envOf({ CODE: 'leaked' })).apply('prod')
+    expect((await run(hub, 'revoke', 'broker')).stderr).toMatch(/still served as .*code of secret shop\/radio/)
+    const { status, stderr } = await run(hub, 'rename', 'broker', 'dealer')
+    expect([status, stderr]).toEqual([1, expect.stringContaining('[revocation-in-force]')])
+  })
+
+  it('need not look like a secret', async () => {
+    const hub = await applied()
+    await run(hub, 'revoke', 'shift')
+    await edit(hub, 'night', 'day').apply('prod')
+    const { text } = await apply(edit(hub, 'day', 'night').folder)
+    expect(text).toContain('value goes back to the revoked value of version 1')
   })
 
   it("is known to a team's pipeline, which cannot read another team's digests", async () => {
@@ -247,6 +281,15 @@ describe('another field', () => {
 })
 
 describe('a sample file', () => {
+  it('warns when it changes a setting, and is not taken for a place where Airflow finds a value', async () => {
+    const hub = new TwoVaults(PROJECTS.replace('night', '{ env: AIRFLOW_VAR_SHIFT }'))
+    await hub.put('.env', `${envOf()}AIRFLOW_VAR_SHIFT=night`).apply('prod')
+    const { warnings, shadowing } = await apply(
+      hub.put('.env', envOf()).put('.env.example', 'AIRFLOW_VAR_SHIFT=day').folder,
+    )
+    expect([warnings, shadowing]).toMatchObject([[{ code: 'plan-sample-value' }], []])
+  })
+
   it.each(['placeholder', ''])('never replaces a secret with "%s", and warns when it creates one', async (value) => {
     const hub = new TwoVaults(PROJECTS).put('.env.example', envOf({ PASSWORD: 'sample' }))
     const { warnings } = await apply(hub.folder)

@@ -7,7 +7,7 @@ export const APPLY = {
   },
   'plan-sample-value': {
     happened:
-      'warning: an environment that is not embedded gets a new secret from a sample file such as `.env.example`',
+      'warning: an environment that is not embedded gets a new secret or a changed setting from a sample file such as `.env.example`',
     mend: 'set the real value in the environment, or in a file that comes earlier in `env_files`',
   },
   'revoked-values-unchecked': {

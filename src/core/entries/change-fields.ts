@@ -17,7 +17,7 @@ import {
 import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { checkoutId, isSecretValue, RevokedValues, withPendingSet } from '../replaced/index.ts'
+import { checkoutId, RevokedValues, withPendingSet } from '../replaced/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import {
   type Changes,
@@ -239,8 +239,8 @@ async function revokedAgain(
 ): Promise<string[]> {
   const revoked = new RevokedValues(session)
   const notes = []
-  for (const [field, value] of after)
-    if (changed.includes(field) && isSecretValue(entry, after, field) && (await revoked.has(entry, field, value)))
+  for (const field of changed)
+    if (after.get(field) !== UNREAD && (await revoked.has(entry, after, field)))
       notes.push(`DANGER: this value of ${visible(field)} was revoked`)
   return notes
 }

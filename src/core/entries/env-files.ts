@@ -7,7 +7,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setVariable } from '../../sources/clean-up/index.ts'
-import { readEnvLayers, SAMPLE } from '../../hub/index.ts'
+import { isSampleFile, readEnvLayers } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { encodeLike, isUtf16, textWithGaps } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -73,7 +73,7 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
 }
 
 function isSample(path: string): boolean {
-  return [path, behindLinks(path)].some((one) => SAMPLE.test(basename(one).toLowerCase()))
+  return [path, behindLinks(path)].some(isSampleFile)
 }
 
 export function mayBeTracked(path: string, env: NodeJS.ProcessEnv): boolean {

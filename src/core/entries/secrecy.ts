@@ -1,6 +1,6 @@
 /** Decides which values may be shown, and which may stand in a file that others read. What is in doubt is a secret. Pure. */
 import { formOf, isSecretField } from '../../airflow/index.ts'
-import { classifyName, findSecrets } from '../../airflow/detect/index.ts'
+import { classifyName, findSecrets, isSecretHost } from '../../airflow/detect/index.ts'
 import { splitFieldPath } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { isSame, textOf, UNREAD, type Value, type Values } from './content.ts'
@@ -37,8 +37,8 @@ export function looksSecret(entry: Known, type: string, field: string, value: Va
   if (entry.kind === 'secret') return true
   if (typeof clear === 'boolean') return false
   if (entry.kind === 'connection' && isSecretField(type, splitFieldPath(field))) return true
-  const isBareHost = field === 'host' && typeof clear === 'string' && !clear.includes('://')
-  return findSecrets(telling(entry, field), isBareHost ? `http://${clear}` : clear).length > 0
+  if (field === 'host' && typeof clear === 'string') return isSecretHost(clear)
+  return findSecrets(telling(entry, field), clear).length > 0
 }
 
 function isSetting({ kind }: Known, type: string, field: string, value: Value): boolean {

@@ -1,6 +1,6 @@
 /** Names the places that keep the old value of an `env` reference after this checkout has the new one. Pure. */
 import { relative } from 'node:path'
-import { type Hub, pipelineName, pipelinesOf, readEnvLayers, SAMPLE } from '../../hub/index.ts'
+import { isSampleFile, pipelineName, pipelinesOf, readEnvLayers } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { Entry } from './entry.ts'
 
@@ -8,7 +8,7 @@ import type { Entry } from './entry.ts'
 export function variablePlaces(open: OpenHub, entry: Entry, name: string, except: readonly string[] = []): string {
   const { hub, env, files, environment, target } = open
   const inFiles = readEnvLayers(hub.envFiles, env, files).files.flatMap(({ path, content }) =>
-    content?.values.has(name) === true && !except.includes(path) && !isSample(hub, path)
+    content?.values.has(name) === true && !except.includes(path) && !isSampleFile(path)
       ? relative(hub.folder, path)
       : [],
   )
@@ -24,8 +24,4 @@ export function variablePlaces(open: OpenHub, entry: Entry, name: string, except
     ...(pipelines.length > 0 ? pipelines : [`any pipeline that applies ${environment}`]),
   ]
   return `${places.join(', ')} and other checkouts`
-}
-
-function isSample({ folder }: Hub, path: string): boolean {
-  return SAMPLE.test(relative(folder, path).toLowerCase())
 }

@@ -22,7 +22,7 @@
  * in the order of the plan. New members may come; what is here keeps its meaning as long as `formatVersion` is 1. The
  * document holds no value and no fingerprint. Where teams have folders, a change may have a `place` (`ChangePlace`), and
  * a copy that has drifted has its `path`. A change may have `origins` (`Origin`). Drift with the reason `goes-back` has
- * `returns` (`Return`), and so has a change that overwrites it.
+ * `returns` (`Return`), and so may other drift, and a change that overwrites it.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { idOf } from './address.ts'

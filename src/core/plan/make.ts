@@ -9,6 +9,7 @@
 import { isBroughtIn, rolePlaceOf } from '../../hub/index.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import { type EntryChanges, judgeEntries } from './entries.ts'
+import { heldDeletions } from './held-back.ts'
 import { compareText, inExecutionOrder, inOrder } from './order.ts'
 import type {
   Actual,
@@ -44,14 +45,18 @@ function planOriginals(all: readonly Desired[], actual: readonly Actual[], optio
   const judged = judgeAll(desired, actual, options)
   const rest = undeclared(desired, found, options.usedByOthers)
   const changes = pick(judged, ({ verdict }) => (verdict.kind === 'change' ? verdict.change : undefined))
+  const drifted = pick(judged, ({ verdict }) => (verdict.kind === 'drift' ? verdict.drift : undefined))
+  const kept = heldDeletions(rest.deletions, drifted)
+  const deletions = rest.deletions.filter(({ address }) => kept.every((one) => one.address !== address))
   return {
     formatVersion: 1,
-    changes: inExecutionOrder([...changes, ...rest.deletions]),
+    changes: inExecutionOrder([...changes, ...deletions]),
     unchanged: judged.filter(({ verdict }) => verdict.kind === 'unchanged').length,
-    drifted: pick(judged, ({ verdict }) => (verdict.kind === 'drift' ? verdict.drift : undefined)),
+    drifted,
     blocked: inOrder([
       ...pick(judged, ({ verdict }) => (verdict.kind === 'blocked' ? verdict.blocked : undefined)),
       ...rest.blocked,
+      ...kept,
     ]),
     unmanaged: rest.unmanaged,
     missing: pick(judged, ({ one, verdict }) => (verdict.kind === 'missing' ? one.address : undefined)),

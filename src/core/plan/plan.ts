@@ -145,6 +145,10 @@ export type Return = {
   readonly reason: 'replaced' | 'revoked' | 'set'
   /** The newest version that had the value. Null if no readable version has it. */
   readonly version: number | null
+  /** The entry that has this version, if it is one that the same plan would delete. */
+  readonly of?: Address
+  /** The newest version is deleted, so it could not be compared. */
+  readonly isAfterDeletion?: true
   /** Where the value comes from now: `BROKER_PASSWORD in .env`. */
   readonly source?: string
 }
@@ -187,6 +191,7 @@ export interface Drift {
    * made it for another hub, so two hubs declare one thing. `goes-back`: the fields in `returns` would get earlier values.
    */
   readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back'
+  /** With any reason: the fields that an overwrite would take back. */
   readonly returns?: readonly Return[]
   /** The path of a copy that differs from its original. Default: the original itself has drifted. */
   readonly path?: string

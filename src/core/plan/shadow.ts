@@ -5,7 +5,14 @@
  * old value. Only the names of variables are looked at, never their values.
  */
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
-import { type DeclaredEntry, type EnvSource, type Hub, type HubFiles, readEnvLayers } from '../../hub/index.ts'
+import {
+  type DeclaredEntry,
+  type EnvSource,
+  type Hub,
+  type HubFiles,
+  isSampleFile,
+  readEnvLayers,
+} from '../../hub/index.ts'
 import { addressOf } from './address.ts'
 import type { Shadow } from './plan.ts'
 
@@ -15,7 +22,7 @@ export function shadowsOf(hub: Hub, env: EnvSource, files: HubFiles): Shadow[] {
     const variable = envName(entry)
     if (variable === undefined) return []
     const where = places
-      .filter(({ content }) => content?.values.has(variable) === true)
+      .filter(({ path, content }) => content?.values.has(variable) === true && !isSampleFile(path))
       .map(({ path }) => shortPath(hub, path))
     if (env.get(variable) !== undefined) where.unshift('the environment')
     return where.map((place) => ({ address: addressOf(entry.kind, entry.id), variable, where: place }))

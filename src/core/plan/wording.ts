@@ -73,7 +73,11 @@ export function driftRow(drift: Drift, now: number, all: boolean): Row {
   const { reason, path, returns = [] } = drift
   if (reason === 'goes-back')
     return { ...row, text: visible(returnsText(returns)), note: '', hint: returnsHint(returns) }
-  return { ...row, text: `${path === undefined ? '' : `${visible(path)}: `}${DRIFT_TEXT[reason]}${fields}`, hint: '' }
+  return {
+    ...row,
+    text: `${path === undefined ? '' : `${visible(path)}: `}${DRIFT_TEXT[reason]}${fields}`,
+    hint: returns.length === 0 ? '' : visible(`with --overwrite, ${returnsText(returns)}`),
+  }
 }
 
 const DRIFT_TEXT: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {

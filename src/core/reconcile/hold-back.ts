@@ -8,6 +8,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { assembleData, fieldsOf, isCopy, type ResolvedEntry, valueSource } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
+import type { KvMount } from '../../vault/kv-mount.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import {
   type Actual,
@@ -20,7 +21,14 @@ import {
   SAMPLE_HINT,
 } from '../plan/index.ts'
 import { originalOf } from '../plan/placing.ts'
-import { checkoutId, type Fields, readReturns, RevokedValues, secretsFromSamples } from '../replaced/index.ts'
+import {
+  checkoutId,
+  type Fields,
+  readPredecessors,
+  readReturns,
+  RevokedValues,
+  secretsFromSamples,
+} from '../replaced/index.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
@@ -42,19 +50,29 @@ export async function readHolds(
       place === undefined && (action === 'create' || action === 'update') ? address : [],
     ),
   )
+  // The plan also says what overwriting drift would take back.
+  const drifted = new Set(plan.drifted.flatMap(({ address, path }) => (path === undefined ? address : [])))
   const found = new Map<Address, ActualEntry[]>()
   for (const one of actual.filter(isEntry)) append(found, one.address, one)
   const revoked = new RevokedValues({ hub: open.hub, client, signal })
+  const deleted = plan.changes.flatMap(({ action, address, place }) => {
+    const original = action === 'delete' && place?.kind !== 'surplus' && originalOf(found.get(address) ?? [], undefined)
+    return original && original.version > 1 ? original : []
+  })
+  const hasNew = options.resolved.some(({ entry }) => !found.has(addressOf(entry.kind, entry.id)) && !entry.external)
+  const kv = kvMount(client, open.hub.vault.mount, { signal })
+  const known = { kv, revoked, inPredecessors: await readPredecessors(kv, hasNew ? deleted : []) }
   const holds = new Map<Address, Hold>()
   const fromSamples: string[] = []
   await mapBounded(options.resolved, client.pace, async (resolved) => {
     const { kind, id, path } = resolved.entry
     const address = addressOf(kind, id)
-    if (!written.has(address)) return
+    if (!written.has(address) && !drifted.has(address)) return
     const there = found.get(address) ?? []
     const stored = originalOf(there, path) ?? there.find(({ metadata }) => !isCopy(metadata))
-    const { created, ...hold } = await check(open, resolved, stored, revoked, options)
-    fromSamples.push(...created.map(({ field, source }) => `${field} of ${id} (${source})`))
+    const { written: fromSample, ...hold } = await check(open, resolved, stored, known)
+    if (written.has(address) && hold.samples.length === 0)
+      fromSamples.push(...fromSample.map(({ field, source }) => `${field} of ${id} (${source})`))
     if (hold.returns.length + hold.samples.length > 0) holds.set(address, hold)
   })
   warnOfSamples(open.environment, fromSamples, observer)
@@ -70,22 +88,26 @@ export async function readHolds(
   return holds
 }
 
-/** `created` name each field and its source. */
-export function warnOfSamples(environment: string, created: readonly string[], observer: Observer): void {
-  if (created.length === 0) return
-  const text = `${environment} gets secrets from a sample file: ${abridged(created.toSorted(), 5)}`
+/** `fields` name each field and its source. */
+export function warnOfSamples(environment: string, fields: readonly string[], observer: Observer): void {
+  if (fields.length === 0) return
+  const text = `${environment} gets values from a sample file: ${abridged(fields.toSorted(), 5)}`
   warn(observer, visible(text), SAMPLE_HINT, 'plan-sample-value')
+}
+
+interface Known {
+  readonly kv: KvMount
+  readonly revoked: RevokedValues
+  readonly inPredecessors: Awaited<ReturnType<typeof readPredecessors>>
 }
 
 async function check(
   open: OpenHub,
   resolved: ResolvedEntry,
   stored: ActualEntry | undefined,
-  revoked: RevokedValues,
-  { client, signal }: HoldOptions,
-): Promise<Hold & { readonly created: Hold['samples'] }> {
+  { kv, revoked, inPredecessors }: Known,
+): Promise<Hold & { readonly written: Hold['samples'] }> {
   const { entry } = resolved
-  const kv = kvMount(client, open.hub.vault.mount, { signal })
   const { path = entry.path, version = 0, metadata: marks = {} } = stored ?? {}
   const data = stored?.deleted === false ? (await kv.readValue(path, version)).data : undefined
   const present = data && fieldsOf(entry, data)
@@ -102,7 +124,10 @@ async function check(
     revoked: [revoked],
   })
   return {
-    returns: returns.map((one) => ({ ...one, source: sourceOf(one.field).text })),
+    returns: (returns.length > 0 || version > 0 ? returns : inPredecessors(entry, after)).map((one) => ({
+      ...one,
+      source: sourceOf(one.field).text,
+    })),
     ...secretsFromSamples({ entry, present, after }, open.target, sourceOf),
   }
 }

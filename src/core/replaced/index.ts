@@ -8,6 +8,7 @@
  * It decides nothing about a write. The plan, `promote` and `sync` treat what it finds as drift or as a conflict.
  */
 export { checkoutId, PENDING_SET, settledSet, withPendingSet } from './pending-set.ts'
+export { readPredecessors } from './predecessors.ts'
 export { readReturns } from './read.ts'
 export {
   mergeRevokedRecords,
@@ -18,4 +19,4 @@ export {
   RevokedValues,
 } from './revoked.ts'
 export { secretsFromSamples } from './samples.ts'
-export { type Fields, isSecretValue } from './secrets.ts'
+export { type Fields } from './secrets.ts'

@@ -1,12 +1,12 @@
-/** Reads what `returns.ts` needs for one entry. A write that changes no guarded field costs no request. */
+/** Reads what `returns.ts` needs for one entry. The history is read only if a guarded field changes. */
 import { RENAMED_FROM } from '../../hub/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import type { Return } from '../plan/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { pendingFields } from './pending-set.ts'
-import { findReturns, guardedFields, type Write } from './returns.ts'
+import { changedFields, findReturns, guardedFields, type Write } from './returns.ts'
 import type { RevokedValues } from './revoked.ts'
-import { isSecretValue } from './secrets.ts'
+import { isSecretValue, revocableFields } from './secrets.ts'
 
 interface Reading extends Omit<Write, 'isPending'> {
   readonly path: string
@@ -19,24 +19,23 @@ interface Reading extends Omit<Write, 'isPending'> {
 
 /** @throws {CommandError | VaultError} */
 export async function readReturns(kv: KvMount, reading: Reading): Promise<Return[]> {
-  const { entry, after, files } = reading
+  const { entry, present, after, version, files } = reading
   const write = {
     ...reading,
     isPending: files === undefined ? () => false : pendingFields(files.marks, files.checkout),
   }
-  const guarded = guardedFields(write)
-  if (guarded.length === 0) return []
   const revoked = new Set<string>()
   const leftBehind = new Set<string>()
   const ids = [entry.id, files?.marks[RENAMED_FROM] ?? []].flat()
-  for (const field of guarded) {
+  for (const field of changedFields(present, after)) {
     const value = after.get(field)
-    if (value === undefined || !isSecretValue(entry, after, field)) continue
+    const isSecret = isSecretValue(entry, after, field)
+    if (value === undefined || !(isSecret || (version > 0 && revocableFields(entry, after).includes(field)))) continue
     for (const values of reading.revoked) {
-      if (await values.has(entry, field, value)) revoked.add(field)
-      else if (reading.present !== undefined && (await values.wasLeftBehind(entry.kind, ids, value)))
-        leftBehind.add(field)
+      if (await values.has(entry, after, field)) revoked.add(field)
+      else if (present !== undefined && (await values.wasLeftBehind(entry.kind, ids, value))) leftBehind.add(field)
     }
   }
+  if (guardedFields(write).length + revoked.size === 0) return []
   return findReturns(write, await readVersionsBefore(kv, entry, reading), revoked, leftBehind)
 }

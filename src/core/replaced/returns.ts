@@ -5,7 +5,7 @@
  * |---------------------------------------------|-------------------------------------------------------|
  * | is a secret                                 | is that of an earlier version, or was revoked         |
  * | was changed by a `set` that has not arrived | is that of an earlier version; its absence counts too |
- * | is any other                                | never                                                 |
+ * | is any other                                | was revoked, in an entry without a secret             |
  */
 import { isSameJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
 import type { Return } from '../plan/index.ts'
@@ -44,13 +44,20 @@ export function findReturns(
   leftBehind: ReadonlySet<string> = new Set(),
 ): Return[] {
   const { entry, present, after } = write
-  return guardedFields(write).flatMap((field): Return[] => {
+  return [...new Set([...guardedFields(write), ...revoked])].flatMap((field): Return[] => {
     const had = ({ fields }: Earlier): boolean => isSame(fields.get(field), after.get(field))
     const version = earlier.find(had)?.version ?? null
     if (revoked.has(field)) return [{ field, reason: 'revoked', version }]
     if (leftBehind.has(field)) return [{ field, reason: 'replaced', version }]
     if (version === null || (present === undefined && !wasReplacedBeforeDeletion(after, earlier, had))) return []
-    return [{ field, reason: isSecretValue(entry, after, field) ? 'replaced' : 'set', version }]
+    return [
+      {
+        field,
+        reason: isSecretValue(entry, after, field) ? 'replaced' : 'set',
+        version,
+        ...(present === undefined ? { isAfterDeletion: true } : {}),
+      },
+    ]
   })
 }
 

@@ -21,7 +21,7 @@ import { listSecrets, readSecret, type VaultClient, VaultError, writeSecret } fr
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { readVersionsBefore } from './history.ts'
-import { type EntryName, isSecretValue, isSetting } from './secrets.ts'
+import { type EntryName, type Fields, isDistinctive, isSecretValue, revocableFields } from './secrets.ts'
 
 const RECORD: z.ZodType<RevokedRecord> = z.object({
   format: z.literal(1),
@@ -37,7 +37,12 @@ interface RevokedRecord {
   readonly replaced?: RevokedRecord['entries'] | undefined
 }
 
-type Versioned = EntryName & { readonly path: string; readonly version: number }
+type Versioned = EntryName & {
+  readonly path: string
+  readonly version: number
+  /** It was revoked by its own name, and not with its project. */
+  readonly isNamed?: boolean
+}
 
 interface Vault {
   readonly hub: Hub
@@ -53,7 +58,7 @@ interface Index {
   readonly replaced: ReadonlyMap<string, readonly string[]>
 }
 
-/** The records of one Vault. Each is read once, and only when a secret is about to change. */
+/** The records of one Vault. Each is read once, and only when an entry is about to change. */
 export class RevokedValues {
   /** The entries, as `kind:id`, whose own record this token may not read. */
   readonly unchecked: Set<string> = new Set()
@@ -66,15 +71,17 @@ export class RevokedValues {
   }
 
   /** A secret counts under every id, so that a rename does not bring it back. @throws {CommandError | VaultError} */
-  async has(entry: EntryName, field: string, value: Sensitive<Json>): Promise<boolean> {
+  async has(entry: EntryName, fields: Fields, field: string): Promise<boolean> {
+    const value = fields.get(field)
+    if (value === undefined) return false
     const { paths, isComplete } = await (this.#listed ??= this.#list())
     const own = revokedPath(this.#vault.hub, entry)
     const address = `${entry.kind}:${entry.id}`
     for (const path of isComplete ? paths : new Set([own, ...paths])) {
       const index = await this.#read(path)
-      if (index === 'hidden' && path === own) this.unchecked.add(address)
+      if (index === 'hidden' && path === own && isSecretValue(entry, fields, field)) this.unchecked.add(address)
       const had = typeof index === 'object' ? index.entries.get(digestOf(value, index.key)) : undefined
-      if (had !== undefined && (had.includes(address) || !isSetting(entry, field, value))) return true
+      if (had !== undefined && (had.includes(address) || isDistinctive(entry, fields, field))) return true
     }
     return false
   }
@@ -124,7 +131,9 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
   await mapBounded(entries, client.pace, async (entry) => {
     for (const { fields } of await readVersionsBefore(kv, entry, { path: entry.path, version: entry.version + 1 }))
       for (const [field, value] of fields)
-        if (isSecretValue(entry, fields, field))
+        if (
+          entry.isNamed === true ? revocableFields(entry, fields).includes(field) : isSecretValue(entry, fields, field)
+        )
           append(byRecord, revokedPath(hub, entry), [`${entry.kind}:${entry.id}`, value])
   })
   for (const [path, values] of byRecord) {

@@ -4,19 +4,17 @@ import type { Hold } from '../plan/index.ts'
 import { changedFields, type Write } from './returns.ts'
 import { isSecretValue } from './secrets.ts'
 
-/** `samples` would replace or remove a secret, and `created` would be new. */
+/** `samples` would replace or remove a secret, and are refused. `written` are new secrets, and other changes. */
 export function secretsFromSamples(
   { entry, present, after }: Omit<Write, 'isPending'>,
   target: VaultTarget,
   sourceOf: (field: string) => ValueSource,
-): { readonly samples: Hold['samples']; readonly created: Hold['samples'] } {
+): { readonly samples: Hold['samples']; readonly written: Hold['samples'] } {
   const isSecret = (field: string): boolean =>
     [after, present].some((fields) => fields !== undefined && isSecretValue(entry, fields, field))
   const found = (target.kind === 'embedded' ? [] : changedFields(present, after))
-    .filter((field) => sourceOf(field).isSample && isSecret(field))
+    .filter((field) => sourceOf(field).isSample && (isSecret(field) || present !== undefined))
     .map((field) => ({ field, source: sourceOf(field).text }))
-  return {
-    samples: found.filter(({ field }) => present?.has(field) === true),
-    created: found.filter(({ field }) => present?.has(field) !== true),
-  }
+  const samples = found.filter(({ field }) => present?.has(field) === true && isSecret(field))
+  return { samples, written: found.filter((one) => !samples.includes(one)) }
 }

@@ -5,6 +5,9 @@ import { isSecretValue } from './secrets.ts'
 it.each([
   ['connection', 'db', 'password', '1234', true],
   ['connection', 'db', 'host', 'db.example.com', false],
+  ['connection', 'chat', 'host', 'hooks.slack.com/services/T0/B0/made-up', true],
+  ['connection', 'chat', 'host', 'https://example.com/in/q7Rm2Xc9Lp4Vb8Nt3Kz6Wd1F', true],
+  ['connection', 'api', 'host', 'https://example.com/v2/orders', false],
   ['connection', 'db', 'login', 'etl', false],
   ['connection', 'db', 'extra.private_key', 'made-up', true],
   ['connection', 'db', 'extra.headers.Authorization', 'Bearer made-up', true],

@@ -1,6 +1,6 @@
 /** Decides which fields are secrets, which never return to an earlier value by themselves. Pure. */
 import { isSecretField, isSensitiveName, parseJsonText } from '../../airflow/index.ts'
-import { classifyName } from '../../airflow/detect/index.ts'
+import { classifyName, isSecretHost } from '../../airflow/detect/index.ts'
 import { exactJsonText, type Json, type Sensitive } from '../../base/sensitive/index.ts'
 import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
 
@@ -25,21 +25,30 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
   const keys = splitFieldPath(field)
   const type = fields.get('conn_type')?.reveal()
   const isByName = isSecretField(typeof type === 'string' ? type : '', keys)
-  if (keys.length === 1) return isByName
+  if (keys.length === 1) return isByName || (field === 'host' && isSecretHost(textOf(value).reveal()))
   return isByName ? verdict !== 'configuration' : verdict === 'secret'
 }
 
-/** Whether unrelated entries are likely to have the same value, such as the `user` or `region` of a service secret. */
-export function isSetting(entry: EntryName, field: string, value: Sensitive<Json>): boolean {
-  return classify(entry, field, value) === 'configuration'
+/** The fields that a revocation of this very entry is about. Its secret may be one that Plenum does not recognise. */
+export function revocableFields(entry: EntryName, fields: Fields): string[] {
+  const secrets = [...fields.keys()].filter((field) => isSecretValue(entry, fields, field))
+  return secrets.length > 0 ? secrets : [entry.kind === 'variable' ? 'value' : 'host'].filter((one) => fields.has(one))
+}
+
+/** Whether another entry with the same value has the same secret. Not so for the `user` or `region` of a service secret. */
+export function isDistinctive(entry: EntryName, fields: Fields, field: string): boolean {
+  const value = fields.get(field)
+  if (value === undefined || !isSecretValue(entry, fields, field)) return false
+  return entry.kind !== 'secret' || classify(entry, field, value) !== 'configuration'
 }
 
 function classify({ kind, id }: EntryName, field: string, value: Sensitive<Json>): string {
   const name = kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
-  return classifyName(
-    name,
-    value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear))),
-  ).kind
+  return classifyName(name, textOf(value)).kind
+}
+
+function textOf(value: Sensitive<Json>): Sensitive<string> {
+  return value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear)))
 }
 
 function isDocument(text: string): boolean {

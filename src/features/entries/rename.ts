@@ -19,6 +19,9 @@ import {
 import { isLostAnswer, readSecretVersions, readVersions } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { freePlace } from './add.ts'
@@ -70,6 +73,7 @@ export function renameEntry(
       throw new CommandError('entry-unfinished', `${titleOf(found)} cannot be renamed: ${interrupted}`, {
         hint: 'run that command again first',
       })
+    await requireNotRevoked(session, found)
     const content = await readContent(session, found)
     if (content === undefined) throw missing(session, found)
     const { data } = content
@@ -123,6 +127,21 @@ export function renameEntry(
     for (const loss of losses) warn(session.observer, loss, undefined, 'entry-history-lost')
     return { ...changed, notes: [...changed.notes, ...losses] }
   })
+}
+
+/** A revocation denies paths, so the new one would be open. @throws {CommandError | VaultError} */
+async function requireNotRevoked(session: Session, { kind, id, project }: Entry): Promise<void> {
+  const { revokedNames } = await import('../revoke/index.ts')
+  const names = await unlessDenied(() => revokedNames(session, 'all'))
+  const of = [`${kind}:${id}`, `project:${project}`].find((name) => names !== 'hidden' && names.includes(name))
+  if (of !== undefined)
+    throw new CommandError(
+      'revocation-in-force',
+      `${visible(of)} is revoked, and Airflow could read it under a new id`,
+      {
+        hint: `replace the value first; ${liftHint(of)}`,
+      },
+    )
 }
 
 interface Target {

@@ -7,16 +7,15 @@
  * as missing. If an import is killed in between and run again, it recognises what is already in Vault by its value, and
  * writes no second version.
  */
-import { basename } from 'node:path'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import {
   accessOf,
   flattenData,
   type HubAccess,
+  isSampleFile,
   type ResolvedEntry,
   type ResolvedField,
-  SAMPLE,
   SOURCE,
   type ValueSource,
 } from '../../hub/index.ts'
@@ -138,7 +137,7 @@ function resolvedEntries(
 }
 
 function sourceOf(origins: ImportedEntry['origins']): ValueSource {
-  const isSample = origins.some(({ place }) => 'file' in place && SAMPLE.test(basename(place.file).toLowerCase()))
+  const isSample = origins.some(({ place }) => 'file' in place && isSampleFile(place.file))
   return { text: abridged([...new Set(origins.map(({ where }) => where))], 3), isSample }
 }
 

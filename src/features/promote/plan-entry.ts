@@ -49,7 +49,7 @@ export interface PlannedEntry {
   readonly source: Entry | undefined
   readonly target: Entry
   readonly due: readonly Version[]
-  /** The new secrets that come from a sample file. */
+  /** The values that come from a sample file. */
   readonly fromSamples?: readonly string[]
 }
 
@@ -151,7 +151,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     version,
     present,
   })
-  const { due, returns, samples, created } = checked
+  const { due, returns, samples } = checked
   const last = due.at(-1)
   const { step } = idle(target, 'unchanged', null)
   if (last === undefined) {
@@ -182,7 +182,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     source,
     target,
     due,
-    fromSamples: created.map(({ field, source: file }) => `${field} of ${target.id} (${file})`),
+    fromSamples: checked.written.map(({ field, source: file }) => `${field} of ${target.id} (${file})`),
   }
 }
 

@@ -20,8 +20,8 @@ interface Checking {
 }
 
 interface Checked extends Hold {
-  /** The secrets that the target gets for the first time, from a sample file. */
-  readonly created: Hold['samples']
+  /** The values from a sample file that are not refused. */
+  readonly written: Hold['samples']
   /** Without the older versions if one of them goes back, because tasks would read it for a moment. */
   readonly due: readonly Version[]
 }
@@ -40,7 +40,7 @@ export async function checkVersions(due: readonly Version[], checking: Checking)
       ? { text: from.environment, isSample: false }
       : valueSource(declared, field, to)
   const last = due.at(-1)
-  if (last === undefined) return { returns: [], samples: [], created: [], due }
+  if (last === undefined) return { returns: [], samples: [], written: [], due }
   const returns = (await returnsOf(last)).map((one) => ({ ...one, source: sourceOf(one.field).text }))
   const change = { entry: target, present, after: fieldsOf(target, last.data) }
   const found = { returns, ...secretsFromSamples(change, to.target, sourceOf) }

@@ -34,7 +34,7 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
     const { notEnded } = await close(session, scope, false)
     if (notEnded.length > 0)
       throw new CommandError('revocation-denied', `this token may not end ${notEnded.join(', ')}`)
-    if (!(await rememberValues(session, scope.owned))) warn(observer, NOT_REMEMBERED)
+    if (!(await rememberValues(session, scope))) warn(observer, NOT_REMEMBERED)
     for (const gap of scope.gaps) warn(observer, gap)
     if (scope.reach.length > 0)
       warn(

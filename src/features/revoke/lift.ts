@@ -6,8 +6,6 @@ import { shellQuote } from '../../airflow/index.ts'
 import { withoutDenials } from '../../hub/index.ts'
 import { serverTime } from '../../vault/index.ts'
 import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
-import type { Entry } from '../../core/entries/entry.ts'
-import { readInventory } from '../../core/entries/inventory.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -17,7 +15,7 @@ import { monitorRole, rotateRole, timerRoles } from '../../core/credentials/time
 import { endLogin, endTokens } from './revoke-logins.ts'
 import { denialsOf, editPolicy, type Policies, readHubPolicies } from './policies.ts'
 import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
-import { notReplaced } from './values.ts'
+import { fieldsWithRevokedValues } from './values.ts'
 
 /** Times are Unix ms, by Vault's clock. */
 export interface Revocation {
@@ -104,8 +102,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
 /** Lifting is still allowed, because an alarm can be false. */
 async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
   if (of.startsWith('role:') || of.startsWith('person:')) return
-  const isRevoked = ({ kind, id, project }: Entry): boolean => [`${kind}:${id}`, `project:${project}`].includes(of)
-  const left = await notReplaced(session, (await readInventory(session)).filter(isRevoked))
+  const left = await fieldsWithRevokedValues(session)
   if (left.length > 0)
     warn(
       session.observer,

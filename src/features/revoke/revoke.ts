@@ -22,7 +22,7 @@ import { readersOf, type ReadsFound } from './readers.ts'
 import { type Replacement, replaceValues, rotatesAlone } from './replace.ts'
 import { notWritable, type PolicyDenial, readScope, type Scope } from './scope.ts'
 import type { Login } from './subject.ts'
-import { rememberValues } from './values.ts'
+import { fieldsWithRevokedValues, rememberValues } from './values.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'> {
   /** Changes nothing, and asks nothing. Default false. */
@@ -77,11 +77,9 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     const closed = await close(session, scope, isDrill)
     const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
     if (!isDrill) await logRevocation(hub, session, { kind: 'revoked', name: scope.of })
-    const gaps = [...scope.gaps]
-    if (!isDrill && !(await rememberValues(session, scope.owned))) {
-      gaps.push(NOT_REMEMBERED)
-      warn(observer, NOT_REMEMBERED)
-    }
+    const further = isDrill ? [] : await gapsOfValues(session, scope)
+    for (const gap of further) warn(observer, gap)
+    const gaps = [...scope.gaps, ...further]
     return { session, scope, result: { of: scope.of, steps, gaps, ...closed, milliseconds, since } }
   })
   if (done === undefined) return undefined
@@ -89,6 +87,13 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
   const reach = await replaceValues(hub, scope.reach, { ...options, isDrill })
   const reads = await readersOf(session, scope.reach, auditLogs, since)
   return { outcome: isDrill ? 'drill' : 'revoked', ...result, reach, ...reads }
+}
+
+async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
+  if (scope.owned.length === 0) return []
+  if (!(await rememberValues(session, scope))) return [NOT_REMEMBERED]
+  const others = await fieldsWithRevokedValues(session, scope.owned)
+  return others.length === 0 ? [] : [`a revoked value is still served as ${abridged(others, 8)}: revoke that too`]
 }
 
 export async function close(session: Session, { of, denials, logins }: Scope, isDrill: boolean): Promise<Closed> {

@@ -1,17 +1,24 @@
 /** The values of a revoked entry: remembers them, and says where they are still stored. */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { readContent } from '../../core/entries/content.ts'
-import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
 import { variablePlaces } from '../../core/entries/variable-places.ts'
-import { isSecretValue, recordRevoked, RevokedValues } from '../../core/replaced/index.ts'
+import { recordRevoked, RevokedValues } from '../../core/replaced/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { describeReference } from '../../hub/index.ts'
+import { describeReference, fieldsOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { readSecret } from '../../vault/index.ts'
+import type { Scope } from './scope.ts'
 
 /** False if this token may not. @throws {CommandError | VaultError} */
-export async function rememberValues(session: Session, entries: readonly Entry[]): Promise<boolean> {
-  const versioned = entries.map((entry) => ({ ...entry, version: versionOf(entry) }))
+export async function rememberValues(session: Session, { of, owned }: Pick<Scope, 'of' | 'owned'>): Promise<boolean> {
+  const versioned = owned.map((entry) => ({
+    ...entry,
+    version: versionOf(entry),
+    isNamed: of === `${entry.kind}:${entry.id}`,
+  }))
   return (await unlessDenied(() => recordRevoked(session, versioned))) !== 'hidden'
 }
 
@@ -24,15 +31,22 @@ export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
   })
 }
 
-/** The fields that still have a revoked value, such as `password of connection broker`. @throws {CommandError | VaultError} */
-export async function notReplaced(session: Session, entries: readonly Entry[]): Promise<string[]> {
+/**
+ * The fields with a revoked value, such as `password of connection broker`, in all entries but `except` that this token may read.
+ * @throws {CommandError | VaultError}
+ */
+export async function fieldsWithRevokedValues(session: Session, except: readonly Entry[] = []): Promise<string[]> {
+  const { client, mount, signal } = session
   const revoked = new RevokedValues(session)
-  const found: string[] = []
-  for (const entry of entries) {
-    const { fields = new Map() } = (await readContent(session, entry)) ?? {}
-    for (const [field, value] of fields)
-      if (isSecretValue(entry, fields, field) && (await revoked.has(entry, field, value)))
-        found.push(`${visible(field)} of ${titleOf(entry)}`)
-  }
-  return found
+  const left = new Set(except.map(({ path }) => path))
+  const entries = (await readInventory(session)).filter(({ path, stored }) => isLive(stored) && !left.has(path))
+  const found = await mapBounded(entries, client.pace, async (entry) => {
+    const read = await unlessDenied(() => readSecret(client, mount, entry.path, { exactNumbers: true, signal }))
+    const fields = read !== 'hidden' && read.kind === 'found' ? fieldsOf(entry, read.data) : new Map()
+    const names: string[] = []
+    for (const field of fields.keys())
+      if (await revoked.has(entry, fields, field)) names.push(`${visible(field)} of ${titleOf(entry)}`)
+    return names
+  })
+  return found.flat()
 }
