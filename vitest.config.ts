@@ -160,7 +160,9 @@ const config: ViteUserConfig = defineConfig({
       // Go compiles its standard library first, once on a machine.
       pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),
       // Only `npm run soak` sets the variable.
-      ...(process.env['PLENUM_SIMULATION'] === undefined ? [] : [pooled('soak', ['test/simulation/long.soak.ts'])]),
+      ...(process.env['PLENUM_SIMULATION'] === undefined
+        ? []
+        : [pooled('soak', ['test/simulation/long.soak.ts'], { execArgv: ['--max-semi-space-size=64'] })]),
       // A hook creates and migrates Airflow's databases.
       pooled('airflow', ['test/airflow/**/*.test.ts', `!${TEAM_TASKS}`], {
         testTimeout: 300_000,

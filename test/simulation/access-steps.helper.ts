@@ -28,6 +28,23 @@ function revoke({ at, oracle }: Context, name: string, onDone: () => void, reads
   }
 }
 
+function invite({ at, world, oracle, step }: Context, team: string): Action {
+  const name = `person${step.serial}`
+  return {
+    at,
+    line: `people add ${name} --right edit --project ${team} -e prod --yes`,
+    async after({ output }, isDone) {
+      const link = /#wrap=([\w.-]+)/.exec(output)?.[1]
+      if (!isDone || link === undefined) return
+      const { password } = (await world.vaults.prod.request('POST', 'sys/wrapping/unwrap', {}, link)).body.data
+      const token = await oracle.access.logInPerson(name, password)
+      if (token !== undefined) oracle.access.people.set(name, { name, team, password, token })
+    },
+    unfinished: ({ output }) =>
+      oracle.access.people.has(name) || output.includes(`people link ${name}`) ? [] : [`${name} cannot log in`],
+  }
+}
+
 /** `how` concerns roles, whose batch tokens outlive a revocation by an hour. */
 function lift(context: Context, name: string, how: 'wait' | 'at once' | 'too early'): Action[] {
   const { at, oracle, world, note } = context
@@ -109,7 +126,7 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
   },
 
   lift: {
-    weight: 7,
+    weight: 10,
     writes: 2,
     onHost: true,
     plan(context) {
@@ -121,54 +138,30 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
     },
   },
 
-  'people add': {
-    weight: 2,
-    writes: 3,
-    plan({ at, world, oracle, step, choose }) {
-      const [name, team] = [`person${step.serial}`, choose(TEAMS)]
-      const { prod } = world.vaults
-      return [
-        {
-          at,
-          line: `people add ${name} --right edit --project ${team} -e prod --yes`,
-          async after({ output }, isDone) {
-            const link = /#wrap=([\w.-]+)/.exec(output)?.[1]
-            if (!isDone || link === undefined) return
-            const { password } = (await prod.request('POST', 'sys/wrapping/unwrap', {}, link)).body.data
-            const token = await oracle.access.logInPerson(name, password)
-            if (token !== undefined) oracle.access.people.set(name, { name, team, password, token })
-          },
-          unfinished: ({ output }) =>
-            oracle.access.people.has(name) || output.includes(`people link ${name}`) ? [] : [`${name} cannot log in`],
-        },
-      ]
-    },
-  },
+  'people add': { weight: 2, writes: 3, plan: (context) => [invite(context, context.choose(TEAMS))] },
 
   'set by a person': {
     weight: 2,
     writes: 3,
-    plan({ at, world, oracle, entry: chooseEntry, choose, newSecret }) {
-      const people = [...oracle.access.people.values()]
-      if (people.length === 0) return []
-      const entry = chooseEntry(['prices', 'reports'])
-      const { team } = people.find((person) => person.team === entry.project) ?? choose(people)
-      const input = newSecret(entry.name)
-      return [
-        {
-          at,
-          as: [`plenum-${world.hub}-edit-${team}`],
-          line: `set ${entry.id} ${SECRET_FIELDS[entry.name]} -e prod --yes`,
-          input,
-          orders: [entry.name],
-          unfinished: () => lacking(oracle, 'prod', entry, input),
-        },
-      ]
+    plan(context) {
+      const { at, world, oracle } = context
+      const entry = context.entry(['prices', 'reports'])
+      const input = context.newSecret(entry.name)
+      const set: Action = {
+        at,
+        as: [`plenum-${world.hub}-edit-${entry.project}`],
+        line: `set ${entry.id} ${SECRET_FIELDS[entry.name]} -e prod --yes`,
+        input,
+        orders: [entry.name],
+        unfinished: ({ status }) => (status === 0 ? lacking(oracle, 'prod', entry, input) : []),
+      }
+      const hasPeople = [...oracle.access.people.values()].some(({ team }) => team === entry.project)
+      return hasPeople ? [set] : [{ ...invite(context, entry.project), isPreparation: true }, set]
     },
   },
 
   'people remove': {
-    weight: 2,
+    weight: 3,
     writes: 3,
     plan(context) {
       const { at, oracle, choose } = context

@@ -49,9 +49,11 @@ export class Oracle {
     return oracle
   }
 
-  async checkValues(change: Change): Promise<void> {
+  async checkValues({ written }: Ran, change: Change): Promise<void> {
     for (const environment of ['dev', 'prod'] as const) {
-      const contents = await this.world.vaults[environment].contents(this.world.hub)
+      const vault = this.world.vaults[environment]
+      if (!written.has(vault)) continue
+      const contents = await vault.contents(this.world.hub)
       const { back, lost } = this.values[environment].update(contents, change)
       const named = (finding: string): string => `${environment}: ${finding}`
       requireNone('back', back.map(named))

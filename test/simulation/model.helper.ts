@@ -67,7 +67,9 @@ export class Values {
       const wasHalfway = this.halfway.delete(path)
       if (now === undefined) continue
       // docs/history.md: versions arrive oldest first. Until the second run, this must not be reported as healthy.
-      if (isCut && passing.has(now)) {
+      const { marks = {} } = this.contents.get(path) ?? {}
+      const isMoving = 'plenum-copy-of' in marks && !('plenum-version' in marks) && this.replaced.has(now)
+      if (isCut && (passing.has(now) || isMoving)) {
         this.halfway.set(path, now)
         continue
       }

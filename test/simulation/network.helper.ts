@@ -19,6 +19,7 @@ export interface Cut {
 export interface Traffic {
   /** The writes that Vault executed, as `POST /v1/…`. */
   readonly writes: string[]
+  readonly written: Set<Vault>
   /** The request at which the command was cut off. */
   cutAt?: string
 }
@@ -31,7 +32,7 @@ export async function overNetwork(
   { cut, onCut, onRequest }: { cut: Cut | undefined; onCut(): void; onRequest(): void },
   command: () => Promise<void>,
 ): Promise<Traffic> {
-  const traffic: Traffic = { writes: [] }
+  const traffic: Traffic = { writes: [], written: new Set() }
 
   async function deliver(origin: unknown, request: RawRequest): Promise<RawResponse> {
     const vault = vaults.find(({ address }) => address === origin)
@@ -46,6 +47,7 @@ export async function overNetwork(
       onCut()
       if (!cut.arrives) throw lost()
     }
+    traffic.written.add(vault)
     traffic.writes.push(`${method} ${path}`)
     const response = await vault.send(request)
     if (isLast) throw lost()

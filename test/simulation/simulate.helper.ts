@@ -63,7 +63,7 @@ class Run {
   readonly #tally: Tally
   readonly #backups: Backup[] = []
   /** Each starts with the command that was cut off. */
-  readonly #interrupted: Action[][] = []
+  readonly #interrupted: { readonly actions: Action[]; readonly declared: string }[] = []
   /** docs/backup.md: until a restore has finished, revoked access may be back, and `verify` has to fail. */
   #isRestoring = false
 
@@ -82,7 +82,7 @@ class Run {
     world.pass(60_000)
     if (step.usesGit && at.pull()) world.log.push(`${at.name}$ git pull`)
     const logged = world.log.length
-    const actions = step.kind === 'rerun' ? (this.#interrupted.shift() ?? []) : await kind.plan(this.#context(step, at))
+    const actions = step.kind === 'rerun' ? this.#resume() : await kind.plan(this.#context(step, at))
     if (actions.length === 0 && world.log.length === logged) return
     counts.ran += 1
     const own = actions.find(({ isPreparation }) => isPreparation !== true)
@@ -92,7 +92,7 @@ class Run {
       const isCut = ran.cutAt !== undefined
       if (isCut) counts.cut += 1
       if (isCut && step.rerun === 'later') {
-        this.#interrupted.push(actions.slice(index))
+        this.#interrupted.push({ actions: actions.slice(index), declared: action.at.read('plenum.yaml') })
         break
       }
       const writes = ran.writes.length
@@ -117,6 +117,14 @@ class Run {
     this.brokenFor = 0
   }
 
+  /** What a command has to achieve was worked out from the plenum.yaml of its first run. */
+  #resume(): Action[] {
+    const { actions = [], declared } = this.#interrupted.shift() ?? {}
+    return actions.map((action) =>
+      action.at.read('plenum.yaml') === declared ? action : { ...action, unfinished: () => [] },
+    )
+  }
+
   async #execute(action: Action, cut: Cut | undefined): Promise<Ran> {
     const oracle = this.#oracle
     const { at, line, input, orders = [], copiesHistoryOf, restores } = action
@@ -135,7 +143,7 @@ class Run {
     }
     if (action.replacesVault !== undefined && !isCut && ran.status === 0) this.#isRestoring = false
     const history = copiesHistoryOf === undefined ? [] : oracle.values[copiesHistoryOf].replaced
-    await oracle.checkValues({
+    await oracle.checkValues(ran, {
       isOrdered: (name) => orders === 'all' || orders.includes(name),
       isCut,
       isRename: line.startsWith('rename'),
@@ -144,7 +152,7 @@ class Run {
     await oracle.access.refresh()
     oracle.checkOutput(ran)
     await action.after?.(ran, !isCut && ran.status === 0)
-    if (!this.#isRestoring) await oracle.checkAccess(ran.writes)
+    if (!this.#isRestoring && ran.written.has(this.#world.vaults.prod)) await oracle.checkAccess(ran.writes)
     return ran
   }
 

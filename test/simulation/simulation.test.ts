@@ -1,0 +1,33 @@
+/** The quick run. docs/reliability.md describes the simulation, and how to run it for longer. */
+import { expect, it } from 'vitest'
+import { explore } from './explore.helper.ts'
+import { Violation } from './invariants.helper.ts'
+import { Tally } from './report.helper.ts'
+import { shrink } from './shrink.helper.ts'
+import { type Failure, KINDS } from './simulate.helper.ts'
+import { drawSteps, type Step } from './step.helper.ts'
+
+/** Together these reach every kind of step. After a change to the steps, others may be needed. */
+const SEEDS = [13, 24, 38]
+
+it('keeps the invariants through a year in a hub', { timeout: 900_000 }, async () => {
+  const tally = new Tally()
+  for (const seed of SEEDS) {
+    const report = await explore(seed, { tally, shrinkMs: 120_000 })
+    if (report !== undefined) expect.fail(report)
+  }
+  expect(Object.keys(KINDS).filter((kind) => tally.of(kind).worked === 0)).toEqual([])
+  expect([...tally.kinds.values()].filter(({ cut }) => cut > 0).length).toBeGreaterThan(15)
+  expect(Math.min(tally.health.green, tally.health.broken)).toBeGreaterThan(10)
+})
+
+it('shrinks a failure to the steps that cause it', async () => {
+  const attempt = async (steps: readonly Step[]): Promise<Failure | undefined> => {
+    const has = (serial: number): boolean => steps.some((step) => step.serial === serial)
+    if (!has(7) || !has(60)) return undefined
+    return { violation: new Violation(has(31) ? 'back' : 'lost', ''), steps, log: [], output: '' }
+  }
+  const first = await attempt(drawSteps(KINDS, 1, 60))
+  const { steps } = await shrink(first, attempt, () => true)
+  expect(steps.map(({ serial, cut }) => [serial, cut])).toEqual([7, 31, 60].map((serial) => [serial, undefined]))
+})
