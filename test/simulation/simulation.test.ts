@@ -2,16 +2,19 @@
 import { expect, it } from 'vitest'
 import { explore } from './explore.helper.ts'
 import { Violation } from './invariants.helper.ts'
-import { Tally } from './report.helper.ts'
+import { describeFailure, Tally } from './report.helper.ts'
 import { shrink } from './shrink.helper.ts'
-import { type Failure, KINDS } from './simulate.helper.ts'
+import { type Failure, KINDS, simulate } from './simulate.helper.ts'
 import { drawSteps, type Step } from './step.helper.ts'
 
-/** Together these reach every kind of step. After a change to the steps, others may be needed. */
+/** With a short sequence about people, these reach every kind of step. After a change to the steps, others may be needed. */
 const SEEDS = [13, 24, 38]
 
 it('keeps the invariants through a year in a hub', { timeout: 900_000 }, async () => {
   const tally = new Tally()
+  const ofPeople = Object.entries(KINDS).filter(([name]) => /people|person|^(?:share|pipeline)$/.test(name))
+  const failure = await simulate(drawSteps(Object.fromEntries(ofPeople), 1, 12), tally)
+  if (failure !== undefined) expect.fail(describeFailure(failure, 'run this test'))
   for (const seed of SEEDS) {
     const report = await explore(seed, { tally, shrinkMs: 120_000 })
     if (report !== undefined) expect.fail(report)

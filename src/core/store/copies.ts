@@ -7,7 +7,7 @@
  * first, and the next apply recognises the copy by its value.
  */
 import { copyMarks, type CustomMetadata, isCopy, isMarked, isMarkedFor, writtenVersion } from '../../hub/marks.ts'
-import { isSameData, type KvMount, type KvVersion } from '../../vault/kv-mount.ts'
+import { isSameData, type KvMount, type KvValue, type KvVersion } from '../../vault/kv-mount.ts'
 import { type DataChange, remove, undelete, writeMarks, writeVersion } from './versions.ts'
 
 export interface Original {
@@ -38,7 +38,11 @@ export async function syncCopies(
     const { data } = source
     const isEqual = isSameData(data, copy.data)
     try {
-      if (copy.isLive && !(isEqual ? isOfHub(copy, hub) : isAsWritten(copy, hub))) left.push(copy.path)
+      if (
+        copy.isLive &&
+        !(isEqual ? isOfHub(copy, hub) : isAsWritten(copy, hub) || (await isUnclosed(kv, copy, source, hub)))
+      )
+        left.push(copy.path)
       else if (data !== undefined)
         await closeCopy(kv, original, isEqual ? copy : await writeCopy(kv, original, copy, { kind: 'put', data }))
       else if (copy.isLive) await remove(kv, copy, 'all')
@@ -105,6 +109,15 @@ export function openCopyMarks({ hub, path }: Original, { isLive, marks, version 
 /** Whether an interrupted run has begun this copy. */
 export function isUnfinished(marks: CustomMetadata): boolean {
   return isCopy(marks) && writtenVersion(marks) === undefined
+}
+
+/** Whether a command was interrupted between writing an earlier value of the original to this copy and marking it. */
+async function isUnclosed(kv: KvMount, copy: KvValue, source: KvValue, hub: string): Promise<boolean> {
+  if (!isAsWritten({ ...copy, version: copy.version - 1 }, hub)) return false
+  const { versions } = await kv.readState(source.path)
+  for (const version of versions.toReversed())
+    if (isSameData((await kv.readValue(source.path, version)).data, copy.data)) return true
+  return false
 }
 
 function isAsWritten(copy: KvVersion, hub: string): boolean {

@@ -5,7 +5,14 @@
  *
  * Invariant: the old path is deleted last, so the same command finishes a rename that was interrupted.
  */
-import { type History, readHistory, removeVersions, requireUnchanged, writeHistory } from '../../core/store/index.ts'
+import {
+  type History,
+  readHistory,
+  remove,
+  removeVersions,
+  requireUnchanged,
+  writeHistory,
+} from '../../core/store/index.ts'
 import {
   decidingPath,
   HISTORY_OPEN,
@@ -49,7 +56,7 @@ import {
 } from '../../core/entries/review.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { fieldKeys } from '../../core/entries/sources.ts'
-import { copySteps, mark, withStore, write } from '../../core/entries/write.ts'
+import { copySteps, mark, withStore } from '../../core/entries/write.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -119,7 +126,8 @@ export function renameEntry(
           },
           ...copySteps(session, target, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
-          async () => void (await write(session, entry, { kind: 'delete' })),
+          // Older versions often have the same password, and would stay readable after a revocation or a hand-over.
+          () => withStore(session, entry, (kv, seen) => remove(kv, seen, 'all')),
         ],
       },
       options,

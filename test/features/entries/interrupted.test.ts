@@ -50,6 +50,14 @@ it('a second set updates the copies that the first did not reach', async () => {
   expect(await set()).toMatchObject({ status: 'unchanged' })
 })
 
+it('a copy that was written but not marked still counts as a copy', async () => {
+  const hub = await start()
+  await killAt(/metadata\/.*analytics\/prices/, () => hub.set('prices', 'password', `${CANARY}-2`))
+  await hub.set('prices', 'password', `${CANARY}-3`)
+  expect(await hub.set('prices', 'password', `${CANARY}-3`)).toMatchObject({ status: 'saved', unfinished: [] })
+  expect(await hub.read('connections/analytics/prices')).toMatchObject({ password: `${CANARY}-3` })
+})
+
 it.each([
   ['between two versions', /\/data\/.*trading\/quotes/, 1],
   ['before the new copy', /analytics\/quotes/, 0],
@@ -78,12 +86,13 @@ it('half a renamed history fails verify, and an apply keeps the old entry', asyn
   expect([await hub.reveal('dealer'), await hub.problems()]).toEqual([`${CANARY}-2`, []])
 })
 
-it('a rename there and back keeps the oldest version, and repeats none', async () => {
+it('a rename there and back keeps the oldest version, and leaves none readable under the old id', async () => {
   const hub = await start()
   for (let version = 2; version <= 8; version += 1) await hub.set('broker', 'host', `host-${version}`)
   await hub.rename('broker', 'dealer')
-  expect(await hub.rename('dealer', 'broker')).toMatchObject({ version: 9 })
-  expect(await hub.read('connections/trading/broker?version=1')).toMatchObject({ host: 'broker' })
+  expect(await hub.read('connections/trading/broker?version=1')).toBe(404)
+  expect(await hub.rename('dealer', 'broker')).toMatchObject({ version: 16 })
+  expect(await hub.read('connections/trading/broker?version=9')).toMatchObject({ host: 'broker' })
 })
 
 it('an apply with the old id leaves a renamed entry alone, unless it overwrites', async () => {
