@@ -25,7 +25,7 @@ export async function requireOwnUser(session: Session, subject: Subject): Promis
   const { rule, content, current } = subject
   if (rule.by !== 'postgres' && rule.by !== 'mysql') return []
   const text = (name: string): string => content.fields.get(name)?.map(String).reveal() ?? ''
-  const server = { host: text('host'), port: Number(text('port')) || usualPort(rule.by) }
+  const server = { host: text('host'), port: Number(text('port')) || usualPort(rule.by), engine: rule.by }
   const own = [...new Set([current.login, ...rule.users])].map(
     (user): Login => ({ ...server, user, password: user === current.login ? current.value.reveal() : undefined }),
   )

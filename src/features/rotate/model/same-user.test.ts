@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { compareLogins, loginsIn } from './same-user.ts'
 
-const OWN = { user: 'etl user', host: 'DB.example.com', port: 5432, password: 'p@ss' }
+const OWN = { user: 'etl user', host: 'DB.example.com', port: 5432, password: 'p@ss', engine: 'postgres' }
 const plain = { ...OWN, user: 'etl' }
 
 it.each([
@@ -15,6 +15,7 @@ it.each([
   ['maybe', plain, { value: 'postgresql://etl:p%40ss@pooler/sales' }],
   [undefined, plain, { value: 'postgresql://etl:other@db.example.com:5433/sales' }],
   [undefined, plain, { value: 'postgresql://reader:p%40ss@db.example.com/sales' }],
+  [undefined, plain, { value: 'mysql://etl:p%40ss@db.example.com/sales' }],
   [undefined, plain, { conn_type: 'ssh', host: 'db.example.com', login: 'etl' }],
 ])('%s for %j in %j', (verdict, own, fields) => {
   const logins = loginsIn(new Map(Object.entries<string>(fields).map(([name, text]) => [name, sensitive(text)])))

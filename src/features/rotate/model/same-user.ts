@@ -7,6 +7,7 @@ export interface Login {
   /** Undefined if neither the entry nor its type says. */
   readonly port: number | undefined
   readonly password: string | undefined
+  readonly engine?: 'postgres' | 'mysql' | undefined
 }
 
 const URLS =
@@ -42,7 +43,8 @@ export function loginsIn(fields: Connection): Login[] {
  * with a pooler. `maybe` has the same password at another host, which may be another name for the server.
  */
 export function compareLogins(own: Login, other: Login): 'same' | 'maybe' | undefined {
-  if (own.user !== other.user) return undefined
+  const engines = new Set([own.engine, other.engine].filter((one) => one !== undefined))
+  if (own.user !== other.user || engines.size > 1) return undefined
   const hasSamePassword = own.password !== undefined && own.password === other.password
   if (plainHost(own.host) !== plainHost(other.host)) return hasSamePassword ? 'maybe' : undefined
   return hasSamePassword || other.port === own.port ? 'same' : undefined
@@ -52,7 +54,15 @@ function fromSettings(pairs: readonly (readonly [string, string])[], type: strin
   const find = (pattern: RegExp) => pairs.find(([name]) => pattern.test(name.toLowerCase()))?.[1]
   const [user, host] = [find(USER), find(HOST)]
   if (user === undefined || host === undefined) return []
-  return [{ user, host, port: Number(find(/^port$/)) || usualPort(type), password: find(/^(?:password|pwd)$/) }]
+  return [
+    {
+      user,
+      host,
+      port: Number(find(/^port$/)) || usualPort(type),
+      password: find(/^(?:password|pwd)$/),
+      engine: engineOf(type),
+    },
+  ]
 }
 
 function fromUrls(text: string): Login[] {
@@ -63,13 +73,18 @@ function fromUrls(text: string): Login[] {
     if (user === undefined) return []
     return hosts.split(',').map((one) => {
       const [, host = one, port] = /^(.*):(\d+)$/.exec(one) ?? []
-      return { user, password, host, port: Number(port) || usualPort(scheme) }
+      return { user, password, host, port: Number(port) || usualPort(scheme), engine: engineOf(scheme) }
     })
   })
 }
 
 export function usualPort(type: string): number | undefined {
-  return /postgres/i.test(type) ? 5432 : /mysql|mariadb/i.test(type) ? 3306 : undefined
+  const engine = engineOf(type)
+  return engine && { postgres: 5432, mysql: 3306 }[engine]
+}
+
+function engineOf(type: string): Login['engine'] {
+  return /postgres/i.test(type) ? 'postgres' : /mysql|mariadb/i.test(type) ? 'mysql' : undefined
 }
 
 function decoded(text: string | undefined): string | undefined {
