@@ -10,7 +10,7 @@ import { inputFor, MemoryFiles, MemoryRows, systemError, variableRow } from './h
 import type { FinishPlan } from './finish-plan.ts'
 import { planFinish } from './plan.ts'
 import { undoFinish } from './undo.ts'
-import { forgetUndo, listUndo, newUndoId, readUndo, type UndoStore } from './undo-store.ts'
+import { forgetUndo, listUndo, newUndoId, readUndo, type UndoStore, writeUndo } from './undo-store.ts'
 
 let server: TestServer
 
@@ -218,6 +218,15 @@ describe('a record', () => {
     expect(await codeOf(finish(one))).toBe('finish-undo-taken')
     expect(stateOf(one)).toEqual(BEFORE)
     expect(await listUndo(one.store)).toEqual([{ kind: 'incomplete', id: one.id }])
+  })
+
+  it('is listed before an older one of the same second', async () => {
+    const one = world()
+    await finish(one)
+    const { record } = await readUndo(one.store, one.id)
+    const id = one.id.replace(/[^-]+$/, '00000000')
+    await writeUndo(one.store, { ...record, id, createdAt: record.createdAt + 1 }, undefined)
+    expect(await listUndo(one.store)).toMatchObject([{ index: { id } }, { index: { id: one.id } }])
   })
 
   it('that is missing or incomplete is an error', async () => {

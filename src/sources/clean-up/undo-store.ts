@@ -139,12 +139,16 @@ export async function listUndo(store: UndoStore, signal?: AbortSignal): Promise<
   const { client, mount } = store
   const keys = await listSecrets(client, mount, undoFolder(store), signal)
   const ids = [...new Set(keys.map((key) => key.replace(/\/$/, '')))].filter(isId).sort().reverse()
-  return mapBounded(ids, AT_ONCE, async (id): Promise<UndoListed> => {
+  const listed = await mapBounded(ids, AT_ONCE, async (id): Promise<UndoListed> => {
     const read = await readSecret(client, mount, indexPath(store, id), { signal })
     return read.kind === 'found'
       ? { kind: 'record', index: decodeIndex(read.data.reveal(), id) }
       : { kind: 'incomplete', id }
   })
+  // An id has whole seconds, so it does not order two records of the same second.
+  const records = listed.flatMap((one) => (one.kind === 'record' ? one : []))
+  records.sort((a, b) => b.index.createdAt - a.index.createdAt)
+  return listed.map((one) => (one.kind === 'record' ? (records.shift() ?? one) : one))
 }
 
 /**
