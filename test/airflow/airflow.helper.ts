@@ -61,10 +61,12 @@ export function run(
   child.stderr.on('data', (chunk) => {
     errors += chunk
   })
-  child.stdin.end(input)
   const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
   return new Promise((resolve, reject) => {
     child.once('error', reject)
+    // A program may end without reading its input.
+    child.stdin.on('error', (error: NodeJS.ErrnoException) => error.code === 'EPIPE' || reject(error))
+    child.stdin.end(input)
     child.once('close', (status) => {
       clearTimeout(timer)
       resolve({ status, out, errors })

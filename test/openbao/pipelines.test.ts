@@ -216,7 +216,7 @@ it("applies one team's project alone, with roles that the operator makes and tak
   }
 
   const withoutPipeline =
-    'git checkout HEAD~ -- plenum.yaml; plenum apply -e prod --yes; plenum plan -e prod --exit-code'
+    'export TRADING_KEY=planted-team; git checkout HEAD~ -- plenum.yaml; plenum apply -e prod --yes; plenum plan -e prod --exit-code'
   await as('walls', withoutPipeline, String(field(operator, 'auth', 'client_token')))
   expect((await vault.request('GET', 'auth/github/role/plenum-walls-pipeline-apply-trading')).status).toBe(404)
 })
