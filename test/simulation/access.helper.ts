@@ -34,6 +34,8 @@ export class Access {
   readonly #formerPeople: Person[] = []
   /** The teams that may read each entry. */
   #teams = new Map<string, readonly string[]>([['crm', ['analytics']]])
+  /** The originals that an apply has deleted. */
+  readonly #undeclared = new Set<string>()
   #tokens = new Map<string, string | undefined>()
 
   constructor(world: World) {
@@ -105,6 +107,13 @@ export class Access {
     }
   }
 
+  /** docs/teams.md: a team can still read the older versions of its own entry that is no longer declared. */
+  noteDeletions(before: Contents, after: Contents): void {
+    for (const [path, { live, marks }] of after)
+      if (live === undefined && before.get(path)?.live !== undefined && !('plenum-copy-of' in marks))
+        this.#undeclared.add(path)
+  }
+
   /** The reads of an entry that work now. */
   async readsOf(id: string, contents: Contents): Promise<Reads> {
     const reads = []
@@ -144,7 +153,8 @@ export class Access {
     ]
     const found: string[] = []
     for (const { name, team, token } of readers)
-      for (const [path, { versions }] of contents) {
+      for (const [path, { live, versions }] of contents) {
+        if (live === undefined && this.#undeclared.has(path) && path.includes(`/${team}/`)) continue
         const readable = versions.findLast(({ isDeleted }) => !isDeleted)
         if (readable === undefined || this.#teams.get(nameAt(path))?.includes(team) === true) continue
         if (await this.#reads(token, `${path}?version=${readable.number}`))

@@ -54,6 +54,7 @@ export class Oracle {
       const vault = this.world.vaults[environment]
       if (!written.has(vault)) continue
       const contents = await vault.contents(this.world.hub)
+      if (environment === 'prod' && change.isApply) this.access.noteDeletions(this.values.prod.contents, contents)
       const { back, lost } = this.values[environment].update(contents, change)
       const named = (finding: string): string => `${environment}: ${finding}`
       requireNone('back', back.map(named))

@@ -33,7 +33,10 @@ export const LAYOUT_STEPS: Readonly<Record<string, Kind>> = {
             if (renamed === undefined) return [`plenum.yaml does not declare ${newId}`]
             const values = oracle.values[environment]
             const left = entry.paths.filter((path) => values.secret(path) !== undefined)
-            const current = writes.length > 0 && !values.replaced.has(value ?? '') ? value : values.secret(renamed.path)
+            const current =
+              writes.length > 0 && value !== undefined && !values.replaced.has(value)
+                ? value
+                : values.secret(renamed.path)
             return [
               ...left.map((path) => `${path} still has a value`),
               ...lacking(oracle, environment, renamed, current),

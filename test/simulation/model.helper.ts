@@ -13,6 +13,7 @@ export interface Change {
   readonly isOrdered: (name: string) => boolean
   readonly isCut: boolean
   readonly isRename: boolean
+  readonly isApply: boolean
   /** The old values that a copy of a history passes through. Empty for other commands. */
   readonly passing: ReadonlySet<string>
 }

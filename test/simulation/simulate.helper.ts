@@ -146,6 +146,7 @@ class Run {
     await oracle.checkValues(ran, {
       isOrdered: (name) => orders === 'all' || orders.includes(name),
       isCut,
+      isApply: /^(?:apply|up) /.test(line),
       isRename: line.startsWith('rename'),
       passing: new Set([...history].filter((value) => value !== restores)),
     })

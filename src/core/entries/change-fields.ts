@@ -40,7 +40,16 @@ import { typeOf } from './secrecy.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
-import { copySteps, finishCopies, firstMarks, mark, outdatedCopies, write, type Write } from './write.ts'
+import {
+  copySteps,
+  finishCopies,
+  firstMarks,
+  mark,
+  outdatedCopies,
+  withStoredCopies,
+  write,
+  type Write,
+} from './write.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -56,7 +65,9 @@ export async function changeFields(
   asked: FieldChanges,
   options: ChangeOptions,
 ): Promise<EntryChanged> {
-  const { entry, content, restored } = asked
+  const { content, restored } = asked
+  const entry = await withStoredCopies(session, asked.entry)
+  const absent = (asked.entry.copies ?? []).filter((path) => entry.copies?.includes(path) !== true)
   const before: Values = content?.fields ?? new Map()
   const changes = restored === undefined ? inStoredForm(entry, asked.changes) : asked.changes
   const given = withChanges(before, changes)
@@ -111,6 +122,9 @@ export async function changeFields(
       })),
       notes: [
         ...notes,
+        ...absent.map(
+          (path) => `Vault has no copy at ${visible(path)}: update your checkout, or run \`plenum apply\` to share it`,
+        ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date, and gets this value`),
         ...(await revokedAgain(session, entry, after, changed)),
         ...otherPlaces(session, edits, entry, [...places.keys()]),

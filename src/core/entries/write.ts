@@ -4,7 +4,7 @@
  * Invariant: every write names the version that was reviewed.
  */
 import { unlessDenied } from '../apply/index.ts'
-import { type CustomMetadata, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
+import { type CustomMetadata, interruptedHistory, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type SecretData } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
@@ -69,6 +69,22 @@ export function firstMarks({ hub }: Session, { project = '', declared }: Entry):
 /** Makes `marks` the whole custom metadata of the entry, whose newest version is `version` by now. */
 export async function mark(session: Session, entry: Entry, version: number, marks: CustomMetadata): Promise<void> {
   await withStore(session, entry, (kv, seen) => writeMarks(kv, { ...seen, version }, () => marks))
+}
+
+/**
+ * Leaves out the copies that Vault does not have of an entry that exists. Only an apply shares an entry with a team,
+ * because this plenum.yaml may be older than the last one that was applied.
+ */
+export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
+  const { stored, copies = [] } = entry
+  if (copies.length === 0 || !isLive(stored)) return entry
+  if (interruptedHistory(stored?.customMetadata ?? {}, versionOf(entry)) !== undefined) return entry
+  const kept: string[] = []
+  for (const path of copies) {
+    const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readState(path)))
+    if (copy === 'hidden' || copy.isLive) kept.push(path)
+  }
+  return { ...entry, copies: kept }
 }
 
 /** One step for each copy, so that one that fails holds up no other. */

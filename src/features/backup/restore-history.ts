@@ -12,7 +12,7 @@ import { isLostAnswer, readVersions, type SecretData } from '../../vault/index.t
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
-import { withStore } from '../../core/entries/write.ts'
+import { withStore, withStoredCopies } from '../../core/entries/write.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -136,8 +136,9 @@ async function writeVersions(
   }
 }
 
-async function finishCopies({ client, mount, hub }: Session, entry: Entry): Promise<string[]> {
-  const left = await syncCopies(kvMount(client, mount), hub.name, entry)
+async function finishCopies(session: Session, entry: Entry): Promise<string[]> {
+  const { client, mount, hub } = session
+  const left = await syncCopies(kvMount(client, mount), hub.name, await withStoredCopies(session, entry))
   return left.map((path) => `the copy at ${visible(path)} stays as it is, because somebody else wrote it`)
 }
 

@@ -56,7 +56,7 @@ import {
 } from '../../core/entries/review.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { fieldKeys } from '../../core/entries/sources.ts'
-import { copySteps, mark, withStore } from '../../core/entries/write.ts'
+import { copySteps, mark, withStore, withStoredCopies } from '../../core/entries/write.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -92,6 +92,7 @@ export function renameEntry(
     if ((found.declared ?? target.declared)?.rotate !== undefined)
       await (await import('../rotate/index.ts')).Journal.requireFinished(session, found)
     const entry = { ...found, copies: renamed(target, found.id).copies }
+    const { copies } = renamed(await withStoredCopies(session, entry), target.id)
     const edits = redeclared(session, entry, target)
     const losses: string[] = []
     const changed = await propose(
@@ -124,7 +125,7 @@ export function renameEntry(
             const moved = { ...movedMarks(marks, version - versionOf(entry)), [RENAMED_FROM]: entry.id }
             await mark(session, { ...target, stored: await storedAt(session, target) }, version, moved)
           },
-          ...copySteps(session, target, { kind: 'put', data }),
+          ...copySteps(session, { ...target, copies }, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
           // Older versions often have the same password, and would stay readable after a revocation or a hand-over.
           () => withStore(session, entry, (kv, seen) => remove(kv, seen, 'all')),

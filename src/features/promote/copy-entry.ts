@@ -15,6 +15,7 @@ import {
 import { kvMount, kvState } from '../../vault/kv2-mount.ts'
 import { isSame } from '../../core/entries/content.ts'
 import { versionOf } from '../../core/entries/entry.ts'
+import { withStoredCopies } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { promotedMarks } from './marks.ts'
 import type { PlannedEntry } from './plan-entry.ts'
@@ -27,7 +28,7 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
   const { hub, client, mount } = to
   const kv = kvMount(client, mount)
   await writeDue(kv, planned, from, to)
-  const left = await syncCopies(kv, hub.name, target)
+  const left = await syncCopies(kv, hub.name, await withStoredCopies(to, target))
   if (left.length > 0)
     throw new CommandError('promotion-unfinished', `somebody else wrote its copy at ${left.join(', ')}`, {
       hint: `\`plenum plan -e ${to.environment}\` shows it`,

@@ -8,7 +8,7 @@ import { changeFields } from '../../core/entries/change-fields.ts'
 import { type Content, differences, isSame, readContent, textOf } from '../../core/entries/content.ts'
 import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
-import { firstMarks, mark } from '../../core/entries/write.ts'
+import { firstMarks, mark, withStoredCopies } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
@@ -79,7 +79,8 @@ export function changedMeanwhile(session: Session, entry: Entry, what: 'value' |
 /** Gives the entry and its copies the new value, as far as they lack it. @throws {CommandError | VaultError} */
 export async function writeNew(session: Session, subject: Subject, { next }: Change): Promise<Written[]> {
   const { client, mount, hub } = session
-  const { entry, content, rule } = subject
+  const { content, rule } = subject
+  const entry = await withStoredCopies(session, subject.entry)
   const changes = new Map([[rule.field, next.value]])
   if (rule.users.length === 2) changes.set('login', sensitive(next.login))
   if (holds(subject, next)) await finishMark(session, subject, [...changes.keys()])

@@ -144,3 +144,17 @@ it('revoke denies an entry where Vault has it, and a second run takes no denial 
   await revoke(hub.open(), 'prices', agreeing())
   expect(await reads()).toEqual([403, 403])
 })
+
+it('an outdated checkout does not share an entry again by changing or renaming it', async () => {
+  const hub = await start()
+  await hub.edit(PRICES, HANDED_OVER).up()
+  hub.edit(HANDED_OVER, PRICES)
+  const { notes, unfinished } = await hub.set('prices', 'password', `${CANARY}-2`)
+  expect([notes.join(), unfinished]).toEqual([
+    expect.stringContaining('no copy at airflow/connections/analytics/prices'),
+    [],
+  ])
+  await hub.rename('prices', 'quotes')
+  for (const id of ['prices', 'quotes']) expect(await hub.read(`connections/analytics/${id}`)).toBe(404)
+  expect(await hub.read('connections/trading/quotes')).toMatchObject({ password: `${CANARY}-2` })
+})
