@@ -9,7 +9,8 @@ import type { RotationRule } from './hub.ts'
 
 export const LOGIN = 'plenum-login'
 
-export type LoginState = 'works' | 'stale' | 'untested'
+/** An `expiring` login works, and will stop working before its next rotation. */
+export type LoginState = 'works' | 'expiring' | 'stale' | 'untested'
 
 type Marks = Readonly<Record<string, string>>
 
@@ -21,8 +22,11 @@ export function loginMark(state: LoginState, version: number): Marks {
 export function readLoginMark(marks: Marks): { readonly state: LoginState; readonly version: number } | undefined {
   const text = marks[LOGIN]
   if (text === undefined) return undefined
-  const [, state, version = 0] = /^(works|stale) (\d{1,15})$/.exec(text) ?? []
-  return { state: state === 'works' || state === 'stale' ? state : 'untested', version: Number(version) }
+  const [, state, version = 0] = /^(works|expiring|stale) (\d{1,15})$/.exec(text) ?? []
+  return {
+    state: state === 'works' || state === 'expiring' || state === 'stale' ? state : 'untested',
+    version: Number(version),
+  }
 }
 
 /** Whether a change of this field can change the result of a login. */

@@ -8,6 +8,8 @@ export type Failure =
   | 'login'
   /** The login is refused because of where it comes from. */
   | 'origin'
+  | 'locked'
+  | 'expired'
   | 'password-policy'
   | 'unknown'
   | 'tls'

@@ -23,9 +23,11 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['28000', 'login'],
   ['ER_ACCESS_DENIED_ERROR', 'login'],
   ['ER_ACCESS_DENIED_NO_PASSWORD_ERROR', 'login'],
-  ['ER_ACCOUNT_HAS_BEEN_LOCKED', 'login'],
-  ['ER_MUST_CHANGE_PASSWORD', 'login'],
-  ['ER_MUST_CHANGE_PASSWORD_LOGIN', 'login'],
+  ['ER_ACCOUNT_HAS_BEEN_LOCKED', 'locked'],
+  ['ER_USER_ACCESS_DENIED_FOR_USER_ACCOUNT_BLOCKED_BY_PASSWORD_LOCK', 'locked'],
+  ['ER_USER_IS_BLOCKED', 'locked'],
+  ['ER_MUST_CHANGE_PASSWORD', 'expired'],
+  ['ER_MUST_CHANGE_PASSWORD_LOGIN', 'expired'],
   // MySQL 8.4 also answers so for some users that do not exist.
   ['ER_PLUGIN_IS_NOT_LOADED', 'login'],
   ['ER_HOST_NOT_PRIVILEGED', 'origin'],
@@ -74,6 +76,12 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ER_DUP_ENTRY', 'changed'],
 ])
 
+/** The driver gives these errors of MariaDB the names that their numbers have in MySQL, where they are about bulk loads. */
+const MARIADB_CODES: ReadonlyMap<unknown, string> = new Map([
+  [4150, 'ER_USER_IS_BLOCKED'],
+  [4151, 'ER_ACCOUNT_HAS_BEEN_LOCKED'],
+])
+
 /** What was tried. `label` is that of the target. */
 export interface Attempt {
   readonly label: string
@@ -108,7 +116,8 @@ export function failed(failure: Failure, attempt: Attempt): AirflowDatabaseError
 
 export function codeOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined
-  return typeof error.code === 'string' && /^[A-Za-z0-9_]{1,60}$/.test(error.code) ? error.code : undefined
+  if ('errno' in error && MARIADB_CODES.has(error.errno)) return MARIADB_CODES.get(error.errno)
+  return typeof error.code === 'string' && /^[A-Za-z0-9_]{1,80}$/.test(error.code) ? error.code : undefined
 }
 
 function failureFor(code: string | undefined): Failure | undefined {
@@ -147,6 +156,16 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
     code: 'import-database-login',
     text: 'the database does not let this user in from this machine',
     hint: "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
+  }),
+  locked: () => ({
+    code: 'import-database-login',
+    text: 'the account is locked',
+    hint: "unlock it with ALTER USER … ACCOUNT UNLOCK, or with FLUSH PRIVILEGES after MariaDB's max_password_errors",
+  }),
+  expired: () => ({
+    code: 'import-database-login',
+    text: 'the password has expired',
+    hint: 'set a new password in the database',
   }),
   'password-policy': () => ({
     code: 'import-database-failed',

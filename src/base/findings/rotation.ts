@@ -17,7 +17,7 @@ export const ROTATION = {
     mend: 'let it finish; one that died on another machine counts as gone after ten minutes',
   },
   'rotation-unfinished': {
-    happened: 'an entry cannot be renamed while its rotation is open',
+    happened: 'an entry cannot be renamed or removed while its rotation is open',
     mend: 'finish the rotation, or give it up with `--abandon`',
   },
   'rotation-changed': {

@@ -92,6 +92,11 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     mayRead(`${mount}/data/${statePath(hub)}`, 'the record of backups'),
     mayRead(`${own}/access-review`, 'the date of the last review'),
     { path: { below: `${own}/rotation/records` }, capabilities: ['read'], why: 'the dates of rotations' },
+    {
+      path: { below: `${mount}/metadata/${ownFolder(hub)}/rotation/records` },
+      capabilities: ['list'],
+      why: 'rotations whose rule is gone',
+    },
     { path: { startingWith: `${POLICIES}/${prefix}` }, capabilities: ['read'], why: "compare the hub's policies" },
     ...platformRoleRules(hub, [...methods], 'read'),
     ...[...appRoles, backupRole(hub), timerRoleName(hub, TIMER.renew), timerRoleName(hub, TIMER.rotate), name].flatMap(

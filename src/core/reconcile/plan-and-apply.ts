@@ -12,6 +12,7 @@ import { publishAfter } from './publish.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
 import { type VaultWork, withVault } from '../runtime/with-vault.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
+import type { VaultClient } from '../../vault/index.ts'
 
 export interface PlanHubOptions extends OperationOptions {
   /**
@@ -61,6 +62,8 @@ export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
   /** Makes the client. Default: the operator's. */
   readonly enter?: VaultWork<Applied>['enter']
+  /** Runs with the same login, if something was changed. */
+  readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
 }
 
 export interface Applied {
@@ -85,6 +88,7 @@ export async function applyHub(hub: OpenHub, options: ApplyHubOptions): Promise<
       if (!isIdle && !(await approve(plan, endpoint))) return { plan, applied: undefined }
       const applied = isIdle ? NOTHING_DONE : await executePlan(hub, plan, { ...wanted, client })
       await publishAfter(hub.hub, plan, applied, { ...wanted, client })
+      if (applied.done.length > 0 && !signal.aborted) await options.afterChanges?.(endpoint, client)
       return { plan, applied }
     },
   })

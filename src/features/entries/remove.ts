@@ -39,6 +39,8 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
     const { declared, stored } = entry
     if (declared === undefined && !isLive(stored)) throw missing(session, entry)
     await requireChangeable(session, entry)
+    if (declared?.rotate !== undefined)
+      await (await import('../rotate/index.ts')).Journal.requireFinished(session, entry)
     const users = [...new Set(allCopiers(hub, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
     if (users.length > 0)
       throw new CommandError('entry-in-use', `${titleOf(entry)} gives its value to ${users.join(', ')}`, {

@@ -2,6 +2,7 @@
 import { unlessDenied } from '../../core/apply/index.ts'
 import { readSecret } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
 import { differences, readContent } from '../../core/entries/content.ts'
@@ -33,7 +34,13 @@ export function restoreEntry(
     const entry = await findEntry(session, name)
     const restored = await restoreVersion(session, entry, version, options)
     if (restored.status !== 'saved' || entry.declared?.rotate === undefined) return restored
-    const { checkRotatedEntries } = await import('../rotate/index.ts')
+    const { checkRotatedEntries, Journal } = await import('../rotate/index.ts')
+    if ((await Journal.peek(session, entry))?.open)
+      warn(
+        session.observer,
+        `the rotation of ${titleOf(entry)} is unfinished`,
+        `to keep the restored value, run \`plenum rotate ${nameOf(session, entry)} --abandon\``,
+      )
     const [login] = await checkRotatedEntries(session, { names: [`${entry.kind}:${entry.id}`] })
     return login === undefined ? restored : { ...restored, login }
   })

@@ -1,6 +1,6 @@
 /** The check of rotations: what is overdue, stopped halfway, stale or untested. It reads no secret. */
 import { nameOf, type Session } from '../../core/entries/find.ts'
-import { type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'
+import { expiringFix, orphanFix, type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'
 import { secondsUntil } from './inside.ts'
 import { type Checked, type Sample, sample } from './model/metrics.ts'
 
@@ -9,18 +9,21 @@ export async function checkRotations(session: Session): Promise<Checked> {
 }
 
 function samplesOf(session: Session, rotation: Rotation): Sample[] {
-  const { kind, id, project, by, dueAt, stage, isStopped, login } = rotation
+  const { kind, id, project, by, dueAt, stage, isStopped, login, lacks } = rotation
   const labels = { project, entry: `${kind}:${id}` }
   const name = nameOf(session, rotation)
   const admin = session.hub.entries.find((one) => one.kind === kind && one.id === id)?.rotate?.admin
   const isReplacing = stage === 'set' || stage === 'test' || stage === 'write'
-  const goOn = [`it is at the stage ${stage}: run \`plenum rotate ${name}\` to finish it`]
+  const goOn = [
+    lacks === 'rule' ? orphanFix(name) : `it is at the stage ${stage}: run \`plenum rotate ${name}\` to finish it`,
+  ]
   return [
     ...(dueAt === null ? [] : [sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), labels)]),
     sample('plenum_rotation_stopped', isStopped && isReplacing, { ...labels, phase: 'replace' }, goOn),
     sample('plenum_rotation_stopped', isStopped && !isReplacing, { ...labels, phase: 'retire' }, goOn),
     // While a value is being replaced, the fix is to finish the rotation.
     sample('plenum_login_stale', login === 'stale' && !isReplacing, labels, [staleFix(name, { by, admin })]),
+    sample('plenum_login_expiring', login === 'expiring', labels, [expiringFix(name)]),
     sample('plenum_login_untested', login === 'untested' && !isReplacing, labels, [untestedFix(name, rotation)]),
   ]
 }

@@ -50,7 +50,10 @@ async function replace(
   if (!rotatesAlone(entry)) return { state: 'by-hand', text: `REPLACE IT YOURSELF: ${call}` }
   if (isDrill) return { state: 'has-rule', text: `its ${rule.field} would be rotated by ${rule.by}` }
   const failed = (why: readonly string[]) =>
-    ({ state: 'failed', text: `NOT ROTATED: ${why.join('; ')}; go on with ${call}` }) as const
+    ({
+      state: 'failed',
+      text: `NOT ROTATED: ${why.join('; ')}; the old value may still work: fix that and run ${call}, or change it at its provider now and store it with \`plenum set ${nameOf(hub, entry)}\``,
+    }) as const
   const { rotateEntry } = await import('../rotate/index.ts')
   try {
     const { status, notes } = await rotateEntry(hub, `${entry.kind}:${entry.id}`, {

@@ -7,10 +7,12 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type DeclaredEntry, readLoginMark, type RotationRule } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { recordLogin } from './login.ts'
-import { ProviderError, RejectedError } from './model/rotator.ts'
+import { Journal } from './journal.ts'
+import { rotationOf } from './list.ts'
+import { loginStateOf, mayLockAccount, recordLogin } from './login.ts'
+import { BlockedError, type Expiry, ProviderError, RejectedError } from './model/rotator.ts'
 import type { LoginCheck } from './outcome.ts'
-import { readSubject, ruleOf, testAtProvider } from './subject.ts'
+import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
 
 export interface CheckOptions extends EntryOptions {
   /** Ids, or `kind:id`. Default: every entry with a rule. */
@@ -24,15 +26,17 @@ export function checkRotations(hub: OpenHub, options: CheckOptions): Promise<Log
   return inSession(hub, options, 'change', (session) => checkRotatedEntries(session, options))
 }
 
+interface How extends Pick<CheckOptions, 'names' | 'tested'> {
+  /** The timer's run, which is repeated every hour and so avoids logins that fail. */
+  readonly isRoutine?: boolean
+}
+
 /** An entry that cannot be tested does not stop the others. @throws {CommandError} for a name without a rule */
-export async function checkRotatedEntries(
-  session: Session,
-  { names, tested = false }: Pick<CheckOptions, 'names' | 'tested'> = {},
-): Promise<LoginCheck[]> {
+export async function checkRotatedEntries(session: Session, how: How = {}): Promise<LoginCheck[]> {
   const checks: LoginCheck[] = []
-  for (const { declared, rule } of await chosen(session, names)) {
+  for (const { declared, rule } of await chosen(session, how.names)) {
     const { kind, id, project } = declared
-    const result = await checkOne(session, declared, rule, tested).catch((error: unknown) => {
+    const result = await checkOne(session, declared, rule, how).catch((error: unknown) => {
       session.signal.throwIfAborted()
       return notTested(error)
     })
@@ -62,19 +66,27 @@ async function checkOne(
   session: Session,
   declared: DeclaredEntry,
   { by }: RotationRule,
-  tested: boolean,
+  { tested = false, isRoutine = false }: How,
 ): Promise<Result> {
   if (by === 'generate') return { status: 'untested', cause: 'no-provider', reason: 'it has no provider', fix: null }
   const subject = await readSubject(session, `${declared.kind}:${declared.id}`)
   const { entry } = subject
   const name = nameOf(session, entry)
   if (by === 'hand' && !tested) return byHand(entry, name)
-  let result = WORKS
+  const before = loginStateOf(entry, subject.rule, null)
+  if (isRoutine && mayLockAccount({ by, login: before }))
+    return { status: 'stale', cause: null, reason: NOT_REPEATED, fix: staleFix(name, subject.rule) }
+  let result: Result
   try {
-    await testAtProvider(session, subject)
+    const expiry = await testAtProvider(session, subject, !isRoutine || before === 'stale' || before === 'untested')
+    result = expiry === undefined ? WORKS : await judgeExpiry(session, subject, expiry)
   } catch (error) {
     if (!(error instanceof RejectedError)) throw error
-    result = { status: 'stale', cause: null, reason: error.message, fix: staleFix(name, subject.rule) }
+    const fix =
+      error instanceof BlockedError
+        ? `${error.fix}, then run \`plenum rotate --check ${name}\``
+        : staleFix(name, subject.rule)
+    result = { status: 'stale', cause: null, reason: error.message, fix }
   }
   try {
     await recordLogin(session, entry, result.status)
@@ -87,12 +99,41 @@ async function checkOne(
   return result
 }
 
-/** How to get out of a stale login. A user cannot change its own password without the current one. */
+const NOT_REPEATED = 'it failed its last test, which --due does not repeat because failed logins can lock the account'
+/** How early the expiry of a password is reported if no rotation is planned. */
+const NOTICE_MS = 14 * 86_400_000
+
+async function judgeExpiry(session: Session, { entry, rule }: Subject, { at, setting }: Expiry): Promise<Result> {
+  const record = await Journal.peek(session, entry)
+  const { dueAt = null, isDue = false } = record === undefined ? {} : rotationOf(entry, rule, record)
+  const isPlanned = dueAt !== null && !isDue
+  if (at > (isPlanned ? Date.parse(dueAt) : Date.now() + Math.min(NOTICE_MS, rule.everyMs ?? Infinity))) return WORKS
+  return {
+    status: 'expiring',
+    cause: null,
+    reason: `its password expires on ${new Date(at).toISOString().slice(0, 10)} (${setting})${isPlanned ? ', before the next rotation' : ''}`,
+    fix: expiringFix(nameOf(session, entry)),
+  }
+}
+
+export function expiringFix(name: string): string {
+  return `extend or remove the limit in the database, then run \`plenum rotate --check ${name}\``
+}
+
+/**
+ * How to get out of a stale login. A user cannot change its own password without the current one, and after a backup was
+ * restored no version in Vault may have it.
+ */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
-  const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\`, then run \`plenum rotate --check ${name}\``
-  return (by === 'postgres' || by === 'mysql') && admin === undefined
-    ? store
-    : `run \`plenum rotate ${name}\`, or ${store}`
+  const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``
+  const check = `run \`plenum rotate --check ${name}\``
+  if (by !== 'postgres' && by !== 'mysql') return `run \`plenum rotate ${name}\`, or ${store}, then ${check}`
+  const fix =
+    admin === undefined
+      ? `${store}; if nobody has it, set a new password in the database and store that`
+      : `run \`plenum rotate ${name}\`, or ${store}`
+  const block = by === 'postgres' ? 'If VALID UNTIL has passed, extend it' : 'If the account is locked, unlock it'
+  return `${fix}. ${block} first. Then ${check}`
 }
 
 export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): string {

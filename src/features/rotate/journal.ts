@@ -6,16 +6,17 @@
  */
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
+import { mapBounded } from '../../base/concurrency/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
-import { readSecret, readSecretVersions, VaultError, writeSecret } from '../../vault/index.ts'
-import { type Entry, titleOf } from '../../core/entries/entry.ts'
+import { listAllSecrets, readSecret, readSecretVersions, VaultError, writeSecret } from '../../vault/index.ts'
+import { type Entry, KINDS, titleOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { isAlive } from '../../core/runtime/server-file.ts'
-import { type Holder, NEVER_ROTATED, parseRecord, type RotationRecord } from './model/record.ts'
+import { type Holder, NEVER_ROTATED, type OpenRotation, parseRecord, type RotationRecord } from './model/record.ts'
 import type { Change } from './model/rotator.ts'
 
 const LEASE_MS = 600_000
@@ -49,11 +50,35 @@ export class Journal {
     return journal
   }
 
-  /** A record is stored under its entry's id. A token that may not read it is let through. @throws {CommandError | VaultError} */
-  static async requireFinished(session: Session, entry: Named): Promise<void> {
+  /** Undefined if this token may not read the record, or if it is damaged. @throws {VaultError} */
+  static async peek(session: Session, entry: Named): Promise<RotationRecord | undefined> {
     const path = new Journal(session, entry).#path('records')
     const read = await unlessDenied(() => readSecret(session.client, session.mount, path))
-    if (read !== 'hidden' && read.kind === 'found' && parseRecord(read.data.reveal())?.open)
+    if (read === 'hidden') return undefined
+    return read.kind === 'found' ? parseRecord(read.data.reveal()) : NEVER_ROTATED
+  }
+
+  /** The open rotations of entries that have no rule any more. None if this token may not list them. @throws {VaultError} */
+  static async orphans(session: Session): Promise<(Named & { record: RotationRecord; open: OpenRotation })[]> {
+    const { client, mount, hub, signal } = session
+    const folder = `${ownFolder(hub)}/rotation/records`
+    const names = await unlessDenied(() => listAllSecrets(client, mount, folder, { concurrency: client.pace, signal }))
+    const ruled = new Set(hub.entries.flatMap(({ kind, id, rotate }) => (rotate === undefined ? [] : `${kind}/${id}`)))
+    const unruled = (names === 'hidden' ? [] : names)
+      .filter((name) => !ruled.has(name))
+      .flatMap((name) =>
+        KINDS.filter((kind) => name.startsWith(`${kind}/`)).map((kind) => ({ kind, id: name.slice(kind.length + 1) })),
+      )
+    const found = await mapBounded(unruled, client.pace, async (entry) => {
+      const record = await Journal.peek(session, entry)
+      return record?.open ? [{ ...entry, record, open: record.open }] : []
+    })
+    return found.flat()
+  }
+
+  /** A record is stored under its entry's id. A token that may not read it is let through. @throws {CommandError | VaultError} */
+  static async requireFinished(session: Session, entry: Named): Promise<void> {
+    if ((await Journal.peek(session, entry))?.open)
       throw new CommandError('rotation-unfinished', `the rotation of ${titleOf(entry)} is unfinished`, {
         hint: `finish it with \`plenum rotate ${nameOf(session, entry)}\`, or give it up with --abandon`,
       })

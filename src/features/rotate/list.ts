@@ -2,29 +2,50 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { RotationRule } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { declaredEntry, type Entry, isLive } from '../../core/entries/entry.ts'
+import { declaredEntry, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isAtWork, isRunningHere, Journal } from './journal.ts'
 import { loginStateOf } from './login.ts'
 import type { Rotation } from './outcome.ts'
 import { isoOrNull } from '../../base/text/time.ts'
-import type { RotationRecord } from './model/record.ts'
+import { parseRuleText, type RotationRecord, ruleText } from './model/record.ts'
 
 /** @throws {CommandError | VaultError} */
 export function listRotations(hub: OpenHub, options: EntryOptions): Promise<Rotation[]> {
   return inSession(hub, options, 'look', rotationsIn)
 }
 
-export function rotationsIn(session: Session): Promise<Rotation[]> {
+export async function rotationsIn(session: Session): Promise<Rotation[]> {
   const ruled = session.hub.entries.flatMap((entry) =>
     entry.rotate === undefined ? [] : { entry, rule: entry.rotate },
   )
-  return mapBounded(ruled, session.client.pace, async ({ entry, rule }) => {
+  const rotations = await mapBounded(ruled, session.client.pace, async ({ entry, rule }) => {
     const { record } = await Journal.read(session, entry)
     const stored = await readSecretVersions(session.client, session.mount, entry.path, session.signal)
     return rotationOf(declaredEntry(entry, stored), rule, record)
   })
+  return [...rotations, ...(await orphansIn(session))]
+}
+
+/** Nothing continues these rotations, so their old values may stay valid. */
+export async function orphansIn(session: Session): Promise<Rotation[]> {
+  return (await Journal.orphans(session)).map(({ kind, id, record, open }) => ({
+    kind,
+    id,
+    ...parseRuleText(open.rule),
+    rotatedAt: isoOrNull(open.written[0]?.at ?? record.rotatedAt),
+    dueAt: null,
+    isDue: false,
+    stage: open.stage,
+    isStopped: true,
+    login: null,
+    lacks: 'rule',
+  }))
+}
+
+export function orphanFix(name: string): string {
+  return `its rule is gone: declare it again and run \`plenum rotate ${name}\`, or end the old value yourself and run \`plenum rotate ${name} --abandon\``
 }
 
 /** A value that was never rotated counts as old as its entry, because later versions may have changed other fields. */
@@ -44,9 +65,18 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
     dueAt: isoOrNull(dueAt),
     isDue,
     stage: record.open?.stage ?? null,
-    isStopped: isStopped(record, rule),
+    isStopped: isStopped(record, rule) || isChanged(entry, rule, record),
     login: loginStateOf(entry, rule, rotatedAt),
+    lacks: isLive(stored) ? null : 'value',
   }
+}
+
+/** Without reading it, a later version cannot be told from the old value coming back. The next run of the rotation can. */
+function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): boolean {
+  const [written] = open?.written ?? []
+  if (open === null || written === undefined) return false
+  const isAsWritten = isLive(entry.stored) && versionOf(entry) === (open.confirmed ?? written.version)
+  return !isAsWritten || open.rule !== ruleText(entry.project, rule)
 }
 
 /** One day more than the `--after 7d` of the manual. */

@@ -16,6 +16,11 @@ export function loginStateOf(entry: Entry, { by }: RotationRule, rotatedAt: numb
   return stored.versions.at(-1)?.createdAt === rotatedAt ? 'works' : 'untested'
 }
 
+/** MySQL and MariaDB can count failed logins, so a timer must not repeat one. */
+export function mayLockAccount({ by, login }: { by: RotationRule['by']; login: LoginState | null }): boolean {
+  return by === 'mysql' && login === 'stale'
+}
+
 /** @throws {CommandError | VaultError} 'entry-race' if `version` is no longer the newest */
 export async function recordLogin(
   session: Session,

@@ -21,6 +21,8 @@ export interface Rotation {
   readonly isStopped: boolean
   /** Whether the provider accepted what Vault holds now. Null without a provider, or if never rotated or tested. */
   readonly login: LoginState | null
+  /** Vault has no value for the entry, or its rule was deleted while a rotation was open. */
+  readonly lacks: 'value' | 'rule' | null
 }
 
 /** The result of testing an entry at its provider. */
@@ -34,7 +36,7 @@ export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | '
 
 export interface RotateOptions extends EntryOptions {
   /** Asked before anything is changed. Default: yes. */
-  readonly approve?: ((rotation: Rotation, rule: RotationRule) => Promise<boolean>) | undefined
+  readonly approve?: ((rotation: Rotation, rule: RotationRule | undefined) => Promise<boolean>) | undefined
   /** Retires the old value so long after Vault got the new one, whoever still uses it. */
   readonly afterMs?: number | undefined
   /** `due` begins none that is not due. `anew` begins another after it has finished an open one, whose value may have leaked. */

@@ -1,7 +1,7 @@
 /** Rotates one entry or all that are due, goes on with what is unfinished, or gives it up. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { titleOf } from '../../core/entries/entry.ts'
-import { findEntry, inSession, nameOf, type Session } from '../../core/entries/find.ts'
+import { findEntry, inSession, nameOf, parseName, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { usesOwnRole } from '../../core/runtime/connect.ts'
@@ -9,14 +9,18 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { Journal } from './journal.ts'
 import { checkRotatedEntries, needsAction } from './check.ts'
-import { rotationOf } from './list.ts'
-import { recordLogin } from './login.ts'
-import type { LoginCheck, Rotated, RotateOptions } from './outcome.ts'
+import { orphansIn, rotationOf } from './list.ts'
+import { mayLockAccount, recordLogin } from './login.ts'
+import type { LoginCheck, Rotated, RotateOptions, Rotation } from './outcome.ts'
 import { type Halt, Stages } from './stages.ts'
 import { readSubject, type Subject, testAtProvider } from './subject.ts'
-import { ProviderError, UnchangedError } from './model/rotator.ts'
+import { BlockedError, ProviderError, UnchangedError } from './model/rotator.ts'
 
 const UNCHANGED: Halt = { status: 'unchanged', notes: [] }
+const ABANDONED: Halt = {
+  status: 'abandoned',
+  notes: ['nothing was retired, so the provider may still accept both values'],
+}
 const DECLINED: Halt = { status: 'declined', notes: [] }
 
 /** Goes on with the entry's open rotation, or begins one. @throws {CommandError | VaultError} */
@@ -30,6 +34,7 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
     const rotation = rotationOf(subject.entry, subject.rule, journal.record)
     const isOpen = rotation.stage !== null
     if (!isOpen && (retired === true || (begin === 'due' && !rotation.isDue))) return UNCHANGED
+    if (!isOpen && begin === 'due' && subject.rule.admin === undefined && mayLockAccount(rotation)) return UNCHANGED
     await requireChangeable(session, subject.entry)
     if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
     const stages = new Stages(session, subject, journal, options)
@@ -44,7 +49,7 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
 export interface RotatedDue {
   readonly rotations: readonly Rotated[]
   readonly errors: readonly Problem[]
-  /** The tests of the entries that were stale, or changed outside a rotation. */
+  /** The tests of the entries that have a provider, and of those by hand that were changed outside a rotation. */
   readonly checks: readonly LoginCheck[]
   /** Something failed, needs a person, or has waited until it is due again. */
   readonly needsAttention: boolean
@@ -60,23 +65,27 @@ const OUTDATED_POLICY = "the operator's next `plenum apply` gives the rotation t
 async function rotateDueIn(session: Session, options: RotateOptions): Promise<RotatedDue> {
   const isTimer = usesOwnRole(session, 'rotate', session.endpoint)
   const rotations: Rotated[] = []
-  const doubtful: string[] = []
+  const toTest: string[] = []
   const errors: Problem[] = []
   for (const { kind, id } of session.hub.entries.filter(({ rotate }) => rotate !== undefined)) {
     try {
       const rotated = await rotateIn(session, `${kind}:${id}`, { ...options, begin: 'due' })
       if (rotated.status !== 'unchanged') rotations.push(rotated)
-      if (rotated.login === 'stale' || rotated.login === 'untested') doubtful.push(`${kind}:${id}`)
+      const needsNoTest = rotated.by === 'generate' || (rotated.by === 'hand' && (rotated.login ?? 'works') === 'works')
+      if (!needsNoTest) toTest.push(`${kind}:${id}`)
     } catch (error) {
       const { problems, status } = describeFailure(error)
       if (options.signal.aborted || status === 2) throw error
+      // Why a rotation was refused may also end the present login, and the monitor has to learn that.
+      const isRefused = problems.some(({ code }) => code === 'rotation-provider')
+      if (isRefused && (await Journal.peek(session, { kind, id }))?.open === null) toTest.push(`${kind}:${id}`)
       errors.push(
         ...problems.map((one) => (isTimer && one.code === 'entry-denied' ? { ...one, hint: OUTDATED_POLICY } : one)),
       )
     }
   }
   const isStuck = rotations.some(({ status, isDue }) => status === 'needs-person' || (status !== 'rotated' && isDue))
-  const checks = await checkRotatedEntries(session, { names: doubtful })
+  const checks = await checkRotatedEntries(session, { names: toTest, isRoutine: true })
   return { rotations, errors, checks, needsAttention: isStuck || errors.length > 0 || checks.some(needsAction) }
 }
 
@@ -85,7 +94,20 @@ export function abandonRotation(hub: OpenHub, name: string, options: RotateOptio
   return inSession(hub, options, 'change', (session) => abandonIn(session, name, options))
 }
 
-function abandonIn(session: Session, name: string, options: RotateOptions): Promise<Rotated> {
+/** Without a rule, nothing can be tested. */
+async function abandonOrphan(session: Session, orphan: Rotation, { approve }: RotateOptions): Promise<Rotated> {
+  const journal = await Journal.read(session, orphan)
+  if ((await approve?.(orphan, undefined)) === false) return { ...orphan, ...DECLINED }
+  await journal.holding(() => journal.save({ open: null }))
+  return { ...orphan, stage: null, isStopped: false, ...ABANDONED }
+}
+
+async function abandonIn(session: Session, name: string, options: RotateOptions): Promise<Rotated> {
+  const { kind, id } = parseName(name)
+  const isNamed = (one: Pick<Rotation, 'kind' | 'id'>): boolean => one.id === id && one.kind === (kind ?? one.kind)
+  const hasRule = session.hub.entries.some((one) => isNamed(one) && one.rotate !== undefined)
+  const orphan = hasRule ? undefined : (await orphansIn(session)).find(isNamed)
+  if (orphan !== undefined) return abandonOrphan(session, orphan, options)
   return withRotation(session, name, async (subject, journal) => {
     const { entry, rule } = subject
     if (journal.record.open === null) return UNCHANGED
@@ -95,7 +117,7 @@ function abandonIn(session: Session, name: string, options: RotateOptions): Prom
       if (rule.by !== 'hand') await recordLogin(session, entry, 'works')
       await journal.save({ open: null })
     })
-    return { status: 'abandoned', notes: ['nothing was retired, so the provider may still accept both values'] }
+    return ABANDONED
   })
 }
 
@@ -128,7 +150,7 @@ async function withRotation(
     throw new CommandError('rotation-provider', `${titleOf(entry)}: ${error.message}`, {
       hint:
         stage === undefined
-          ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; fix that, and try again`
+          ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; ${error instanceof BlockedError ? error.fix : 'fix that'}, and try again`
           : `Vault keeps both values: \`plenum rotate ${nameOf(session, entry)}\` continues at the stage ${stage}, and --abandon gives up`,
     })
   }

@@ -10,7 +10,7 @@ import { DEFAULT_RECIPE } from '../../hub/index.ts'
 import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import { badValue } from '../../core/entries/change-fields.ts'
 import { isSame } from '../../core/entries/content.ts'
-import { titleOf } from '../../core/entries/entry.ts'
+import { titleOf, versionOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
@@ -19,20 +19,31 @@ import { recordLogin } from './login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
 import { changedMeanwhile, holds, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
-import { type OpenRotation, type Stage, STAGES } from './model/record.ts'
+import { type OpenRotation, ruleText, type Stage, STAGES } from './model/record.ts'
 import { fittingValue, widened } from './model/password-policy.ts'
-import { type Change, type PasswordPolicy, RejectedError, type Rotator, UnchangedError } from './model/rotator.ts'
+import {
+  type Change,
+  type PasswordPolicy,
+  type Preflight,
+  ProviderError,
+  RejectedError,
+  type Rotator,
+  UnchangedError,
+} from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 
 export type Halt = Pick<Rotated, 'status' | 'notes'>
+
+/** The database user stays the same, so its old password ended when the new one was set. */
+const isInPlace = ({ old, next }: Change): boolean => old.login !== '' && old.login === next.login
 
 export class Stages {
   readonly #session: Session
   readonly #subject: Subject
   readonly #journal: Journal
   readonly #options: RotateOptions
-  /** What the checks before this run's rotation found, short of a refusal. */
-  #caveats: readonly string[] = []
+  /** What this run's checks found, short of a refusal. */
+  readonly #caveats = new Set<string>()
 
   constructor(session: Session, subject: Subject, journal: Journal, options: RotateOptions) {
     this.#session = session
@@ -43,17 +54,10 @@ export class Stages {
 
   async begin(): Promise<Halt> {
     const subject = await this.#readAgain()
-    const { current: old, rule } = subject
+    const { current: old } = subject
     const rotator = await rotatorOf(this.#session, subject)
-    const login = rule.users.find((user) => user !== old.login) ?? old.login
     const shared = await requireOwnUser(this.#session, subject)
-    // A leaked password is replaced even if the new one expires early.
-    const neededUntil = Date.now() + (this.#options.begin === 'anew' ? 0 : (rule.everyMs ?? 0))
-    const { notes = [], policy } =
-      (await rotator.check?.({ old, login, neededUntil }).catch((error: unknown) =>
-        // With an admin, the login that was rejected is the admin's.
-        rule.admin === undefined ? this.#failStale(this.#session, subject, error) : Promise.reject(error),
-      )) ?? {}
+    const { login, notes = [], policy } = await this.#check(subject, rotator)
     const value = await this.#make(policy)
     if (value === undefined) return this.#askPerson('make a new value at its provider, and enter it with', '')
     if (value.reveal() === '' || isSame(value, old.value))
@@ -66,8 +70,28 @@ export class Stages {
       })
       await this.#work()
     })
-    this.#caveats = [...notes, ...shared]
+    for (const note of [...notes, ...shared]) this.#caveats.add(note)
     return this.goOn()
+  }
+
+  /** Chooses the user who gets the new value. A leaked password is replaced even if the idle user cannot take over. */
+  async #check(subject: Subject, rotator: Rotator): Promise<Partial<Preflight> & { login: string }> {
+    const { current: old, rule } = subject
+    const isEmergency = this.#options.begin === 'anew'
+    const neededUntil = Date.now() + (isEmergency ? 0 : (rule.everyMs ?? 0))
+    const check = async (login: string) => ({ login, ...(await rotator.check?.({ old, login, neededUntil })) })
+    const idle = rule.users.find((user) => user !== old.login)
+    try {
+      return await check(idle ?? old.login)
+    } catch (error) {
+      // With an admin, the login that was rejected is the admin's.
+      if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
+      const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
+      if (!isEmergency || idle === undefined || !isRefusal) throw error
+      const checked = await check(old.login)
+      const note = `${visible(old.login)} got the new password itself, because ${visible(idle)} cannot take over: ${error.message}`
+      return { ...checked, notes: [...(checked.notes ?? []), note] }
+    }
   }
 
   /** Waiting changes nothing, so it keeps nobody else out. */
@@ -86,7 +110,7 @@ export class Stages {
         await this.#work()
       })
     }
-    return { status: 'rotated', notes: this.#caveats }
+    return { status: 'rotated', notes: [...this.#caveats] }
   }
 
   /** Goes on to the end, or to the stage `wait`. Ctrl-C does not stop it, because one user's tasks fail until `write`. */
@@ -115,7 +139,7 @@ export class Stages {
     if (open.stage === 'write') {
       const written = await writeNew(session, subject, change)
       await recordLogin(session, subject.entry, 'works', written[0]?.version)
-      const hasOld = rotator.retire !== undefined || subject.rule.by === 'hand'
+      const hasOld = (rotator.retire !== undefined && !isInPlace(change)) || subject.rule.by === 'hand'
       return this.#reach({ ...open, written }, hasOld ? 'wait' : 'retire')
     }
     // Days may lie between the first test and the end of the old value.
@@ -126,7 +150,8 @@ export class Stages {
       )
     if (open.stage === 'test') return this.#reach(open, 'write')
     await recordLogin(session, subject.entry, 'works')
-    await rotator.retire?.(change.old)
+    await rotator.retire?.(change)
+    for (const note of (await rotator.confirmRetired?.(change)) ?? []) this.#caveats.add(note)
     return this.#journal.save({ open: null, rotatedAt: open.written[0]?.at ?? Date.now() })
   }
 
@@ -152,6 +177,9 @@ export class Stages {
   async #wait(open: OpenRotation): Promise<Halt | undefined> {
     const { subject, change } = await this.#look(open, this.#session)
     const { by, graceMs } = subject.rule
+    const confirmed = versionOf(subject.entry)
+    if (confirmed !== (open.confirmed ?? open.written[0]?.version))
+      await this.#journal.holding(() => this.#journal.save({ open: { ...open, confirmed } }))
     if (by === 'hand' && this.#options.retired === true) return undefined
     const sessions = async () => (await rotatorOf(this.#session, subject)).sessions?.(change.old) ?? 0
     const oldSince = this.#journal.record.rotatedAt ?? 0
@@ -193,10 +221,8 @@ export class Stages {
     return readSubject(session, `${this.#subject.entry.kind}:${this.#subject.entry.id}`)
   }
 
-  /** Times, the command and the admin may be corrected while a rotation is open. */
   #ruleText(): string {
-    const { entry, rule } = this.#subject
-    return JSON.stringify([entry.project, rule.by, rule.field, ...rule.users])
+    return ruleText(this.#subject.entry.project, this.#subject.rule)
   }
 
   #askPerson(what: string, flag: string): Halt {

@@ -13,7 +13,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
 import type { Written } from './model/record.ts'
-import { type Change, type Credential, ProviderError, type Rotator } from './model/rotator.ts'
+import { type Change, type Credential, type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
 
 export interface Subject {
   readonly entry: Entry
@@ -44,9 +44,16 @@ export function ruleOf(entry: Entry): RotationRule {
 }
 
 /** Tests a credential without the admin, which the caller may not be allowed to read. @throws {ProviderError} */
-export async function testAtProvider(session: Session, subject: Subject): Promise<void> {
-  const rotator = await rotatorOf(session, { ...subject, rule: { ...subject.rule, admin: undefined } })
-  await (rotator.verify ?? rotator.test)?.(subject.current)
+export async function testAtProvider(
+  session: Session,
+  subject: Subject,
+  isThorough = true,
+): Promise<Expiry | undefined> {
+  const { verify, test } = await rotatorOf(session, { ...subject, rule: { ...subject.rule, admin: undefined } })
+  const storedAt = subject.entry.stored?.versions.at(-1)?.createdAt ?? Date.now()
+  if (verify !== undefined) return verify(subject.current, { storedAt, isThorough })
+  await test?.(subject.current)
+  return undefined
 }
 
 export async function rotatorOf(session: Session, { entry, rule, content }: Subject): Promise<Rotator> {

@@ -8,6 +8,7 @@ import { type EntryOptions, inSession, type Session } from '../../core/entries/f
 import { connect } from '../../core/runtime/connect.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { rotationsIn } from './list.ts'
 import { ProviderError } from './model/rotator.ts'
@@ -32,14 +33,21 @@ export function setUpRotationTimer(
   })
 }
 
-/** The timer may not read every entry, so they are searched now, with the operator's permissions. */
-async function warnOfSharedUsers(session: Session): Promise<void> {
+/** The timer may not read every entry, so they are searched when it is set up, and when `apply` has changed some. */
+export async function warnOfSharedUsers(session: Session): Promise<void> {
   for (const entry of session.hub.entries.filter(({ rotate }) => rotate?.by === 'postgres' || rotate?.by === 'mysql')) {
     try {
       await requireOwnUser(session, await readSubject(session, `connection:${entry.id}`))
     } catch (error) {
-      if (!(error instanceof ProviderError || error instanceof CommandError)) throw error
-      warn(session.observer, `${titleOf(entry)} cannot be rotated yet: ${error.message}`)
+      if (error instanceof ProviderError)
+        warn(
+          session.observer,
+          `${titleOf(entry)} must not be rotated: ${error.message}`,
+          'fix that before it is due: the timer may not read variables, service secrets or undeclared entries, and would rotate it anyway',
+        )
+      else if (error instanceof CommandError || error instanceof VaultError)
+        warn(session.observer, `nothing was searched for the database user of ${titleOf(entry)}: ${error.message}`)
+      else throw error
     }
   }
 }

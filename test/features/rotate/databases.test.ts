@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Client } from 'pg'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { checkRotations, listRotations } from '../../../src/index.ts'
+import { checkRotations, listRotations, rotateDue } from '../../../src/index.ts'
 import { startMariadb, startMysql } from '../../support/mariadb.helper.ts'
 import { PGBOUNCER, type PoolerOptions, startPgbouncer } from '../../support/pgbouncer.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
@@ -91,10 +91,15 @@ describe('PostgreSQL', () => {
     await create('expiring', `VALID UNTIL '${new Date(Date.now() + 30 * 86_400_000).toISOString()}'`)
     const hub = await alone(server, 'expiring', { every: '90d' })
     expect(await refusalOf(hub, server)).toContain('(VALID UNTIL), before the next rotation')
+    expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: true, checks: [{ status: 'expiring' }] })
+    expect(await hub.run(listRotations)).toMatchObject([{ login: 'expiring' }])
     expect(await hub.rotate('db', { begin: 'anew' })).toMatchObject({ notes: [expect.stringContaining('expires on')] })
     await sql("ALTER USER expiring VALID UNTIL 'infinity'")
     expect(await expectRotation(hub, server)).toBe('')
     await sql("ALTER USER expiring VALID UNTIL '2001-01-01'")
+    expect(await hub.run(rotateDue)).toMatchObject({
+      checks: [{ status: 'stale', fix: expect.stringMatching(/set a new password in the database.*VALID UNTIL/) }],
+    })
     await expect(hub.rotate('db')).rejects.toMatchObject(refused('does not let this user in'))
     expect(await hub.run(listRotations)).toMatchObject([{ login: 'stale' }])
   })
@@ -122,6 +127,34 @@ describe('PostgreSQL', () => {
     expect(await refusalOf(hub, server)).toContain('would have expired on 2001-01-01')
     await sql("ALTER USER etl_b VALID UNTIL 'infinity'")
     await expectRotation(hub, server)
+  })
+
+  it('refuses an idle user whose name or settings would change what tasks see', async () => {
+    await Promise.all([create('own_a'), create('own_b')])
+    await sql(`CREATE ROLE own ROLE own_a, own_b; CREATE TABLE notes (who name); GRANT SELECT ON notes TO own;
+      ALTER TABLE notes ENABLE ROW LEVEL SECURITY; CREATE POLICY mine ON notes USING (who = current_user);
+      CREATE FOREIGN DATA WRAPPER wrapper; CREATE SERVER far FOREIGN DATA WRAPPER wrapper;
+      CREATE USER MAPPING FOR own_a SERVER far; CREATE SCHEMA own_a AUTHORIZATION own;
+      ALTER USER own_b SET default_transaction_read_only = on; ALTER USER own_b CONNECTION LIMIT 1`)
+    const hub = await withAdmin(server, ['own_a', 'own_b'])
+    await hub.set('db', 'login', 'own_a')
+    const refusal = await refusalOf(hub, server)
+    for (const words of ['policy mine', 'server far', 'schema own_a', 'read_only', 'CONNECTION LIMIT', 'SET role'])
+      expect(refusal).toContain(words)
+
+    const leaked = await hub.login('db')
+    expect(await hub.rotate('db', { ...NOW, begin: 'anew' })).toMatchObject({
+      status: 'rotated',
+      notes: [expect.stringContaining('own_b cannot take over')],
+    })
+    const now = await hub.login('db')
+    expect([now.login, await accepts(server, now), await accepts(server, leaked)]).toEqual(['own_a', true, false])
+
+    await sql(`ALTER USER own_b RESET ALL; ALTER USER own_b CONNECTION LIMIT -1;
+      ALTER USER own_a SET role = own; ALTER USER own_b SET role = own`)
+    await expectRotation(hub, server)
+    await sql('ALTER POLICY mine ON notes USING (who = session_user)')
+    expect(await refusalOf(hub, server)).toContain('policy mine')
   })
 
   it('rotates a user that may have only one connection', async () => {
@@ -156,6 +189,15 @@ describe('PostgreSQL', () => {
       const pooler = await pooled({ users: { listed: FIRST } })
       expect(await refusalOf(await alone(pooler, 'listed'), server)).toContain('auth_file')
       expect(await refusalOf(await withAdmin(pooler, ['listed']), server)).toContain('auth_file')
+    })
+
+    it('does not finish while auth_file lets the old user run queries', async () => {
+      await Promise.all([create('pool_a'), create('pool_b')])
+      const pooler = await pooled({ users: { pool_a: FIRST } })
+      const hub = await withAdmin(pooler, ['pool_a', 'pool_b'])
+      await hub.set('db', 'login', 'pool_a')
+      await expect(hub.rotate('db', NOW)).rejects.toMatchObject(refused('STILL WORKS: if a pooler has pool_a'))
+      expect(await hub.run(listRotations)).toMatchObject([{ stage: 'retire', isStopped: true, login: 'works' }])
     })
 
     it('puts back the very verifier that auth_file has', async () => {
@@ -247,8 +289,65 @@ describe.each([
       expect(await refusalOf(hub, server)).toContain(words)
       await sql(statement.replace('USER_', 'etl_b'))
     }
+    if (!isMariadb) {
+      await sql(
+        'SET GLOBAL partial_revokes = ON; GRANT UPDATE ON *.* TO etl_a, etl_b; REVOKE UPDATE ON sales.* FROM etl_b',
+      )
+      expect(await refusalOf(hub, server)).toContain('UPDATE on `sales`.*')
+    }
     await sql('GRANT DELETE ON sales.orders TO etl_a; GRANT ALL ON sales.* TO etl_b')
     await expectRotation(hub, server)
+  })
+
+  it('ends both passwords of an account, or does not report success', async () => {
+    const second = { login: 'twice', password: `${FIRST}-2` }
+    const giveTwo = (first: string) =>
+      sql(
+        isMariadb
+          ? `ALTER USER twice IDENTIFIED VIA ${[second.password, first].map((one) => `mysql_native_password USING PASSWORD('${one}')`).join(' OR ')}`
+          : `ALTER USER twice IDENTIFIED BY '${first}'; ALTER USER twice IDENTIFIED BY '${second.password}' RETAIN CURRENT PASSWORD`,
+      )
+    await create('twice')
+    await giveTwo(FIRST)
+    await expectRotation(await withAdmin(server, ['twice']), server)
+    expect(await accepts(server, second)).toBe(false)
+
+    await giveTwo(FIRST)
+    const hub = await alone(server, 'twice')
+    expect(await refusalOf(hub, server)).toContain(isMariadb ? 'several ways' : 'has the secondary password')
+    if (isMariadb) return
+    await hub.set('db', 'password', second.password)
+    expect(await expectRotation(hub, server)).toContain('(RETAIN CURRENT PASSWORD), if there is one, stays valid')
+    await sql('GRANT APPLICATION_PASSWORD_ADMIN ON *.* TO twice')
+    expect(await expectRotation(hub, server)).not.toContain('secondary')
+    expect(await accepts(server, { ...second, password: FIRST })).toBe(false)
+  })
+
+  it('makes no failed login that could lock the account, and reports one that is locked', async () => {
+    await create('locking')
+    await sql(
+      isMariadb
+        ? 'SET GLOBAL max_password_errors = 1'
+        : 'ALTER USER locking FAILED_LOGIN_ATTEMPTS 1 PASSWORD_LOCK_TIME 1',
+    )
+    if (isMariadb) onTestFinished(async () => void (await sql('SET GLOBAL max_password_errors = DEFAULT')))
+    const hub = await alone(server, 'locking')
+    expect((await hub.rotate('db', NOW)).notes.join()).toContain('the old password was not tested')
+    expect(await hub.run(checkRotations)).toMatchObject([{ status: 'works' }])
+    expect(await accepts(server, await hub.login('db'))).toBe(true)
+
+    await accepts(server, { login: 'locking', password: FIRST }).catch((error) => expect(error.errno).toBe(3955))
+    const locked = {
+      status: 'stale',
+      reason: expect.stringContaining('is locked'),
+      fix: expect.stringContaining('UNLOCK'),
+    }
+    expect(await hub.run(checkRotations)).toMatchObject([locked])
+    await sql('ALTER USER locking PASSWORD EXPIRE; FLUSH PRIVILEGES')
+    expect(await hub.run(rotateDue)).toMatchObject({ checks: [{ reason: expect.stringContaining('does not repeat') }] })
+    expect(await hub.run(checkRotations)).toMatchObject([
+      { status: 'stale', reason: expect.stringContaining('expired') },
+    ])
   })
 
   it('meets the password policy, and lets no log have a password', async ({ skip }) => {

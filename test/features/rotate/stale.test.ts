@@ -5,7 +5,15 @@ import { inSession } from '../../../src/core/entries/find.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
 import { checkRotations as sampleRotations } from '../../../src/features/monitor/rotations.ts'
 import { markUntested } from '../../../src/features/rotate/index.ts'
-import { type CheckOptions, checkRotations, listRotations, rotateDue, sensitive } from '../../../src/index.ts'
+import { listText } from '../../../src/features/rotate/cli/output.ts'
+import {
+  abandonRotation,
+  type CheckOptions,
+  checkRotations,
+  listRotations,
+  rotateDue,
+  sensitive,
+} from '../../../src/index.ts'
 import { CANARY } from '../../support/entries.helper.ts'
 import { FIRST, RotatingHub } from '../../support/rotation.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
@@ -93,7 +101,33 @@ it('reports a rotation that failed, also after a rename by a token that cannot s
   expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api'])
   await expect(hub.rename('api', 'partner')).rejects.toMatchObject({ code: 'rotation-unfinished' })
   await hub.as('ci', () => hub.rename('api', 'partner'))
-  expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:partner'])
+  expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api', 'PlenumLoginUntested connection:partner'])
+})
+
+it('lets the timer find a value that was changed at the provider', async () => {
+  const hub = await start()
+  expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: false, checks: [{ status: 'works' }] })
+  expect(await hub.put('key', 'other').run(rotateDue)).toMatchObject({ needsAttention: true })
+  expect(await alerts(hub)).toEqual(['PlenumLoginStale connection:api'])
+  await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/trading/api`)
+  expect(listText(await hub.run(listRotations))).toContain('missing from Vault')
+})
+
+it('keeps a waiting rotation in sight when its entry is restored or its rule is deleted', async () => {
+  const unfinished = ['PlenumRotationUnfinished connection:api']
+  const hub = (await start()).put('provider.sh', 'cat > /dev/null')
+  await hub.rotate('api')
+  await expect(hub.remove('api')).rejects.toMatchObject({ code: 'rotation-unfinished' })
+  await hub.set('api', 'description', 'second')
+  expect(await hub.rotate('api')).toMatchObject({ status: 'waiting', isStopped: false })
+  await hub.restore('api', 1)
+  expect(await alerts(hub)).toEqual(unfinished)
+
+  await hub.having({ connections: { api: { conn_type: 'http', password: { prompt: 'key' } } } })
+  expect(await alerts(hub)).toEqual(unfinished)
+  expect(listText(await hub.run(listRotations))).toContain('no rule, stopped at the stage wait')
+  expect(await hub.rotate('api', {}, abandonRotation)).toMatchObject({ status: 'abandoned' })
+  expect(await alerts(hub)).toEqual([])
 })
 
 it('reports a stopped rotation at each stage, without waiting for the lease', async () => {

@@ -92,3 +92,12 @@ it("gets a new rule with the operator's apply, while a pipeline's only warns", a
   await hub.as('operator', () => hub.apply())
   expect(await plenum(TIMER)).toMatchObject({ status: 0, stdout: expect.stringContaining('key is rotated') })
 })
+
+it('warns when apply adds a login of the rotated user that the timer may not read', async () => {
+  const [trading, platform] = projects({ dsn: `postgresql://solo@${provider.host}:${provider.port}/postgres` })
+  hub.declare({ projects: JSON.stringify({ trading, platform }) })
+  expect(await plenum('apply --yes', await hub.tokenOf('ci'))).toMatchObject({
+    status: 0,
+    stderr: expect.stringMatching(/db must not be rotated.*variable dsn/),
+  })
+})

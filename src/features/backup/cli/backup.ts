@@ -118,6 +118,7 @@ function printAfterRestore(
     const why = visible(reason ?? '')
     if (status === 'works') screen.say(`${title} works at its provider`)
     else if (status === 'stale') screen.warn(`${title} is stale: ${why}`, fix ?? undefined, 'rotation-stale')
+    else if (status === 'expiring') screen.warn(`${title} works, but ${why}`, fix ?? undefined)
     else if (check.cause === 'no-provider')
       screen.say(`${title} has the value of the backup, and was not tested: ${why}`)
     else screen.warn(`${title} was not tested, and may be stale: ${why}`, fix ?? undefined)

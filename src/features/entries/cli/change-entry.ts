@@ -140,6 +140,7 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
 function reportLogin({ status, cause, reason, fix }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
   if (status === 'works') screen.say('its provider accepts the restored value')
   else if (status === 'stale') screen.fail(`the restored value is stale: ${reason}`, fix ?? undefined, 'rotation-stale')
+  else if (status === 'expiring') screen.warn(`the restored value works, but ${reason}`, fix ?? undefined)
   else if (cause !== 'no-provider')
     screen.warn(`the restored value was not tested at its provider: ${reason}`, fix ?? undefined)
   return status === 'stale'

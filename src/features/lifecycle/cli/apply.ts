@@ -18,6 +18,12 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       approve: (plan, where) => mayApply(where, plan, options, screen),
       observer: showingPlans(screen, all),
       signal,
+      async afterChanges(endpoint, client) {
+        // A project's own login may not read the entries of others.
+        if (project !== undefined || !hub.hub.entries.some(({ rotate }) => rotate !== undefined)) return
+        const { warnOfSharedUsers } = await import('../../rotate/index.ts')
+        await warnOfSharedUsers({ ...hub, observer: screen, signal, endpoint, client, mount: hub.hub.vault.mount })
+      },
     }),
   )
   return reportApplied(result, screen)

@@ -87,6 +87,7 @@ export const ALERTS: readonly Alert[] = [
     6,
     'a rotation has not retired the old value',
   ),
+  warning('PlenumLoginExpiring', ['plenum_login_expiring', '>', 0], 0, 'a password expires before its next rotation'),
   warning(
     'PlenumLoginUntested',
     ['plenum_login_untested', '>', 0],

@@ -21,6 +21,7 @@ export const METRICS = {
   plenum_rotation_left_seconds: 'Time until a rotation is due',
   plenum_rotation_stopped: 'Whether a rotation stopped halfway',
   plenum_login_stale: 'Whether the provider rejected a rotated entry',
+  plenum_login_expiring: 'Whether the password of a rotated entry expires before its next rotation',
   plenum_login_untested: 'Whether a rotated entry changed after its last test',
   plenum_backup_age_seconds: 'Age of the last backup',
   plenum_proven_backup_age_seconds: 'Age of the last proven backup',

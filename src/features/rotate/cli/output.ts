@@ -5,22 +5,30 @@ import type { LoginCheck, Rotated, Rotation } from '../outcome.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 
+const LACKS = { value: 'missing from Vault', rule: 'no rule' }
+
 export function listText(rotations: readonly Rotation[]): string {
-  const rows = rotations.map(({ id, project, by, rotatedAt, dueAt, isDue, stage, login }) => [
+  const rows = rotations.map(({ id, project, by, rotatedAt, dueAt, isDue, stage, isStopped, login, lacks }) => [
     visible(id),
     project,
     by,
     rotatedAt?.slice(0, 10) ?? 'never',
     dueAt?.slice(0, 10) ?? '-',
-    [stage === null ? (isDue ? 'due' : []) : `at the stage ${stage}`, login === 'works' ? [] : (login ?? [])]
+    [
+      lacks === null ? [] : LACKS[lacks],
+      stage === null ? (isDue ? 'due' : []) : `${isStopped ? 'stopped ' : ''}at the stage ${stage}`,
+      login === 'works' ? [] : (login ?? []),
+    ]
       .flat()
       .join(', ') || 'ok',
   ])
   return table([['ID', 'PROJECT', 'BY', 'ROTATED', 'DUE', 'STATE'], ...rows]).join('\n')
 }
 
-export function intentText(rotation: Rotation, { by, field, users }: RotationRule): string {
-  if (rotation.stage !== null) return `the rotation of ${titleOf(rotation)} stands at the stage ${rotation.stage}`
+export function intentText(rotation: Rotation, rule: RotationRule | undefined): string {
+  if (rotation.stage !== null || rule === undefined)
+    return `the rotation of ${titleOf(rotation)} stands at the stage ${rotation.stage}`
+  const { by, field, users } = rule
   const endsAtOnce = (by === 'postgres' || by === 'mysql') && users.length < 2
   const risk = endsAtOnce ? '; the old one ends at once, so a task that has just read it cannot log in' : ''
   return `${titleOf(rotation)} is to get a new ${visible(field)}${risk}`
@@ -42,6 +50,7 @@ export function outcomeText(rotated: Rotated): string {
 
 const CHECKED: Readonly<Record<LoginCheck['status'], string>> = {
   works: 'works',
+  expiring: 'is expiring',
   stale: 'is stale',
   untested: 'was not tested',
 }

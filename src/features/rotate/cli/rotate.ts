@@ -1,9 +1,10 @@
 /** `plenum rotate`: the list, one entry, or all that are due. */
 import { titleOf } from '../../../core/entries/entry.ts'
+import { nameOf } from '../../../core/entries/find.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { type CheckOptions, checkRotations, needsAction } from '../check.ts'
-import { listRotations } from '../list.ts'
+import { listRotations, orphanFix } from '../list.ts'
 import type { RotateOptions } from '../outcome.ts'
 import { abandonRotation, rotateDue, rotateEntry } from '../rotate.ts'
 import { setUpRotationTimer } from '../timer.ts'
@@ -73,8 +74,10 @@ async function list(hub: OpenHub, how: RotateOptions, screen: Screen): Promise<n
   const rotations = await listRotations(hub, how)
   if (rotations.length === 0) screen.say(NO_RULES)
   else screen.print(listText(rotations))
-  if (rotations.some(({ login }) => login === 'stale' || login === 'untested'))
-    screen.say(screen.calls('`plenum rotate --check` tests the stale and untested entries, and says how to fix them'))
+  if (rotations.some(({ login }) => login !== null && login !== 'works'))
+    screen.say(screen.calls('`plenum rotate --check` tests the entries, and says how to fix them'))
+  for (const one of rotations.filter(({ lacks }) => lacks === 'rule'))
+    screen.warn(`the rotation of ${titleOf(one)} is unfinished`, orphanFix(nameOf(hub, one)))
   screen.document({ rotations })
   return 0
 }

@@ -11,13 +11,13 @@ import { type Change, type Credential, ProviderError, UnchangedError } from './r
 /** @throws {UnchangedError} if tasks work as before; any other `ProviderError` leaves that open */
 export async function changePassword(server: DatabaseServer, { old, next }: Change): Promise<void> {
   const { dialect, admin } = server
-  // After a lost response the old password no longer works.
-  if (admin === undefined && (await server.accepts(next))) return
   const user = admin && next.login
   const replacing = ({ value }: Credential) => (admin === undefined ? value.reveal() : undefined)
   const salt = await attempt(server.logIn(old))
   // An admin also repairs a stale login, whose password must not come back.
   const oldWorked = !(salt instanceof ProviderError)
+  // After a lost response the old password no longer works. It is tried first, because a failed login can lock an account.
+  if (admin === undefined && !oldWorked && (await server.accepts(next))) return
   const isIdle = old.login !== next.login
   let since = '0'
   let isUntouched = true
@@ -29,9 +29,11 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
     }
     const statements = await dialect.change(session, user, { password: next.value.reveal(), replaces: replacing(old) })
     if ('refusal' in statements) return statements.refusal
-    isUntouched = statements.sql.length === 1
-    for (const sql of statements.sql) await session.query(sql).catch(unlessSetAlready)
-    isUntouched = false
+    for (const sql of statements.sql) {
+      const refusal = await session.query(sql).then(() => undefined, refusalIn)
+      if (refusal !== undefined) return refusal
+      isUntouched = false
+    }
     const failure = await worksNow(next)
     // This very session may be the last one that the user is allowed. The stage `test` finds out.
     if (failure === undefined || failureIn(failure) === 'busy' || !oldWorked) return undefined
@@ -42,7 +44,7 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
       if ((await worksNow(old)) === undefined) break
     }
     isUntouched = true
-    return `the login with the new password failed (${failure.message}). ${POOLER}`
+    return `the login with the new password failed (${failure.message})${dialect.pooling === undefined ? '' : `. ${POOLER}`}`
   }
 
   const outcome = await attempt(run(admin ?? server.as(old), work))
@@ -58,9 +60,11 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
 const POOLER =
   'A pooler has to look passwords up in the database, as PgBouncer does with auth_query for users that are not in its auth_file'
 
-/** MySQL's password history refuses what an interrupted run has set already. */
-function unlessSetAlready(error: unknown): void {
-  if (codeOf(error) !== 'ER_CREDENTIALS_CONTRADICT_TO_HISTORY') throw error
+function refusalIn(error: unknown): string | undefined {
+  // MySQL's password history refuses what an interrupted run has set already.
+  if (codeOf(error) === 'ER_CREDENTIALS_CONTRADICT_TO_HISTORY') return undefined
+  if (codeOf(error) !== 'ER_INCORRECT_CURRENT_PASSWORD') throw error
+  return 'Vault has the secondary password of this account (RETAIN CURRENT PASSWORD): store the primary one with `plenum set`, and end the other with ALTER USER … DISCARD OLD PASSWORD'
 }
 
 /** Gives the user a password that nobody keeps. */

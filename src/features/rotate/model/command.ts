@@ -25,6 +25,6 @@ export function commandRotator(
   return {
     set: ({ next }) => runStage('set', next),
     test: (one) => runStage('test', one),
-    retire: (old) => runStage('retire', old),
+    retire: ({ old }) => runStage('retire', old),
   }
 }

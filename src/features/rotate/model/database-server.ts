@@ -8,7 +8,7 @@ import {
   type Session,
 } from '../../../airflow/db/index.ts'
 import type { Dialect } from './dialect.ts'
-import { type Credential, ProviderError, RejectedError } from './rotator.ts'
+import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
 /** More than the idle server connections of any usual pool. */
 const MAX_POOLED = 200
@@ -49,9 +49,17 @@ export class DatabaseServer {
       await this.logIn(credential)
       return true
     } catch (error) {
+      if (error instanceof BlockedError) throw error
       if (error instanceof RejectedError || failureIn(error) === 'origin') return false
       throw error
     }
+  }
+
+  /** The setting that would count a failed login of `user` towards a lock. Without an admin, `working` is that user's. */
+  async lockout(user: string, working: Credential): Promise<string | undefined> {
+    const { admin, dialect } = this
+    if (dialect.lockout === undefined) return undefined
+    return run(admin ?? this.as(working), async (session) => dialect.lockout?.(session, admin && user))
   }
 
   sessions(old: Credential): Promise<number> {
@@ -77,6 +85,9 @@ export async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise
   } catch (cause) {
     if (!(cause instanceof AirflowDatabaseError)) throw cause
     if (cause.failure === 'login') throw new RejectedError(cause.message, { cause })
+    if (cause.failure === 'locked') throw new BlockedError(cause.message, cause.hint ?? '', { cause })
+    if (cause.failure === 'expired')
+      throw new BlockedError(cause.message, 'set a new password in the database, store it with `plenum set`', { cause })
     const isDenied = cause.failure === 'permission'
     throw new ProviderError(isDenied ? 'the user or its admin lacks a privilege in the database' : cause.message, {
       cause,

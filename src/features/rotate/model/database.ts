@@ -13,7 +13,7 @@ import { changePassword, disablePassword } from './change-password.ts'
 import { DatabaseServer, run } from './database-server.ts'
 import { MYSQL } from './mysql.ts'
 import { POSTGRES } from './postgres.ts'
-import { type Credential, type Intent, type Preflight, ProviderError, type Rotator } from './rotator.ts'
+import { type Change, type Credential, type Intent, type Preflight, ProviderError, type Rotator } from './rotator.ts'
 
 /** The fields of a connection by their dotted names. */
 export type Connection = ReadonlyMap<string, Sensitive<string>>
@@ -32,15 +32,23 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
   const server = new DatabaseServer(kind === 'postgres' ? POSTGRES : MYSQL, own, admin)
   const always: Rotator = {
     test: async (one) => void (await server.logIn(one)),
-    verify: (one) => server.logIn(one).then(() => requirePasswordsChecked(server, one)),
+    async verify(one, { storedAt, isThorough }) {
+      const expiry = await run(server.as(one), (session) => server.dialect.expiry(session, storedAt))
+      if (isThorough) await requirePasswordsChecked(server, one)
+      return expiry
+    },
     check: (intent) => preflight(server, intent),
     set: (change) => changePassword(server, change),
+    confirmRetired: (change) => confirmRetired(server, change),
   }
   if (admin === undefined || users.length === 1) return always
   return {
     ...always,
     sessions: (old) => server.sessions(old),
-    retire: (old) => disablePassword(server, admin, scrambled(old)),
+    async retire({ old, next }) {
+      // An emergency may have changed the current user's own password.
+      if (old.login !== next.login) await disablePassword(server, admin, scrambled(old))
+    },
   }
 }
 
@@ -57,7 +65,7 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
     const missing = await server.inOwnDatabase(old, (session) => dialect.missingPrivileges(session, users))
     if (missing.length > 0)
       throw new ProviderError(
-        `the idle user lacks privileges of the current one: ${visible(abridged(missing, MAX_NAMED))}`,
+        `the idle user lacks what the current one has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
       )
   }
   const notes = [...(found.notes ?? [])]
@@ -73,8 +81,20 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
 }
 
 async function requirePasswordsChecked(server: DatabaseServer, old: Credential): Promise<void> {
-  if (await server.accepts(scrambled(old)))
+  if ((await server.lockout(old.login, old)) === undefined && (await server.accepts(scrambled(old))))
     throw new ProviderError('the database lets this machine in with any password')
+}
+
+async function confirmRetired(server: DatabaseServer, { old, next }: Change): Promise<string[]> {
+  const lockout = await server.lockout(old.login, next)
+  if (lockout !== undefined)
+    return [`the old password was not tested, because a failed login can lock the account (${lockout})`]
+  if (!(await server.accepts(old))) return []
+  const fix =
+    server.dialect.pooling === undefined
+      ? 'it may be a secondary password, which an administrator ends with ALTER USER … DISCARD OLD PASSWORD'
+      : `if a pooler has ${visible(old.login)} in its auth_file, remove that line and reload the pooler`
+  throw new ProviderError(`Vault has the new password, but THE OLD ONE STILL WORKS: ${fix}`)
 }
 
 /** A password that nobody keeps. Its end satisfies a policy that asks for several characters of every class. */

@@ -5,7 +5,7 @@
  * hash. MySQL removes passwords itself, unless `log_raw` is on.
  */
 import type { ScramSalt, Session } from '../../../airflow/db/index.ts'
-import type { PasswordPolicy } from './rotator.ts'
+import type { Expiry, PasswordPolicy } from './rotator.ts'
 
 export interface Users {
   readonly current: string
@@ -20,8 +20,8 @@ export interface Inspection {
   readonly refusal?: string | undefined
   readonly notes?: readonly string[]
   readonly policy?: PasswordPolicy | undefined
-  /** When the new password would expire, in Unix ms, and the setting that says so. */
-  readonly expiry?: { readonly at: number; readonly setting: string } | undefined
+  /** Of the new password. */
+  readonly expiry?: Expiry | undefined
 }
 
 export interface PasswordChange {
@@ -36,9 +36,15 @@ export type Statements = { readonly sql: readonly string[] } | { readonly refusa
 export interface Dialect {
   /** Changes nothing. */
   inspect(session: Session, users: Users): Promise<Inspection>
+  /** Of the session's own password. `changedAt` is used where the user may not read when it was set. */
+  expiry(session: Session, changedAt: number): Promise<Expiry | undefined>
+  /** The setting by which failed logins lock an account of the user, if one does. Default: the session's user. */
+  lockout?(session: Session, user: string | undefined): Promise<string | undefined>
+  /** How to make two users equal. */
+  readonly advice: string
   /** What the current user may do and the next one may not. The session is in the connection's database. */
   missingPrivileges(session: Session, users: Users): Promise<string[]>
-  /** One statement for each account. Each takes effect at once. Without a user it is the one of the session. */
+  /** Also ends an account's other passwords. Each statement takes effect at once. Without a user it is the one of the session. */
   change(session: Session, user: string | undefined, change: PasswordChange): Promise<Statements>
   /** The ways to put a password back, to try in order. The first and the last are the most likely. `salt` is that of a login from before the change. */
   undo(

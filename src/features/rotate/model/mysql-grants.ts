@@ -7,11 +7,21 @@ interface Grant {
 }
 
 export function missingGrants(current: readonly string[], next: readonly string[]): string[] {
-  const held = next.flatMap(grantsIn)
-  return current
-    .flatMap(grantsIn)
-    .filter((needed) => !held.some((one) => covers(one, needed)))
-    .map(({ what, on }) => (on === '' ? what : `${what} on ${on}`))
+  const [needed, held] = [current.flatMap(grantsIn), next.flatMap(grantsIn)]
+  const [ownRevokes, revokes] = [current.flatMap(revokesIn), next.flatMap(revokesIn)]
+  const isHeld = (grant: Grant): boolean =>
+    held.some((one) => covers(one, grant) && !(one.on === '*.*' && revokes.some((revoke) => covers(revoke, grant))))
+  const revoked = revokes.filter(
+    (revoke) => needed.some((one) => covers(one, revoke)) && !ownRevokes.some((one) => covers(one, revoke)),
+  )
+  const missing = [...needed, ...revoked].filter((grant) => !isHeld(grant))
+  return [...new Set(missing.map(({ what, on }) => (on === '' ? what : `${what} on ${on}`)))]
+}
+
+/** With `partial_revokes`, MySQL takes a global privilege away for one database. */
+function revokesIn(line: string): Grant[] {
+  const [, list, on = ''] = /^REVOKE (.+?) ON (.+?) FROM [`']/.exec(line) ?? []
+  return list?.split(/, ?/).map((what) => ({ what, on })) ?? []
 }
 
 function grantsIn(line: string): Grant[] {

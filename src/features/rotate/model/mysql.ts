@@ -3,10 +3,14 @@ import { createHash } from 'node:crypto'
 import type { Session } from '../../../airflow/db/index.ts'
 import { type Dialect, type Inspection, type PasswordChange, quoted, type Statements, type Users } from './dialect.ts'
 import { missingGrants } from './mysql-grants.ts'
-import type { PasswordPolicy } from './rotator.ts'
+import type { Expiry, PasswordPolicy } from './rotator.ts'
 
 export const MYSQL: Dialect = {
   inspect,
+  expiry: async (session, changedAt) =>
+    expiryOf(await serverOf(session), [await definitionOf(session, OWN_ACCOUNT)], changedAt),
+  lockout,
+  advice: 'Give both the same grants',
   missingPrivileges,
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
@@ -54,10 +58,59 @@ async function change(session: Session, user: string | undefined, wanted: Passwo
   await session.query("SET SESSION sql_mode = 'NO_BACKSLASH_ESCAPES'")
   if (server.isMariadb && server.needsPlaintext) await session.query('SET SESSION slow_query_log = OFF')
   const value = valueOf(server, wanted)
-  if (user === undefined) return { sql: [`SET PASSWORD = ${value}`] }
+  if (user === undefined) {
+    const discard = (await mayDiscard(session, server)) ? ['ALTER USER USER() DISCARD OLD PASSWORD'] : []
+    return { sql: [`SET PASSWORD = ${value}`, ...discard] }
+  }
   const accounts = await accountsOf(session, user)
   if (accounts.length === 0) return { refusal: NO_ACCOUNT }
-  return { sql: accounts.map(({ name }) => `SET PASSWORD FOR ${name} = ${value}`) }
+  const sql: string[] = []
+  for (const { name } of accounts) {
+    // MariaDB's SET PASSWORD changes only the first of several passwords.
+    if (server.isMariadb && passwordsIn(await definitionOf(session, name)) > 1)
+      sql.push(`ALTER USER ${name} IDENTIFIED VIA mysql_native_password USING ${value}`)
+    else sql.push(`SET PASSWORD FOR ${name} = ${value}`)
+    if (hasDualPasswords(server)) sql.push(`ALTER USER ${name} DISCARD OLD PASSWORD`)
+  }
+  return { sql }
+}
+
+const OWN_ACCOUNT = 'CURRENT_USER()'
+
+/** They came with MySQL 8.0.14. */
+function hasDualPasswords({ isMariadb, variables }: Server): boolean {
+  return !isMariadb && !/^(?:5\.|8\.0\.(?:\d|1[0-3])\b)/.test(variables.get('version') ?? '')
+}
+
+/** Whether the session's user may discard their own secondary password. */
+async function mayDiscard(session: Session, server: Server): Promise<boolean> {
+  if (!hasDualPasswords(server)) return false
+  const grants = await textsOf(session, 'SHOW GRANTS')
+  return grants.some((line) => /^GRANT [^`]*\b(?:APPLICATION_PASSWORD_ADMIN|CREATE USER)\b/.test(line))
+}
+
+/** It has password hashes, so no part of it may be shown. */
+async function definitionOf(session: Session, account: string): Promise<string> {
+  return (await textsOf(session, `SHOW CREATE USER ${account}`)).join('\n')
+}
+
+/** MariaDB: `IDENTIFIED VIA a USING '…' OR b USING '…'`. */
+function passwordsIn(definition: string): number {
+  return definition.split(" USING '").length - 1
+}
+
+async function definitionsOf(session: Session, user: string | undefined): Promise<string[]> {
+  const names = user === undefined ? [OWN_ACCOUNT] : (await accountsOf(session, user)).map(({ name }) => name)
+  const definitions: string[] = []
+  for (const name of names) definitions.push(await definitionOf(session, name))
+  return definitions
+}
+
+async function lockout(session: Session, user: string | undefined): Promise<string | undefined> {
+  const { isMariadb, variables } = await serverOf(session)
+  if (isMariadb) return Number(variables.get('max_password_errors')) < 2 ** 32 - 1 ? 'max_password_errors' : undefined
+  const locks = (text: string) => / FAILED_LOGIN_ATTEMPTS [1-9]/.test(text) && / PASSWORD_LOCK_TIME [1-9U]/.test(text)
+  return (await definitionsOf(session, user)).some(locks) ? 'FAILED_LOGIN_ATTEMPTS' : undefined
 }
 
 function valueOf({ isMariadb, needsPlaintext, variables }: Server, { password, replaces }: PasswordChange): string {
@@ -95,13 +148,22 @@ async function inspect(session: Session, { next, isAdmin }: Users): Promise<Insp
   const server = await serverOf(session)
   if (server.refusal !== undefined) return { refusal: server.refusal }
   const policy = policyOf(server.variables)
+  const definitions = await definitionsOf(session, isAdmin ? next : undefined)
+  const expiry = expiryOf(server, definitions, Date.now())
+  if (definitions.some((text) => / ACCOUNT LOCK\b/.test(text)))
+    return { refusal: 'the user that is to get the new password has ACCOUNT LOCK' }
+  const alternatives = server.isMariadb ? definitions.filter((text) => / IDENTIFIED VIA .* OR /.test(text)) : []
+  if (alternatives.some((text) => !isAdmin || passwordsIn(text) < 2))
+    return {
+      refusal:
+        'the account has several ways to log in (IDENTIFIED VIA … OR …), and SET PASSWORD cannot replace them all: leave it one password with ALTER USER … IDENTIFIED BY',
+    }
   if (isAdmin) {
     const accounts = await accountsOf(session, next)
     if (accounts.length === 0) return { refusal: NO_ACCOUNT }
     if (accounts.some(({ plugin }) => !PASSWORD_PLUGINS.includes(plugin)))
       return { refusal: 'an account of this user has an authentication plugin whose password Plenum cannot change' }
-    const names = accounts.map(({ name }) => name)
-    return { policy, expiry: await expiryOf(session, server, names) }
+    return { policy, expiry }
   }
   const [row] = await session.query('SELECT CURRENT_USER() AS account')
   if (!String(row?.['account']).endsWith('@%'))
@@ -110,20 +172,24 @@ async function inspect(session: Session, { next, isAdmin }: Users): Promise<Insp
         "this machine logs in with an account that is bound to a host (CURRENT_USER()), and workers may use another: add `admin` and `users` to the rule, so that all of the user's accounts change",
     }
   const notes = [
+    ...(hasDualPasswords(server) && !(await mayDiscard(session, server))
+      ? [
+          'a secondary password (RETAIN CURRENT PASSWORD), if there is one, stays valid: discarding it needs `admin` or APPLICATION_PASSWORD_ADMIN',
+        ]
+      : []),
     "only CURRENT_USER(), the account for any host ('%'), was changed; accounts of this user for specific hosts need a rule with `admin`",
   ]
-  return { policy, notes, expiry: await expiryOf(session, server, ['CURRENT_USER()']) }
+  return { policy, notes, expiry }
 }
 
-async function expiryOf(session: Session, { variables }: Server, accounts: string[]): Promise<Inspection['expiry']> {
+function expiryOf({ variables }: Server, definitions: readonly string[], changedAt: number): Expiry | undefined {
   let days = Infinity
-  for (const account of accounts) {
-    const text = (await textsOf(session, `SHOW CREATE USER ${account}`)).join('\n')
+  for (const text of definitions) {
     const [, own] = / PASSWORD EXPIRE INTERVAL (\d+) DAY/.exec(text) ?? []
     if (!text.includes(' PASSWORD EXPIRE NEVER'))
       days = Math.min(days, Number(own ?? variables.get('default_password_lifetime')) || Infinity)
   }
-  return days === Infinity ? undefined : { at: Date.now() + days * 86_400_000, setting: 'PASSWORD EXPIRE' }
+  return days === Infinity ? undefined : { at: changedAt + days * 86_400_000, setting: 'PASSWORD EXPIRE' }
 }
 
 /** The settings of MySQL's validate_password (component or plugin) and MariaDB's simple_password_check. */

@@ -12,7 +12,10 @@ WITH setting AS (
   ORDER BY setrole, split_part(line, '=', 1), setdatabase DESC
 ), who AS (
   SELECT u.rolname AS name, u.oid AS login, r.oid AS acts, r.rolsuper, r.rolcreatedb, r.rolbypassrls, u.rolreplication,
-    (SELECT value FROM setting WHERE setrole = u.oid AND name = 'search_path') AS search_path
+    r.rolname AS acts_name, nullif(u.rolconnlimit, -1) AS connections,
+    coalesce(
+      (SELECT value FROM setting WHERE setrole IN (0, u.oid) AND name = 'search_path' ORDER BY setrole DESC LIMIT 1),
+      (SELECT reset_val FROM pg_settings WHERE name = 'search_path')) AS search_path
   FROM pg_roles u JOIN pg_roles r
     ON r.rolname = coalesce((SELECT nullif(value, 'none') FROM setting WHERE setrole = u.oid AND name = 'role'), u.rolname)
 ), a AS (SELECT * FROM who WHERE name = $1), b AS (SELECT * FROM who WHERE name = $2),
@@ -25,7 +28,24 @@ UNION ALL SELECT p FROM a, b, LATERAL (VALUES
     ('SUPERUSER', a.rolsuper, b.rolsuper), ('CREATEDB', a.rolcreatedb, b.rolcreatedb),
     ('BYPASSRLS', a.rolbypassrls, b.rolbypassrls), ('REPLICATION', a.rolreplication, b.rolreplication)
   ) v (p, has, also) WHERE has AND NOT also AND NOT b.rolsuper
-UNION ALL SELECT 'the same search_path' FROM a, b WHERE a.search_path IS DISTINCT FROM b.search_path
+UNION ALL SELECT 'the same setting ' || s.name FROM a, b, setting s WHERE s.setrole IN (a.login, b.login) AND s.name <> 'role'
+  GROUP BY s.name HAVING count(*) = 1 OR count(DISTINCT s.value) > 1
+UNION ALL SELECT 'the same CONNECTION LIMIT' FROM a, b WHERE b.connections < coalesce(a.connections, 2147483647)
+UNION ALL SELECT 'the same "$user" in search_path, which finds the schema ' || nspname FROM a, b, schemas s
+  WHERE a.acts <> b.acts AND strpos(a.search_path, '$user') > 0
+    AND (nspname = a.acts_name AND has_schema_privilege(a.acts, s.oid, 'USAGE')
+      OR nspname = b.acts_name AND has_schema_privilege(b.acts, s.oid, 'USAGE'))
+UNION ALL SELECT 'a user mapping for the server ' || m.srvname FROM a, b, pg_user_mappings m
+  WHERE m.umuser = a.acts AND NOT EXISTS (SELECT FROM pg_user_mappings n WHERE n.srvid = m.srvid AND n.umuser = b.acts)
+UNION ALL SELECT 'the user name that the row policy ' || polname || ' on ' || polrelid::regclass || ' tests'
+  FROM a, b, pg_policy JOIN pg_class c ON c.oid = polrelid
+  WHERE relrowsecurity AND NOT a.rolsuper AND NOT a.rolbypassrls
+    AND (relforcerowsecurity OR NOT pg_has_role(a.acts, relowner, 'USAGE'))
+    AND (has_any_column_privilege(a.acts, c.oid, 'SELECT, INSERT, UPDATE') OR has_table_privilege(a.acts, c.oid, 'DELETE'))
+    AND EXISTS (SELECT FROM unnest(polroles) r WHERE CASE WHEN r = 0 THEN true ELSE pg_has_role(a.acts, r, 'USAGE') END)
+    AND concat(pg_get_expr(polqual, polrelid), ' ', pg_get_expr(polwithcheck, polrelid)) ~ CASE WHEN a.acts = b.acts
+      THEN 'SESSION_USER|"session_user"[(]'
+      ELSE '[[:<:]](SESSION_USER|CURRENT_USER|CURRENT_ROLE|USER)[[:>:]]|"(session|current)_user"[(]' END
 UNION ALL SELECT 'membership in ' || r.rolname FROM a, b, pg_roles r
   WHERE r.oid <> a.login AND pg_has_role(a.acts, r.oid, 'USAGE') AND NOT pg_has_role(b.acts, r.oid, 'USAGE')
 UNION ALL SELECT p || ' on schema ' || nspname FROM a, b, schemas s, unnest(ARRAY['USAGE', 'CREATE']) p

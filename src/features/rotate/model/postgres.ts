@@ -3,9 +3,13 @@ import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto'
 import type { ScramSalt, Session } from '../../../airflow/db/index.ts'
 import { type Dialect, type Inspection, quoted, type Users } from './dialect.ts'
 import { missingPrivileges } from './postgres-privileges.ts'
+import type { Expiry } from './rotator.ts'
 
 export const POSTGRES: Dialect = {
   inspect,
+  expiry: async (session) => expiryOf(await roleOf(session, undefined)),
+  advice:
+    'Give both the same, or let both act as one role that has the objects, policies and mappings: ALTER ROLE … SET role = …',
   missingPrivileges,
   change: async (_, user, { password }) => ({ sql: [alterRole(user, scramVerifier(password))] }),
   async undo(session, user, { login, password, salt }) {
@@ -42,20 +46,32 @@ function alterRole(user: string | undefined, verifier: string): string {
   return `${role} PASSWORD '${verifier}'; COMMIT; BEGIN`
 }
 
-async function inspect(session: Session, { next, isAdmin }: Users): Promise<Inspection> {
+/** Default: the session's user. */
+async function roleOf(session: Session, user: string | undefined): Promise<Role | undefined> {
   const [role] = await session.query(
     `SELECT rolname, rolcanlogin, EXTRACT(epoch FROM rolvaliduntil)::text AS until
-     FROM pg_catalog.pg_roles WHERE rolname = ${isAdmin ? '$1' : 'SESSION_USER'}`,
-    isAdmin ? [next] : [],
+     FROM pg_catalog.pg_roles WHERE rolname = ${user === undefined ? 'SESSION_USER' : '$1'}`,
+    user === undefined ? [] : [user],
   )
+  return role
+}
+
+type Role = Readonly<Record<string, unknown>>
+
+function expiryOf(role: Role | undefined): Expiry | undefined {
+  const at = Number(role?.['until'] ?? Infinity) * 1000
+  return at === Infinity ? undefined : { at: Math.max(0, at), setting: 'VALID UNTIL' }
+}
+
+async function inspect(session: Session, { next, isAdmin }: Users): Promise<Inspection> {
+  const role = await roleOf(session, isAdmin ? next : undefined)
   if (role === undefined) return { refusal: 'the database does not have the user that is to get the new password' }
   // Some hosted proxies take `user@server` or `user.tenant`.
   const name = String(role['rolname'])
   if (next !== name && !['@', '.'].some((mark) => next.startsWith(name + mark)))
     return { refusal: "a pooler logs in to the database as another user, so this password is the pooler's own" }
   if (role['rolcanlogin'] !== true) return { refusal: 'the user that is to get the new password has NOLOGIN' }
-  const at = Number(role['until'] ?? Infinity) * 1000
-  return at === Infinity ? {} : { expiry: { at: Math.max(0, at), setting: 'VALID UNTIL' } }
+  return { expiry: expiryOf(role) }
 }
 
 /** RFC 5803. NFKC is the part of SASLprep that a typed password can meet. */

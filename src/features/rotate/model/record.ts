@@ -26,6 +26,8 @@ export interface OpenRotation {
   readonly values: number
   /** The entry and its copies, once they have the new value. */
   readonly written: readonly Written[]
+  /** A later version of the entry that was seen to have the new value still. */
+  readonly confirmed?: number | undefined
 }
 
 export interface Holder {
@@ -51,9 +53,35 @@ const written = z.array(z.object({ path: z.string(), version: z.int(), at: z.num
 const RECORD = z.object({
   format: z.literal(1),
   rotatedAt: z.number().nullable(),
-  open: z.object({ stage: z.enum(STAGES), since: z.number(), rule: z.string(), values: z.int(), written }).nullable(),
+  open: z
+    .object({
+      stage: z.enum(STAGES),
+      since: z.number(),
+      rule: z.string(),
+      values: z.int(),
+      written,
+      confirmed: z.int().optional(),
+    })
+    .nullable(),
   holder: z.object({ host: z.string(), pid: z.int(), run: z.string(), until: z.number() }).nullable(),
 })
+
+/** What must not change while a rotation is open. Times, the command and the admin may be corrected. */
+export function ruleText(
+  project: string | undefined,
+  { by, field, users }: { readonly by: string; readonly field: string; readonly users: readonly string[] },
+): string {
+  return JSON.stringify([project, by, field, ...users])
+}
+
+const PROVIDERS = ['postgres', 'mysql', 'generate', 'command', 'hand'] as const
+const RULE = z.tuple([z.string(), z.enum(PROVIDERS)], z.string())
+
+/** The start of a `ruleText`. */
+export function parseRuleText(text: string): { project: string; by: (typeof PROVIDERS)[number] } {
+  const [project, by] = RULE.parse(JSON.parse(text))
+  return { project, by }
+}
 
 /** Undefined for a damaged record, or one of a later format. */
 export function parseRecord(data: unknown): RotationRecord | undefined {
