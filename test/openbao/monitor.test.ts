@@ -5,6 +5,8 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { findEntry, inSession } from '../../src/core/entries/find.ts'
+import { recordLogin } from '../../src/features/rotate/login.ts'
 import { ALERTS, type Firing } from '../../src/features/monitor/model/alerts.ts'
 import { CHECKS } from '../../src/features/monitor/model/checks.ts'
 import { labelsText } from '../../src/base/text/exposition.ts'
@@ -173,6 +175,11 @@ it('sees a rotation that stopped, and a login that is untested or stale', async 
   failAt('test')
   await plenum.checkRotations(hub, c.how())
   expect(await look(monitor())).toEqual(['LoginStale shop variable:tide'])
+  // Only a database reports an expiry. test/features/rotate/databases.test.ts shows that it leads to this mark.
+  await inSession(hub, c.how(), 'change', async (session) =>
+    recordLogin(session, await findEntry(session, 'tide'), 'expiring'),
+  )
+  expect(await look(monitor())).toEqual(['LoginExpiring shop variable:tide'])
   failAt('none')
   await plenum.checkRotations(hub, c.how())
   expect(await look(monitor())).toEqual([])
