@@ -29,7 +29,7 @@ const CHANGES_NOTHING = /\/(?:login|lookup|lookup-accessor|capabilities-self|rev
 /** Runs one command. `onCut` is called at the moment of the cut; no later request is delivered. */
 export async function overNetwork(
   vaults: readonly Vault[],
-  { cut, onCut, onRequest }: { cut: Cut | undefined; onCut(): void; onRequest(): void },
+  { cut, onCut, onRequest }: { cut: Cut | undefined; onCut(): void; onRequest(isCutOff: boolean): void },
   command: () => Promise<void>,
 ): Promise<Traffic> {
   const traffic: Traffic = { writes: [], written: new Set() }
@@ -37,8 +37,8 @@ export async function overNetwork(
   async function deliver(origin: unknown, request: RawRequest): Promise<RawResponse> {
     const vault = vaults.find(({ address }) => address === origin)
     if (vault === undefined) throw new Error(`${String(origin)} is not a Vault of the simulation`)
+    onRequest(traffic.cutAt !== undefined)
     if (traffic.cutAt !== undefined) throw lost()
-    onRequest()
     const { method, path } = request
     if (['GET', 'LIST'].includes(method) || CHANGES_NOTHING.test(path)) return vault.send(request)
     const isLast = traffic.writes.length + 1 === cut?.write

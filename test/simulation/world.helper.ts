@@ -163,7 +163,8 @@ export class World {
       {
         cut,
         onCut: () => void (restoreFiles = [at.folder, join(this.folder, 'backups')].map(saveFiles)),
-        onRequest: () => this.pass(10),
+        // A command that polls after its cut has to reach its deadline.
+        onRequest: (isCutOff) => this.pass(isCutOff ? 10_000 : 10),
       },
       async () => void (status = await run([...argv, '--hub', at.folder], io)),
     )

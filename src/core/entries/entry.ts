@@ -4,6 +4,7 @@ import {
   type DeclaredEntry,
   type Hub,
   isCopy,
+  isMarkedFor,
   pathsOfObject,
   PROJECT,
   projectNamed,
@@ -41,6 +42,15 @@ export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions):
   const usual = pathsOfObject(hub, kind, { id, project })
   return [usual.path === path ? { ...entry, ...usual } : entry]
 }
+
+/** Says so if a declared entry has no value at its path because an apply has yet to move it there. */
+export function notMoved(hub: Hub, entry: Entry, sameId: readonly Entry[]): string | undefined {
+  if (entry.declared === undefined || isLive(entry.stored)) return undefined
+  const original = sameId.find(({ stored }) => isLive(stored) && isMarkedFor(stored?.customMetadata ?? {}, hub.name))
+  return original && `Vault has it at ${visible(original.path)}, not where this plenum.yaml says`
+}
+
+export const NOT_MOVED_HINT = 'update your checkout, or run `plenum apply` first'
 
 export function isLive(stored: SecretVersions | undefined): boolean {
   const newest = stored?.versions.at(-1)

@@ -13,9 +13,10 @@ import { requireUnchanged } from '../store/index.ts'
 import { shown } from '../runtime/open-hub.ts'
 import { publishHub } from '../reconcile/publish.ts'
 import { requireLayoutApplied } from '../reconcile/team-guards.ts'
-import { denied, type Entry, isLive, type Kind, titleOf, versionOf } from './entry.ts'
+import { denied, type Entry, isLive, type Kind, NOT_MOVED_HINT, notMoved, titleOf, versionOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import type { EntryOptions, Session } from './find.ts'
+import { readInventory } from './inventory.ts'
 import { withStore } from './write.ts'
 
 export interface EntryReview {
@@ -113,6 +114,13 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
   if (rights !== 'hidden' && !rights.get(path)?.some((right) => ['root', 'create', 'update', 'patch'].includes(right)))
     throw denied(hub, entry, 'write')
   await requireLayoutApplied(hub, client, signal)
+  if (hub.teams === undefined || entry.declared === undefined || isLive(entry.stored)) return
+  const sameId = (await readInventory({ hub, client, signal })).filter(
+    ({ kind, id }) => kind === entry.kind && id === entry.id,
+  )
+  const misplaced = notMoved(hub, entry, sameId)
+  if (misplaced !== undefined)
+    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)}: ${misplaced}`, { hint: NOT_MOVED_HINT })
 }
 
 /** One note for each other environment that the edits reach. */

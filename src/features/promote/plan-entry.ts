@@ -4,7 +4,15 @@ import { fieldsOf, HubReferenceError, isCopy, isMarked, isMarkedFor } from '../.
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import { readVersions, type SecretData } from '../../vault/index.ts'
 import { differences } from '../../core/entries/content.ts'
-import { type Entry, isInSync, isLive, type Kind, versionOf } from '../../core/entries/entry.ts'
+import {
+  type Entry,
+  isInSync,
+  isLive,
+  type Kind,
+  NOT_MOVED_HINT,
+  notMoved,
+  versionOf,
+} from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { type Return, returnsText, samplesText } from '../../core/plan/index.ts'
@@ -73,6 +81,8 @@ export async function planEntry(entry: Entry, promoting: Promoting): Promise<Pla
   const marks = target.stored?.customMetadata ?? {}
   if (isCopy(marks) || isOfOtherHub(target, to))
     return idle(target, 'blocked', `its path in ${to.environment} holds a copy, or an entry of another hub`)
+  const misplaced = notMoved(to.hub, target, to.byAddress.get(addressOfEntry(target)) ?? [])
+  if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${NOT_MOVED_HINT}`)
   // What the target's files decide by themselves is made along with the rest, so that a new environment is complete.
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)

@@ -1,4 +1,5 @@
 /** One of the environments that a command works on at once: its Vault, and the entries there. */
+import { append } from '../../base/collections/groups.ts'
 import { type Address, addressOf } from '../../core/plan/index.ts'
 import { readSecret, type SecretData, VaultError } from '../../vault/index.ts'
 import { declaredEntry, denied, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
@@ -14,6 +15,8 @@ import { isSameVault, variablesFor } from './variables.ts'
 export interface Side extends Session {
   /** All that the token may see, by path. */
   readonly entries: ReadonlyMap<string, Entry>
+  /** The same by `kind:id`. There are several while an entry is not yet at its declared path. */
+  readonly byAddress: ReadonlyMap<Address, readonly Entry[]>
   /** The declared entries that it may not see. */
   readonly hidden: readonly Entry[]
 }
@@ -52,7 +55,9 @@ export function withSide<T>(
       const hidden = hub.hub.entries
         .filter(({ path }) => !entries.has(path))
         .map((one) => declaredEntry(one, undefined))
-      return work({ ...session, entries, hidden })
+      const byAddress = new Map<Address, Entry[]>()
+      for (const entry of entries.values()) append(byAddress, addressOfEntry(entry), entry)
+      return work({ ...session, entries, byAddress, hidden })
     },
   })
 }

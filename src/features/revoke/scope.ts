@@ -61,11 +61,14 @@ export async function readScope(session: Session, name: string): Promise<Scope> 
       gaps.push(`it could issue credentials of another role: consider \`plenum revoke ${labelOf(session, other)}\``)
 
   // An entry whose newest version is deleted still gives its older ones to whoever asks.
-  const entries = (await readInventory(session)).filter(({ stored }) =>
-    stored?.versions.some((one) => stateOf(one) === 'kept'),
+  const inventory = await readInventory(session)
+  const entries = inventory.filter(({ stored }) => stored?.versions.some((one) => stateOf(one) === 'kept'))
+  const named = cut.length === 0 ? await asStored(session, policies, inventory.filter(owns)) : []
+  const isOwned = (entry: Entry): boolean => owns(entry) || named.some(({ copies }) => copies?.includes(entry.path))
+  const owned = entries.filter(isOwned)
+  const reach = entries.filter(
+    (entry) => isOwned(entry) || dataPaths(session, entry).some((path) => could('read', path)),
   )
-  const owned = entries.filter(owns)
-  const reach = entries.filter((entry) => owns(entry) || dataPaths(session, entry).some((path) => could('read', path)))
   if (cut.length === 0)
     for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
       gaps.push(`${titleOf(entry)} takes a value from it: revoke that too`)
@@ -77,7 +80,7 @@ export async function readScope(session: Session, name: string): Promise<Scope> 
         loses: 'everything',
       }),
     ),
-    ...entryDenials(session, policies, cut, cut.length === 0 ? await asStored(session, policies, owned) : owned, gaps),
+    ...entryDenials(session, policies, cut, cut.length === 0 && owned.length > 0 ? named : owned, gaps),
   ]
   await requireRights(session, denials)
   return { of, denials, logins, reach, owned, gaps }

@@ -32,14 +32,16 @@ export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
 }
 
 /**
- * The fields with a revoked value, such as `password of connection broker`, in all entries but `except` that this token may read.
+ * The fields with a revoked value, such as `password of connection broker`, in the entries that this token may read.
+ * `except` are revocations, such as `connection:broker` or `project:trading`.
  * @throws {CommandError | VaultError}
  */
-export async function fieldsWithRevokedValues(session: Session, except: readonly Entry[] = []): Promise<string[]> {
+export async function fieldsWithRevokedValues(session: Session, except: readonly string[] = []): Promise<string[]> {
   const { client, mount, signal } = session
   const revoked = new RevokedValues(session)
-  const left = new Set(except.map(({ path }) => path))
-  const entries = (await readInventory(session)).filter(({ path, stored }) => isLive(stored) && !left.has(path))
+  const isLeftOut = ({ kind, id, project }: Entry): boolean =>
+    except.includes(`${kind}:${id}`) || except.includes(`project:${project}`)
+  const entries = (await readInventory(session)).filter((entry) => isLive(entry.stored) && !isLeftOut(entry))
   const found = await mapBounded(entries, client.pace, async (entry) => {
     const read = await unlessDenied(() => readSecret(client, mount, entry.path, { exactNumbers: true, signal }))
     const fields = read !== 'hidden' && read.kind === 'found' ? fieldsOf(entry, read.data) : new Map()

@@ -158,3 +158,14 @@ it('an outdated checkout does not share an entry again by changing or renaming i
   for (const id of ['prices', 'quotes']) expect(await hub.read(`connections/analytics/${id}`)).toBe(404)
   expect(await hub.read('connections/trading/quotes')).toMatchObject({ password: `${CANARY}-2` })
 })
+
+it('an entry that is not at its declared path is revoked where it is, and gets no second original', async () => {
+  const hub = await start()
+  hub.edit(`    ${PRICES}\n`, '').edit('    warehouse:', `    ${HANDED_OVER}\n    warehouse:`)
+  await hub.target.request('DELETE', `${hub.name}/metadata/airflow/connections/analytics/prices`)
+  await expect(hub.set('prices', 'password', `${CANARY}-2`)).rejects.toThrow(
+    'Vault has it at airflow/connections/trading/prices',
+  )
+  await hub.run((open) => revoke(open, 'connection:prices', agreeing()))
+  expect(await hub.read('connections/trading/prices', 'team-trading')).toBe(403)
+})

@@ -196,6 +196,15 @@ projects:
     },
   )
 
+  it('writes no second original of an entry that an apply has yet to move', async () => {
+    const projects = (owner, other) =>
+      `\nteams: apart\nprojects: { ${owner}: { variables: { v: { generate: {} } } }, ${other}: {} }`
+    const hub = await (await new TwoVaults(projects('shop', 'yard')).apply('dev')).apply('prod')
+    await hub.put('plenum.yaml', hub.text().replace(projects('shop', 'yard'), projects('yard', 'shop'))).apply('dev')
+    expect(actions(await hub.promote())).toEqual({ v: 'blocked' })
+    expect(await hub.stored('prod', 'variables/yard/v')).toBeUndefined()
+  })
+
   it("reads an embedded environment with its own credentials while VAULT_TOKEN is the target's", async () => {
     const hub = new TwoVaults('\nprojects: { shop: { variables: { v: x } } }')
     hub.put(
