@@ -50,7 +50,7 @@ export async function record(
 }
 
 function stateAfter(state: BackupState, place: string, backup: Backup, outcome: Outcome, now: number): BackupState {
-  // Of this machine's clock and the server's, the earlier one counts: an age is never understated.
+  // Use the earlier of this machine's time and the server's, so that an age is never understated.
   const recorded = ({ name, sequence, takenAt, markedAt = takenAt }: Backup) => ({
     name,
     place,

@@ -1,7 +1,8 @@
 /** Finds Airflow's processes on this machine, in Linux's /proc. Elsewhere it finds none, which proves no restart. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { sep } from 'node:path'
+import { readProcFile } from '../../base/system/proc.ts'
 
 export interface AirflowProcess {
   readonly pid: number
@@ -16,14 +17,14 @@ const TICK_MS = 10
 export function airflowProcesses(pids: readonly number[] = allPids()): AirflowProcess[] {
   const bootedAt = Date.now() - uptime() * 1000
   return pids.flatMap((pid): AirflowProcess[] => {
-    const command = read(pid, 'cmdline').replaceAll('\0', ' ')
+    const command = readProcFile(pid, 'cmdline').replaceAll('\0', ' ')
     const isPython = /^(?:\S*\/)?\[?(?:python|airflow|gunicorn|celery)/.test(command)
     if (!isPython || !/airflow|celery/.test(command)) return []
-    const stat = read(pid, 'stat')
+    const stat = readProcFile(pid, 'stat')
     const ticks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]
     if (ticks === undefined) return []
     const reads = (folder: string): boolean =>
-      read(pid, 'environ')
+      readProcFile(pid, 'environ')
         .split('\0')
         .some((variable) => /^AIRFLOW__\w+BACKEND_KWARGS_CMD=/.test(variable) && variable.includes(folder + sep))
     return [{ pid, startedAt: bootedAt + Number(ticks) * TICK_MS, reads }]
@@ -33,14 +34,4 @@ export function airflowProcesses(pids: readonly number[] = allPids()): AirflowPr
 /** None where the first process is hidden, because then those of other users are too. */
 function allPids(): number[] {
   return existsSync('/proc/1/stat') ? readdirSync('/proc').map(Number).filter(Number.isInteger) : []
-}
-
-function read(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'utf8')
-  } catch (error) {
-    // The process has ended, or is another user's.
-    if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return ''
-    throw error
-  }
 }

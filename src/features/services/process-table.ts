@@ -1,7 +1,8 @@
 /** Lists the running processes: from /proc, or with `ps` where there is none. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { CommandError } from '../../base/findings/failure.ts'
 import { run } from '../../base/system/run.ts'
+import { readProcFile } from '../../base/system/proc.ts'
 
 export interface RunningProcess {
   readonly pid: number
@@ -43,14 +44,4 @@ export async function listWithPs(): Promise<RunningProcess[]> {
     parent: Number(parent),
     started,
   }))
-}
-
-/** Empty if the process has ended, or belongs to another user. */
-function readProcFile(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'latin1')
-  } catch (error) {
-    if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return ''
-    throw error
-  }
 }
