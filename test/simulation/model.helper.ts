@@ -68,8 +68,7 @@ export class Values {
       const wasHalfway = this.halfway.delete(path)
       if (now === undefined) continue
       // docs/history.md: versions arrive oldest first. Until the second run, this must not be reported as healthy.
-      const { marks = {} } = this.contents.get(path) ?? {}
-      const isMoving = 'plenum-copy-of' in marks && !('plenum-version' in marks) && this.replaced.has(now)
+      const isMoving = isHalfMoved(this.contents.get(path)?.marks) && this.replaced.has(now)
       if (isCut && (passing.has(now) || isMoving)) {
         this.halfway.set(path, now)
         continue
@@ -114,6 +113,11 @@ export class Values {
       this.#acknowledged.set(name, (this.#acknowledged.get(name) ?? new Map<string, number>()).set(textOf(live), 0))
     }
   }
+}
+
+/** Whether an apply was cut off while it copied an entry to this path. */
+export function isHalfMoved(marks: object = {}): boolean {
+  return 'plenum-copy-of' in marks && !('plenum-version' in marks)
 }
 
 /** Those of all versions of an entry, soft-deleted ones included. */

@@ -2,7 +2,7 @@
 import type { Checkout } from './checkout.helper.ts'
 import { entriesOf, type Entry, ROTATED, SECRET_FIELDS, secretAt, VARIABLES } from './hub.helper.ts'
 import type { Oracle } from './invariants.helper.ts'
-import { textOf } from './model.helper.ts'
+import { isHalfMoved, textOf } from './model.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
 import { type Environment, IMPORT, legacyFile, type Ran, SYNC } from './world.helper.ts'
 
@@ -23,12 +23,12 @@ export function mustSucceed({ status }: Ran): string[] {
   return status === 0 ? [] : [`it exits with status ${status}`]
 }
 
-/** The paths of an entry and its copies that have another value. A copy that does not exist yet is left to `apply`. */
+/** The paths of an entry and its copies that have another value. A copy that does not exist yet, or is half moved, is left to `apply`. */
 export function lacking(oracle: Oracle, environment: Environment, entry: Entry, value: string | undefined): string[] {
   const values = oracle.values[environment]
   const copies = entry.paths.filter((path) => values.secret(path) !== undefined)
   return [...new Set([entry.path, ...copies])]
-    .filter((path) => values.secret(path) !== value)
+    .filter((path) => values.secret(path) !== value && !isHalfMoved(values.contents.get(path)?.marks))
     .map((path) => `${path} has ${values.secret(path) ?? 'no value'} instead of ${value}`)
 }
 
@@ -179,13 +179,13 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
         note(`${at.name} writes ${at.read('legacy.env').trim()} to legacy.env`)
       }
       const reports = entry(['reports'])
-      const value = /:([^:]*)@/.exec(at.read('legacy.env'))?.[1]
+      const value = () => /:([^:]*)@/.exec(at.read('legacy.env'))?.[1]
       return [
         {
           at,
           line: `${IMPORT} -e prod${flag}`,
           orders: flag === '' ? [] : ['reports'],
-          unfinished: ({ status }) => (flag === '' && status !== 0 ? [] : lacking(oracle, 'prod', reports, value)),
+          unfinished: ({ status }) => (flag === '' && status !== 0 ? [] : lacking(oracle, 'prod', reports, value())),
         },
       ]
     },
@@ -227,6 +227,8 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
         line: `promote --from dev --to prod --yes${words}`,
         orders: words.includes('--overwrite') ? [entry.name] : [],
         copiesHistoryOf: 'dev',
+        // The files of prod decide such a field, whatever dev has.
+        restores: new RegExp(`^${VARIABLES[entry.name]}=['"]?([^'"\n]*)`, 'm').exec(at.read('.env'))?.[1],
         unfinished: () => (oracle.values.prod.halfway.has(entry.path) ? [`${entry.path} has an old version`] : []),
       }
       return [...sets.map((action) => ({ ...action, isPreparation: true })), promotion]

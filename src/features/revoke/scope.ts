@@ -2,7 +2,7 @@
 import { unlessDenied } from '../../core/apply/index.ts'
 import { policiesOfRole } from '../../core/apply/read-access.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, folderOfPolicy, isReader, layoutPolicies, objectPath } from '../../hub/index.ts'
+import { accessOf, folderOfPolicy, isMarkedFor, isReader, layoutPolicies, objectPath } from '../../hub/index.ts'
 import {
   capabilitiesSelf,
   lookupSelf,
@@ -120,13 +120,16 @@ function asStored(
   const folders = [undefined, ...[...policies.keys()].flatMap((name) => folderOfPolicy(hub, name) ?? [])]
   return mapBounded(owned, client.pace, async (entry) => {
     const { kind, id, path, copies = [], declared } = entry
-    // Several teams may each have an undeclared entry of the same id.
-    if (kind === 'secret' || declared === undefined) return entry
+    // Several teams may each have an entry of the same id that Plenum does not manage.
+    const isOurs = (stored: Entry['stored']): boolean =>
+      declared !== undefined || isMarkedFor(stored?.customMetadata ?? {}, hub.name)
+    if (kind === 'secret' || !isOurs(entry.stored)) return entry
     const others: string[] = []
     for (const other of folders.map((folder) => objectPath(hub.vault, kind, id, folder))) {
       if (other === path || copies.includes(other)) continue
       const stored = await unlessDenied(() => readSecretVersions(client, mount, other, signal))
-      if (stored !== 'hidden' && stored?.versions.some((one) => stateOf(one) === 'kept') === true) others.push(other)
+      if (stored !== 'hidden' && isOurs(stored) && stored?.versions.some((one) => stateOf(one) === 'kept') === true)
+        others.push(other)
     }
     return { ...entry, copies: [...copies, ...others] }
   })
