@@ -196,6 +196,14 @@ describe('a revoked secret', () => {
     expect([status, stderr]).toEqual([1, expect.stringContaining('[revocation-in-force]')])
   })
 
+  it('is denied at its declared path before it has a value, and an apply warns of a new role', async () => {
+    const hub = await applied(PROJECTS.replace('shift: night', 'later: { external: true }'))
+    await run(hub, 'revoke', 'later')
+    expect(await hub.mayRead('airflow', 'airflow/variables/later')).toBe(false)
+    const { warnings } = await apply(edit(hub, 'env_files', 'teams: moving\nenv_files').folder)
+    expect(warnings.map(({ hint }) => hint)).toContain('run `plenum revoke variable:later` again afterwards')
+  })
+
   it('need not look like a secret', async () => {
     const hub = await applied()
     await run(hub, 'revoke', 'shift')

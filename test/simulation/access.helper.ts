@@ -82,6 +82,19 @@ export class Access {
     for (const name of this.#everRevoked) this.revoke(name, [])
   }
 
+  /** docs/emergency.md: a revocation does not cover a role or a copy that is made later, as those are that a restore took away. */
+  async forgetMissing(contents: Contents): Promise<void> {
+    const { vaults, hub } = this.#world
+    const roles: string[] = []
+    for (const role of READERS)
+      if ((await vaults.prod.request('GET', `sys/policies/acl/plenum-${hub}-${role}`)).status === 200) roles.push(role)
+    for (const [name, reads] of this.revoked)
+      this.revoked.set(
+        name,
+        reads.filter(({ role, path }) => roles.includes(role) && contents.get(path)?.live !== undefined),
+      )
+  }
+
   /** docs/emergency.md: after `--lift --at-once`, a stolen token works for the rest of its hour. */
   forgetTokens(role: string): void {
     for (const issued of this.#issued.values()) if (issued.role === role) issued.token = undefined

@@ -151,6 +151,7 @@ class Run {
       passing: new Set([...history].filter((value) => value !== restores)),
     })
     await oracle.access.refresh()
+    if (action.replacesVault !== undefined) await oracle.access.forgetMissing(oracle.values.prod.contents)
     oracle.checkOutput(ran)
     await action.after?.(ran, !isCut && ran.status === 0)
     if (!this.#isRestoring && ran.written.has(this.#world.vaults.prod)) await oracle.checkAccess(ran.writes)

@@ -17,9 +17,26 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
     const rules = one.kind === 'policy' ? one.settings['rules'] : undefined
     if (typeof rules === 'string' && hasDenial(rules)) held.set(one.address, rules)
   }
-  for (const of of new Set([...held.values()].flatMap(denialsIn).map((denial) => denial.of)))
+  for (const of of new Set([...held.values()].flatMap(denialsIn).map((denial) => denial.of))) {
     warn(observer, `${of} is revoked: the policies that deny it stay as they are`, liftHint(of), 'revocation-in-force')
+    if (mayOpen(plan, of))
+      warn(
+        observer,
+        `this plan adds a path or a policy that the revocation of ${of} does not cover`,
+        `run \`plenum revoke ${shellQuote(of)}\` again afterwards`,
+        'revocation-in-force',
+      )
+  }
   return held.size === 0 ? plan : { ...plan, changes: plan.changes.filter(({ address }) => !held.has(address)) }
+}
+
+/** A denial names the paths and is in the policies that existed when it was written. */
+function mayOpen({ changes }: Plan, of: string): boolean {
+  const isOfEntry = /^(?:connection|variable):/.test(of)
+  return changes.some(
+    ({ action, kind, address, place }) =>
+      action === 'create' && (kind === 'policy' ? isOfEntry : address === of && place !== undefined),
+  )
 }
 
 /**

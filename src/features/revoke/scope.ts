@@ -80,7 +80,7 @@ export async function readScope(session: Session, name: string): Promise<Scope> 
         loses: 'everything',
       }),
     ),
-    ...entryDenials(session, policies, cut, cut.length === 0 && owned.length > 0 ? named : owned, gaps),
+    ...entryDenials(session, policies, cut, cut.length === 0 ? named : owned, gaps),
   ]
   await requireRights(session, denials)
   return { of, denials, logins, reach, owned, gaps }
