@@ -26,10 +26,9 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
   const scope = await scopeOf(session, of)
   const { observer } = session
   if (scope === undefined) return []
-  if (scope.denials.length + scope.reach.length === 0) {
+  if (scope.reach.length === 0 && scope.denials.every(({ loses }) => loses !== 'everything'))
     warn(observer, `${of} was revoked, and has no value in this backup`, 'do not apply its leaked value again')
-    return []
-  }
+  if (scope.denials.length + scope.reach.length === 0) return []
   const take = async (): Promise<void> => {
     const { notEnded } = await close(session, scope, false)
     if (notEnded.length > 0)

@@ -81,6 +81,7 @@ it('shuts out again what came after the backup, and only that, when the store an
   expect(said.match(/(?<=shut out again: ).*/g)).toEqual([
     'person:victim was revoked',
     'role:project-trading was revoked',
+    'variable:project_trading_token was revoked',
     `${KEY} was revoked`,
     'person:leaver was removed',
     expect.stringMatching(/^a secret ID of plenum-demo-airflow .* was retired$/),
