@@ -121,7 +121,7 @@ export {
   type ValueSource,
 } from './resolve.ts'
 export { withoutRevokedRules } from './revoked-rules.ts'
-export { fieldsOf, objectIn } from './stored-fields.ts'
+export { fieldsOf, objectIn, textOf } from './stored-fields.ts'
 export { isSampleFile, SAMPLE, valueSource } from './value-source.ts'
 export { accessOfProject, hubOfProject } from './project-part.ts'
 export { centralReader, foldersAsked, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'

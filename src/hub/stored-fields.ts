@@ -1,6 +1,6 @@
 /** The fields of an entry by their dotted names, in whatever form Vault stores them. */
 import { isJsonObject, type JsonObject, parseJsonText } from '../airflow/index.ts'
-import { type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { exactJsonText, type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readUri } from './connection-uri.ts'
 import { assembleData, flattenData } from './entry-data.ts'
 import type { DeclaredEntry } from './hub.ts'
@@ -24,4 +24,8 @@ export function fieldsOf(
 /** The JSON object in a text, with its numbers as they are written. */
 export function objectIn(text: string): JsonObject | undefined {
   return isJsonObject(parseJsonText(text)?.value) ? (parseExactJson(text) as JsonObject) : undefined
+}
+
+export function textOf(value: Sensitive<Json>): Sensitive<string> {
+  return value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear)))
 }

@@ -12,6 +12,7 @@ import {
   PORT_TEXT,
   readEnvLayers,
   resolveEntry,
+  textOf,
   URI_FIELD,
 } from '../../hub/index.ts'
 import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
@@ -26,7 +27,6 @@ import {
   isSame,
   lossOf,
   patchOf,
-  textOf,
   UNREAD,
   type Value,
   type Values,

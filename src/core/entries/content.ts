@@ -93,10 +93,6 @@ export function patchOf(before: Values, after: Values): SecretData {
   return sensitive(tree([...differences(before, after).keys()].map(splitFieldPath), 0))
 }
 
-export function textOf(value: Value): Sensitive<string> {
-  return value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear)))
-}
-
 /** Why Airflow would not get the entry. Of values that were not read only the names are judged. */
 export function lossOf(
   hub: Hub,

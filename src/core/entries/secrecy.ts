@@ -1,9 +1,9 @@
 /** Decides which values may be shown, and which may stand in a file that others read. What is in doubt is a secret. Pure. */
 import { formOf, isSecretField } from '../../airflow/index.ts'
 import { classifyName, findSecrets, isSecretHost } from '../../airflow/detect/index.ts'
-import { splitFieldPath } from '../../hub/index.ts'
+import { splitFieldPath, textOf } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
-import { isSame, textOf, UNREAD, type Value, type Values } from './content.ts'
+import { isSame, UNREAD, type Value, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 
 type Known = Pick<Entry, 'kind' | 'id' | 'declared'>

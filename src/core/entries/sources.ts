@@ -24,6 +24,7 @@ import {
   type ResolvedField,
   resolveEntry,
   setValue,
+  textOf,
   URI_FIELD,
   valuePath,
   writtenAt,
@@ -31,7 +32,7 @@ import {
 import { exactJsonText, type Json, visible } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
-import { type Changes, isSame, textOf, type Value, withChanges } from './content.ts'
+import { type Changes, isSame, type Value, withChanges } from './content.ts'
 import { declaredEntry, type Entry, titleOf } from './entry.ts'
 import { assignVariable, isOpenToGit } from './env-files.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'

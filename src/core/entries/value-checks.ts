@@ -2,8 +2,8 @@
 import { dropsFernetKey } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { problemsOfFields, type ValueProblem } from '../../hub/index.ts'
-import { differences, textOf, UNREAD, type Values } from './content.ts'
+import { problemsOfFields, textOf, type ValueProblem } from '../../hub/index.ts'
+import { differences, UNREAD, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 
 /** Returns the warnings about the fields that change. @throws {CommandError} for a value that cannot work */

@@ -5,7 +5,7 @@ import type { EntryName } from './secrets.ts'
 
 /** The readable versions before `version`, newest first. It needs no permission to read metadata. */
 export async function readVersionsBefore(
-  kv: KvMount,
+  kv: Pick<KvMount, 'readValue'>,
   entry: EntryName,
   { path, version }: Pick<KvVersion, 'path' | 'version'>,
 ): Promise<Earlier[]> {

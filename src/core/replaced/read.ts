@@ -18,7 +18,7 @@ interface Reading extends Omit<Write, 'isPending'> {
 }
 
 /** @throws {CommandError | VaultError} */
-export async function readReturns(kv: KvMount, reading: Reading): Promise<Return[]> {
+export async function readReturns(kv: Pick<KvMount, 'readValue'>, reading: Reading): Promise<Return[]> {
   const { entry, present, after, version, files } = reading
   const write = {
     ...reading,

@@ -41,7 +41,7 @@ export function findReturns(
   write: Write,
   earlier: readonly Earlier[],
   revoked: ReadonlySet<string>,
-  leftBehind: ReadonlySet<string> = new Set(),
+  leftBehind: ReadonlySet<string>,
 ): Return[] {
   const { entry, present, after } = write
   return [...new Set([...guardedFields(write), ...revoked])].flatMap((field): Return[] => {

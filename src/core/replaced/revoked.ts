@@ -193,7 +193,7 @@ function leftBehindIn(record: RevokedRecord | undefined): { replaced?: RevokedRe
   return record?.replaced === undefined ? {} : { replaced: record.replaced }
 }
 
-/** 128 bits, so that the record of a project with 10,000 entries stays below Vault's limit of 1 MiB. */
+/** 128 bits, so that about 15,000 values of a project fit into Vault's limit of 1 MiB for one record. */
 function digestOf(value: Sensitive<Json>, key: string): string {
   return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)
 }

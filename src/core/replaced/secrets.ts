@@ -1,8 +1,8 @@
 /** Decides which fields are secrets, which never return to an earlier value by themselves. Pure. */
 import { isSecretField, isSensitiveName, parseJsonText } from '../../airflow/index.ts'
 import { classifyName, isSecretHost } from '../../airflow/detect/index.ts'
-import { exactJsonText, type Json, type Sensitive } from '../../base/sensitive/index.ts'
-import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
+import type { Json, Sensitive } from '../../base/sensitive/index.ts'
+import { type DeclaredEntry, splitFieldPath, textOf } from '../../hub/index.ts'
 
 export interface EntryName extends Pick<DeclaredEntry, 'kind' | 'id'> {
   readonly project?: string | undefined
@@ -45,10 +45,6 @@ export function isDistinctive(entry: EntryName, fields: Fields, field: string): 
 function classify({ kind, id }: EntryName, field: string, value: Sensitive<Json>): string {
   const name = kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
   return classifyName(name, textOf(value)).kind
-}
-
-function textOf(value: Sensitive<Json>): Sensitive<string> {
-  return value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear)))
 }
 
 function isDocument(text: string): boolean {

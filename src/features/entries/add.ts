@@ -21,13 +21,14 @@ import {
   type ObjectKind,
   pathsOfObject,
   setValue,
+  textOf,
 } from '../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { badValue, inStoredForm } from '../../core/entries/change-fields.ts'
-import { textOf, type Values, withChanges } from '../../core/entries/content.ts'
+import { type Values, withChanges } from '../../core/entries/content.ts'
 import { requireNotLeftOut } from '../../core/entries/declarations.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'

@@ -3,11 +3,11 @@
  *
  * Invariant: only the fields that were edited are written, and a placeholder is never saved as a value.
  */
-import { assembleData, flattenData, objectIn } from '../../hub/index.ts'
+import { assembleData, flattenData, objectIn, textOf } from '../../hub/index.ts'
 import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { badValue, changeFields } from '../../core/entries/change-fields.ts'
-import { differences, readContent, textOf, type Value, type Values } from '../../core/entries/content.ts'
+import { differences, readContent, type Value, type Values } from '../../core/entries/content.ts'
 import { type Kind, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'

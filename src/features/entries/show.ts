@@ -1,10 +1,10 @@
 /** Shows one entry: its fields with secrets masked, one value on request, and its versions. */
 import { CONNECTION_FIELDS, nearestWord } from '../../airflow/index.ts'
-import { splitFieldPath } from '../../hub/index.ts'
+import { splitFieldPath, textOf } from '../../hub/index.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { lossOf, readContent, textOf, UNREAD, type Values } from '../../core/entries/content.ts'
+import { lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
 import { denied, type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'

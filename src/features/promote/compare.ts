@@ -5,8 +5,8 @@
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
-import { textOf, type Value, type Values } from '../../core/entries/content.ts'
-import { fieldsOf } from '../../hub/index.ts'
+import { type Value, type Values } from '../../core/entries/content.ts'
+import { fieldsOf, textOf } from '../../hub/index.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { looksSecret, typeOf } from '../../core/entries/secrecy.ts'
 import { wrongCall } from '../../base/findings/failure.ts'

@@ -1,6 +1,7 @@
 /** Checks the versions that a promotion would write, for secrets that go back and for secrets from sample files. */
 import { fieldsOf, valueSource } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
+import type { KvValue } from '../../vault/kv-mount.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Hold, Return } from '../../core/plan/index.ts'
@@ -11,7 +12,7 @@ import type { Version } from './versions-to-copy.ts'
 interface Checking {
   readonly from: Side
   readonly to: Side
-  /** Of both Vaults: a value that is revoked in the source must not spread either. */
+  /** The records of both Vaults, because a value that is revoked in the source must not spread either. */
   readonly revoked: readonly RevokedValues[]
   readonly target: Entry
   /** The target's newest version before this promotion began. */
@@ -30,7 +31,16 @@ interface Checked extends Hold {
 export async function checkVersions(due: readonly Version[], checking: Checking): Promise<Checked> {
   const { from, to, revoked, target, version } = checking
   const { path, declared, stored } = target
-  const kv = kvMount(to.client, to.mount, { signal: to.signal })
+  const mount = kvMount(to.client, to.mount, { signal: to.signal })
+  // Each due version is compared with the same history, which is read once.
+  const reads = new Map<number | undefined, Promise<KvValue>>()
+  const kv = {
+    readValue(at: string, number?: number): Promise<KvValue> {
+      const read = reads.get(number) ?? mount.readValue(at, number)
+      reads.set(number, read)
+      return read
+    },
+  }
   const present = checking.present && fieldsOf(target, checking.present)
   const files = { marks: stored?.customMetadata ?? {}, checkout: checkoutId(to.hub) }
   const returnsOf = ({ data }: Version): Promise<Return[]> =>

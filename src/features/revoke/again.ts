@@ -9,17 +9,10 @@ import type { Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { namePrefix, vaultNameOf } from '../../hub/index.ts'
-import { denialsOf, readHubPolicies } from './policies.ts'
+import { readHubPolicies } from './policies.ts'
 import { close, closingStepsOf, NOT_REMEMBERED } from './revoke.ts'
 import { readScope, type Scope } from './scope.ts'
 import { rememberValues } from './values.ts'
-
-/** The revocations in force. `finished` leaves out those that did not get to end all credentials. */
-export async function revokedNames(session: Session, which: 'all' | 'finished'): Promise<string[]> {
-  const denials = denialsOf(await readHubPolicies(session))
-  const unfinished = denials.flatMap(({ of, safeAt }) => (which === 'finished' && safeAt === undefined ? of : []))
-  return [...new Set(denials.map(({ of }) => of))].filter((of) => !unfinished.includes(of))
-}
 
 /** Empty if Vault has nothing of this name. `of` is `kind:name`. @throws {CommandError | VaultError} */
 export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {

@@ -1,2 +1,3 @@
 /** What other features use of `revoke`. */
-export { revocationSteps, revokedNames } from './again.ts'
+export { revocationSteps } from './again.ts'
+export { revokedNames } from './policies.ts'

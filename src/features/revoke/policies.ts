@@ -52,3 +52,10 @@ export function rightsIn(texts: readonly string[]): Rights {
     may: (capability, path) => acl.capabilitiesOn(path).has(capability),
   }
 }
+
+/** The revocations in force. `finished` leaves out those that did not get to end all credentials. */
+export async function revokedNames(session: Session, which: 'all' | 'finished'): Promise<string[]> {
+  const denials = denialsOf(await readHubPolicies(session))
+  const unfinished = denials.flatMap(({ of, safeAt }) => (which === 'finished' && safeAt === undefined ? of : []))
+  return [...new Set(denials.map(({ of }) => of))].filter((of) => !unfinished.includes(of))
+}

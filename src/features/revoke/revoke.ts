@@ -17,7 +17,7 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessOptions } from '../../core/runtime/steps.ts'
 import { endLogin, endTokens, pathToEnd } from './revoke-logins.ts'
-import { denialsOf, editPolicy, readHubPolicies } from './policies.ts'
+import { editPolicy, revokedNames } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
 import { type Replacement, replaceValues, rotatesAlone } from './replace.ts'
 import { notWritable, type PolicyDenial, readScope, type Scope } from './scope.ts'
@@ -92,7 +92,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
 async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (scope.owned.length === 0) return []
   if (!(await rememberValues(session, scope))) return [NOT_REMEMBERED]
-  const inForce = denialsOf(await readHubPolicies(session)).map(({ of }) => of)
+  const inForce = await revokedNames(session, 'all')
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
   return others.length === 0 ? [] : [`a revoked value is still served as ${abridged(others, 8)}: revoke that too`]
 }

@@ -1,11 +1,11 @@
 /** The entry that is rotated, as Vault has it now: its credential, its provider, and how it gets a new value. */
 import { syncCopies } from '../../core/store/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
-import { fieldsOf, mergeMarks, type RotationRule, writtenVersion } from '../../hub/index.ts'
+import { fieldsOf, mergeMarks, type RotationRule, textOf, writtenVersion } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
-import { type Content, differences, isSame, readContent, textOf } from '../../core/entries/content.ts'
+import { type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
 import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
 import { firstMarks, mark, withStoredCopies } from '../../core/entries/write.ts'
