@@ -165,6 +165,13 @@ export function platformKwargsText(options: BackendOptions, platform: PlatformId
   return fileText(platformKwargs(options, platform))
 }
 
+/** The text of the kwargs file of an Airflow that reads a token from `tokenFile`. */
+export function tokenKwargsText(options: BackendOptions, tokenFile: string): string {
+  checkOptions(options)
+  checkFile('tokenFile', tokenFile)
+  return fileText(kwargsWith({ auth_type: 'token', token_path: tokenFile }, { ...options, authMount: 'token' }))
+}
+
 function platformKwargs(options: BackendOptions, { kind, role, tokenFile }: PlatformIdentity): Kwargs {
   checkOptions(options)
   checkFile('tokenFile', tokenFile)

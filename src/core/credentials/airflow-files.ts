@@ -311,7 +311,7 @@ function namesCaInPlace(hub: OpenHub, role: HubRole, caCertFile: string | undefi
   )
 }
 
-function settingsOptions(
+export function settingsOptions(
   hub: OpenHub,
   role: HubRole,
   { address, airflowAddress = address, namespace, caCertFile, connection }: AirflowEndpoint,

@@ -1,0 +1,143 @@
+/**
+ * Gives an Airflow on this machine its secrets backend for the length of one command. It logs in with Airflow's role if
+ * this machine has the role's credentials, and otherwise with the user's own login.
+ *
+ * Invariants: Vault has accepted the login before Airflow gets it, and a role that Vault refuses is never replaced by the
+ * user's login. The environment has no credential: that is in a private folder, which is removed afterwards.
+ */
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { type AirflowSettings, backendKwargs, environmentName, secretsSettings } from '../../airflow/index.ts'
+import { platformKwargsText, type SettingsOptions, tokenKwargsText } from '../../airflow/settings.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { accessOf, centralReader, type HubRole, readerOfProject, roleOf } from '../../hub/index.ts'
+import { lookupSelf, type TokenInfo, type TokenProvider } from '../../vault/index.ts'
+import { withClient } from '../../vault/with-client.ts'
+import { connect, tokensFor } from '../runtime/connect.ts'
+import { type CredentialFiles, credentialFiles, readCredentials } from '../runtime/credential-files.ts'
+import { type Endpoint, openClient } from '../runtime/endpoint.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { isReadable, requireCredentials } from '../runtime/role-files.ts'
+import { isAlive } from '../runtime/server-file.ts'
+import { airflowCredentialFiles, settingsOptions, writeClientCertificate } from './airflow-files.ts'
+import { writeCaCopy } from './ca-copies.ts'
+
+export interface AirflowLoginOptions {
+  /** Must listen at its address, unlike a store that was opened for a read-only check. */
+  readonly endpoint: Endpoint
+  /** With `teams: apart`, the team whose entries Airflow reads. Default: the shared entries alone. */
+  readonly project?: string | undefined
+  /** The user's own login. Default: that of `connect`. */
+  readonly tokens?: TokenProvider | undefined
+  readonly signal: AbortSignal
+}
+
+export interface AirflowLogin {
+  /** The hub's environment variables, with Airflow's settings in place of any other backend and without Vault logins. */
+  readonly env: NodeJS.ProcessEnv
+  readonly settings: AirflowSettings
+  /** The role whose folders Airflow reads. */
+  readonly role: HubRole
+  /** Set if Airflow has the user's own token instead of the role. */
+  readonly own: OwnLogin | undefined
+}
+
+export interface OwnLogin {
+  readonly token: TokenInfo
+  /** Gives Airflow the token that the user's login has now. @throws {CommandError | VaultError} */
+  refresh(): Promise<TokenInfo>
+}
+
+/** Any of these could take precedence over Plenum's settings. */
+const BACKEND_SETTING = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND(?:_KWARGS)?(?:_CMD|_SECRET)?$/
+/** A Vault login, which a program that Plenum starts does not inherit. */
+export const LOGIN_VARIABLE: RegExp = /^(?:VAULT|BAO|PLENUM)_(?:\w+_)?(?:TOKEN|ROLE_ID|SECRET_ID|JWT)$/
+
+/** @throws {CommandError | VaultError} if there is no login, or Vault refuses it. */
+export async function withAirflowSettings<T>(
+  hub: OpenHub,
+  options: AirflowLoginOptions,
+  work: (login: AirflowLogin) => Promise<T>,
+): Promise<T> {
+  const { endpoint, project } = options
+  const purpose = project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project)
+  const role = roleOf(accessOf(hub.hub, hub.target), purpose)
+  const files = credentialFiles(makeLoginFolder(hub))
+  const remove = (): void => rmSync(files.folder, { recursive: true, force: true })
+  process.once('exit', remove)
+  try {
+    writeCaCopy(files, endpoint.connection.caCert)
+    writeClientCertificate(files, endpoint)
+    const local: SettingsOptions = {
+      ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
+      caCert: endpoint.connection.caCert === undefined ? undefined : files.authority,
+      agentPort: undefined,
+      isWorkerLocal: true,
+    }
+    const login = hasRoleLogin(hub, role)
+      ? await asRole(hub, role, local, options)
+      : await asUser(hub, files, local, options)
+    const inherited = Object.entries(hub.env.all()).filter(
+      ([name]) => !BACKEND_SETTING.test(name) && !LOGIN_VARIABLE.test(name),
+    )
+    const given = login.settings.settings.map((setting) => [environmentName(setting), setting.value] as const)
+    return await work({ ...login, role, env: Object.fromEntries([...inherited, ...given]) })
+  } finally {
+    process.off('exit', remove)
+    remove()
+  }
+}
+
+function hasRoleLogin(hub: OpenHub, role: HubRole): boolean {
+  return role.login === undefined
+    ? readCredentials(airflowCredentialFiles(hub, role)) !== undefined
+    : isReadable(role.login.tokenFile)
+}
+
+type Login = Pick<AirflowLogin, 'settings' | 'own'>
+
+async function asRole(
+  hub: OpenHub,
+  role: HubRole,
+  local: SettingsOptions,
+  { endpoint, signal }: AirflowLoginOptions,
+): Promise<Login> {
+  await withClient(connect(hub, { as: role, endpoint }), (client) => lookupSelf(client, signal))
+  const kwargs =
+    local.platform === undefined
+      ? backendKwargs({ ...local, ...requireCredentials(hub, role, endpoint.storeId) }).reveal()
+      : platformKwargsText(local, local.platform)
+  writePrivateFile(local.kwargsFile, kwargs)
+  return { settings: secretsSettings(local), own: undefined }
+}
+
+async function asUser(
+  hub: OpenHub,
+  { folder }: CredentialFiles,
+  local: SettingsOptions,
+  { endpoint, tokens: given, signal }: AirflowLoginOptions,
+): Promise<Login> {
+  const tokenFile = join(folder, 'token')
+  const refresh = (): Promise<TokenInfo> => {
+    const tokens = given ?? tokensFor(hub, { as: 'operator', endpoint })
+    return withClient(openClient(endpoint, tokens), async (client) => {
+      const info = await lookupSelf(client, signal)
+      writePrivateFile(tokenFile, (await tokens.token(client)).reveal())
+      return info
+    })
+  }
+  const token = await refresh()
+  // A person's Airflow has its own database and keys, and could not read those of the hub's Airflow.
+  const personal = { ...local, platform: undefined, options: [], configPath: undefined }
+  writePrivateFile(local.kwargsFile, tokenKwargsText(personal, tokenFile))
+  return { settings: secretsSettings(personal), own: { token, refresh } }
+}
+
+/** Also removes the folders of commands that were killed. */
+function makeLoginFolder({ config }: OpenHub): string {
+  const parent = join(config.path, 'runs')
+  for (const name of existsSync(parent) ? readdirSync(parent) : [])
+    if (!isAlive(Number.parseInt(name, 10))) rmSync(join(parent, name), { recursive: true, force: true })
+  makePrivateFolder(parent)
+  return mkdtempSync(join(parent, `${process.pid}-`))
+}
