@@ -2,15 +2,16 @@
  * Builds the program from the list of commands (`commands.ts`): adds the options that every command takes, help, error
  * messages and exit status.
  */
-import { Command, type CommanderError } from 'commander'
+import { Command, type CommanderError, Help } from 'commander'
 import * as COMMANDS from './commands.ts'
-import { type CommandSpec, HELP_GROUPS } from '../terminal/command.ts'
+import type { CommandSpec } from '../terminal/command.ts'
 import { CommandError, describeFailure, wrongCall } from '../base/findings/failure.ts'
 import { GLOBAL_OPTIONS, type GlobalOptions } from '../terminal/globals.ts'
 import type { Io } from '../terminal/io.ts'
 import { callsOfHub } from '../terminal/same-hub.ts'
 import { createScreen } from '../terminal/screen.ts'
 import { addCompletion } from './completion.ts'
+import { formatMainHelp } from './help.ts'
 import { IoCommand } from './io-command.ts'
 import { argumentsOf, optionsOf } from './parameters.ts'
 import { readVersion } from '../base/system/version.ts'
@@ -30,24 +31,18 @@ interface Invocation {
  */
 export async function buildProgram(argv: readonly string[], io: Io, finish: Finish): Promise<Command> {
   const program = new IoCommand('plenum', io)
-    .description('Secrets for Airflow hubs: declared in one file, kept in Vault, verified the way Airflow reads them.')
-    .version(await readVersion(), '-V, --version')
+    .description("Keep Airflow's connections, variables and secrets in Vault.")
+    .version(await readVersion(), '-V, --version', "print Plenum's version")
+    .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
     .exitOverride((error) => refuse(error, '`plenum --help` lists the commands'))
-    .addHelpText(
-      'after',
-      '\nStart with `plenum doctor` in an Airflow project, or `plenum up` in a folder with a plenum.yaml.\nExit status: 0 done, 1 failed or found a problem, 2 wrong call, 3 changes (plan --exit-code).',
-    )
-  // The global options are added here for `plenum --hub DIR plan`, and to each command for its help and for completion.
+  // The global options are added here for `plenum --hub DIR plan`, and to each command for completion.
   for (const option of optionsOf(GLOBAL_OPTIONS)) program.addOption(option)
-  for (const spec of Object.values(COMMANDS).toSorted(byPlaceInHelp))
-    addCommand(program.commandsGroup(`${groupOf(spec)[0]}:`), spec, 'plenum', { argv, io, finish })
-  // With their arguments, the names would leave half a line for the summaries.
-  program
-    .commandsGroup('More:')
-    .helpCommand(true)
-    .configureHelp({ subcommandTerm: (command) => command.name() })
+  for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
+  program.helpCommand(true)
   addCompletion(program, io.stdout)
+  // Last, because a command inherits the help settings that its parent has when it is added.
+  program.configureHelp({ formatHelp: (_, helper) => formatMainHelp(program, helper, argv.includes('--all')) })
   return program
 }
 
@@ -76,15 +71,6 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
   throw wrongCall("--version prints Plenum's own version, and stands alone", `usage: ${words} ${command.usage()}`)
 }
 
-function groupOf({ group = ['More', 0] }: CommandSpec): NonNullable<CommandSpec['group']> {
-  return group
-}
-
-function byPlaceInHelp(a: CommandSpec, b: CommandSpec): number {
-  const [first, second] = [groupOf(a), groupOf(b)]
-  return HELP_GROUPS.indexOf(first[0]) - HELP_GROUPS.indexOf(second[0]) || first[1] - second[1]
-}
-
 function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {
   const words = `${above} ${spec.name}`
   const command = parent.command(spec.name).summary(spec.summary).description(spec.description)
@@ -94,7 +80,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   for (const child of spec.commands ?? []) addCommand(command, child, words, invocation)
   const { run } = spec
   if (run === undefined) return
-  for (const option of optionsOf({ ...spec.options, ...GLOBAL_OPTIONS })) command.addOption(option)
+  for (const option of optionsOf(spec.options)) command.addOption(option)
+  addGlobalOptions(command)
   const only = spec.arguments === undefined ? spec.commands : undefined
   // Without this, commander answers an unknown subcommand with the misleading message that `server` takes no arguments.
   if (only !== undefined) command.allowExcessArguments()
@@ -106,6 +93,17 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
     const options = { ...command.optsWithGlobals<GlobalOptions>(), processEnv: invocation.io.env }
     invocation.finish(await runReported(run, words, options, args, invocation))
   })
+}
+
+/** They are left out of the command's help, but not hidden: completion skips hidden options. */
+function addGlobalOptions(command: Command): void {
+  const options = optionsOf(GLOBAL_OPTIONS)
+  for (const option of options) command.addOption(option)
+  command
+    .configureHelp({
+      visibleOptions: (one) => new Help().visibleOptions(one).filter((option) => !options.includes(option)),
+    })
+    .addHelpText('after', '\nSee `plenum --help` for global options such as --hub, -e and --json.')
 }
 
 /** The error for an unknown subcommand of a command that also runs on its own, such as `server`. */

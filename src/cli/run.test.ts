@@ -67,11 +67,11 @@ it.each([
 it('writes help and completion to the given streams', async () => {
   const { log } = console
   const [help, words, script] = await Promise.all([
-    plenum('--help', {}, { isTTY: true, columns: 200 }),
+    plenum('plan --help', {}, { isTTY: true, columns: 200 }),
     plenum('complete -- airflow config c'),
     plenum('completion zsh'),
   ])
-  expect(help.stdout).toContain('verified the way Airflow reads them.\n')
+  expect(help.stdout).toContain('which fields change, never their values.')
   expect(words).toEqual({ status: 0, stdout: 'cfg\t\ncompose\t\n:4\n', stderr: '' })
   expect(script.stdout).toMatch(/^#compdef plenum\n/)
   expect(console.log).toBe(log)

@@ -3,21 +3,11 @@ import type { Flags, GlobalOptions } from './globals.ts'
 import type { Checked, ParameterTable, ValuesOf } from './parameters.ts'
 import type { Screen } from './screen.ts'
 
-/** The headings of `plenum --help`, in the order in which a hub comes to need their commands. */
-export const HELP_GROUPS = [
-  'Move a project in',
-  'Run a hub',
-  'See and change entries',
-  'Services, pipelines and people',
-  'Production',
-  'Keep it safe',
-  'More',
-] as const
-
 export interface CommandSpec {
   readonly name: string
-  /** For a top-level command: its heading in `plenum --help`, and its position there. Default: last, under "More". */
-  readonly group?: readonly [heading: (typeof HELP_GROUPS)[number], position: number]
+  /** Not read: `cli/help.ts` lists the commands of each heading. */
+  readonly group?: readonly [heading: string, position: number]
+  /** One short line that starts with a capitalized verb. */
   readonly summary: string
   readonly description: string
   readonly examples: readonly string[]

@@ -3,13 +3,13 @@ import type { ConsentOptions } from '../core/runtime/consent.ts'
 import type { ValuesOf } from './parameters.ts'
 
 export const GLOBAL_OPTIONS = {
-  '--hub <dir>': 'folder of plenum.yaml (default: the nearest one upwards)',
-  '-e, --environment <name>': { help: 'environment of plenum.yaml', default: 'dev' },
-  '--trust': "accept the addresses in this folder's files, and remember it",
-  '--json': 'one JSON document on stdout, nothing else there',
-  '--no-color': 'no colour, also on a terminal',
-  '-q, --quiet': 'errors and data only',
-  '--debug': 'stack traces of failures',
+  '--hub <dir>': 'folder of plenum.yaml (default: search upwards)',
+  '-e, --environment <name>': { help: 'environment to use', default: 'dev' },
+  '--trust': "trust the addresses in this folder's files",
+  '--json': 'print the result as JSON',
+  '--no-color': 'disable colors',
+  '-q, --quiet': 'print only errors and data',
+  '--debug': 'print stack traces',
 } as const
 
 export type GlobalOptions = ValuesOf<typeof GLOBAL_OPTIONS> &

@@ -14,6 +14,8 @@
  *
  * `…` stands for any text within a line, a line of `…` alone for any number of lines. What is not written down may not be
  * printed: without a `|` line stdout must be empty, without a `2|` line stderr. A server that is left running is stopped.
+ *
+ * With PLENUM_UPDATE_TRANSCRIPTS=1, output that does not match is written to the transcript instead of failing the test.
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -24,6 +26,7 @@ import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 
 const folder = join(import.meta.dirname, 'transcripts')
+const UPDATE = process.env.PLENUM_UPDATE_TRANSCRIPTS === '1'
 const work = mkdtempSync(join(tmpdir(), 'plenum-scripts-'))
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
@@ -37,6 +40,8 @@ interface Command {
   readonly text: string
   readonly out: string[]
   readonly errors: string[]
+  /** The indexes of the `|` and `2|` lines in the transcript. */
+  readonly outputLines: number[]
   readonly missing: string[]
   readonly env: Readonly<Record<string, string>>
   readonly files: ReadonlyMap<string, string>
@@ -69,14 +74,26 @@ function parse(text: string): Command[] {
       const [, path = '', json = ''] = /^put (\S+) (.+)$/.exec(rest) ?? []
       puts.push({ path, data: JSON.parse(json) as Put['data'] })
     } else if (word === '$') {
-      commands.push({ line: index + 1, text: rest, out: [], errors: [], missing: [], env, files, puts, status: 0 })
+      commands.push({
+        line: index + 1,
+        text: rest,
+        out: [],
+        errors: [],
+        outputLines: [],
+        missing: [],
+        env,
+        files,
+        puts,
+        status: 0,
+      })
       files = new Map()
       puts = []
     } else if (current === undefined) throw new Error(`line ${index + 1}: nothing to check before a command`)
     else if (word === '<') current.input = `${rest}\n`
-    else if (word === '|') current.out.push(rest)
-    else if (word === '2|') current.errors.push(rest)
-    else if (word === 'exit') current.status = Number(rest)
+    else if (word === '|' || word === '2|') {
+      current[word === '|' ? 'out' : 'errors'].push(rest)
+      current.outputLines.push(index)
+    } else if (word === 'exit') current.status = Number(rest)
     else if (word === 'missing') current.missing.push(rest)
     else throw new Error(`line ${index + 1}: ${word} is no word of a transcript`)
   }
@@ -126,7 +143,19 @@ async function put(place: string, { path, data }: Put): Promise<void> {
   }
 }
 
-async function play(command: Command, name: string, place: string): Promise<void> {
+/** Replaces a command's expected output in `lines`. Other lines keep their index: a removed line becomes undefined. */
+function update(lines: (string | undefined)[], command: Command, stdout: string, stderr: string): void {
+  const marked = (mark: string, text: string) =>
+    text
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => (line === '' ? mark : `${mark} ${line}`))
+  for (const index of command.outputLines) lines[index] = undefined
+  const last = command.line - (command.input === undefined ? 1 : 0)
+  lines[last] = [lines[last], ...marked('|', stdout), ...marked('2|', stderr)].join('\n')
+}
+
+async function play(command: Command, name: string, place: string, lines: (string | undefined)[]): Promise<void> {
   for (const [path, text] of command.files) {
     mkdirSync(dirname(join(place, path)), { recursive: true })
     writeFileSync(join(place, path), text)
@@ -136,8 +165,11 @@ async function play(command: Command, name: string, place: string): Promise<void
   if (program !== 'plenum') throw new Error(`line ${command.line}: only plenum can be called`)
   const { status, stdout, stderr } = await plenum(place, args, command.env, command.input)
   const where = `${name}:${command.line}: ${command.text}`
-  expect(stdout, `stdout of ${where}\n${stderr}`).toMatch(pattern(command.out))
-  expect(stderr, `stderr of ${where}`).toMatch(pattern(command.errors))
+  if (!UPDATE) {
+    expect(stdout, `stdout of ${where}\n${stderr}`).toMatch(pattern(command.out))
+    expect(stderr, `stderr of ${where}`).toMatch(pattern(command.errors))
+  } else if (!pattern(command.out).test(stdout) || !pattern(command.errors).test(stderr))
+    update(lines, command, stdout, stderr)
   expect(status, `status of ${where}\n${stdout}${stderr}`).toBe(command.status)
   for (const path of command.missing) expect(existsSync(join(place, path)), `${path} after ${where}`).toBe(false)
 }
@@ -153,9 +185,12 @@ describe('transcripts', () => {
       const place = join(work, name)
       mkdirSync(place)
       try {
-        const commands = parse(readFileSync(join(folder, name), 'utf8'))
+        const text = readFileSync(join(folder, name), 'utf8')
+        const commands = parse(text)
+        const lines: (string | undefined)[] = text.split('\n')
         expect(commands.length).toBeGreaterThan(0)
-        for (const command of commands) await play(command, name, place)
+        for (const command of commands) await play(command, name, place, lines)
+        if (UPDATE) writeFileSync(join(folder, name), lines.filter((line) => line !== undefined).join('\n'))
       } finally {
         if (existsSync(join(place, '.plenum/server.json'))) await plenum(place, ['down'])
       }

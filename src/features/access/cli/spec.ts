@@ -6,8 +6,7 @@ const commands = () => import('./access.ts')
 
 export const ACCESS_COMMAND = defineCommand({
   name: 'access',
-  group: ['Keep it safe', 3],
-  summary: 'who can reach what, and which grants nobody uses',
+  summary: 'Show who can access what',
   description:
     'Shows who can read, change or replace an entry, and through which policy; or what a role, person or group can reach. It judges the policies that Vault has now, and reads no value.',
   arguments: { '[name]': 'an entry, role, person or group (default: a line for everybody)' },
@@ -16,7 +15,7 @@ export const ACCESS_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'review',
-      summary: 'find unused grants in the audit logs, and write a report',
+      summary: 'Report unused permissions, based on the audit logs',
       description:
         'Compares what is granted with the audit logs, and writes a report as Markdown and CSV: the grants that can go, and who read what. It takes nothing away. If the logs do not cover the period, it calls no grant unused and ends with status 1.',
       options: REVIEW_OPTIONS,

@@ -4,8 +4,7 @@ import { ADMIN_OPTIONS } from './options.ts'
 
 export const ADMIN_COMMAND = defineCommand({
   name: 'admin',
-  group: ['Production', 8],
-  summary: "print the mounts, policies and roles for your Vault's administrator",
+  summary: "Print the setup that your Vault's administrator must apply",
   description:
     "For an environment with `confined: true`, where Plenum writes no policy or role. Prints what Vault's administrator has to change as `vault` commands, or everything that the hub needs as Terraform. Changes nothing, and prints no secret.",
   arguments: { '[format]': { help: 'the format', choices: ['vault', 'terraform'], default: 'vault' } },

@@ -4,8 +4,7 @@ import { ADOPT_OPTIONS } from './options.ts'
 
 export const ADOPT_COMMAND = defineCommand({
   name: 'adopt',
-  group: ['Move a project in', 2],
-  summary: 'move an Airflow project to Vault: its secrets, its settings and its DAG code',
+  summary: "Move an existing Airflow project's secrets to Vault",
   description:
     'Shows what it will change, and asks. Then it imports the secrets into Vault, connects Airflow to it, and edits DAG code where that is safe. A value moves only if every lookup keeps its result. It ends with "Adopted.", or with "Not adopted:" and exit status 1. A second run changes nothing, and --undo puts all files back. In a clone of an adopted project, it sets up that machine.',
   arguments: { '[path]': "the project's folder (default: this one)" },

@@ -11,8 +11,7 @@ function parseMode(text: string): number {
 
 export const AGENT_COMMAND = defineCommand({
   name: 'agent',
-  group: ['Production', 6],
-  summary: "serve one role's secrets here, also while Vault is away",
+  summary: 'Run a local, read-only caching proxy for Vault',
   description:
     'Is a Vault address for reading, with its own login, so that its clients need no credential. While Vault is away it serves the last answers, for as long as agent.outage in plenum.yaml allows. On a port, every user of the machine reads as that role.',
   options: {

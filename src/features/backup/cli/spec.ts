@@ -8,8 +8,7 @@ const NAME = { '[name]': 'the backup (default: the newest of this cluster)' } as
 
 export const BACKUP_COMMAND = defineCommand({
   name: 'backup',
-  group: ['Production', 3],
-  summary: 'take an encrypted snapshot, prove it, restore it',
+  summary: 'Create, test and restore encrypted backups',
   description:
     "Takes a snapshot of the environment's Vault, encrypts and stores it, and removes the oldest backups, but never the last proven one. The first and then every seventh is proven: restored in a scratch server on this machine, and compared version by version.",
   options: BACKUP_OPTIONS,
@@ -21,7 +20,7 @@ export const BACKUP_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'setup',
-      summary: 'give unattended backups a login of their own',
+      summary: 'Create a login for unattended backups',
       description:
         "Writes the role `backup`, which takes snapshots of the whole Vault and reads every value in the hub's mount, and stores its credentials on this machine. Needs an operator's token. `plenum cluster harden` does the same for a cluster.",
       examples: ['plenum backup setup -e prod'],
@@ -29,7 +28,7 @@ export const BACKUP_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'list',
-      summary: 'list backups, and check that their files are whole',
+      summary: 'List backups and check their integrity',
       description:
         "Lists this environment's backups, the newest first, and compares each file's size and SHA-256 with its description. Exits with status 1 if one is missing or damaged. Needs neither a key nor the Vault; if Vault answers, it marks backups of another cluster and warns if the last recorded one is gone.",
       options: LIST_OPTIONS,
@@ -38,7 +37,7 @@ export const BACKUP_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'prove',
-      summary: 'restore a stored backup in a scratch server, and compare it',
+      summary: 'Test a backup by restoring it to a temporary server',
       description:
         "Decrypts the backup, restores it in a scratch server on this machine, compares every version in the hub's mount with the running Vault, and throws the scratch server away.",
       arguments: NAME,
@@ -48,7 +47,7 @@ export const BACKUP_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'restore',
-      summary: 'everything into a new cluster, or one entry with its history',
+      summary: 'Restore a whole backup, or one entry with its history',
       description:
         "Restores everything into nodes that run with the old seal and were never initialised: do not run `cluster init` first. With --entry it writes that entry's lost versions on top of its present ones, and changes nothing else. Then it lists what was revoked, removed or retired after the backup, asks, shuts it out again, and tests rotated entries at their providers.",
       arguments: NAME,

@@ -7,7 +7,7 @@ const commands = () => import('./pipelines.ts')
 const writing = (system: 'github' | 'gitlab', title: string) =>
   defineCommand({
     name: system,
-    summary: `write the pipeline for ${title}`,
+    summary: `Write the pipeline for ${title}`,
     description:
       'Writes a pipeline that checks each pull request, comments its plan, and applies after the merge. Declares its repository and branch in plenum.yaml, so that the next apply makes its roles.',
     options: WRITE_OPTIONS,
@@ -17,8 +17,7 @@ const writing = (system: 'github' | 'gitlab', title: string) =>
 
 export const CI_COMMAND = defineCommand({
   name: 'ci',
-  group: ['Services, pipelines and people', 3],
-  summary: 'plan on each pull request, apply after the merge',
+  summary: 'Plan on pull requests and apply after the merge',
   description: 'Writes a pipeline for GitHub or GitLab, and has the steps that it runs.',
   examples: ['plenum ci github -e prod', 'plenum ci gitlab -e prod'],
   commands: [
@@ -26,7 +25,7 @@ export const CI_COMMAND = defineCommand({
     writing('gitlab', 'GitLab CI'),
     defineCommand({
       name: 'plan',
-      summary: 'the step for a pull request: a plan that needs no value',
+      summary: 'Plan a pull request, without access to values',
       description: "Checks the hub, and compares its declarations with another commit and with Vault's metadata.",
       options: PLAN_OPTIONS,
       examples: ['plenum ci plan -e prod --base origin/main --offline'],
@@ -34,7 +33,7 @@ export const CI_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'apply',
-      summary: 'the step after the merge: sign in as the pipeline, and apply',
+      summary: 'Log in as the pipeline and apply, after a merge',
       description:
         'Applies without asking. Refuses an empty variable, and a commit that is not the newest of its branch.',
       options: APPLY_OPTIONS,

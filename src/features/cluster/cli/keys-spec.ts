@@ -14,7 +14,7 @@ const commands = () => import('./cluster-keys.ts')
 export const KEY_COMMANDS = [
   defineCommand({
     name: 'init',
-    summary: 'initialise once, with an encrypted share for each holder',
+    summary: 'Initialize the cluster and encrypt a key share for each holder',
     description:
       'Initialises the cluster, writes a share for each holder and the root token, all encrypted, and waits until every node is unsealed and votes. A cluster that initialised itself gets its recovery keys.',
     options: INIT_OPTIONS,
@@ -23,7 +23,7 @@ export const KEY_COMMANDS = [
   }),
   defineCommand({
     name: 'unseal',
-    summary: 'give shares to every sealed node',
+    summary: 'Unseal every sealed node',
     description:
       'Gives shares to every sealed node, joins new nodes and waits for a leader. The nodes count the shares, so each holder can run it on their own machine. With --identity alone it takes the shares in --keys that this opens.',
     options: UNSEAL_OPTIONS,
@@ -35,7 +35,7 @@ export const KEY_COMMANDS = [
   }),
   defineCommand({
     name: 'harden',
-    summary: "make the hub's access and an administrator, then end the root token",
+    summary: 'Set up access and an administrator, then revoke the root token',
     description:
       "Checks the audit devices. Makes the hub's mount, policies, roles and credentials, a rate limit, the sign-in for people and an administrator. Ends the root token once the administrator has signed in. Writes no secret's value.",
     options: HARDEN_OPTIONS,
@@ -44,7 +44,7 @@ export const KEY_COMMANDS = [
   }),
   defineCommand({
     name: 'status',
-    summary: 'members, leader, seal, certificates, credentials and backups, with what to do',
+    summary: 'Check members, seal, certificates, credentials and backups',
     description:
       'Asks every node and the leader, and changes nothing. Ends with 1 if something is broken, and with 0 if there are only warnings.',
     options: STATUS_OPTIONS,
@@ -69,7 +69,7 @@ export const KEY_COMMANDS = [
   }),
   defineCommand({
     name: 'root-token',
-    summary: 'print the first root token, or a new one for a quorum of shares',
+    summary: 'Print the first root token, or create one from key shares',
     description:
       'Prints the root token that init wrote. After harden has ended that one, --generate makes a new one. It may do everything and never expires: harden ends it again.',
     options: ROOT_TOKEN_OPTIONS,

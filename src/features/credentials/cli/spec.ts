@@ -6,8 +6,7 @@ const commands = () => import('./credentials.ts')
 
 export const CREDENTIALS_COMMAND = defineCommand({
   name: 'credentials',
-  group: ['Keep it safe', 1],
-  summary: 'roles, secret-ids and certificates; renew them',
+  summary: 'List and renew secret IDs and certificates',
   description:
     'Lists the roles, secret-ids and certificates of this environment with owner, age, last use, expiry and issuer. Exit 1 when one has ended, or a role is missing or locked out.',
   options: LIST_OPTIONS,
@@ -16,7 +15,7 @@ export const CREDENTIALS_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'renew',
-      summary: 'replace secret-ids, while the old ones keep working',
+      summary: 'Issue new secret IDs; the old ones keep working',
       description:
         "Writes a new secret-id for each role on this machine whose own has ended or ends soon. The old one keeps working. A later run destroys Airflow's once it sees that Airflow has restarted. Made to run every day.",
       arguments: { '[role...]': 'only these; without --due or --older-than they are replaced now' },
@@ -26,7 +25,7 @@ export const CREDENTIALS_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'retire',
-      summary: 'destroy secret IDs that were replaced or lost',
+      summary: 'Revoke secret IDs that were replaced or lost',
       description:
         'Destroys the secret IDs that this machine has replaced. Make sure that every client has the new one first. With --accessor, --issuer or --machine it destroys the matching ones instead, and revokes their tokens. Shows when each was last used, and asks.',
       arguments: { '[role...]': 'as `plenum credentials` names them' },

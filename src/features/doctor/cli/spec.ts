@@ -4,8 +4,7 @@ import { DOCTOR_OPTIONS } from './options.ts'
 
 export const DOCTOR_COMMAND = defineCommand({
   name: 'doctor',
-  group: ['Move a project in', 1],
-  summary: 'say what is wrong with the secrets of any Airflow project',
+  summary: 'Check an Airflow project for problems with its secrets',
   description:
     'Reads the settings, containers and DAGs in a folder, and lists what to mend first. Needs no plenum.yaml, runs nothing of the project, and shows no value. Asks a Vault or a database only if you name it. Exit 1 when there is an error.',
   arguments: { '[path]': 'the folder of the project (default: this one)' },

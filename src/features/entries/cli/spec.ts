@@ -22,8 +22,7 @@ function checkVersion(text: string): number {
 
 export const LIST_COMMAND = defineCommand({
   name: 'list',
-  group: ['See and change entries', 2],
-  summary: 'what the hub has, and what needs somebody',
+  summary: 'List connections, variables and secrets',
   description:
     'Lists the entries that you may see: where their values come from, version, age, and what needs somebody. Reads no value.',
   arguments: { '[text]': 'only ids that have this text' },
@@ -34,8 +33,7 @@ export const LIST_COMMAND = defineCommand({
 
 export const SHOW_COMMAND = defineCommand({
   name: 'show',
-  group: ['See and change entries', 3],
-  summary: 'one entry, with its secrets masked',
+  summary: 'Show an entry, with its secrets masked',
   description: 'Shows the fields of an entry and where each comes from. Secrets are masked.',
   arguments: ID,
   options: SHOW_OPTIONS,
@@ -45,8 +43,7 @@ export const SHOW_COMMAND = defineCommand({
 
 export const WHY_COMMAND = defineCommand({
   name: 'why',
-  group: ['See and change entries', 4],
-  summary: 'why Airflow finds an id, or does not',
+  summary: 'Explain why Airflow does or does not find an id',
   description:
     'Makes one look-up step by step as Airflow does, and says why it fails and what mends it. Exit 1 unless Airflow gets it from Vault.',
   arguments: ID,
@@ -57,8 +54,7 @@ export const WHY_COMMAND = defineCommand({
 
 export const SET_COMMAND = defineCommand({
   name: 'set',
-  group: ['See and change entries', 7],
-  summary: 'change one field',
+  summary: 'Change one field of an entry',
   description:
     'Changes one field in Vault, and in plenum.yaml or the file of env_files that decides it. The value is asked for, or read from a file or standard input; it is never an argument.',
   arguments: { ...ID, '[field]': 'password, host, extra.KEY, extra, uri, …; a variable needs none' },
@@ -74,14 +70,13 @@ export const SET_COMMAND = defineCommand({
 
 export const ADD_COMMAND = defineCommand({
   name: 'add',
-  group: ['See and change entries', 8],
-  summary: 'add a connection or a variable',
+  summary: 'Add a connection or variable',
   description: 'Writes a new entry to Vault, and declares it in its project as external.',
   examples: ['plenum add connection warehouse', 'plenum add variable region'],
   commands: [
     defineCommand({
       name: 'connection',
-      summary: 'from fields, a URI or JSON',
+      summary: 'Add a connection from a form, options, a URI or JSON',
       description:
         'Asks for what the type needs and the options do not say. Without a terminal and without --type, it reads a URI or JSON from standard input.',
       arguments: { '<id>': 'its conn_id' },
@@ -96,7 +91,7 @@ export const ADD_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'variable',
-      summary: 'from the terminal, a file or standard input',
+      summary: 'Add a variable',
       description: 'Asks for the value, or reads it from a file or standard input.',
       arguments: { '<key>': 'its key' },
       options: ADD_VARIABLE_OPTIONS,
@@ -108,8 +103,7 @@ export const ADD_COMMAND = defineCommand({
 
 export const EDIT_COMMAND = defineCommand({
   name: 'edit',
-  group: ['See and change entries', 9],
-  summary: 'change an entry in your editor',
+  summary: 'Edit an entry in your editor',
   description:
     'Opens the entry as JSON in $VISUAL or $EDITOR. Secrets stand behind placeholders that keep their value. Saves the fields that you change as `set` does.',
   arguments: ID,
@@ -120,8 +114,7 @@ export const EDIT_COMMAND = defineCommand({
 
 export const HISTORY_COMMAND = defineCommand({
   name: 'history',
-  group: ['See and change entries', 6],
-  summary: 'the versions of an entry',
+  summary: 'Show who changed what',
   description: 'Lists the versions that Vault keeps, and who wrote each where the server records that. Reads no value.',
   arguments: ID,
   examples: ['plenum history warehouse'],
@@ -130,8 +123,7 @@ export const HISTORY_COMMAND = defineCommand({
 
 export const RESTORE_COMMAND = defineCommand({
   name: 'restore',
-  group: ['See and change entries', 10],
-  summary: 'bring back a version or a removed entry',
+  summary: 'Restore an older version or a removed entry',
   description:
     'Writes an older version as a new one, also into the files that decide its fields. Of a removed entry it takes back the deletion, and declares it again.',
   arguments: { ...ID, '<version>': { help: 'a number of `plenum history`', parse: checkVersion } },
@@ -142,8 +134,7 @@ export const RESTORE_COMMAND = defineCommand({
 
 export const REMOVE_COMMAND = defineCommand({
   name: 'remove',
-  group: ['See and change entries', 12],
-  summary: 'remove an entry and its declaration',
+  summary: 'Remove an entry',
   description:
     'Deletes the newest version softly, and takes the entry out of plenum.yaml. `plenum restore` brings both back.',
   arguments: ID,
@@ -154,8 +145,7 @@ export const REMOVE_COMMAND = defineCommand({
 
 export const RENAME_COMMAND = defineCommand({
   name: 'rename',
-  group: ['See and change entries', 11],
-  summary: 'give an entry another id',
+  summary: 'Rename an entry',
   description: 'Renames an entry in plenum.yaml and in Vault. Generated values and older versions move along.',
   arguments: { '<old>': ID['<id>'], '<new>': 'the new id' },
   options: CHANGE_OPTIONS,

@@ -76,7 +76,7 @@ const runImport = async (source: ImportSource, options: ImportOptions, screen: S
 const SOURCES = [
   defineCommand({
     name: 'folder',
-    summary: "what a folder has at its top: Airflow's database, .env, compose files, exports, settings, chart values",
+    summary: 'Import from every source at the top of a folder',
     description:
       'Looks into a folder for what the other sources read, and imports all of it together: airflow.cfg or airflow.db (there or in airflow/), .env files, the compose file with its override, Dockerfiles, devcontainer.json, connections.json and variables.json (or yaml, env), airflow_settings.yaml, values.yaml. Of .env.dev and .env.prod it reads the one that -e names.',
     arguments: { '[dir]': { help: 'the folder', default: '.' } },
@@ -86,7 +86,7 @@ const SOURCES = [
   }),
   defineCommand({
     name: 'airflow-db',
-    summary: "Airflow's own database: connections and variables, decrypted with its Fernet keys",
+    summary: "Import from Airflow's metadata database",
     description:
       "Reads the tables connection and variable of Airflow 2.7 to 3.3 on PostgreSQL, MySQL or MariaDB, or SQLite, with a role that may only read. A row that cannot be decrypted is reported and the rest goes on. Airflow's environment, airflow.cfg and _CMD settings say where it is and with which keys; or give them yourself.",
     options: { ...DATABASE, ...COMMON },
@@ -99,7 +99,7 @@ const SOURCES = [
   }),
   defineCommand({
     name: 'env-file',
-    summary: '.env files',
+    summary: 'Import from .env files',
     description:
       'Reads .env files as python-dotenv does, executing nothing. AIRFLOW_CONN_* and AIRFLOW_VAR_* become connections and variables; other names are classified as secret, configuration or unknown, and those of the wanted classes become secrets of a project or variables.',
     arguments: { '<file...>': '.env files' },
@@ -112,7 +112,7 @@ const SOURCES = [
   }),
   defineCommand({
     name: 'compose',
-    summary: 'compose files, Dockerfiles, devcontainer.json',
+    summary: 'Import from compose files, Dockerfiles and devcontainer.json',
     description:
       'Reads compose files as docker compose does: several in the order of its -f, environment, env_file, ${X:-default}, secrets, anchors and merges, extends and include. Also ENV and ARG of Dockerfiles, and the environment of devcontainer.json. Nothing is executed.',
     arguments: { '<file...>': 'compose files in the order of -f, Dockerfiles, devcontainer.json' },
@@ -125,7 +125,7 @@ const SOURCES = [
   }),
   defineCommand({
     name: 'airflow-export',
-    summary: 'files that `airflow connections export` and `airflow variables export` wrote',
+    summary: "Import files exported by Airflow's CLI",
     description:
       'Reads exports as JSON, YAML or lines of id=URI, and reports for each object what its format has lost. Files that people wrote for `airflow connections import` are read, too. Plenum sees from its content and its name what a file holds; if that is not clear, give --what.',
     arguments: { '<file...>': 'exported files' },
@@ -138,7 +138,7 @@ const SOURCES = [
   }),
   defineCommand({
     name: 'airflow-settings',
-    summary: "the Astro CLI's airflow_settings.yaml",
+    summary: "Import the Astro CLI's airflow_settings.yaml",
     description:
       'Reads connections and variables of airflow_settings.yaml, with the long names of its fields and the short ones. Pools are no secrets and stay there.',
     arguments: { '<file...>': 'airflow_settings.yaml' },
@@ -148,7 +148,7 @@ const SOURCES = [
   }),
   defineCommand({
     name: 'helm',
-    summary: "values files of Airflow's Helm charts",
+    summary: "Import from the values files of Airflow's Helm charts",
     description:
       "Reads env, extraEnv, extraSecrets and extraConfigMaps, config, and the components' own env of values files, later ones over earlier ones; of the User-Community chart also its lists of connections and variables. A value that holds a template is named and left out; nothing is rendered.",
     arguments: { '<file...>': 'values files in the order of --values' },
@@ -158,7 +158,7 @@ const SOURCES = [
   }),
   defineCommand({
     name: 'vault',
-    summary: 'another path, mount, KV version or Vault',
+    summary: 'Import from another Vault, mount or path',
     description:
       'Reads a KV engine, version 1 or 2, of this Vault or another one. With --with-versions it also imports every older version that still exists, oldest first.',
     options: {
@@ -185,8 +185,7 @@ const SOURCES = [
 
 export const IMPORT_COMMAND = defineCommand({
   name: 'import',
-  group: ['Move a project in', 3],
-  summary: 'bring secrets from where they are today into Vault, and prove it',
+  summary: "Import secrets from files, Airflow's database or another Vault",
   description:
     'Reads a source and changes nothing in it, shows the plan, and when it is accepted writes the values to Vault and the declarations to plenum.yaml; then reads every object back as its reader does and compares it field by field. Run again it finishes what was interrupted. No secret touches the disk on the way.',
   examples: [

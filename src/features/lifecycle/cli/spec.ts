@@ -4,8 +4,7 @@ import { AIRFLOW_CONFIG_OPTIONS, APPLY_OPTIONS, PLAN_OPTIONS, UP_OPTIONS, VERIFY
 
 export const UP_COMMAND = defineCommand({
   name: 'up',
-  group: ['Run a hub', 1],
-  summary: 'start the embedded server if needed, apply, verify, print the Airflow settings',
+  summary: "Start the embedded server, apply and print Airflow's settings",
   description:
     'Brings a hub up: starts the embedded Vault server when the environment asks for one, applies plenum.yaml, checks every look-up as Airflow makes it, and writes the Airflow settings. Runs until Ctrl-C; the data stays.',
   options: UP_OPTIONS,
@@ -15,8 +14,7 @@ export const UP_COMMAND = defineCommand({
 
 export const DOWN_COMMAND = defineCommand({
   name: 'down',
-  group: ['Run a hub', 2],
-  summary: 'stop what `up --detach` started',
+  summary: 'Stop the embedded server',
   description: 'Stops the embedded server of this environment. Its data stays, encrypted; `plenum up` starts it again.',
   examples: ['plenum down', 'plenum down -e staging'],
   run: async (options, screen) => (await import('./down.ts')).down(options, screen),
@@ -24,8 +22,7 @@ export const DOWN_COMMAND = defineCommand({
 
 export const PLAN_COMMAND = defineCommand({
   name: 'plan',
-  group: ['Run a hub', 3],
-  summary: 'show what apply would change, without a value',
+  summary: 'Show what apply would change',
   description:
     'Compares plenum.yaml with Vault and lists what apply would do: which fields change, never their values. Also lists what drifted, what nobody declared, and what Vault hides from Airflow.',
   options: PLAN_OPTIONS,
@@ -40,8 +37,7 @@ export const PLAN_COMMAND = defineCommand({
 
 export const APPLY_COMMAND = defineCommand({
   name: 'apply',
-  group: ['Run a hub', 4],
-  summary: 'make Vault what plenum.yaml says',
+  summary: 'Apply plenum.yaml to Vault',
   description:
     'Shows the plan, asks, and carries it out in parallel, with check-and-set on every write: what somebody else changed meanwhile is reported and not overwritten. Safe to interrupt and to run again.',
   options: APPLY_OPTIONS,
@@ -51,8 +47,7 @@ export const APPLY_COMMAND = defineCommand({
 
 export const VERIFY_COMMAND = defineCommand({
   name: 'verify',
-  group: ['Run a hub', 5],
-  summary: 'make every declared look-up as Airflow makes it',
+  summary: 'Check that Airflow can look up every declared entry',
   description:
     "Logs in as Airflow's role and makes exactly VaultBackend's requests for every declared connection and variable; then checks that each project reads its own secrets and nothing else. Exit 1 when anything fails.",
   options: VERIFY_OPTIONS,
@@ -62,14 +57,13 @@ export const VERIFY_COMMAND = defineCommand({
 
 export const AIRFLOW_COMMAND = defineCommand({
   name: 'airflow',
-  group: ['Run a hub', 6],
-  summary: "Airflow's own settings",
+  summary: 'Print the settings that connect Airflow to Vault',
   description: "Airflow's own settings.",
   examples: ['plenum airflow config'],
   commands: [
     defineCommand({
       name: 'config',
-      summary: 'the [secrets] settings for this Airflow and provider',
+      summary: "Print Airflow's [secrets] settings",
       description:
         "Prints the settings that make Airflow read from this hub's Vault. The secret_id stays in a file of mode 0600 that the settings refer to; no secret is printed.",
       arguments: { '[format]': { help: 'how', choices: ['env', 'cfg', 'json', 'compose', 'pod'], default: 'env' } },

@@ -6,8 +6,7 @@ const commands = () => import('./monitor.ts')
 
 export const MONITOR_COMMAND = defineCommand({
   name: 'monitor',
-  group: ['Production', 7],
-  summary: 'watch the hub: metrics and alerts, for Prometheus or cron',
+  summary: 'Monitor the hub, with metrics and alerts for Prometheus or cron',
   description:
     'Watches look-ups, seals, drift, credentials, certificates, rotations, backups, access reviews and sync, and serves them as Prometheus metrics until it is stopped. A check that cannot be made is an alert too.',
   options: MONITOR_OPTIONS,
@@ -16,7 +15,7 @@ export const MONITOR_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'setup',
-      summary: 'give the monitor a login of its own',
+      summary: 'Create a login for the monitor',
       description:
         "Writes the role `monitor`, which reads no secret and does not expire, and puts its credentials on this machine. Needs an operator's token. Run it again after adding a project.",
       examples: ['plenum monitor setup -e prod'],
@@ -24,7 +23,7 @@ export const MONITOR_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'config',
-      summary: 'write alert rules, Alertmanager routes and a Grafana dashboard',
+      summary: 'Write alert rules, Alertmanager routes and a Grafana dashboard',
       description: "Writes rules.yml, alertmanager.yml and dashboard.json. A project's alerts also go to its owner.",
       options: CONFIG_OPTIONS,
       examples: ['plenum monitor config -e prod --mail-to ops@example.com'],

@@ -8,7 +8,7 @@ const commands = () => import('./people.ts')
 
 const LIST = defineCommand({
   name: 'list',
-  summary: 'who has access; the same as `plenum people` alone',
+  summary: 'List who has access (the default)',
   description:
     'Lists the people and OIDC groups that were given access to this environment of the hub, with their rights.',
   examples: ['plenum people list -e prod --json'],
@@ -17,8 +17,7 @@ const LIST = defineCommand({
 
 export const PEOPLE_COMMAND = defineCommand({
   name: 'people',
-  group: ['Services, pipelines and people', 4],
-  summary: 'who has access; give, change and take it',
+  summary: 'Invite people and manage their roles',
   description: LIST.description,
   examples: ['plenum people', 'plenum people add analyst --right edit --project trading'],
   run: async (options, screen) => (await commands()).people(options, screen),
@@ -26,7 +25,7 @@ export const PEOPLE_COMMAND = defineCommand({
     LIST,
     defineCommand({
       name: 'add',
-      summary: 'give a person or a group a right',
+      summary: 'Give a person or group a role',
       description:
         'Gives a right in the named projects, and leaves rights in others as they are. For a new person it prints a one-time link, with which they set their own password.',
       arguments: NAME,
@@ -39,7 +38,7 @@ export const PEOPLE_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'change',
-      summary: 'replace all their rights by this one',
+      summary: 'Replace all roles of a person or group',
       description: 'Gives this right and takes all others in the hub away, at once. A person has to sign in again.',
       arguments: NAME,
       options: CHANGE_OPTIONS,
@@ -48,7 +47,7 @@ export const PEOPLE_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'link',
-      summary: 'a new link, for a forgotten password',
+      summary: 'Create a new invite link, for a forgotten password',
       description: "Prints a new one-time link. The person's password, sessions and earlier links stop working.",
       arguments: NAME,
       options: LINK_OPTIONS,
@@ -58,7 +57,7 @@ export const PEOPLE_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'remove',
-      summary: 'take all their access away',
+      summary: 'Remove all access of a person or group',
       description: "Removes a person and ends their sessions, or takes this hub's rights from a group.",
       arguments: NAME,
       options: REMOVE_OPTIONS,

@@ -6,8 +6,7 @@ const commands = () => import('./environments.ts')
 
 export const PROMOTE_COMMAND = defineCommand({
   name: 'promote',
-  group: ['Production', 4],
-  summary: 'copy entries with their versions from one environment to another',
+  summary: 'Copy entries from one environment to another',
   description:
     'Shows a plan between two Vaults, asks, writes, and reads every version back. No value is shown or written to a file. What an environment overrides stays its own, and nothing is deleted. A second run finishes one that was cut off.',
   arguments: { '[id...]': 'entries to promote (default: all)' },
@@ -18,8 +17,7 @@ export const PROMOTE_COMMAND = defineCommand({
 
 export const COMPARE_COMMAND = defineCommand({
   name: 'compare',
-  group: ['Production', 5],
-  summary: 'what is missing in an environment, and which secrets several of them share',
+  summary: 'Find entries that environments lack, and secrets they share',
   description:
     'Compares the newest versions by keyed digests, and shows no value. Exit status 1 if an entry is missing somewhere, or a secret is the same in two environments.',
   arguments: { '<environment...>': 'two or more environments of plenum.yaml' },

@@ -4,8 +4,7 @@ import { REVOKE_OPTIONS } from './options.ts'
 
 export const REVOKE_COMMAND = defineCommand({
   name: 'revoke',
-  group: ['Keep it safe', 4],
-  summary: 'in an emergency: shut out a project, role or person, or close an entry',
+  summary: 'Block a project, role, person or entry in an emergency',
   description:
     'Shows what will stop working, and asks. Then it denies access in the policies, ends credentials and tokens, rotates what was within reach, and says who read it. The denial stays until --lift. Without a name it lists what is revoked.',
   arguments: {

@@ -4,8 +4,7 @@ import { ROTATE_OPTIONS } from './options.ts'
 
 export const ROTATE_COMMAND = defineCommand({
   name: 'rotate',
-  group: ['Keep it safe', 2],
-  summary: 'replace a password or key, at its provider and in Vault',
+  summary: 'Rotate a password or key at its provider and in Vault',
   description:
     "Follows the entry's `rotate` in plenum.yaml: makes a new value, sets and tests it at the provider, writes it to Vault, and retires the old one when its readers have the new. Run again, it goes on where it stopped. Without an id it lists the rules and their dates.",
   arguments: { '[id]': 'conn_id, variable key or PROJECT/SECRET' },

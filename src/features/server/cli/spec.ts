@@ -4,8 +4,7 @@ import { GENERATE_ROOT_OPTIONS, SERVER_OPTIONS, STATUS_OPTIONS } from './options
 
 export const SERVER_COMMAND = defineCommand({
   name: 'server',
-  group: ['Production', 2],
-  summary: 'the embedded Vault-compatible server alone',
+  summary: 'Run the embedded Vault-compatible server on its own',
   description:
     'Runs the embedded server on a folder of its own, without a hub. It starts sealed and uninitialised, as Vault does: initialise and unseal it over the API. With --dev it runs in memory, unsealed, with a root token it prints: NOT SAFE for production. Takes the place of `vault server`: flags with one dash and configuration files in HCL or JSON are understood.',
   options: SERVER_OPTIONS,
@@ -14,7 +13,7 @@ export const SERVER_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'generate-root',
-      summary: 'a new root token for a stopped store, from its unseal shares',
+      summary: 'Create a root token for a stopped store from its unseal shares',
       description:
         'Makes a root token for whoever has lost the last one: on the store of a server that is stopped, with its unseal shares, or with the key file that `plenum up` made. Asks for the shares without showing them, or reads them from files or standard input; finds the key file by itself. Without --data and --config it is the store of the hub. Prints the token once; the audit devices of the store record it.',
       options: GENERATE_ROOT_OPTIONS,
@@ -27,7 +26,7 @@ export const SERVER_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'status',
-      summary: 'state of a server: seal, listeners, tokens, audit devices and free space on their disks',
+      summary: "Show a server's seal, listeners, tokens and audit devices",
       description:
         "Shows the state of the server at VAULT_ADDR or --address, else of the hub's own, else at http://127.0.0.1:8200. Whether it is initialised and sealed needs no token; the rest needs one that may read sys/plenum/status. Exit status: 0 unsealed, 2 sealed, 1 unknown.",
       options: STATUS_OPTIONS,

@@ -4,8 +4,7 @@ import { ENV_OPTIONS, EXEC_OPTIONS } from './options.ts'
 
 export const EXEC_COMMAND = defineCommand({
   name: 'exec',
-  group: ['Services, pipelines and people', 1],
-  summary: "run a program with its project's secrets",
+  summary: "Run a service with its project's secrets",
   description:
     "Logs in as the project, and gives the program each field as the variable SECRET_FIELD. What is large or no text becomes a file on a memory disk, with its path in SECRET_FIELD_FILE. The exit status is the program's; 127 if it is not there, 126 if it cannot be started.",
   arguments: { '<command...>': 'the program and its arguments, after --' },
@@ -19,8 +18,7 @@ export const EXEC_COMMAND = defineCommand({
 
 export const ENV_COMMAND = defineCommand({
   name: 'env',
-  group: ['Services, pipelines and people', 2],
-  summary: "write a project's secrets for a shell, compose or systemd",
+  summary: "Write a project's secrets for a shell, Compose or systemd",
   description:
     'Writes the variables of `plenum exec`, quoted for their reader. Without --out or --reveal it lists their names.',
   options: ENV_OPTIONS,

@@ -4,8 +4,7 @@ import { SYNC_OPTIONS } from './options.ts'
 
 export const SYNC_COMMAND = defineCommand({
   name: 'sync',
-  group: ['Move a project in', 4],
-  summary: 'keep Vault in step with what people do in the Airflow UI, CLI and REST API',
+  summary: "Copy changes made in Airflow's UI, CLI or API to Vault",
   description:
     "Follows the tables connection and variable of Airflow's database: what is saved there becomes a new version in Vault, where Airflow reads it. What changed on both sides is a conflict, and is reported unless a rule decides. Runs until it is stopped; killed and started again, or started twice, it loses nothing and writes nothing twice.",
   options: SYNC_OPTIONS,

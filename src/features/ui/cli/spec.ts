@@ -4,8 +4,7 @@ import { UI_OPTIONS } from './options.ts'
 
 export const UI_COMMAND = defineCommand({
   name: 'ui',
-  group: ['See and change entries', 1],
-  summary: 'see and change the hub in a browser',
+  summary: 'Open the web UI',
   description:
     "Serves the web page on this machine, opens it and signs you in. The page asks the hub's Vaults with each person's own token. With --url it serves others, behind TLS, and signs nobody in. Runs until Ctrl-C.",
   options: UI_OPTIONS,

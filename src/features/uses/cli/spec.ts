@@ -3,8 +3,7 @@ import { defineCommand } from '../../../terminal/command.ts'
 
 export const USES_COMMAND = defineCommand({
   name: 'uses',
-  group: ['See and change entries', 5],
-  summary: 'which DAG needs which connection or variable',
+  summary: 'Show which DAGs use which connections and variables',
   description:
     'Lists what DAG code needs, beside what is declared and stored. Runs none of the code, and needs no plenum.yaml. Exit 1 if something is missing.',
   arguments: { '[id]': 'show each place that uses this id' },
