@@ -7,6 +7,8 @@ import type { JsonRecord } from './decode.ts'
 export interface TokenInfo {
   readonly accessor: string
   readonly displayName: string
+  /** The request that created it, such as `auth/userpass/login/ada`. */
+  readonly path: string
   /** With those of its entity and groups. */
   readonly policies: readonly string[]
   /** `service` or `batch`. */
@@ -26,6 +28,7 @@ export async function lookupSelf(client: VaultClient, signal?: AbortSignal): Pro
   return {
     accessor: data.at('accessor').string(),
     displayName: data.at('display_name').string(),
+    path: data.at('path').optional()?.string() ?? '',
     policies: [...data.at('policies').strings(), ...(data.at('identity_policies').optional()?.strings() ?? [])],
     type: data.at('type').string(),
     ttlSeconds: data.at('ttl').count(),

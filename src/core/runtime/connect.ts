@@ -82,6 +82,16 @@ export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider 
   return own ?? operatorTokens(hub, endpoint, env, refusalFolderFor(hub, as))
 }
 
+/** Where the login for `as: 'operator'` comes from. */
+export type LoginSource = 'VAULT_TOKEN' | 'session' | 'embedded' | 'auth' | 'token-file'
+
+export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): LoginSource {
+  if (readVaultEnvironment(env).token !== undefined) return 'VAULT_TOKEN'
+  if (endpoint.storeId !== undefined) return 'embedded'
+  if (readSession(hub, endpoint) !== undefined) return 'session'
+  return hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient' ? 'auth' : 'token-file'
+}
+
 /** Whether `connect` uses the job's own role, and not the operator's login. */
 export function usesOwnRole(hub: OpenHub, job: Job, endpoint: Endpoint): boolean {
   return jobTokens(hub, job, endpoint, hub.env.all()) !== undefined

@@ -1,0 +1,84 @@
+/** Tells who a login is. Everything but its source comes from Vault, so an expired or revoked login is an error. */
+import { visible } from '../../base/sensitive/index.ts'
+import { ADMINISTRATORS, type Grant, grantPolicy, grantsOf, type Hub, namePrefix } from '../../hub/index.ts'
+import { lookupSelf, type TokenInfo, type VaultClient } from '../../vault/index.ts'
+import { type LoginSource, loginSource } from './connect.ts'
+import type { Endpoint } from './endpoint.ts'
+import type { OpenHub } from './open-hub.ts'
+
+export interface Identity {
+  readonly kind: 'person' | 'role' | 'token'
+  /** A username, a role without the hub's prefix, or a token's display name. */
+  readonly name: string
+  /** How Vault authenticated it. */
+  readonly method: 'password' | 'oidc' | 'approle' | 'jwt' | 'token'
+  readonly source: LoginSource
+  /** The roles that `plenum people` gave it. */
+  readonly grants: readonly Grant[]
+  /** Access to the whole hub that does not come from `plenum people`. */
+  readonly privilege: 'root' | 'administrator' | 'operator' | undefined
+  readonly policies: readonly string[]
+  /** Unix ms. Undefined if the token does not expire. */
+  readonly expiresAt: number | undefined
+  readonly renewable: boolean
+}
+
+/** `client` is that of `connect(hub, { as: 'operator', endpoint })`. @throws {CommandError | VaultError} */
+export async function identify(
+  hub: OpenHub,
+  endpoint: Endpoint,
+  client: VaultClient,
+  signal?: AbortSignal,
+): Promise<Identity> {
+  return identityOf(hub.hub, await lookupSelf(client, signal), loginSource(hub, endpoint))
+}
+
+export function identityOf(hub: Hub, token: TokenInfo, source: LoginSource): Identity {
+  const { policies, expiresAt, renewable } = token
+  const privileges = [
+    ['root', 'root'],
+    ['administrator', ADMINISTRATORS.policy],
+    ['operator', `${namePrefix(hub)}operator`],
+  ] as const
+  return {
+    ...holderOf(hub, token),
+    source,
+    grants: grantsOf(hub).filter((grant) => policies.includes(grantPolicy(hub, grant))),
+    privilege: privileges.find(([, policy]) => policies.includes(policy))?.[0],
+    policies,
+    expiresAt,
+    renewable,
+  }
+}
+
+function holderOf(hub: Hub, { path, displayName, metadata }: TokenInfo): Pick<Identity, 'kind' | 'name' | 'method'> {
+  const { username, role_name: appRole, role } = metadata
+  const oidcMount = /^auth\/(.+)\/oidc\/callback$/.exec(path)?.[1]
+  // Vault puts the mount before the user's claim.
+  if (oidcMount !== undefined) return { kind: 'person', name: displayName.slice(oidcMount.length + 1), method: 'oidc' }
+  // Whoever creates a token chooses its metadata.
+  if (!path.startsWith('auth/token/')) {
+    if (username !== undefined) return { kind: 'person', name: username.toLowerCase(), method: 'password' }
+    const name = (appRole ?? role)?.replace(namePrefix(hub), '')
+    if (name !== undefined) return { kind: 'role', name, method: appRole === undefined ? 'jwt' : 'approle' }
+  }
+  return { kind: 'token', name: displayName, method: 'token' }
+}
+
+const SOURCES: Readonly<Record<LoginSource, string>> = {
+  VAULT_TOKEN: 'VAULT_TOKEN',
+  session: 'plenum login',
+  embedded: "the embedded server's credentials on this machine",
+  auth: '`auth` in plenum.yaml',
+  'token-file': '~/.vault-token',
+}
+
+/** `ada`, `the operator role`, `the token "root"` */
+export function describeHolder({ kind, name }: Identity): string {
+  return visible({ person: name, role: `the ${name} role`, token: `the token ${JSON.stringify(name)}` }[kind])
+}
+
+/** `ada (from plenum login)` */
+export function describeIdentity(identity: Identity): string {
+  return `${describeHolder(identity)} (from ${SOURCES[identity.source]})`
+}
