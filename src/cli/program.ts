@@ -101,7 +101,10 @@ function addGlobalOptions(command: Command): void {
   for (const option of options) command.addOption(option)
   command
     .configureHelp({
-      visibleOptions: (one) => new Help().visibleOptions(one).filter((option) => !options.includes(option)),
+      formatHelp: (_, helper) => {
+        const own = helper.visibleOptions(command).filter((option) => !options.includes(option))
+        return new Help().formatHelp(command, Object.assign(helper, { visibleOptions: () => own }))
+      },
     })
     .addHelpText('after', '\nSee `plenum --help` for global options such as --hub, -e and --json.')
 }
