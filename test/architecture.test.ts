@@ -102,6 +102,7 @@ const TABLE = parseTable({
   'features/doctor/model': 'airflow airflow/db airflow/detect sources/dags sources/read node:path zod',
   'features/entries': 'features/revoke features/rotate',
   'features/import': 'features/doctor',
+  'features/init': 'features/doctor features/import',
   'features/lifecycle/cli': 'features/rotate',
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',

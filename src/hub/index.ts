@@ -36,6 +36,7 @@ export { decidingPath, declarationPath, overridePaths, valuePath } from './decla
 export { parsePort, PORT_TEXT } from './port.ts'
 export { renameKey, setValue, writtenAt } from './yaml-edit.ts'
 export { NotEditable } from './yaml-insert.ts'
+export { quotedKey, quotedText } from './yaml-quote.ts'
 export { EXTERNAL_HINT } from './external.ts'
 export { assembleData, flattenData } from './entry-data.ts'
 export { type Dotenv, type DotenvValue, parseDotenv } from './dotenv.ts'

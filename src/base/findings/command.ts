@@ -6,7 +6,7 @@ export const COMMAND = {
   },
   'hub-not-found': {
     happened: 'there is no `plenum.yaml` in this folder, in a folder above it, or where `--hub` points',
-    mend: 'go to the folder of your hub, or name it with `--hub`',
+    mend: 'create a hub with `plenum init` or `plenum adopt`; or go to the folder of your hub, or name it with `--hub`',
   },
   'hub-unreadable': {
     happened: '`plenum.yaml` exists, but Plenum cannot read it',

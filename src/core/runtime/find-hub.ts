@@ -49,6 +49,6 @@ function givenHub(path: string): FoundHub {
 
 function noHub(message: string): CommandError {
   return new CommandError('hub-not-found', message, {
-    hint: `go to your hub's folder, name it with --hub DIR, or begin a ${HUB_FILE} with these lines:\n  version: 1\n  hub: my-hub\n  airflow: { version: "3.3", provider: "4.8" }`,
+    hint: 'run `plenum init` to create a hub, or `plenum adopt` in an existing Airflow project\nif you have a hub, go to its folder or pass --hub DIR',
   })
 }

@@ -65,17 +65,24 @@ export function prepareRunFolder(folder: RunFolder): void {
   writePrivateFile(join(folder.path, '.gitignore'), '*\n')
 }
 
-/** Docker does not read `.gitignore`, so `COPY . .` would put the store and all credentials into the image. */
-function keepOutOfImages(hubFolder: string): void {
+/**
+ * Docker does not read `.gitignore`, so `COPY . .` would put the store and all credentials into the image. Returns the
+ * files that changed. `always` writes `.dockerignore` even if there is no Dockerfile yet.
+ */
+export function keepOutOfImages(hubFolder: string, always = false): string[] {
   const names = existsSync(hubFolder) ? readdirSync(hubFolder) : []
-  for (const name of ignoreFilesOf(names)) {
-    const path = join(hubFolder, name)
-    // A link may lead out of the project.
-    if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) continue
-    const text = existsSync(path) ? readStoredFile(path, MAX_RECORD_SIZE).toString() : ''
-    const added = withRunFolderIgnored(text).slice(text.length)
-    if (added !== '') appendFileSync(path, added)
-  }
+  return ignoreFilesOf(names, always).flatMap((name) => addToIgnoreFile(join(hubFolder, name)))
+}
+
+/** Adds `.plenum` to an ignore file of git or Docker. Returns its path if it changed. */
+export function addToIgnoreFile(path: string): string[] {
+  // A link may lead out of the project.
+  if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) return []
+  const text = existsSync(path) ? readStoredFile(path, MAX_RECORD_SIZE).toString() : ''
+  const added = withRunFolderIgnored(text).slice(text.length)
+  if (added === '') return []
+  appendFileSync(path, added)
+  return [path]
 }
 
 /** Makes the folders that an embedded server needs. */

@@ -1,0 +1,74 @@
+/** Creates a hub: plenum.yaml and the ignore files. It starts nothing and overwrites nothing. */
+import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { wrongCall } from '../../base/findings/failure.ts'
+import { findAirflowPython, probeAirflow } from '../../core/runtime/find-python.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { type FoundHub, nearestHub, openHubText, shown } from '../../core/runtime/open-hub.ts'
+import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
+import { addToIgnoreFile, keepOutOfImages } from '../../core/runtime/run-folder.ts'
+import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
+import { type Facts, gatherFacts, projectFiles } from '../doctor/index.ts'
+import { hubNameOf } from '../import/index.ts'
+import { type NewHub, newHubText } from './template.ts'
+import { findVersions } from './versions.ts'
+
+export interface InitOptions extends ProcessEnvOptions {
+  /** Default: from the name of the folder. */
+  readonly name?: string | undefined
+  readonly project: string
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface HubDraft extends NewHub, FoundHub {
+  /** The plenum.yaml of a hub in a folder above. */
+  readonly outerHub: string | undefined
+  /** `configured`: its files set up an Airflow or define connections or variables, which `plenum adopt` would move. */
+  readonly existing: 'none' | 'dags' | 'configured'
+}
+
+/** Reads the folder and writes nothing. @throws {CommandError} */
+export async function draftHub(found: FoundHub, options: InitOptions): Promise<HubDraft> {
+  const { folder } = found
+  const { name = hubNameOf(basename(folder)), project } = options
+  requireName('--name', name)
+  requireName('--project', project)
+  if (/-project(?:-|$)/.test(name))
+    throw wrongCall('the name of a hub cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false)
+    throw wrongCall(`${shown(folder)} is not a folder`, 'give --hub the folder for the new hub')
+  const env = processEnvOf(options)
+  const facts = existsSync(folder) ? await gatherFacts(projectFiles(folder, env)) : undefined
+  const python = findAirflowPython(env)
+  const installed = python === undefined ? undefined : await probeAirflow(python, env, options.signal)
+  options.signal?.throwIfAborted()
+  const versions = findVersions([
+    { name: shown(python ?? ''), airflow: installed?.airflow, provider: installed?.provider },
+    { name: "the project's files", airflow: facts?.airflow, provider: facts?.provider },
+  ])
+  const outerHub = nearestHub(dirname(folder))?.file
+  return { ...found, name, project, versions, outerHub, existing: facts === undefined ? 'none' : existingIn(facts) }
+}
+
+/** Returns the files that were created or extended. @throws {CommandError | ProblemsError} */
+export function createHub(draft: HubDraft, options: ProcessEnvOptions): string[] {
+  const { folder, file } = draft
+  const text = newHubText(draft)
+  openHubText(draft, text, { processEnv: options.processEnv, environment: 'dev' }, silent, 'unchecked')
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(file, text, { flag: 'wx' })
+  return [file, ...addToIgnoreFile(join(folder, '.gitignore')), ...keepOutOfImages(folder, true)]
+}
+
+function requireName(option: string, name: string): void {
+  if (!isProjectName(name)) throw wrongCall(`invalid ${option} ${JSON.stringify(name)}`, `use ${PROJECT_NAME_FORM}`)
+}
+
+function existingIn({ definitions, services, settings, dags }: Facts): HubDraft['existing'] {
+  const isConfigured =
+    definitions.some(({ store }) => store !== 'hub') ||
+    services.some(({ isAirflow }) => isAirflow) ||
+    settings.some(({ name }) => name.startsWith('AIRFLOW__'))
+  if (isConfigured) return 'configured'
+  return dags.files.length > 0 ? 'dags' : 'none'
+}

@@ -1,0 +1,32 @@
+/** The plenum.yaml of a new hub. Pure. */
+import { quotedKey, quotedText } from '../../hub/index.ts'
+import type { FoundVersions } from './versions.ts'
+
+export interface NewHub {
+  readonly name: string
+  readonly project: string
+  readonly versions: FoundVersions
+}
+
+export function newHubText({ name, project, versions: { airflow, provider } }: NewHub): string {
+  const note = (source: string | undefined, command: string): string =>
+    source === undefined ? ` # assumed: check with \`${command}\`` : ''
+  return `# Declares the connections, variables and secrets of one Airflow. Commit this file: the values are in Vault.
+version: 1
+hub: ${quotedText(name)}
+
+# The versions of Airflow and apache-airflow-providers-hashicorp decide which settings Plenum writes.
+airflow:
+  version: "${airflow.version}"${note(airflow.source, 'airflow version')}
+  provider: "${provider.version}"${note(provider.source, 'airflow providers list')}
+
+# Choose one with -e. For an existing Vault, add:  prod: { vault: { address: https://vault.example.com:8200 } }
+environments:
+  dev: { vault: embedded }
+
+# One project per team. \`plenum add\` stores a value in Vault and lists its id here.
+projects:
+  ${quotedKey(project)}:
+    connections: {}
+`
+}
