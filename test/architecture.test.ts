@@ -29,7 +29,7 @@ const TABLE = parseTable({
   'base/json': 'zod',
   'base/sensitive': 'base/json node:crypto',
   'base/system':
-    'base/findings node:child_process node:crypto node:fs node:fs/promises node:net node:path node:stream node:timers/promises @peculiar/x509 reflect-metadata',
+    'base/findings base/sensitive node:child_process node:crypto node:fs node:fs/promises node:net node:path node:stream node:timers/promises @peculiar/x509 reflect-metadata',
   'base/text': 'base/findings base/sensitive node:fs',
   airflow: 'node:crypto',
   'airflow/db':
@@ -299,12 +299,12 @@ describe('the import rules', () => {
 /** The files that start processes themselves, and why `run` or `git` of base/system does not serve them. */
 const STARTS_PROCESSES = {
   'base/system/git.ts': 'is `git`',
+  'base/system/program.ts': "a user's program gets the terminal and signals",
   'base/system/run.ts': 'is `run`',
   'features/backup/sandbox-bridge.ts': 'is the text of a script that runs in a sandbox, without these modules',
   'features/cluster/local-cluster.ts': 'calls `ps` synchronously, as it reads /proc where that exists',
   'features/cluster/node-process.ts': 'a node keeps running, and logs to a file',
   'features/lifecycle/cli/detached.ts': 'the server outlives the command, and reports over IPC',
-  'features/services/exec.ts': 'the service gets the terminal and signals, and is restarted',
   'features/ui/cli/browser.ts': 'the browser outlives the command',
   'terminal/input.ts': 'the editor gets the terminal',
 }

@@ -17,6 +17,10 @@ export const SERVICES = {
     happened: 'a secret needs a file, and the memory disk is missing, full or not writable',
     mend: 'make room, or name another folder with `--files-in`',
   },
+  'airflow-provider-missing': {
+    happened: 'the Python of the command has Airflow, but not `apache-airflow-providers-hashicorp`',
+    mend: 'install the provider with the command in the message',
+  },
   'exec-not-found': { happened: 'the program is not there (exit status 127)', mend: 'check its name and `PATH`' },
   'exec-not-stopped': {
     happened: 'a process of the program still runs after SIGKILL, or the processes cannot be listed',

@@ -15,7 +15,7 @@ export interface RunOptions {
   readonly stdout?: 'pipe' | 'ignore'
   /** Discarded by default, because a program's errors may quote a secret. */
   readonly stderr?: 'pipe' | 'ignore' | 'inherit'
-  readonly signal?: AbortSignal
+  readonly signal?: AbortSignal | undefined
 }
 
 export interface RunResult {

@@ -11,12 +11,15 @@ import { type AirflowSettings, backendKwargs, environmentName, secretsSettings }
 import { platformKwargsText, type SettingsOptions, tokenKwargsText } from '../../airflow/settings.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { accessOf, centralReader, type HubRole, readerOfProject, roleOf } from '../../hub/index.ts'
-import { lookupSelf, type TokenInfo, type TokenProvider } from '../../vault/index.ts'
+import { lookupSelf, type TokenProvider } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { connect, tokensFor } from '../runtime/connect.ts'
 import { type CredentialFiles, credentialFiles, readCredentials } from '../runtime/credential-files.ts'
 import { type Endpoint, openClient } from '../runtime/endpoint.ts'
+import type { InstalledAirflow } from '../runtime/find-python.ts'
+import { type Identity, identify } from '../runtime/identity.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { withoutLogins } from '../runtime/process-env.ts'
 import { isReadable, requireCredentials } from '../runtime/role-files.ts'
 import { isAlive } from '../runtime/server-file.ts'
 import { airflowCredentialFiles, settingsOptions, writeClientCertificate } from './airflow-files.ts'
@@ -27,6 +30,8 @@ export interface AirflowLoginOptions {
   readonly endpoint: Endpoint
   /** With `teams: apart`, the team whose entries Airflow reads. Default: the shared entries alone. */
   readonly project?: string | undefined
+  /** The versions that the settings must suit. Default: those in plenum.yaml. */
+  readonly installed?: InstalledAirflow | undefined
   /** The user's own login. Default: that of `connect`. */
   readonly tokens?: TokenProvider | undefined
   readonly signal: AbortSignal
@@ -43,15 +48,13 @@ export interface AirflowLogin {
 }
 
 export interface OwnLogin {
-  readonly token: TokenInfo
+  readonly identity: Identity
   /** Gives Airflow the token that the user's login has now. @throws {CommandError | VaultError} */
-  refresh(): Promise<TokenInfo>
+  refresh(): Promise<Identity>
 }
 
 /** Any of these could take precedence over Plenum's settings. */
 const BACKEND_SETTING = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND(?:_KWARGS)?(?:_CMD|_SECRET)?$/
-/** A Vault login, which a program that Plenum starts does not inherit. */
-export const LOGIN_VARIABLE: RegExp = /^(?:VAULT|BAO|PLENUM)_(?:\w+_)?(?:TOKEN|ROLE_ID|SECRET_ID|JWT)$/
 
 /** @throws {CommandError | VaultError} if there is no login, or Vault refuses it. */
 export async function withAirflowSettings<T>(
@@ -59,7 +62,7 @@ export async function withAirflowSettings<T>(
   options: AirflowLoginOptions,
   work: (login: AirflowLogin) => Promise<T>,
 ): Promise<T> {
-  const { endpoint, project } = options
+  const { endpoint, project, installed } = options
   const purpose = project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project)
   const role = roleOf(accessOf(hub.hub, hub.target), purpose)
   const files = credentialFiles(makeLoginFolder(hub))
@@ -71,21 +74,26 @@ export async function withAirflowSettings<T>(
     const local: SettingsOptions = {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
       caCert: endpoint.connection.caCert === undefined ? undefined : files.authority,
+      airflowVersion: releaseOf(installed?.airflow) ?? hub.hub.airflow.version,
+      providerVersion: releaseOf(installed?.provider) ?? hub.hub.airflow.provider,
       agentPort: undefined,
       isWorkerLocal: true,
     }
     const login = hasRoleLogin(hub, role)
       ? await asRole(hub, role, local, options)
       : await asUser(hub, files, local, options)
-    const inherited = Object.entries(hub.env.all()).filter(
-      ([name]) => !BACKEND_SETTING.test(name) && !LOGIN_VARIABLE.test(name),
-    )
+    const inherited = Object.entries(withoutLogins(hub.env.all())).filter(([name]) => !BACKEND_SETTING.test(name))
     const given = login.settings.settings.map((setting) => [environmentName(setting), setting.value] as const)
     return await work({ ...login, role, env: Object.fromEntries([...inherited, ...given]) })
   } finally {
     process.off('exit', remove)
     remove()
   }
+}
+
+/** `2.11.0` for `2.11.0rc1` and `2.11.0+astro.3`. */
+function releaseOf(version = ''): string | undefined {
+  return /^\d+\.\d+(?:\.\d+)?/.exec(version)?.[0]
 }
 
 function hasRoleLogin(hub: OpenHub, role: HubRole): boolean {
@@ -118,19 +126,19 @@ async function asUser(
   { endpoint, tokens: given, signal }: AirflowLoginOptions,
 ): Promise<Login> {
   const tokenFile = join(folder, 'token')
-  const refresh = (): Promise<TokenInfo> => {
+  const refresh = (): Promise<Identity> => {
     const tokens = given ?? tokensFor(hub, { as: 'operator', endpoint })
     return withClient(openClient(endpoint, tokens), async (client) => {
-      const info = await lookupSelf(client, signal)
+      const identity = await identify(hub, endpoint, client, signal)
       writePrivateFile(tokenFile, (await tokens.token(client)).reveal())
-      return info
+      return identity
     })
   }
-  const token = await refresh()
+  const identity = await refresh()
   // A person's Airflow has its own database and keys, and could not read those of the hub's Airflow.
   const personal = { ...local, platform: undefined, options: [], configPath: undefined }
   writePrivateFile(local.kwargsFile, tokenKwargsText(personal, tokenFile))
-  return { settings: secretsSettings(personal), own: { token, refresh } }
+  return { settings: secretsSettings(personal), own: { identity, refresh } }
 }
 
 /** Also removes the folders of commands that were killed. */

@@ -67,7 +67,7 @@ export async function probeAirflow(
   return { airflow: version(answer['airflow']), provider: version(answer['provider']) }
 }
 
-function findProgram(program: string, env: NodeJS.ProcessEnv): string | undefined {
+export function findProgram(program: string, env: NodeJS.ProcessEnv): string | undefined {
   if (program.includes('/')) return [resolve(program)].find(isExecutable)
   const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => isAbsolute(folder))
   return folders.map((folder) => join(folder, program)).find(isExecutable)

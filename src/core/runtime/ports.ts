@@ -59,6 +59,11 @@ export async function portFor(hub: OpenHub, named?: number): Promise<number> {
   return 0
 }
 
+/** For a server that runs during one command only. Nobody else needs its address, so any port will do. */
+export async function orFreePort(port: number): Promise<number> {
+  return (await canListen(port)) ? port : lastingPorts(1)
+}
+
 /** Saves the port of this address. Called when the address is written to Airflow's settings. */
 export function rememberPort(folder: RunFolder, address: string): void {
   // `URL.port` is empty for the default port of http, which is 80.

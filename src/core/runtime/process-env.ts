@@ -27,3 +27,10 @@ export function envSourceOf(options: ProcessEnvOptions): ProcessEnvSource {
 export function homeOf(env: NodeJS.ProcessEnv): string {
   return env['HOME'] || homedir()
 }
+
+const LOGIN = /^(?:VAULT|BAO|PLENUM)_(?:\w+_)?(?:TOKEN|ROLE_ID|SECRET_ID|JWT)$/
+
+/** For a program that Plenum starts, which must not inherit a login to Vault. */
+export function withoutLogins(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !LOGIN.test(name)))
+}

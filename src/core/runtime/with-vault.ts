@@ -4,7 +4,7 @@
  */
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
-import { addressAt, settlePort } from './ports.ts'
+import { addressAt, orFreePort, settlePort } from './ports.ts'
 import { findRunning } from './running.ts'
 import { type Endpoint, endpointOf } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
@@ -14,7 +14,7 @@ import { withClient } from '../../vault/with-client.ts'
 
 export interface VaultWork<T> {
   readonly hub: OpenHub
-  /** The port of the embedded server, when it has to be started. Default: where it listened before. */
+  /** The port of the embedded server, when it has to be started. Default: where it listened before, if that is free. */
   readonly port?: number | undefined
   readonly observer: Observer
   /** The work only reads, and writes nothing to Vault. Default false. */
@@ -56,7 +56,7 @@ async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unk
   const { lookInto, startEmbedded } = await import('./embedded.ts')
   if (isLook) return lookInto(hub, observer)
   const usual = await settlePort(hub, undefined, observer)
-  const embedded = await startEmbedded(hub, port ?? usual, observer)
+  const embedded = await startEmbedded(hub, port ?? (await orFreePort(usual)), observer)
   return { ...embedded, endpoint: { ...embedded.endpoint, airflowAddress: addressAt(usual) } }
 }
 

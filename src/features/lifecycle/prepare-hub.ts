@@ -11,6 +11,7 @@ import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unf
 import { airflowCredentialsDir, settingsFile } from '../../core/credentials/airflow-files.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
+import type { Change } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
@@ -32,6 +33,8 @@ export interface ReadyOptions extends OperationOptions {
   readonly client: VaultClient
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
+  /** Entries that plenum.yaml no longer declares are reported instead of deleted. Default false. */
+  readonly keepsEntries?: boolean | undefined
   readonly approve: Approve
 }
 
@@ -41,13 +44,15 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   const observer = withOneExpiryWarning(options.observer)
   await checkNamespace(open, endpoint, client, observer)
   const { hub, access, resolved } = await wantedOf(open, { resolved: options.resolved, client, observer, signal })
-  const plan = await compareWithVault(hub, { access, resolved, client, overwrite, atOnce, observer, signal })
+  const whole = await compareWithVault(hub, { access, resolved, client, overwrite, atOnce, observer, signal })
+  const kept = new Set(options.keepsEntries === true ? whole.changes.filter(deletesEntry) : [])
+  const plan = { ...whole, changes: whole.changes.filter((change) => !kept.has(change)) }
   const idle = plan.changes.length === 0
   // The embedded server is this person's own, so `up` changes it without a question.
   if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
   const apply = idle ? NOTHING_DONE : await executePlan(hub, plan, { access, resolved, client, observer, signal })
   if (signal.aborted) throw interrupted(apply)
-  await publishAfter(hub.hub, plan, apply, { client, target: hub.target, observer, signal, isApplied: true })
+  await publishAfter(hub.hub, plan, apply, { client, target: hub.target, observer, signal, isApplied: kept.size === 0 })
   requireRoles(hub, plan)
 
   const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
@@ -68,7 +73,11 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
       data: endpoint.kind === 'embedded' ? shown(hub.run.home) : undefined,
     },
     apply,
-    leftAlone: [...leftAloneOf(plan), ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : [])],
+    leftAlone: [
+      ...leftAloneOf(plan),
+      ...[...kept].map(({ address }) => ({ address, ...KEPT })),
+      ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : []),
+    ],
     credentials,
     verify,
     airflow: {
@@ -84,6 +93,15 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
       settings: readersOf(access).map((role) => ({ role: shortRoleName(role), file: shown(settingsFile(hub, role)) })),
     },
   }
+}
+
+const KEPT = {
+  text: 'is no longer declared, but is still in Vault',
+  hint: '`plenum apply` deletes it',
+}
+
+function deletesEntry({ action, kind, place }: Change): boolean {
+  return action === 'delete' && ['connection', 'variable', 'secret'].includes(kind) && place?.kind !== 'surplus'
 }
 
 function interrupted({ done, left, notDone }: ApplyResult): CommandError {

@@ -2,20 +2,27 @@
  * The work of `plenum up`: starts the embedded server in this process if the environment has one, and makes the hub
  * ready on its Vault.
  */
+import { join } from 'node:path'
 import type { ResolvedEntry } from '../../hub/index.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
 import { makeReady } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { portFor, settlePort } from '../../core/runtime/ports.ts'
 import { embeddedEndpoint, type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import type { RunningServer } from '../../core/runtime/server-file.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { connect } from '../../core/runtime/connect.ts'
+import { isLocked } from '../../server/storage/lock.ts'
 import { withClient } from '../../vault/with-client.ts'
+
+/** Held by a `plenum run` while the embedded server runs in its process. */
+export function temporaryLock({ run }: OpenHub): string {
+  return join(run.home, 'temporary.lock')
+}
 
 /** Where a hub is brought up. */
 export type UpPlace =
@@ -39,6 +46,12 @@ export async function placeToBringUp(
       'unset VAULT_ADDR to use the embedded server everywhere',
     )
   const running = await findRunning(hub.run)
+  if (running !== undefined && isLocked(temporaryLock(hub)))
+    warn(
+      observer,
+      `this server belongs to a \`plenum run\` (process ${running.pid}), and stops when that command ends`,
+      `run \`${callFor('up', hub)}\` again afterwards to keep a server running`,
+    )
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const settled = await settlePort(hub, port, observer)
   const listen = await containerAddress(hub.target, settled)

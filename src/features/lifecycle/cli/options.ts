@@ -1,4 +1,4 @@
-/** The options of `plenum up`, `down`, `plan`, `apply`, `verify` and `airflow`. */
+/** The options of `plenum up`, `down`, `run`, `plan`, `apply`, `verify` and `airflow`. */
 import { parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { YES } from '../../../terminal/shared-options.ts'
@@ -36,6 +36,11 @@ export const UP_OPTIONS = {
   '--report-to-parent': { help: '', hidden: true },
 } as const
 export type UpFlags = Flags<typeof UP_OPTIONS>
+
+export const RUN_OPTIONS = {
+  '--project <name>': 'with teams apart: the team whose entries Airflow reads',
+} as const
+export type RunFlags = Flags<typeof RUN_OPTIONS>
 
 export const PLAN_OPTIONS = {
   '--exit-code': 'exit 3 when there is something to do',

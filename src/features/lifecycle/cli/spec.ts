@@ -1,6 +1,13 @@
-/** Defines `plenum up`, `down`, `plan`, `apply`, `verify` and `airflow`. */
+/** Defines `plenum up`, `down`, `run`, `plan`, `apply`, `verify` and `airflow`. */
 import { defineCommand } from '../../../terminal/command.ts'
-import { AIRFLOW_CONFIG_OPTIONS, APPLY_OPTIONS, PLAN_OPTIONS, UP_OPTIONS, VERIFY_OPTIONS } from './options.ts'
+import {
+  AIRFLOW_CONFIG_OPTIONS,
+  APPLY_OPTIONS,
+  PLAN_OPTIONS,
+  RUN_OPTIONS,
+  UP_OPTIONS,
+  VERIFY_OPTIONS,
+} from './options.ts'
 
 export const UP_COMMAND = defineCommand({
   name: 'up',
@@ -18,6 +25,21 @@ export const DOWN_COMMAND = defineCommand({
   description: 'Stops the embedded server of this environment. Its data stays, encrypted; `plenum up` starts it again.',
   examples: ['plenum down', 'plenum down -e staging'],
   run: async (options, screen) => (await import('./down.ts')).down(options, screen),
+})
+
+export const RUN_COMMAND = defineCommand({
+  name: 'run',
+  summary: 'Run Airflow or any command with the secrets backend',
+  description:
+    "Runs a command with the settings that make Airflow read connections and variables from Vault. An embedded server is started if needed and gets plenum.yaml applied, except for deletions. Any other Vault is only read: with Airflow's role if this machine has its credentials, otherwise with your login. The exit status is the command's. To give a service its secrets as environment variables, use `plenum exec`.",
+  arguments: { '<command...>': 'the program and its arguments, after --' },
+  options: RUN_OPTIONS,
+  examples: [
+    'plenum run -- airflow standalone',
+    'plenum run -- airflow dags test my_dag',
+    'plenum run -e staging -- pytest',
+  ],
+  run: async (options, screen, { command }) => (await import('./run.ts')).run(options, screen, command),
 })
 
 export const PLAN_COMMAND = defineCommand({

@@ -1,30 +1,9 @@
-/** `plenum exec`: runs a program, and ends as it has ended. */
-import { constants } from 'node:os'
-import { isatty } from 'node:tty'
-import { CommandError, describeFailure, wrongCall } from '../../../base/findings/failure.ts'
-import { execService } from '../exec.ts'
+/** `plenum exec`: runs a program with its project's secrets. */
+import { exitAsProgram } from '../../../terminal/program.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { execService } from '../exec.ts'
 import type { ExecFlags } from './options.ts'
 
-/** Not SIGSEGV and its like: they would dump this process's memory, with the credentials in it. */
-const REPEATED: ReadonlySet<string> = new Set(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'])
-const AS_SHELLS: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'exec-not-started': 126 }
-
-export async function exec(options: ExecFlags, screen: Screen, command: readonly string[]): Promise<number> {
-  // Without the dashes, Plenum would take the program's -q or -e for its own.
-  if (screen.argv.at(-command.length - 1) !== '--')
-    throw wrongCall('the program must stand after --', 'usage: plenum exec [options] -- COMMAND')
-  // A terminal sends these to both processes.
-  const direct = [0, 1, 2].some((stream) => isatty(stream)) ? (['SIGINT', 'SIGQUIT', 'SIGWINCH'] as const) : []
-  try {
-    const end = await execService(command, { ...options, direct, descriptors: screen.io.descriptors }, screen)
-    if (typeof end === 'number') return end
-    if (REPEATED.has(end)) process.kill(process.pid, end)
-    return 128 + constants.signals[end]
-  } catch (error) {
-    const status = error instanceof CommandError ? AS_SHELLS[error.code] : undefined
-    if (status === undefined) throw error
-    screen.failure(describeFailure(error))
-    return status
-  }
+export function exec(options: ExecFlags, screen: Screen, command: readonly string[]): Promise<number> {
+  return exitAsProgram('exec', command, screen, (given) => execService(command, { ...options, ...given }, screen))
 }

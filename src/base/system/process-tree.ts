@@ -5,8 +5,8 @@
  * (/dev/tty, Ctrl-Z). So its processes are found by their parents. One whose parent has exited is recognised by a
  * variable in its environment, unless it has left the session, as daemons do on purpose.
  */
-import { CommandError } from '../../base/findings/failure.ts'
-import { waitUntil } from '../../base/system/wait-until.ts'
+import { CommandError } from '../findings/failure.ts'
+import { waitUntil } from './wait-until.ts'
 import { hasVariable, listProcesses, type RunningProcess } from './process-table.ts'
 
 /** Its value is different for each run of a program. */

@@ -1,8 +1,8 @@
 /** Lists the running processes: from /proc, or with `ps` where there is none. */
 import { existsSync, readdirSync } from 'node:fs'
-import { CommandError } from '../../base/findings/failure.ts'
-import { run } from '../../base/system/run.ts'
-import { readProcFile } from '../../base/system/proc.ts'
+import { CommandError } from '../findings/failure.ts'
+import { run } from './run.ts'
+import { readProcFile } from './proc.ts'
 
 export interface RunningProcess {
   readonly pid: number

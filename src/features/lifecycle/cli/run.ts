@@ -1,0 +1,47 @@
+/** `plenum run`: says where Airflow will read, and runs the command. Everything of its own goes to stderr. */
+import { shortRoleName } from '../../../hub/index.ts'
+import { openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { describeIdentity } from '../../../core/runtime/identity.ts'
+import { warn } from '../../../core/runtime/observer.ts'
+import { applySummary } from '../../../terminal/apply-output.ts'
+import { watchInterruption } from '../../../terminal/interrupt.ts'
+import { exitAsProgram } from '../../../terminal/program.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { type Ready, runWithAirflow, usesEmbedded } from '../run.ts'
+import type { RunFlags } from './options.ts'
+import { upProblems } from './up-output.ts'
+
+export function run(options: RunFlags, screen: Screen, command: readonly string[]): Promise<number> {
+  return exitAsProgram('run', command, screen, async (given) => {
+    const opened = openHub(options, screen, 'unchecked')
+    const hub = usesEmbedded(opened) ? reopenHub(opened, 'by-project') : opened
+    const interruption = watchInterruption()
+    try {
+      return await runWithAirflow(hub, command, {
+        ...given,
+        project: options.project,
+        observer: screen,
+        signal: interruption.signal,
+        onReady(ready) {
+          interruption.release()
+          tell(`${hub.hub.name} (${hub.environment})`, ready, screen)
+        },
+      })
+    } finally {
+      interruption.release()
+    }
+  })
+}
+
+function tell(hub: string, { endpoint, login, report }: Ready, screen: Screen): void {
+  if (report === undefined) for (const warning of login.settings.warnings) warn(screen, warning)
+  else {
+    if (report.apply.done.length > 0) screen.say(`plenum: ${applySummary(report.apply)}`)
+    for (const line of upProblems(report, screen.newsPaint)) screen.insist(line)
+  }
+  const who =
+    login.own === undefined
+      ? `role ${shortRoleName(login.role)}`
+      : `the login of ${describeIdentity(login.own.identity)}`
+  screen.say(`plenum: Airflow reads ${hub} from ${endpoint.address} with ${who}`)
+}

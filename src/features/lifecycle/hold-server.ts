@@ -1,0 +1,126 @@
+/**
+ * Keeps the embedded server available for one `plenum run`. It uses the server that runs, or starts one in this process.
+ *
+ * Invariant: when another process stops its server, this one starts it again at the same address. So several `plenum run`
+ * of one hub may start and end in any order.
+ */
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { describeFailure } from '../../base/findings/failure.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
+import { resolveIncluded } from '../../core/reconcile/left-out.ts'
+import type { UpReport } from '../../core/reconcile/up-report.ts'
+import { connect } from '../../core/runtime/connect.ts'
+import { containerAddress } from '../../core/runtime/container-listener.ts'
+import { type Embedded, startEmbedded } from '../../core/runtime/embedded.ts'
+import { embeddedEndpoint, type Endpoint } from '../../core/runtime/endpoint.ts'
+import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { addressAt, orFreePort, settlePort } from '../../core/runtime/ports.ts'
+import { prepareHome } from '../../core/runtime/run-folder.ts'
+import { findRunning } from '../../core/runtime/running.ts'
+import { isAlive, type RunningServer } from '../../core/runtime/server-file.ts'
+import { StoreError } from '../../server/storage/errors.ts'
+import { acquireLock, type Lock } from '../../server/storage/lock.ts'
+import type { VaultClient } from '../../vault/index.ts'
+import { withClient } from '../../vault/with-client.ts'
+import { makeReady } from './prepare-hub.ts'
+import { temporaryLock } from './up.ts'
+
+export interface HeldServer {
+  readonly endpoint: Endpoint
+  readonly report: UpReport
+  /** Stops the server if it runs in this process. */
+  release(): Promise<void>
+}
+
+/** How long another `plenum run` may take to apply a large hub. */
+const TURN_MS = 300_000
+/** Airflow's backend retries a refused connection for 0.6 s. */
+const WATCH_MS = 25
+
+/** Applies plenum.yaml as `up` does, but deletes no entry. @throws {CommandError | VaultError} */
+export async function holdServer(hub: OpenHub, options: OperationOptions): Promise<HeldServer> {
+  const { observer, signal } = options
+  const resolved = resolveIncluded(hub)
+  const prepare = async (endpoint: Endpoint, client: VaultClient): Promise<UpReport> => {
+    const fixed = { overwrite: false, keepsEntries: true, approve: async () => true }
+    const report = await makeReady(hub, { ...fixed, resolved, endpoint, client, observer, signal })
+    if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
+    return report
+  }
+  return inTurn(hub, signal, async () => {
+    const running = await findRunning(hub.run)
+    if (running !== undefined) {
+      const endpoint = embeddedEndpoint(running)
+      const report = await withClient(connect(hub, { as: 'operator', endpoint }), (client) => prepare(endpoint, client))
+      return { endpoint, report, release: standBy(hub, running, observer) }
+    }
+    const usual = await settlePort(hub, undefined, observer)
+    const own = await start(hub, await orFreePort(usual), observer)
+    try {
+      const endpoint = { ...own.endpoint, airflowAddress: addressAt(usual) }
+      return { endpoint, report: await own.asRoot((client) => prepare(endpoint, client)), release: () => own.close() }
+    } catch (error) {
+      await own.close()
+      throw error
+    }
+  })
+}
+
+/** Returns the function that ends the watch, and stops the server if this process has taken it over. */
+function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => Promise<void> {
+  const watch = new AbortController()
+  const takeOver = async (): Promise<Embedded | undefined> => {
+    for (let pid = first.pid; !watch.signal.aborted; await sleep(WATCH_MS)) {
+      if (isAlive(pid)) continue
+      const next = await inTurn(
+        hub,
+        undefined,
+        async () => (await findRunning(hub.run)) ?? start(hub, Number(new URL(first.address).port), observer),
+      )
+      if (!('pid' in next)) return next
+      if (next.address !== first.address) throw new Error(`it now runs at ${next.address}`)
+      pid = next.pid
+    }
+    return undefined
+  }
+  const taken = takeOver().catch((error: unknown) => {
+    const why = describeFailure(error).problems.map(({ message }) => message)
+    const text = `the embedded server at ${first.address} has stopped, so Airflow's lookups fail: ${why.join('; ')}`
+    warn(observer, text, 'stop this command and start it again')
+    return undefined
+  })
+  return async () => {
+    watch.abort()
+    await (await taken)?.close()
+  }
+}
+
+async function start(hub: OpenHub, port: number, observer: Observer): Promise<Embedded> {
+  const embedded = await startEmbedded(hub, port, observer, await containerAddress(hub.target, port))
+  const lock = tryLock(temporaryLock(hub))
+  return { ...embedded, close: () => embedded.close().finally(() => lock?.release()) }
+}
+
+/** One process at a time starts the server and issues credentials. */
+async function inTurn<T>(hub: OpenHub, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+  prepareHome(hub.run)
+  const path = join(hub.run.home, 'starting.lock')
+  const lock =
+    (await waitUntil({ waitMs: TURN_MS, intervalMs: WATCH_MS, signal }, () => tryLock(path))) ?? acquireLock(path)
+  try {
+    return await work()
+  } finally {
+    lock.release()
+  }
+}
+
+function tryLock(path: string): Lock | undefined {
+  try {
+    return acquireLock(path)
+  } catch (error) {
+    if (error instanceof StoreError && error.code === 'store-locked') return undefined
+    throw error
+  }
+}

@@ -1,0 +1,40 @@
+/** Keeps the user's login valid for the Airflow of `plenum run`, which may run for longer than a token lasts. */
+import { describeFailure } from '../../base/findings/failure.ts'
+import type { OwnLogin } from '../../core/credentials/airflow-login.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+
+const MIN_PAUSE_MS = 1000
+const MAX_PAUSE_MS = 300_000
+const RETRY_MS = 10_000
+
+/** Returns the function that stops it. A failure is reported once, until the login works again. */
+export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<void> {
+  let timer: NodeJS.Timeout | undefined
+  let renewing = Promise.resolve()
+  let isFailing = false
+  const after = (ms: number): void => {
+    timer = setTimeout(() => (renewing = renew()), ms)
+  }
+  const renew = async (): Promise<void> => {
+    try {
+      after(pauseBefore((await own.refresh()).expiresAt))
+      isFailing = false
+    } catch (error) {
+      const [problem] = describeFailure(error).problems
+      if (!isFailing) warn(observer, `Airflow's lookups fail without your login: ${problem?.message}`, problem?.hint)
+      isFailing = true
+      // Repeating a refused secret ID would make Vault lock its role.
+      if (own.identity.method !== 'approle') after(RETRY_MS)
+    }
+  }
+  after(pauseBefore(own.identity.expiresAt))
+  return async () => {
+    clearTimeout(timer)
+    await renewing
+    clearTimeout(timer)
+  }
+}
+
+function pauseBefore(expiresAt = Number.POSITIVE_INFINITY): number {
+  return Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, (expiresAt - Date.now()) / 3))
+}

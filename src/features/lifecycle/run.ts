@@ -1,0 +1,110 @@
+/** The work of `plenum run`: runs a command with Airflow's secrets backend, and leaves nothing running. */
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import {
+  catchSignals,
+  type Program,
+  type ProgramEnd,
+  type ProgramOptions,
+  startProgram,
+} from '../../base/system/program.ts'
+import { type AirflowLogin, withAirflowSettings } from '../../core/credentials/airflow-login.ts'
+import type { UpReport } from '../../core/reconcile/up-report.ts'
+import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
+import {
+  findProgram,
+  type InstalledAirflow,
+  PROVIDER_PACKAGE,
+  probeAirflow,
+  pythonOf,
+} from '../../core/runtime/find-python.ts'
+import type { OperationOptions } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { shellQuote } from '../../airflow/settings.ts'
+import { keepRenewed } from './keep-renewed.ts'
+
+export interface RunOptions extends OperationOptions, ProgramOptions {
+  /** With `teams: apart`, the team whose tasks the command runs. Default: the hub's only project. */
+  readonly project?: string | undefined
+  /** Called just before the command starts. From then on signals are passed to the command. */
+  readonly onReady: (ready: Ready) => void
+}
+
+export interface Ready {
+  readonly endpoint: Endpoint
+  readonly login: AirflowLogin
+  /** Set on the embedded server, to which plenum.yaml is applied first. */
+  readonly report: UpReport | undefined
+}
+
+/** Whether `run` applies plenum.yaml, and so needs the values of its references. */
+export function usesEmbedded({ target, env }: OpenHub): boolean {
+  return target.kind === 'embedded' && !env.get('VAULT_ADDR')
+}
+
+/** @throws {CommandError | VaultError} before the command is started. */
+export async function runWithAirflow(
+  hub: OpenHub,
+  command: readonly string[],
+  options: RunOptions,
+): Promise<ProgramEnd> {
+  const { observer, signal, onReady } = options
+  const project = teamOf(hub, options.project)
+  const installed = await checkAirflow(hub, command[0] ?? '', signal)
+  const held = usesEmbedded(hub) ? await (await import('./hold-server.ts')).holdServer(hub, options) : undefined
+  let program: Program | undefined
+  let release = (): void => undefined
+  try {
+    const endpoint = held?.endpoint ?? (await endpointOf(hub))
+    return await withAirflowSettings(hub, { endpoint, project, installed, signal }, async (login) => {
+      signal.throwIfAborted()
+      // These are still caught while the server stops, so that a second Ctrl-C does not cut that short.
+      release = catchSignals((name) => program?.pass(name))
+      onReady({ endpoint, login, report: held?.report })
+      program = startProgram(command, login.env, options)
+      const stopRenewing = login.own && keepRenewed(login.own, observer)
+      try {
+        const end = await program.ended
+        await program.stop()
+        return end
+      } finally {
+        await stopRenewing?.()
+      }
+    })
+  } finally {
+    await held?.release()
+    release()
+  }
+}
+
+function teamOf({ hub }: OpenHub, project: string | undefined): string | undefined {
+  if (project !== undefined) requireProject(hub, project)
+  const names = hub.projects.map(({ name }) => name)
+  if (project !== undefined || hub.teams !== 'apart' || names.length <= 1) return project ?? names[0]
+  throw wrongCall(
+    'missing --project: each team of this hub reads only its own entries',
+    `projects: ${names.join(', ')}`,
+  )
+}
+
+/** Undefined unless the program is run by a Python that has Airflow. @throws {CommandError} */
+async function checkAirflow(
+  { hub, env }: OpenHub,
+  program: string,
+  signal: AbortSignal,
+): Promise<InstalledAirflow | undefined> {
+  if (program === 'airflow' && findProgram(program, env.all()) === undefined)
+    throw new CommandError('exec-not-found', 'there is no program "airflow"', {
+      hint: `activate the virtualenv that has Airflow, or install it:  pip install 'apache-airflow==${hub.airflow.version}.*' ${PROVIDER_PACKAGE}`,
+    })
+  const python = pythonOf(program, env.all())
+  const found = python === undefined ? undefined : await probeAirflow(python, env.all(), signal)
+  if (python === undefined || found?.airflow === undefined) return undefined
+  const { airflow: version, provider } = found
+  if (provider !== undefined) return found
+  const text = `Airflow ${visible(version)} in ${visible(python)} lacks the provider that reads from Vault`
+  // Naming Airflow's version keeps the installer from upgrading it.
+  const packages = `${shellQuote(`apache-airflow==${version}`)} ${PROVIDER_PACKAGE}`
+  const hint = `install it:  ${shellQuote(python)} -m pip install ${packages}\nor with uv:  uv pip install --python ${shellQuote(python)} ${packages}`
+  throw new CommandError('airflow-provider-missing', text, { hint })
+}

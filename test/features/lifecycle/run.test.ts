@@ -1,0 +1,229 @@
+/** `plenum run`, with a program that logs in as Airflow's backend does. test/airflow/quickstart.test.ts has real Airflow. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { lastingPorts } from '../../../src/core/runtime/ports.ts'
+import { isAlive } from '../../../src/core/runtime/server-file.ts'
+import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { startPlenum } from '../../support/plenum.helper.ts'
+
+usePlaces()
+
+const PROBE = [process.execPath, join(import.meta.dirname, 'backend-probe.mjs')]
+const KEY = 'project_trading_key'
+const VALUE = 'planted-trading-key'
+const WAIT = { timeout: 60_000, interval: 50 }
+
+/** A hub with a port of its own, because other tests run at the same time. */
+async function newHub() {
+  const place = newPlace()
+  const port = await lastingPorts(1)
+  mkdirSync(place.run)
+  writeFileSync(join(place.run, 'port'), `${port}\n`)
+  return { ...place, port }
+}
+
+function start({ hub, home }: Place, command, options = []) {
+  const env = { HOME: home, XDG_CONFIG_HOME: join(home, 'config') }
+  const started = startPlenum(['run', ...options, '--', ...command], { cwd: hub, env, stdio: 'pipe' })
+  onTestFinished(() => void started.child.kill('SIGKILL'))
+  const ask = async (key) => {
+    const before = started.stdout().length
+    started.child.stdin.write(`${key}\n`)
+    await vi.waitFor(() => expect(started.stdout().slice(before), started.stderr()).toContain('\n'), WAIT)
+    return started.stdout().slice(before).trim()
+  }
+  const end = () => {
+    started.child.stdin.end()
+    return started.ended
+  }
+  return { ...started, ask, end }
+}
+
+const edit = ({ hub }: Place, from, to) =>
+  writeFileSync(join(hub, 'plenum.yaml'), readFileSync(join(hub, 'plenum.yaml'), 'utf8').replace(from, to))
+
+function expectNothingLeft({ run, home }: Place) {
+  expect(existsSync(join(run, 'server.json'))).toBe(false)
+  expect(readdirSync(join(home, 'config/plenum/runs'))).toEqual([])
+}
+
+async function upDetached(place) {
+  expect((await plenum(place, ['up', '--detach', '-q'], { isOwnProcess: true })).status).toBe(0)
+  onTestFinished(() => plenum(place, ['down']))
+}
+
+describe('plenum run on the embedded server', () => {
+  it('applies the hub, serves it to the command alone on stdout, and stops the server', async () => {
+    const place = await newHub()
+    const ran = await plenum(place, ['run', '--', ...PROBE, KEY])
+    expect(ran).toMatchObject({ status: 0, stdout: `${VALUE}\n` })
+    expect(ran.stderr).toContain(`Airflow reads demo (dev) from http://127.0.0.1:${place.port} with role airflow`)
+    expectNothingLeft(place)
+  })
+
+  it('gives the command no credential in its environment, and no setting of another backend', async () => {
+    const place = await newHub()
+    const env = { VAULT_TOKEN: 'hvs.mine', AIRFLOW__SECRETS__BACKEND_KWARGS: '{"url":"other"}', KEPT: 'yes' }
+    const { stdout } = await plenum(place, ['run', '--', 'env'], { env })
+    expect(stdout).toContain('KEPT=yes')
+    for (const secret of [
+      'hvs.mine',
+      '"other"',
+      readFileSync(join(place.run, 'credentials/dev/airflow/secret_id'), 'utf8'),
+    ])
+      expect(stdout).not.toContain(secret)
+  })
+
+  it('exits as the command does, and stops the processes that it leaves', async () => {
+    const place = await newHub()
+    const ran = await start(place, ['sh', '-c', 'sleep 600 & echo $!; exit 7']).ended
+    expect(ran.status).toBe(7)
+    expect(isAlive(Number(ran.stdout))).toBe(false)
+    expect((await plenum(place, ['run', '--', 'no-such-program'])).status).toBe(127)
+    expect((await plenum(place, ['run', 'true'])).status).toBe(2)
+    expectNothingLeft(place)
+  })
+
+  it('passes a signal on, and serves the command until it has exited', async () => {
+    const place = await newHub()
+    const script = `trap '"$@"; exit 3' TERM; echo ready; while :; do sleep 0.05; done`
+    const started = start(place, ['sh', '-c', script, 'sh', ...PROBE, KEY])
+    await vi.waitFor(() => expect(started.stdout()).toBe('ready\n'), WAIT)
+    started.child.kill('SIGTERM')
+    expect(await started.ended).toMatchObject({ status: 3, stdout: `ready\n${VALUE}\n` })
+    expectNothingLeft(place)
+  })
+
+  it('removes the login of a killed run at the next one', async () => {
+    const place = await newHub()
+    const killed = start(place, PROBE)
+    await killed.ask(KEY)
+    killed.child.kill('SIGKILL')
+    await killed.end()
+    expect((await plenum(place, ['run', '--', ...PROBE, KEY])).stdout).toBe(`${VALUE}\n`)
+    expectNothingLeft(place)
+  })
+
+  it('shares one server between runs that start together and end in any order', async () => {
+    const place = await newHub()
+    const runs = [start(place, PROBE), start(place, PROBE)]
+    for (const one of runs) expect(await one.ask(KEY)).toBe(VALUE)
+    const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
+    expect((await plenum(place, ['up', '--detach'])).stderr).toContain(`belongs to a \`plenum run\` (process ${pid})`)
+    const [owner, other] = runs[0].child.pid === pid ? runs : runs.toReversed()
+    expect((await owner.end()).status).toBe(0)
+    await vi.waitFor(async () => expect(await other.ask(KEY)).toBe(VALUE), WAIT)
+    expect((await other.end()).status).toBe(0)
+    expectNothingLeft(place)
+  })
+
+  it('leaves the server of `up` running', async () => {
+    const place = await newHub()
+    await upDetached(place)
+    edit(place, 'AAPL,MSFT', 'IBM')
+    expect((await plenum(place, ['run', '--', ...PROBE, 'project_trading_symbols'])).stdout).toBe('IBM\n')
+    expect((await plenum(place, ['verify'])).status).toBe(0)
+  })
+
+  it('takes another port if the usual one is in use, and does not remember it', async () => {
+    const place = await newHub()
+    const other = createServer().listen(place.port, '127.0.0.1')
+    onTestFinished(() => void other.close())
+    expect((await plenum(place, ['run', '--', ...PROBE, KEY])).stdout).toBe(`${VALUE}\n`)
+    expect((await plenum(place, ['import', 'env-file', '.env', '--project', 'trading', '--yes'])).status).toBe(0)
+    expect(readFileSync(join(place.run, 'port'), 'utf8')).toBe(`${place.port}\n`)
+  })
+
+  it('deletes no entry that plenum.yaml lacks, as on another branch', async () => {
+    const place = await newHub()
+    await plenum(place, ['run', '--', 'true'])
+    edit(place, /^ +project_trading_key.*\n/m, '')
+    const ran = await plenum(place, ['run', '-q', '--', ...PROBE, KEY])
+    expect(ran.stdout).toBe(`${VALUE}\n`)
+    expect(ran.stderr).toMatch(/project_trading_key +is no longer declared/)
+    await upDetached(place)
+    expect((await plenum(place, ['apply', '--yes'])).status).toBe(0)
+    expect((await plenum(place, ['run', '--', ...PROBE, KEY])).stdout).toBe('404\n')
+  })
+
+  it('needs a team where teams are apart, and reads only its entries', async () => {
+    const place = await newHub()
+    edit(place, 'projects:\n', 'teams: apart\nprojects:\n  sales: { variables: { quota: "5" } }\n')
+    const refused = await plenum(place, ['run', '--', 'true'])
+    expect(refused).toMatchObject({ status: 2, stderr: expect.stringContaining('projects: sales, trading') })
+    expect((await plenum(place, ['run', '--project', 'sales', '--', ...PROBE, 'quota', KEY])).stdout).toBe('5\n404\n')
+  })
+})
+
+describe('the Python of the command', () => {
+  it('is told how to get the provider, before anything is started', async () => {
+    const place = newPlace()
+    const script = (name, text) => writeFileSync(join(place.home, name), text, { mode: 0o755 })
+    script('python3', '#!/bin/sh\necho \'{"airflow": "2.10.5", "provider": null}\'\n')
+    script('airflow', `#!${join(place.home, 'python3')}\n`)
+    const ran = await plenum(place, ['run', '--', 'airflow', 'standalone'], { env: { PATH: place.home } })
+    expect(ran.status).toBe(1)
+    expect(ran.stderr).toContain('python3 -m pip install apache-airflow==2.10.5 apache-airflow-providers-hashicorp')
+    expect(existsSync(place.run)).toBe(false)
+
+    script('python3', '#!/bin/sh\necho \'{"airflow": "2.10.5+astro.1", "provider": "3.8.0"}\'\n')
+    script('airflow', '#!/bin/sh\n$AIRFLOW__SECRETS__BACKEND_KWARGS_CMD\n')
+    script('python', readFileSync(join(place.home, 'python3')))
+    const env = { PATH: `${place.home}:${process.env['PATH']}` }
+    const { stdout } = await plenum(place, ['run', '--', 'airflow'], { env })
+    // Provider 4.8, which plenum.yaml declares, would get this keyword.
+    expect(Object.keys(JSON.parse(stdout))).not.toContain('use_team_secrets_path')
+  })
+
+  it('is missing', async () => {
+    const place = newPlace()
+    const ran = await plenum(place, ['run', '--', 'airflow', 'standalone'], { env: { PATH: place.home } })
+    expect(ran).toMatchObject({ status: 127, stderr: expect.stringContaining("pip install 'apache-airflow==3.3.*'") })
+  })
+})
+
+describe('plenum run on another Vault', () => {
+  /** A second checkout whose `dev` is the server of the first. `token` is the operator's. */
+  async function remoteHub() {
+    const server = await newHub()
+    await upDetached(server)
+    const address = `http://127.0.0.1:${server.port}`
+    const post = async (path, body, token = '') =>
+      (
+        await fetch(`${address}/v1/${path}`, {
+          method: 'POST',
+          body: JSON.stringify(body),
+          headers: { 'X-Vault-Token': token },
+        })
+      ).text()
+    const [store] = readdirSync(join(server.home, 'config/plenum/credentials'))
+    const file = (name) => readFileSync(join(server.home, 'config/plenum/credentials', store, 'operator', name), 'utf8')
+    const login = await post('auth/approle/login', { role_id: file('role_id'), secret_id: file('secret_id') })
+    const place = newPlace()
+    edit(place, 'vault: embedded', `vault: { address: "${address}" }`)
+    return { place, token: JSON.parse(login).auth.client_token }
+  }
+
+  it("uses the user's login without `.env`, applies nothing, and says when there is none", async () => {
+    const { place, token } = await remoteHub()
+    rmSync(join(place.hub, '.env'))
+    edit(place, 'AAPL,MSFT', 'IBM')
+    const none = await plenum(place, ['run', '--', 'echo', 'started'])
+    expect(none).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('login') })
+    const ran = await plenum(place, ['run', '--', ...PROBE, 'project_trading_symbols'], { env: { VAULT_TOKEN: token } })
+    expect(ran).toMatchObject({ status: 0, stdout: 'AAPL,MSFT\n' })
+    expect(ran.stderr).toContain('with the login of the operator role (from VAULT_TOKEN)')
+    expectNothingLeft(place)
+  })
+
+  it("prefers Airflow's role, and does not fall back to the user when Vault refuses it", async () => {
+    const { place, token } = await remoteHub()
+    const env = { VAULT_TOKEN: token }
+    expect((await plenum(place, ['up', '--yes'], { env })).status).toBe(0)
+    expect((await plenum(place, ['run', '--', 'true'], { env })).stderr).toContain('with role airflow')
+    writeFileSync(join(place.run, 'credentials/dev/airflow/secret_id'), 'revoked')
+    expect(await plenum(place, ['run', '--', 'echo', 'started'], { env })).toMatchObject({ status: 1, stdout: '' })
+  })
+})
