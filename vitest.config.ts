@@ -43,6 +43,7 @@ const ALSO_ON_VAULT = [
   'credentials',
   'cubbyhole',
   'entries',
+  'export',
   'hubs-at-once',
   'import-numbers',
   'kv1',

@@ -101,6 +101,7 @@ const TABLE = parseTable({
   'features/doctor/cli': 'features/adopt features/adopt/cli',
   'features/doctor/model': 'airflow airflow/db airflow/detect sources/dags sources/read node:path zod',
   'features/entries': 'features/revoke features/rotate',
+  'features/export': 'features/services',
   'features/import': 'features/doctor',
   'features/init': 'features/doctor features/import',
   'features/lifecycle/cli': 'features/rotate',

@@ -15,6 +15,7 @@ export {
 export { formatConnectionJson, parseConnectionJson } from './connection-json.ts'
 export { AirflowFormatError } from './errors.ts'
 export { numbersSurvive } from './exact-numbers.ts'
+export { exportedConnection, type ExportedConnection } from './exported.ts'
 export { Fernet, FernetError } from './fernet.ts'
 export { checkConnectionId, checkVariableKey, connectionEnvName, type IdFinding, variableEnvName } from './ids.ts'
 export {

@@ -11,7 +11,7 @@ import { type ProgramOptions, runProgram } from './program.helper.ts'
 
 type Kind = 'connection' | 'variable'
 /** A value with its Python type, as found.py writes it. `null` for none. */
-type Typed = Readonly<Record<string, Json>> | null
+export type Typed = Readonly<Record<string, Json>> | null
 
 export interface LookUp {
   readonly kind: Kind
@@ -76,7 +76,7 @@ const nameOf = ({ kind, id }: LookUp): string => `${kind}:${id}`
 
 const NO_EXTRA = canonicalJson({ dict: {} })
 
-function comparable(kind: Kind, found: Typed, line: AirflowLine): Typed {
+export function comparable(kind: Kind, found: Typed, line: AirflowLine): Typed {
   if (kind === 'variable' || found === null) return found
   return Object.fromEntries(
     Object.entries(found).map(([field, value]) => {

@@ -67,6 +67,21 @@ export const ENTRIES = {
       'an entry was copied or moved without some of its older versions or settings, usually because the token may not write `max_versions`, `cas_required` or `delete_version_after`',
     mend: 'the value has arrived. Set the settings with `vault kv metadata put`. Older versions are still at the source, where a move has soft-deleted them. Use the `operator` role for such entries',
   },
+  'export-incomplete': {
+    happened:
+      '`plenum export` left out an entry that this login may not read, that Vault lacks, that Airflow cannot read, or that the format cannot represent; the other entries were exported',
+    mend: 'follow the advice for each entry, or narrow the export with ids or `--project`',
+  },
+  'export-partial-view': {
+    happened:
+      'this login may not see all of a folder that projects share, so `plenum export --project` may have missed entries that plenum.yaml does not declare',
+    mend: 'name their ids, or export with a login for the whole hub',
+  },
+  'export-refused': {
+    happened:
+      'the export would go to a terminal, an existing file, a symbolic link, or a file that git tracks or would track; nothing was written',
+    mend: 'choose another destination, or pass `--reveal`, `--overwrite` or `--allow-tracked`',
+  },
   'entry-editor': {
     happened: 'the editor could not be started, or ended with an error',
     mend: 'set `VISUAL` or `EDITOR` to a command that waits until the file is closed',

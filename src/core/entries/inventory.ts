@@ -19,11 +19,24 @@ interface Reading {
   readonly signal: AbortSignal
 }
 
-/** By path. A path that the token may not see is left out. */
-type Seen = Map<string, SecretVersions | undefined>
+/** By path. */
+type Seen = Map<string, SecretVersions | 'hidden' | undefined>
+
+export interface Survey {
+  readonly entries: Entry[]
+  /** The paths that are declared or listed, and whose metadata the token may not read. */
+  readonly hidden: readonly string[]
+  /** Whether the token may list this folder. Elsewhere only declared entries are found. */
+  isListed(folder: string): boolean
+}
 
 /** Deleted entries are among them. @throws {CommandError | VaultError} */
 export async function readInventory(reading: Reading): Promise<Entry[]> {
+  return (await surveyEntries(reading)).entries
+}
+
+/** The inventory, and what may be missing from it. @throws {CommandError | VaultError} */
+export async function surveyEntries(reading: Reading): Promise<Survey> {
   const { hub } = reading
   const seen: Seen = new Map()
   const listed: string[] = []
@@ -45,18 +58,21 @@ export async function readInventory(reading: Reading): Promise<Entry[]> {
     [...declared].filter((one) => !isListed(one)),
   ))
     seen.set(path, stored)
-  if (listed.length === 0 && seen.size === 0)
+  const shown = new Map([...seen].flatMap(([path, stored]) => (stored === 'hidden' ? [] : [[path, stored] as const])))
+  if (listed.length === 0 && shown.size === 0)
     throw new CommandError('entry-denied', `this token may see nothing of hub ${hub.name}`, {
       hint: "ask the hub's operator for access; if the token has ended, sign in again",
     })
-  return [
+  const entries = [
     ...hub.entries
-      .filter(({ path }) => seen.has(path) || isListed(path))
-      .map((one) => declaredEntry(one, seen.get(one.path))),
-    ...[...seen].flatMap(([path, stored]) =>
+      .filter(({ path }) => shown.has(path) || isListed(path))
+      .map((one) => declaredEntry(one, shown.get(one.path))),
+    ...[...shown].flatMap(([path, stored]) =>
       stored === undefined || declared.has(path) ? [] : undeclaredEntry(hub, path, stored),
     ),
   ]
+  const hidden = [...seen.keys()].filter((path) => !shown.has(path))
+  return { entries, hidden, isListed: (folder) => isListed(`${folder}/`) }
 }
 
 /** How a server refuses one list with all metadata, although it may give names and single entries. */
@@ -87,7 +103,7 @@ async function readFolder(reading: Reading, folder: string): Promise<Seen> {
 async function readEach({ hub, client, signal }: Reading, paths: readonly string[]): Promise<Seen> {
   const read = await mapBounded(paths, client.pace, async (path) => {
     const stored = await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal))
-    return stored === 'hidden' ? [] : [[path, stored] as const]
+    return [path, stored] as const
   })
-  return new Map(read.flat())
+  return new Map(read)
 }

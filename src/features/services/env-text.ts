@@ -8,7 +8,8 @@ export type EnvFormat = 'shell' | 'compose' | 'systemd'
 
 export const ENV_HEAD = '# Written by plenum env. It holds secrets: never commit it.\n'
 
-const LINES: Readonly<Record<EnvFormat, (name: string, value: string) => string>> = {
+/** The line for one variable, whose value has passed `fitsFormat`. */
+export const ENV_LINES: Readonly<Record<EnvFormat, (name: string, value: string) => string>> = {
   shell: (name, value) => `export ${name}=${shellQuote(value)}`,
   compose: (name, value) =>
     `${name}="${value
@@ -20,16 +21,20 @@ const LINES: Readonly<Record<EnvFormat, (name: string, value: string) => string>
 
 const NOT_FOR_SYSTEMD = /[\uFEFF\p{Noncharacter_Code_Point}]/u
 
+export function fitsFormat(value: Sensitive<string>, format: EnvFormat): boolean {
+  return fitsVariable(value) && !(format === 'systemd' && NOT_FOR_SYSTEMD.test(value.reveal()))
+}
+
 /** @throws {CommandError} for a value that would not arrive as it is */
 export function envText(variables: readonly Variable[], format: EnvFormat): Sensitive<string> {
-  const unfit = variables.find(
-    ({ value }) => !fitsVariable(value) || (format === 'systemd' && NOT_FOR_SYSTEMD.test(value.reveal())),
-  )
+  const unfit = variables.find(({ value }) => !fitsFormat(value, format))
   if (unfit !== undefined)
     throw new CommandError(
       'variable-unfit',
       `${label(unfit)} is over 64 KiB, or has a zero byte or another character that ${format} refuses`,
       { hint: 'use `plenum exec`, or choose other secrets with --secret' },
     )
-  return sensitive(ENV_HEAD + variables.map(({ name, value }) => `${LINES[format](name, value.reveal())}\n`).join(''))
+  return sensitive(
+    ENV_HEAD + variables.map(({ name, value }) => `${ENV_LINES[format](name, value.reveal())}\n`).join(''),
+  )
 }

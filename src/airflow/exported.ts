@@ -1,0 +1,62 @@
+/**
+ * Turns a secret in Vault into the fields that Airflow gets from it, in the types of Airflow's table of connections.
+ * `extra` is JSON text there, so its numbers keep their digits. Pure.
+ */
+import { exactJsonText, type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { isFalsy, isJsonObject, type JsonObject, parseJsonText, pythonInt, pythonStrip } from './connection.ts'
+import { numbersSurvive } from './exact-numbers.ts'
+import { type ProviderGeneration, readStoredConnection } from './reading.ts'
+import { uriExtraText } from './uri.ts'
+
+export type ExportedConnection = {
+  /** Empty for a connection without a type, because Airflow's table takes no null here. */
+  readonly conn_type: string
+  readonly description?: string
+  readonly host?: string
+  readonly login?: string
+  readonly password?: string
+  readonly schema?: string
+  readonly port?: number
+  readonly extra?: string
+}
+
+/** `stored` has exact numbers. Returns the reason if there are no such fields; it holds no value. */
+export function exportedConnection(
+  connId: string,
+  stored: Sensitive<JsonObject>,
+  generation: ProviderGeneration,
+): Sensitive<ExportedConnection> | string {
+  const plain = stored.map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
+  const reading = readStoredConnection(connId, plain, generation)
+  if (reading.kind !== 'connection') return `Airflow cannot read it: ${reading.kind === 'lost' ? reading.reason : ''}`
+  const { connType, description, host, login, password, schema, port, extra } = reading.connection
+  const texts = Object.entries({ description, host, login, password: password?.reveal(), schema }).filter(
+    ([, value]) => value !== undefined,
+  )
+  const [odd] = texts.find(([, value]) => typeof value !== 'string') ?? []
+  if (odd !== undefined) return `its ${odd} is not a string`
+  const hasPort = port !== undefined && (port === 0 || !isFalsy(port))
+  const number = hasPort ? pythonInt(port) : undefined
+  if (hasPort && !Number.isSafeInteger(number)) return 'its port is not a number'
+  return sensitive({
+    conn_type: typeof connType === 'string' ? connType : '',
+    ...Object.fromEntries(texts),
+    ...(number !== undefined && { port: number }),
+    ...(extra !== undefined && { extra: exactExtra(stored.reveal()) ?? JSON.stringify(extra.reveal()) }),
+  })
+}
+
+/** The text of `extra` in a secret that Airflow can read. Undefined where parsing it has lost nothing. */
+function exactExtra(record: JsonObject): string | undefined {
+  const uri = [record['conn_uri'], record['uri']].find((one): one is string => typeof one === 'string' && one !== '')
+  if (uri === undefined) return textOf(record['extra'])
+  const json = pythonStrip(uri)
+  const inner = parseJsonText(json) === undefined ? undefined : parseExactJson(json)
+  if (isJsonObject(inner)) return exactExtra(inner)
+  const text = uriExtraText(uri)
+  return text === undefined || parseJsonText(text) === undefined || numbersSurvive(text) ? undefined : text
+}
+
+function textOf(extra: Json | undefined): string | undefined {
+  return extra === undefined || typeof extra === 'string' ? extra : exactJsonText(extra)
+}

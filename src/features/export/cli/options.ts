@@ -1,0 +1,15 @@
+/** The options of `plenum export`. */
+import type { Flags } from '../../../terminal/globals.ts'
+
+export const EXPORT_OPTIONS = {
+  '--project <name>': "only this project's entries",
+  '--out <file>': 'write to this file, with mode 0600 (default: stdout)',
+  '--overwrite': 'replace the file if it exists',
+  '--allow-tracked': 'allow a file that git tracks or would track',
+  '--reveal': { help: 'allow printing the secrets to a terminal', conflicts: ['out'] },
+  '--quoting <reader>': {
+    help: 'quote dotenv for one reader (default: for python-dotenv, Compose and shells alike)',
+    choices: ['shell', 'compose', 'systemd'],
+  },
+} as const
+export type ExportFlags = Flags<typeof EXPORT_OPTIONS>

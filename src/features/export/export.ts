@@ -1,0 +1,79 @@
+/**
+ * Exports what Airflow would get from Vault.
+ *
+ * Invariant: each entry of the scope is in the export, or is named as left out.
+ */
+import { type ExportedConnection, exportedConnection, providerOf, readStoredVariable } from '../../airflow/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { type Sensitive, visible } from '../../base/sensitive/index.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { denied, type Entry } from '../../core/entries/entry.ts'
+import { missing, nameOf, type Session } from '../../core/entries/find.ts'
+import type { OperationOptions } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import type { ObjectKind } from '../../hub/index.ts'
+import { readSecret, type SecretData } from '../../vault/index.ts'
+import type { EnvFormat } from '../services/index.ts'
+import { type ExportFormat, formatItems, type Formatted, type Item, type LeftOut } from './formats.ts'
+import { type Scope, selectEntries, type Selection } from './select.ts'
+
+export interface ExportOptions extends OperationOptions, Omit<Scope, 'kinds'> {
+  readonly format: ExportFormat
+  readonly quoting?: EnvFormat | undefined
+}
+
+export type Export = Formatted & Omit<Selection, 'entries'>
+
+const KINDS: Readonly<Record<ExportFormat, readonly ObjectKind[]>> = {
+  connections: ['connection'],
+  variables: ['variable'],
+  dotenv: ['connection', 'variable'],
+}
+
+/** @throws {CommandError | VaultError} */
+export async function exportEntries(hub: OpenHub, options: ExportOptions): Promise<Export> {
+  const { format, quoting, project, ids, observer, signal } = options
+  if (project !== undefined) requireProject(hub.hub, project)
+  // A stopped server is started, and not read from a copy of its store: the audit log has to show each read.
+  return withVault({
+    hub,
+    observer,
+    async work(endpoint, client) {
+      const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+      const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
+      const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
+      const read = await mapBounded(sorted, client.pace, (entry) => readItem(session, entry))
+      const formatted = formatItems(
+        read.filter((one) => 'value' in one),
+        format,
+        quoting,
+      )
+      return { ...formatted, ...rest, leftOut: [...read.filter((one) => 'reason' in one), ...formatted.leftOut] }
+    },
+  })
+}
+
+async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut> {
+  const { hub, client, mount, signal } = session
+  const { kind, id, project, path } = entry
+  const named = { kind, id, project }
+  const read = await unlessDenied(() => readSecret(client, mount, path, { exactNumbers: true, signal }))
+  if (read === 'hidden')
+    return { ...named, reason: 'this login may not read it', hint: denied(hub, entry, 'read').hint }
+  if (read.kind !== 'found') return { ...named, reason: 'it has no value in Vault', hint: missing(session, entry).hint }
+  const value = valueOf(session, entry, read.data)
+  if (typeof value !== 'string') return { ...named, value }
+  return { ...named, reason: visible(value), hint: `fix it with \`plenum edit ${nameOf(session, entry)}\`` }
+}
+
+/** Returns the reason if there is no value. */
+function valueOf(
+  { hub }: Session,
+  { kind, id }: Entry,
+  data: SecretData,
+): Sensitive<ExportedConnection | string> | string {
+  if (kind === 'connection') return exportedConnection(id, data, providerOf(hub.airflow.provider).generation)
+  const reading = readStoredVariable(data)
+  return reading.kind === 'variable' ? reading.value : 'Airflow cannot read it: its "value" is missing or not a string'
+}

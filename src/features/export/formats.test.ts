@@ -1,0 +1,35 @@
+import { describe, expect, it } from 'vitest'
+import { sensitive } from '../../base/sensitive/index.ts'
+import type { EnvFormat } from '../services/index.ts'
+import { formatItems } from './formats.ts'
+
+function dotenv(variables: Record<string, string>, quoting?: EnvFormat): string[] {
+  const items = Object.entries(variables).map(
+    ([id, value]) => ({ kind: 'variable', id, project: undefined, value: sensitive(value) }) as const,
+  )
+  const { text, leftOut } = formatItems(items, 'dotenv', quoting)
+  return [...text.reveal().split('\n').slice(1), ...leftOut.map(({ id, reason }) => `${id}: ${reason}`)]
+}
+
+describe('dotenv', () => {
+  it('leaves out both ids that differ only in case', () => {
+    expect(dotenv({ a: '1', A: '2' })).toEqual(['a: A would also be AIRFLOW_VAR_A', 'A: a would also be AIRFLOW_VAR_A'])
+  })
+
+  it('has names with dots and dashes only for Compose', () => {
+    expect(dotenv({ 'a.b-c': '1' })).toEqual([expect.stringMatching(/^a.b-c: its id cannot be/)])
+    expect(dotenv({ 'a.b-c': '1', 'a=b': '2' }, 'compose')).toEqual([
+      'AIRFLOW_VAR_A.B-C="1"',
+      expect.stringMatching(/^a=b: its id cannot be/),
+    ])
+  })
+
+  it('needs a reader for a value that readers would disagree on', () => {
+    expect(dotenv({ a: "it's $5" })).toEqual([expect.stringMatching(/^a: python-dotenv, Docker Compose and shells/)])
+    expect(dotenv({ a: "it's $5" }, 'shell')).toEqual([String.raw`export AIRFLOW_VAR_A='it'\''s $5'`])
+  })
+
+  it.each(['a\0b', 'x'.repeat(70_000)])('leaves out a value that no environment variable can hold (%#)', (value) => {
+    expect(dotenv({ a: value }, 'shell')).toEqual([expect.stringMatching(/^a: it is over 64 KiB, or/)])
+  })
+})

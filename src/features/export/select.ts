@@ -1,0 +1,92 @@
+/** Finds the entries of an export in plenum.yaml and Vault's metadata, and what this login cannot see. Reads no value. */
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { locate, placesOf } from '../../core/apply/index.ts'
+import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { findEntry, parseName, type Session } from '../../core/entries/find.ts'
+import { surveyEntries } from '../../core/entries/inventory.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { type Hub, objectFolder, type ObjectKind, projectNamed, teamFolders, vaultNameOf } from '../../hub/index.ts'
+
+export interface Scope {
+  readonly kinds: readonly ObjectKind[]
+  readonly project?: string | undefined
+  /** Ids, or `variable:id`. Empty for all. */
+  readonly ids: readonly string[]
+}
+
+export interface Selection {
+  readonly entries: readonly Entry[]
+  /** Folders in which this login may have missed entries of the scope that plenum.yaml does not declare. */
+  readonly unseenFolders: readonly string[]
+  /** The number of service secrets, which are in none of Airflow's formats. */
+  readonly serviceSecrets: number
+}
+
+/** @throws {CommandError | VaultError} */
+export async function selectEntries(session: Session, scope: Scope): Promise<Selection> {
+  const { hub } = session
+  const { kinds, project, ids } = scope
+  const survey = await surveyEntries(session)
+  const hidden = new Map(survey.hidden.flatMap((path) => hiddenEntry(hub, path)).map((one) => [one.path, one]))
+  const visibleEntries = survey.entries.filter(
+    ({ path, declared, stored }) => !hidden.has(path) && (declared !== undefined || isLive(stored)),
+  )
+  const own = [...visibleEntries, ...hidden.values()].filter((one) => project === undefined || one.project === project)
+  const wanted = own.filter(({ kind }) => kinds.some((one) => one === kind))
+  if (ids.length > 0) {
+    const named = new Map<string, Entry>()
+    for (const name of ids) for (const one of await entriesNamed(session, scope, wanted, name)) named.set(one.path, one)
+    return { entries: inAirflowFolders(session, [...named.values()]), unseenFolders: [], serviceSecrets: 0 }
+  }
+  const team = hub.teams === 'apart' && project !== undefined ? vaultNameOf(hub, project) : undefined
+  const mayBeOwn = (kind: ObjectKind): boolean =>
+    project !== undefined &&
+    team === undefined &&
+    [...hidden.values()].some((one) => one.kind === kind && one.project === undefined)
+  return {
+    entries: inAirflowFolders(session, wanted),
+    unseenFolders: kinds.flatMap((kind) => {
+      const folder = objectFolder(hub.vault, kind, team)
+      return survey.isListed(folder) && !mayBeOwn(kind) ? [] : folder
+    }),
+    serviceSecrets: own.filter(({ kind }) => kind === 'secret').length,
+  }
+}
+
+/** Empty for the copy of a declared entry. */
+function hiddenEntry(hub: Hub, path: string): Entry[] {
+  const declared = hub.entries.find((one) => one.path === path)
+  if (declared !== undefined) return [declaredEntry(declared, undefined)]
+  const located = locate(placesOf(hub, teamFolders(hub)), path)
+  if (located === undefined || hub.entries.some(({ copies }) => copies?.includes(path))) return []
+  const { kind, id, team } = located
+  return [{ kind, id, path, project: projectNamed(hub, team), declared: undefined, stored: undefined }]
+}
+
+async function entriesNamed(session: Session, scope: Scope, wanted: readonly Entry[], name: string): Promise<Entry[]> {
+  const { kind, id } = parseName(name)
+  const known = wanted.filter((one) => one.id === id && (kind === undefined || one.kind === kind))
+  if (known.length > 0) return known
+  // A login may read an entry in a folder that it may not list.
+  const entry = await findEntry(session, name)
+  if (entry.kind === 'secret')
+    throw wrongCall(`${visible(id)} is a service secret`, '`plenum env` writes the secrets of a project')
+  if (!scope.kinds.includes(entry.kind))
+    throw wrongCall(`${visible(id)} is a ${entry.kind}`, `use \`plenum export ${entry.kind}s\``)
+  if (scope.project !== undefined && entry.project !== scope.project)
+    throw new CommandError('entry-unknown', `${titleOf(entry)} is not in project ${scope.project}`, {
+      hint: 'leave out --project',
+    })
+  return [entry]
+}
+
+/** Where teams are apart, Airflow reads nothing outside of their folders. */
+function inAirflowFolders({ hub, observer }: Session, entries: readonly Entry[]): Entry[] {
+  if (hub.teams !== 'apart') return [...entries]
+  const places = placesOf(hub, teamFolders(hub))
+  const outside = new Set(entries.filter(({ path }) => locate(places, path)?.team === undefined))
+  for (const { path } of outside)
+    warn(observer, `${visible(path)} is not exported: it is in no team's folder, so Airflow does not read it`)
+  return entries.filter((one) => !outside.has(one))
+}
