@@ -65,7 +65,7 @@ const TABLE = parseTable({
   'sources/read': 'airflow airflow/detect hub sources/dags sources/read/airflow-db sources/read/vault node:path yaml',
   'sources/read/airflow-db': 'airflow airflow/db sources/read',
   'sources/read/vault': 'airflow hub sources/read vault',
-  'core/access': 'server/policy',
+  'core/access': 'hub server/policy',
   'core/admin': 'airflow core/apply core/credentials core/plan core/runtime hub vault',
   'core/apply': 'core/plan core/store hub vault node:path zod',
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',

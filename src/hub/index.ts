@@ -160,9 +160,12 @@ export {
   newIdsOf,
   peopleMount,
   personPolicyPrefix,
-  type Right,
+  isPolicyOfRole,
+  sharedEntriesOf,
+  withoutReadRole,
   singlePathsOf,
 } from './people-policies.ts'
+export type { PersonRole } from './people-roles.ts'
 export { ADMINISTRATORS, oidcRole, personPolicy, SESSION } from './sign-in.ts'
 export type { UiHub } from './ui-format.ts'
 export { AUTH_MOUNT } from './access-policies.ts'

@@ -1,28 +1,29 @@
 /**
- * The policies for people. Each right has one for the whole hub, and one for each project: `plenum-<hub>-edit`,
+ * The policies for people. Each role has one for the whole hub, and one for each project: `plenum-<hub>-edit`,
  * `plenum-<hub>-edit-<project>`. Pure.
  *
  *   review    sees names, fields, versions and policies, and no value
- *   replace   writes and deletes too
- *   edit      reads values too
+ *   read      also reads values
+ *   replace   also writes and deletes, and reads no value
+ *   edit      reads, writes and deletes
  */
 import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
 import type { Hub } from './hub.ts'
-import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, vaultNameOf } from './layout.ts'
+import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, vaultNameOf } from './layout.ts'
+import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-export type Right = 'review' | 'replace' | 'edit'
-
-/** Without a project, the right is for the whole hub. */
+/** Without a project, the role is for the whole hub. */
 export interface Grant {
-  readonly right: Right
+  /** The role. Exports and `--json` have this name for it. */
+  readonly right: PersonRole
   readonly project?: string | undefined
 }
 
 export function grantsOf({ projects }: Hub): Grant[] {
   return [undefined, ...projects.map(({ name }) => name)].flatMap((project) =>
-    (['review', 'replace', 'edit'] as const).map((right) => ({ right, project })),
+    PERSON_ROLES.map((right) => ({ right, project })),
   )
 }
 
@@ -32,7 +33,11 @@ export function grantPolicy(hub: Hub, { right, project }: Grant): string {
 
 /** Also true for a project that the hub no longer has. */
 export function isGrantPolicy(hub: Hub, name: string): boolean {
-  return name.startsWith(namePrefix(hub)) && /^(?:review|replace|edit)(?:-|$)/.test(name.slice(namePrefix(hub).length))
+  return PERSON_ROLES.some((role) => isPolicyOfRole(hub, role, name))
+}
+
+export function isPolicyOfRole(hub: Hub, role: PersonRole, name: string): boolean {
+  return `${name}-`.startsWith(`${namePrefix(hub)}${role}-`)
 }
 
 /** The beginning of the name of the policy with which one person sets the own password. */
@@ -88,6 +93,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       },
       ...entryRules(vault.mount, foldersOf(hub), rights),
       ...accessRules(hub),
+      ...sharedRules(hub, { right }),
     ]
   }
   const isApart = hub.teams === 'apart'
@@ -112,7 +118,48 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       `${POLICIES}/${prefix}${isApart ? `team-${vaultNameOf(hub, project)}` : 'airflow'}`,
       'what Airflow may read',
     ),
+    ...sharedRules(hub, { right, project }),
   ]
+}
+
+const SHARED_ENTRIES = 'shared with other projects'
+
+/** The shared entries that policies have to name one by one. Undefined when they are too many, and are left out. */
+export function sharedEntriesOf({ teams, entries }: Hub): Hub['entries'] | undefined {
+  const shared = teams === 'apart' ? [] : entries.filter(({ sharedWith }) => sharedWith !== undefined)
+  return shared.length > MAX_SINGLE_PATHS ? undefined : shared
+}
+
+/**
+ * Whoever reads a project's values also reads what is shared with it, as its DAGs do. Vault applies only the most specific
+ * pattern among a token's policies, so the roles that write these paths repeat the same patterns.
+ */
+function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
+  const data = `${hub.vault.mount}/data`
+  const onOwn = ON_ENTRIES[right].find(({ api }) => api === 'data')?.capabilities ?? []
+  const rule = (path: PolicyRule['path'], owner?: string): PolicyRule[] => {
+    const isOwn = project === undefined || project === owner
+    if (isOwn ? !onOwn.includes('update') : !onOwn.includes('read')) return []
+    return [{ path, capabilities: isOwn ? onOwn : ['read'], why: SHARED_ENTRIES }]
+  }
+  if (hub.teams === 'apart')
+    return OBJECT_KINDS.flatMap((kind) => rule({ below: `${data}/${objectFolder(hub.vault, kind, SHARED)}` }))
+  return (sharedEntriesOf(hub) ?? [])
+    .filter(
+      ({ project: owner, sharedWith = [] }) =>
+        project === undefined || sharedWith === 'all' || [owner, ...sharedWith].includes(project),
+    )
+    .toSorted((a, b) => (a.path < b.path ? -1 : 1))
+    .flatMap((entry) => rule({ exact: `${data}/${entry.path}` }, entry.project))
+}
+
+/** A policy as the releases before the role `read` wrote it. A pipeline keeps working with that until it is replaced. */
+export function withoutReadRole(hub: Hub, text: string): string {
+  const isNew = (block: string): boolean =>
+    block.startsWith(`# ${SHARED_ENTRIES}\n`) ||
+    isPolicyOfRole(hub, 'read', /^path "sys\/policies\/acl\/(.*)" \{$/m.exec(block)?.[1] ?? '')
+  const blocks = text.trimEnd().split('\n\n')
+  return `${blocks.filter((block) => !isNew(block)).join('\n\n')}\n`
 }
 
 export function catalogRules(hub: Hub, project: string, capabilities: PolicyRule['capabilities']): PolicyRule[] {
@@ -215,8 +262,11 @@ const CHANGING: OnEntries = [
   { api: 'undelete', capabilities: ['create', 'update'], why: 'take a deletion back' },
 ]
 
-const ON_ENTRIES: Readonly<Record<Right, OnEntries>> = {
-  review: [...WITHOUT_VALUES, { api: 'metadata', capabilities: ['read', 'list'], why: 'versions' }],
+const REVIEWING: OnEntries = [...WITHOUT_VALUES, { api: 'metadata', capabilities: ['read', 'list'], why: 'versions' }]
+
+const ON_ENTRIES: Readonly<Record<PersonRole, OnEntries>> = {
+  review: REVIEWING,
+  read: [...REVIEWING, { api: 'data', capabilities: ['read'], why: 'read values' }],
   replace: [...CHANGING, { api: 'data', capabilities: ['create', 'update', 'patch'], why: 'write values' }],
   edit: [
     ...CHANGING,

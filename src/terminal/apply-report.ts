@@ -46,7 +46,8 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   if (plan.changes.length > 0) screen.say(applySummary(applied))
   if (left > 0) screen.insist(`interrupted: ${done.length} applied, ${left} left; run it again`)
   screen.document({ plan: planDocument(plan), applied: applied })
-  const pending = plan.administrator?.changes.length ?? 0
+  const blocked = new Set(plan.blocked.map(({ address }) => address))
+  const pending = plan.administrator?.changes.filter(({ address }) => blocked.has(address)).length ?? 0
   if (pending > 0)
     screen.fail(
       `${plural(pending, 'change')} of policies, roles or mounts not made`,

@@ -68,6 +68,24 @@ describe('with teams together', () => {
     expect(JSON.stringify(await airflow.ask('connection', 'project_trading_orders'))).toContain(`${CANARY}/ä`)
   })
 
+  it('shows a reader the values, and no control that writes', async () => {
+    await hub.write('connections/project_trading_odd', { conn_type: 'mysql', username: 'app' })
+    const person = await as('read-trading')
+    const writing = person.page.getByRole('button', { name: /New entry|Paste|Delete|Generate|Add|Restore|Rename/ })
+    await person.inspects('broker')
+    expect([await writing.count(), await person.field('Select broker').isDisabled()]).toEqual([0, true])
+    await person.press('Access')
+    await person.sees('Secrets of tradingread')
+    await person.press('Entries', 'broker', 'Show values')
+    await person.sees('You have read the values')
+    expect([await writing.count(), person.reads.length]).toEqual([0, 1])
+    await person.press('Hide values', 'Look it up')
+    await person.type('conn_id', 'project_trading_odd')
+    await person.press('Look up')
+    await person.sees('It is in Vault, but')
+    expect(await writing.count()).toBe(0)
+  })
+
   it('tells why a look-up fails, and mends it', async () => {
     await hub.write('connections/risk_ledger', { conn_type: 'mysql', username: CANARY })
     const person = await as('operator', 'dev/look-up/connection/risk-ledger')

@@ -50,5 +50,5 @@ it('signs a member of a group in, only in the tab that asked, and goes on to the
   const reviewer = await visit(`${address}/ui/dev/access?find=broker`, {
     token: String(field(made, 'auth', 'client_token')),
   })
-  await reviewer.sees(`groupchangeplenum-${hub.name}-edit-trading`)
+  await reviewer.sees(`groupeditplenum-${hub.name}-edit-trading`)
 })

@@ -1,6 +1,6 @@
 /** Access: the strongest right of each role, person and group, on the hub's folders or on one entry. */
 import { useMemo } from 'preact/hooks'
-import { grantedBy, rightOn, RIGHTS } from '../../src/core/access/rights.ts'
+import { grantedBy, rightOn, RIGHTS, ROLE_OF } from '../../src/core/access/rights.ts'
 import { addressOf, go, parameter, setParameter } from '../address.ts'
 import { type Catalogs, folderOf, type Kind } from '../model/entry.ts'
 import { Search, Select } from '../parts/controls.tsx'
@@ -48,7 +48,7 @@ function entryArea(catalogs: Catalogs, find: string): Area | undefined {
 function strongest(may: May, { paths, isEntry }: Area): string {
   const rights = new Set(paths.map((path) => rightOn(may, site.mount, path)))
   const right = RIGHTS.find((one) => rights.has(one))
-  return right === undefined ? '' : rights.size === 1 || isEntry ? right : `${right} some`
+  return right === undefined ? '' : rights.size === 1 || isEntry ? ROLE_OF[right] : `${ROLE_OF[right]} some`
 }
 
 export function Access({ env }: { env: string }) {
@@ -84,8 +84,8 @@ export function Access({ env }: { env: string }) {
             <OwnRights env={env} areas={areas} />
           )}
           <p class="quiet">
-            <b>change</b> reads and writes. <b>replace</b> writes without reading. <b>names</b> sees versions and no
-            value. Tokens and entities with policies of their own are not listed.
+            <b>edit</b> reads and writes. <b>read</b> only reads. <b>replace</b> writes without reading. <b>review</b>{' '}
+            sees versions and no value. Tokens and entities with policies of their own are not listed.
           </p>
           {access && access.closed.length > 0 && (
             <p class="quiet">The table lacks what you may not read: {access.closed.join(', ')}.</p>
@@ -139,7 +139,7 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
       ),
     )
   return (
-    <div class="wide" role="region" aria-label="Rights" tabIndex={0}>
+    <div class="wide" role="region" aria-label="Roles" tabIndex={0}>
       <table>
         <thead>
           <tr>
@@ -206,7 +206,7 @@ function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
   return (
     <>
       <Notice>
-        These are your own rights, as {sessions.get(env)?.name}. The operator, and people with access to all projects,
+        These are your own roles, as {sessions.get(env)?.name}. The operator, and people with access to all projects,
         see everybody’s.
       </Notice>
       <Pending of={loaded} />

@@ -17,11 +17,12 @@ interface TableProps {
   /** The rows whose versions a filter needs. Default: those in view. */
   readonly needed: readonly Row[] | undefined
   readonly selected: ReadonlySet<string>
+  readonly isSelectable: (row: Row) => boolean
   readonly onSelect: (key: string) => void
   readonly onLearnt: () => void
 }
 
-export function EntriesTable({ columns, rows, needed, selected, onSelect, onLearnt }: TableProps) {
+export function EntriesTable({ columns, rows, needed, selected, isSelectable, onSelect, onLearnt }: TableProps) {
   const lines = useMemo(
     () =>
       rows.flatMap((row, index) =>
@@ -92,7 +93,7 @@ export function EntriesTable({ columns, rows, needed, selected, onSelect, onLear
                   row={row}
                   columns={columns}
                   isSelected={selected.has(row.key)}
-                  onSelect={() => onSelect(row.key)}
+                  onSelect={isSelectable(row) ? () => onSelect(row.key) : undefined}
                 />
               )}
             </div>
@@ -112,7 +113,7 @@ function Cells({
   row: Row
   columns: readonly Column[]
   isSelected: boolean
-  onSelect: () => void
+  onSelect: (() => void) | undefined
 }) {
   const { entry, items } = row
   const notes = items.flatMap((item) => attentionTo(item) ?? [])
@@ -122,7 +123,13 @@ function Cells({
   return (
     <>
       <span role="rowheader" class="name">
-        <input type="checkbox" aria-label={`Select ${entry.id}`} checked={isSelected} onChange={onSelect} />
+        <input
+          type="checkbox"
+          aria-label={`Select ${entry.id}`}
+          checked={isSelected}
+          disabled={!onSelect}
+          onChange={onSelect}
+        />
         <a data-row href={entryAddress(env, entry)} title={entry.id}>
           {nameOf(entry)}
         </a>

@@ -50,7 +50,10 @@ export function Entries() {
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set())
   const [dialog, setDialog] = useState<'new' | 'paste'>()
   const [review, setReview] = useState<Batch>()
-  const places = new Map(columns.flatMap(({ env, value }) => (value ? [[env, value.catalogs] as const] : [])))
+  const places = new Map(columns.flatMap(({ env, value }) => (value ? [[env, value] as const] : [])))
+  const writable = new Map([...places].filter(([, one]) => one.writable.length > 0))
+  const mayWrite = (where: string, { entry: { catalog } }: Row) =>
+    writable.get(where)?.writable.some(({ project }) => catalog === undefined || project === catalog.project) === true
   const env = defaultEnvironment()
   const finish = ({ verb, writes }: Batch, written: readonly Write[]) => {
     setReview(undefined)
@@ -98,7 +101,7 @@ export function Entries() {
             ],
           ]}
         />
-        {places.size > 0 && (
+        {writable.size > 0 && (
           <div class="actions">
             <Button onClick={() => setDialog('paste')}>Paste .env</Button>
             <Button look="main" shortcut="n" onClick={() => setDialog('new')}>
@@ -143,6 +146,7 @@ export function Entries() {
       {selected.size > 0 && (
         <Selection
           rows={all.filter(({ key }) => selected.has(key))}
+          mayWrite={mayWrite}
           onReview={setReview}
           onClear={() => setSelected(new Set())}
         />
@@ -152,6 +156,7 @@ export function Entries() {
         rows={rows}
         needed={rows === found ? undefined : found}
         selected={selected}
+        isSelectable={(row) => ENVIRONMENTS.some((one) => mayWrite(one, row))}
         onLearnt={onLearnt}
         onSelect={(key) =>
           setSelected(new Set(selected.has(key) ? [...selected].filter((one) => one !== key) : [...selected, key]))
@@ -160,7 +165,7 @@ export function Entries() {
       {places.size > 0 && rows.length === 0 && (
         <div class="empty">
           <h2>{all.length === 0 ? `There are no entries in ${env} yet` : `No entry matches${more && ' so far'}`}</h2>
-          {all.length === 0 && (
+          {all.length === 0 && writable.size > 0 && (
             <>
               <p>Paste the lines of a .env file, or declare entries in plenum.yaml and apply it.</p>
               <Command text={applyCommand(env)} />
@@ -175,10 +180,10 @@ export function Entries() {
           declare.
         </p>
       )}
-      {dialog === 'new' && <NewEntry places={places} onClose={() => setDialog(undefined)} />}
+      {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}
       {dialog === 'paste' && (
         <Paste
-          places={places}
+          places={writable}
           onClose={() => setDialog(undefined)}
           onReview={(writes) => setReview({ verb: 'Save', writes })}
         />
@@ -190,15 +195,18 @@ export function Entries() {
 
 function Selection({
   rows,
+  mayWrite,
   onReview,
   onClear,
 }: {
   rows: readonly Row[]
+  mayWrite: (env: string, row: Row) => boolean
   onReview: (batch: Batch) => void
   onClear: () => void
 }) {
   const [env, setEnv] = useState(defaultEnvironment)
   const { run, error, isBusy } = useAction()
+  const isWritable = (where: string) => rows.every((row) => mayWrite(where, row))
   const prepare = (verb: Batch['verb'], writeOf: (seen: Seen) => Write | Promise<Write>) =>
     run(async () =>
       onReview({
@@ -215,15 +223,18 @@ function Selection({
         <Button onClick={onClear}>Select none</Button>
         {signedIn().map(
           (to) =>
-            to !== env && (
+            to !== env &&
+            isWritable(to) && (
               <Button key={to} isBusy={isBusy} onClick={() => prepare('Save', (seen) => copying(seen, to))}>
                 Copy to {to}
               </Button>
             ),
         )}
-        <Button isBusy={isBusy} onClick={() => prepare('Delete', deleting)}>
-          Delete
-        </Button>
+        {isWritable(env) && (
+          <Button isBusy={isBusy} onClick={() => prepare('Delete', deleting)}>
+            Delete
+          </Button>
+        )}
       </div>
     </div>
   )

@@ -113,7 +113,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
       </>
     )
   }
-  const { outcome, seen, isExact, asker } = found
+  const { outcome, seen, isExact, asker, mayWrite } = found
   const isWell = outcome.is === 'found' && outcome.loss === undefined
   const isLost = !isWell && outcome.is !== 'unseen'
   const message =
@@ -122,7 +122,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
       : asker.airflow.version.startsWith('2')
         ? `Variable ${id} does not exist`
         : `VARIABLE_NOT_FOUND: ${id}`
-  const { reason, mend } = explain(asked, found, (make) => run(async () => setWrite(await make())))
+  const { reason, mend } = explain(asked, found, mayWrite && ((make) => run(async () => setWrite(await make()))))
   const later = {
     state: 'unknown',
     text: isWell ? 'Airflow does not get this far.' : 'Airflow looks there too. The page cannot see it.',
@@ -157,7 +157,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
         {mend}
         {seen && (
           <a class="button" href={entryAddress(seen.env, seen.entry)}>
-            {seen.history || isDecided(seen.entry) ? 'Open the entry' : `Add this ${kind}`}
+            {seen.history || isDecided(seen.entry) || !mayWrite ? 'Open the entry' : `Add this ${kind}`}
           </a>
         )}
       </div>
@@ -192,7 +192,7 @@ const DIFFERS = { case: 'in upper and lower case', dash: 'in - and _', letters: 
 function explain(
   asked: Asked,
   { outcome, seen, asker, others }: Lookup,
-  prepare: (make: () => Write | Promise<Write>) => void,
+  prepare: false | ((make: () => Write | Promise<Write>) => void),
 ) {
   const apply = <Command text={applyCommand(asked.env)} />
   if (outcome.is === 'locked-out')
@@ -211,7 +211,7 @@ function explain(
     const names = seen && misnamed(seen)
     return {
       reason,
-      mend: names && (
+      mend: names && prepare && (
         <Button look="main" onClick={() => prepare(() => renaming(seen, ...names))}>
           Rename {names[0]} to {names[1]}
         </Button>
@@ -221,7 +221,7 @@ function explain(
   if (seen?.history?.state === 'deleted') {
     return {
       reason: `Somebody deleted version ${seen.history.number}.`,
-      mend: (
+      mend: prepare && (
         <Button look="main" onClick={() => prepare(() => takingBack(seen))}>
           Take the deletion back
         </Button>

@@ -1,11 +1,11 @@
 /** The choice of the environment and the project in which something new is written. */
 import { useState } from 'preact/hooks'
-import type { Catalogs } from '../model/entry.ts'
+import type { Inventory } from '../vault/inventory.ts'
 import { defaultEnvironment } from '../vault/session.ts'
 import { Select } from './controls.tsx'
 
-/** The catalogs of each environment that has answered. */
-export type Places = ReadonlyMap<string, Catalogs>
+/** The catalogs of each environment in which the person may write. */
+export type Places = ReadonlyMap<string, Pick<Inventory, 'catalogs' | 'writable'>>
 
 export function usePlace(places: Places) {
   const [known] = useState(places)
@@ -13,14 +13,14 @@ export function usePlace(places: Places) {
   const [project, setProject] = useState('')
   const place = [...known].find(([name]) => name === wanted) ?? [...known][0]
   if (place === undefined) throw new RangeError('no environment has answered')
-  const [env, catalogs] = place
-  const catalog = catalogs.find((one) => one.project === project) ?? catalogs[0]
+  const [env, { catalogs, writable }] = place
+  const catalog = writable.find((one) => one.project === project) ?? writable[0] ?? catalogs[0]
   const controls = (
     <div class="pair">
       <Select
         label="Project"
         value={catalog.project}
-        options={catalogs.map((one) => one.project)}
+        options={writable.map((one) => one.project)}
         onChange={setProject}
       />
       <Select label="Environment" value={env} options={[...known.keys()]} onChange={setWanted} />

@@ -3,6 +3,7 @@
  * server has no `detailed-metadata`, versions are asked for later, item by item.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
+import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { SHARED } from '../../src/hub/layout.ts'
 import { isCopy } from '../../src/hub/marks.ts'
 import {
@@ -21,7 +22,7 @@ import { lossByNames } from '../model/fields.ts'
 import { AT_ONCE, historyOf, kv, type Metadata, readHistory, readNames } from './kv.ts'
 import { readCatalogs } from './read-catalogs.ts'
 import { expecting, isRefusal } from './request.ts'
-import { ask, list } from './session.ts'
+import { ask, list, ownRights } from './session.ts'
 
 export interface Item {
   readonly env: string
@@ -34,6 +35,8 @@ export interface Item {
 
 export interface Inventory {
   readonly catalogs: Catalogs
+  /** Those of the projects in which the person may add entries. */
+  readonly writable: readonly Catalog[]
   readonly items: readonly Item[]
   /** False if a folder may not be listed, so that undeclared entries in it are unknown. */
   readonly isWhole: boolean
@@ -61,6 +64,14 @@ async function listFolder(env: string, folder: string, skipped: readonly string[
     }
   }
   return found
+}
+
+/** A project is judged by a name that no policy singles out. */
+async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
+  const pathsOf = (catalog: Catalog) =>
+    KINDS.map((kind) => kv('data', `${folderOf(catalog, kind)}/${catalog.newIds ?? ''}~`))
+  const may = await ownRights(env, [...new Set(catalogs.flatMap(pathsOf))])
+  return catalogs.filter((catalog) => pathsOf(catalog).some((path) => may('create', path)))
 }
 
 export async function readInventory(env: string): Promise<Inventory> {
@@ -99,7 +110,8 @@ export async function readInventory(env: string): Promise<Inventory> {
   const copies = declaredEntries(catalogs).flatMap(({ declared }) => declared?.copies ?? [])
   const unknown = copies.flatMap((path) => items.get(path) ?? []).filter(({ lacks }) => lacks === 'history')
   await mapBounded(unknown, AT_ONCE, complete)
-  return { catalogs, items: [...items.values()], isWhole: areListed.every(Boolean), unlisted }
+  const writable = await writableOf(env, catalogs)
+  return { catalogs, writable, items: [...items.values()], isWhole: areListed.every(Boolean), unlisted }
 }
 
 function learn(catalogs: Catalogs, item: Item, history: History | undefined): void {

@@ -40,6 +40,8 @@ export interface Lookup {
   readonly asker: Catalog
   /** The entry of this id in any project, if the person may see it. */
   readonly seen: Seen | undefined
+  /** Whether the person may write that entry. */
+  readonly mayWrite: boolean
   /** The ids that could have been meant. */
   readonly others: readonly string[]
 }
@@ -65,6 +67,8 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
   const find = (within?: string) => locate(env, kind, id, within).catch(expecting('denied', 'refused'))
   const own = project ? await find(project) : undefined
   const seen = own?.history ? own : await find()
+  const data = seen && kv('data', seen.entry.path)
+  const mayWrite = data !== undefined && (await ownRights(env, [data]))('update', data)
   const asker =
     catalogs.find((one) => one.project === project) ??
     (seen?.entry ?? findDeclared(catalogs, kind, id))?.catalog ??
@@ -86,6 +90,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
       isExact,
       asker,
       seen,
+      mayWrite,
       others: [],
     }
   const policy = isExact ? undefined : await readPolicy(env, role)
@@ -129,7 +134,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
       request: `provider ${asker.airflow.provider}`,
       text: loss ? `That fails, because ${loss}.` : sound,
     })
-    return { outcome, steps, isExact, asker, seen, others: [] }
+    return { outcome, steps, isExact, asker, seen, mayWrite, others: [] }
   }
   const listed = await Promise.all(
     folders.map((folder) => list(env, kv('metadata', folder)).catch(expecting('denied'))),
@@ -141,6 +146,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
     isExact,
     asker,
     seen,
+    mayWrite,
     others: [...declared, ...listed.flatMap((names = []) => names.filter((name) => !name.endsWith('/')))],
   }
 }

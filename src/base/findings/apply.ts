@@ -60,7 +60,7 @@ export const APPLY = {
   },
   'apply-left-to-operator': {
     happened: 'warning: this token may not write what the web page and its people need; everything else goes on',
-    mend: 'let the operator run `plenum apply` once',
+    mend: 'let the operator run `plenum apply` once; in a confined hub, give the output of `plenum admin` to the administrator',
   },
   'administrator-needed': {
     happened: "the environment is confined, and only Vault's administrator can make this change",

@@ -13,7 +13,7 @@ export const PEOPLE = {
     mend: '`plenum people` lists the names; a group needs `--group`',
   },
   'people-policy-missing': {
-    happened: 'Vault does not have the policy of this right yet; nothing was changed',
+    happened: 'Vault does not have the policy of this role yet; nothing was changed',
     mend: 'let the operator run `plenum apply`',
   },
   'people-name-taken': {
@@ -24,7 +24,7 @@ export const PEOPLE = {
   'people-project-too-large': {
     happened:
       "a warning: the project's policies would have to name more than 500 paths one by one, and leave these out",
-    mend: 'give the right with `--all-projects`, or [keep teams apart](teams.md)',
+    mend: 'give the role with `--all-projects`, or [keep teams apart](teams.md)',
   },
   'people-changed-meanwhile': {
     happened: 'somebody else changed this person or group after the steps were shown; their change stays',

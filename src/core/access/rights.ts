@@ -1,4 +1,5 @@
 /** What policies allow on an entry, decided by the server's own code. The web page and the command share this. */
+import type { PersonRole } from '../../hub/people-roles.ts'
 import { type AccessOperation, type Acl, compileAcl } from '../../server/policy/acl.ts'
 import type { Policy } from '../../server/policy/policy.ts'
 
@@ -16,6 +17,14 @@ export function grantedBy(acl: Acl, operation: AccessOperation, path: string): r
 /** The strongest comes first. */
 export const RIGHTS = ['change', 'read', 'replace', 'names'] as const
 export type EntryRight = (typeof RIGHTS)[number]
+
+/** The role of people that allows the same. The keys remain for `--json`. */
+export const ROLE_OF: Readonly<Record<EntryRight, PersonRole>> = {
+  change: 'edit',
+  read: 'read',
+  replace: 'replace',
+  names: 'review',
+}
 
 export function rightOn(
   may: (operation: 'read' | 'update' | 'patch', path: string) => boolean,

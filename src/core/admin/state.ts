@@ -6,11 +6,13 @@ import {
   AUTH_MOUNT,
   grantPolicies,
   isGrantPolicy,
+  isPolicyOfRole,
   namePrefix,
   operatorName,
   TIMER,
   withoutCopies,
   withoutLeftovers,
+  withoutReadRole,
 } from '../../hub/index.ts'
 import { readPolicy, readRole, type VaultClient } from '../../vault/index.ts'
 import { listHubPolicies, unlessDenied } from '../apply/index.ts'
@@ -31,7 +33,7 @@ import {
   type Plan,
   sameSettings,
 } from '../plan/index.ts'
-import { type OperationOptions, silent } from '../runtime/observer.ts'
+import { type OperationOptions, silent, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /** What a hub has only on request. Once a part is in Vault, every plan of the whole hub compares it. */
@@ -93,7 +95,7 @@ function isPolicyOrRole(address: string): address is Address {
 
 /**
  * Turns each change of a mount, auth method, policy or role into a blocked one, whatever the token may do. What the token
- * cannot read is blocked too.
+ * cannot read is blocked too. What only the role `read` needs is a warning, so that an upgrade stops no pipeline.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -110,18 +112,32 @@ export async function leaveToAdministrator(
   const stored = [...actual, ...optional.actual].filter(isSettings)
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
-  const onlyHasLeftovers = ({ action, address }: Change): boolean => {
-    const [one, there] = [wanted, stored].map((all) => all.find((other) => other.address === address)?.settings)
-    const rules = there?.['rules']
-    return (
-      action === 'update' && typeof rules === 'string' && sameSettings(one ?? {}, { rules: withoutLeftovers(rules) })
+  /** Whether the stored policy, without its leftovers, is the wanted one after `edit`. */
+  const isStoredAs = ({ action, address }: Change, edit = (text: string) => text): boolean => {
+    const [one, there] = [wanted, stored].map(
+      (all) => all.find((other) => other.address === address)?.settings['rules'],
     )
+    if (action !== 'update' || typeof one !== 'string' || typeof there !== 'string') return false
+    return sameSettings({ rules: edit(one) }, { rules: withoutLeftovers(there) })
   }
   const changes = [
     ...unseen.map(({ kind, address }): Change => ({ action: 'create', kind, address, cas: 0, fields: [] })),
-    ...[...plan.changes, ...further.changes].filter((one) => isOfAdministrator(one) && !onlyHasLeftovers(one)),
+    ...[...plan.changes, ...further.changes].filter((one) => isOfAdministrator(one) && !isStoredAs(one)),
   ]
-  const blocked = changes.map(({ action, kind, address }): Blocked => {
+  const upgrades = changes.filter((one) =>
+    one.kind === 'policy' && one.action === 'create'
+      ? isPolicyOfRole(open.hub, 'read', idOf(one.address))
+      : isStoredAs(one, (text) => withoutReadRole(open.hub, text)),
+  )
+  const needed = changes.filter((one) => !upgrades.includes(one))
+  if (upgrades.length > 0 && needed.length === 0)
+    warn(
+      options.observer,
+      "Vault's policies do not include the role read, or people's access to shared entries, yet",
+      ASK_ADMINISTRATOR,
+      'apply-left-to-operator',
+    )
+  const blocked = needed.map(({ action, kind, address }): Blocked => {
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
     return { kind, address, text, hint: ASK_ADMINISTRATOR }
   })

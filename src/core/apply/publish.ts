@@ -31,6 +31,7 @@ import {
 } from '../../vault/index.ts'
 import { readOccupied } from './occupied.ts'
 import { isMarkedPolicy } from './read-access.ts'
+import { unlessDenied } from './unreadable.ts'
 
 interface CatalogOptions {
   /** Only this project's catalog is written. */
@@ -86,13 +87,17 @@ export async function publishCatalogs(
   }
 }
 
-/** Returns the names that somebody else's policies have, which stay as they are. @throws {VaultError} */
+/**
+ * Returns the names that somebody else's policies have, which stay as they are. Returns `hidden` if the token may not write
+ * one of the policies, after writing the others.
+ * @throws {VaultError}
+ */
 export async function publishPolicies(
   client: VaultClient,
   hub: Hub,
   project: string | undefined,
   signal: AbortSignal,
-): Promise<string[]> {
+): Promise<string[] | 'hidden'> {
   const wanted = grantPolicies(withoutCopies(hub, await readOccupied(client, hub, hub.entries, signal)), project)
   const listed = (await listPolicies(client, signal)).filter((name) =>
     project === undefined ? isGrantPolicy(hub, name) : wanted.has(name),
@@ -101,11 +106,10 @@ export async function publishPolicies(
     const text = wanted.get(name)
     const there = listed.includes(name) ? await readPolicy(client, name, signal) : undefined
     if (there !== undefined && !isMarkedPolicy(hub, there)) return text === undefined ? [] : [name]
-    if (there?.trimEnd() !== text?.trimEnd())
-      await againAfterLostAnswer(() =>
-        text === undefined ? deletePolicy(client, name, signal) : writePolicy(client, name, text, signal),
-      )
-    return []
+    if (there?.trimEnd() === text?.trimEnd()) return []
+    const write = () =>
+      text === undefined ? deletePolicy(client, name, signal) : writePolicy(client, name, text, signal)
+    return (await unlessDenied(() => againAfterLostAnswer(write))) === 'hidden' ? 'hidden' : []
   })
-  return taken.flat()
+  return taken.includes('hidden') ? 'hidden' : taken.flat()
 }

@@ -10,6 +10,7 @@ import {
   namePrefix,
   type VaultTarget,
   withoutRevokedRules,
+  withoutReadRole,
   withoutSharedSources,
 } from '../../hub/index.ts'
 import { type Actual, idOf, type Plan } from '../plan/index.ts'
@@ -53,7 +54,7 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
     warn(
       observer,
       `policy ${name} was not made by Plenum, and is left alone`,
-      'rename it, so that people can get this right',
+      'rename it, so that people can get this role',
     )
 }
 
@@ -71,7 +72,7 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
 
 /**
  * Takes a policy out of a plan where this token may not write it, and it only lacks rules of a newer release: any
- * further rules of CI and operator, those for revoked values, or those for shared entries that a team copies from.
+ * further rules of CI and operator, those for revoked values or the role `read`, or those for shared entries that a team copies from.
  */
 export async function withoutOperatorsPart(
   hub: Hub,
@@ -92,7 +93,9 @@ export async function withoutOperatorsPart(
       if (hasOriginals) return [wanted, older].some((text) => withoutSharedSources(hub, text).rest === rest)
       return older.trimEnd() === rules.trimEnd()
     }
-    return [wanted, older].some((text) => text.startsWith(rules.trimEnd()))
+    return [wanted, older]
+      .flatMap((text) => [text, withoutReadRole(hub, text)])
+      .some((text) => text.startsWith(rules.trimEnd()))
   })
   const pathOf = ({ address }: Plan['changes'][number]): string => `sys/policies/acl/${idOf(address)}`
   const may = await rightsOn(client, grown.map(pathOf), signal)

@@ -10,7 +10,8 @@ import {
   grantsOf,
   type Hub,
   isGrantPolicy,
-  type Right,
+  type PersonRole,
+  sharedEntriesOf,
   singlePathsOf,
 } from '../../hub/index.ts'
 import { readPolicy } from '../../vault/index.ts'
@@ -19,9 +20,9 @@ import { warn } from '../../core/runtime/observer.ts'
 import { requireProject } from '../../core/runtime/open-hub.ts'
 import type { AtVault } from '../../core/runtime/steps.ts'
 
-/** `add` sets the right for the named projects and leaves the others; `change` takes every other right away. */
+/** `add` sets the role for the named projects and leaves the others; `change` takes every other role away. */
 export type AccessChange =
-  | { readonly kind: 'add' | 'change'; readonly right: Right; readonly projects: readonly string[] | 'all' }
+  | { readonly kind: 'add' | 'change'; readonly right: PersonRole; readonly projects: readonly string[] | 'all' }
   | { readonly kind: 'remove' }
 
 export interface PolicyChange {
@@ -55,7 +56,7 @@ export function policiesAfter(present: readonly string[], { given, taken }: Poli
   return [...new Set([...present.filter((name) => !taken.includes(name)), ...given])]
 }
 
-/** One line for each right that is given or taken. */
+/** One line for each role that is given or taken. */
 export function describePolicies(hub: Hub, who: string, { given, taken }: PolicyChange): string[] {
   const words = (name: string): string => {
     const grant = grantNamed(hub, name)
@@ -99,7 +100,7 @@ export function grantsAsked(hub: Hub, change: AccessChange): Grant[] {
   if (projects === 'all') return [{ right }]
   if (projects.length === 0) {
     const hint = `add --all-projects, or --project with one of: ${hub.projects.map(({ name }) => name).join(', ')}`
-    throw wrongCall('the right needs the projects that it is for', hint)
+    throw wrongCall('missing the projects that the role is for', hint)
   }
   for (const project of projects) requireProject(hub, project)
   return [...new Set(projects)].map((project) => ({ right, project }))
@@ -113,11 +114,13 @@ async function checkGrant({ hub, client, observer, signal }: AtVault, grant: Gra
       hint: "the operator's `plenum apply` writes it",
     })
   if (!isMarkedPolicy(hub, text)) throw notPlenums(`policy ${name}`)
-  if (grant.project === undefined || singlePathsOf(hub, grant.project) !== undefined) return
+  if (grant.project === undefined) return
+  const lacksShared = ['read', 'edit'].includes(grant.right) && sharedEntriesOf(hub) === undefined
+  if (singlePathsOf(hub, grant.project) !== undefined && !lacksShared) return
   warn(
     observer,
-    `project ${grant.project} has too many entries outside its own folders and prefix: this right leaves them out`,
-    'give the right with --all-projects, or give each project its own folders with  teams: apart',
+    `project ${grant.project} has too many entries outside its own folders and prefix: this role leaves them out`,
+    'give the role with --all-projects, or give each project its own folders with  teams: apart',
     'people-project-too-large',
   )
 }

@@ -253,7 +253,7 @@ class PersonSteps {
         if (this.sessions === 'ended') return
         warn(
           observer,
-          `this token may not end the sessions of ${name}: each keeps its rights until ${SESSION.token_max_ttl / 3600} hours after its sign-in at most`,
+          `this token may not end the sessions of ${name}: each keeps its roles until ${SESSION.token_max_ttl / 3600} hours after its sign-in at most`,
           `an administrator ends them with \`vault lease revoke -prefix auth/${mount}/login\`, which signs out all of the hub's people`,
           'people-sessions-left',
         )

@@ -3,19 +3,20 @@ import { expect, it } from 'vitest'
 import { isApplied, type OperationEvent } from '../../../src/index.ts'
 import { deletePolicy, readPolicy, writePolicy } from '../../../src/vault/index.ts'
 import { field } from '../../support/target.helper.ts'
-import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+import { PROJECTS, TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
 
-async function tokenWith({ target, name }: TeamsHub, policy: string): Promise<string> {
-  const made = await target.request('POST', 'auth/token/create', { body: { policies: [`plenum-${name}-${policy}`] } })
+async function tokenWith({ target, name }: TeamsHub, ...held: string[]): Promise<string> {
+  const policies = held.map((policy) => `plenum-${name}-${policy}`)
+  const made = await target.request('POST', 'auth/token/create', { body: { policies } })
   return String(field(made, 'auth', 'client_token'))
 }
 
 const catalog = ({ target, name }: TeamsHub, path: string) =>
   target.request('GET', `${name}/data/plenum/${name}/catalog/${path}`)
 
-it.each(['together', 'apart'])('gives each right what it says and no more, with teams %s', async (teams) => {
+it.each(['together', 'apart'])('gives each role what it says and no more, with teams %s', async (teams) => {
   const hub = await new TeamsHub().declare({ teams }).up()
   const may = async (policy: string, team: string, id: string) => {
     const token = await tokenWith(hub, policy)
@@ -45,6 +46,7 @@ it.each(['together', 'apart'])('gives each right what it says and no more, with 
   const review = 'projects catalog fields versions'
   for (const [right, allowed] of Object.entries({
     review,
+    read: `${review} read`,
     replace: `${review} write mark`,
     edit: `${review} write mark read`,
   })) {
@@ -53,6 +55,52 @@ it.each(['together', 'apart'])('gives each right what it says and no more, with 
     expect(await may(`${right}-trading`, 'analytics', 'warehouse')).toBe('projects')
   }
   expect(await may('operator', 'trading', 'broker')).toBe(`${review} write mark read forget`)
+})
+
+it.each(['together', 'apart'])('lets readers get what is shared, and change nothing, with teams %s', async (teams) => {
+  const projects = PROJECTS.replace('logs:', 'project_trading_logs:')
+  const hub = await new TeamsHub().declare({ teams, projects }).up()
+  const at = (team: string, id: string) => `airflow/connections/${teams === 'apart' ? `${team}/` : ''}${id}`
+  const allowed = async (policies: string, path: string) => {
+    const token = await tokenWith(hub, ...policies.split(' '))
+    const calls = ['GET data', 'POST data', 'POST undelete', 'POST destroy', 'DELETE metadata', 'DELETE data']
+    const passed = []
+    for (const call of calls) {
+      const [method = '', api] = call.split(' ')
+      const body = method !== 'POST' ? undefined : api === 'data' ? { data: { conn_type: 'x' } } : { versions: [9] }
+      if ((await hub.target.request(method, `${hub.name}/${api}/${path}`, { token, body })).status !== 403)
+        passed.push(call)
+    }
+    return passed.join()
+  }
+  const shared = at('shared', 'project_trading_logs')
+  for (const path of [at('analytics', 'warehouse'), at('analytics', 'prices'), shared, 'projects/analytics/dashboards'])
+    expect(await allowed('read-analytics', path), path).toBe('GET data')
+  for (const path of [at('trading', 'broker'), 'projects/trading/exchange', `plenum/${hub.name}/sync`])
+    expect(await allowed('read-analytics', path), path).toBe('')
+  expect(await allowed('read', at('trading', 'broker'))).toBe('GET data')
+  expect(await allowed('edit-analytics', shared)).toBe('GET data')
+  expect(await allowed('review-analytics replace-analytics', shared)).toBe('')
+  // The rule for reading a shared entry does not hide a wider rule of another role.
+  for (const writer of ['edit', 'edit-trading'])
+    expect(await allowed(`${writer} read-analytics`, shared)).toContain('POST data')
+})
+
+it('lets a pipeline from before the role read write the other policies', async () => {
+  const hub = await new TeamsHub().declare({ teams: 'together' }).up()
+  const { client } = hub.target
+  const named = (policy: string) => `plenum-${hub.name}-${policy}`
+  const blocks = (await readPolicy(client, named('ci')))?.split('\n\n') ?? []
+  await writePolicy(client, named('ci'), blocks.filter((block) => !block.includes(named('read'))).join('\n\n'))
+  for (const policy of ['read', 'read-trading', 'read-analytics']) await deletePolicy(client, named(policy))
+  const codes: unknown[] = []
+  const observer = { tell: (event: OperationEvent) => void (event.kind === 'warning' && codes.push(event.code)) }
+  hub.edit('day:', 'fresh:')
+  expect(isApplied(await hub.withToken(await tokenWith(hub, 'ci'), () => hub.apply({ observer })))).toBe(true)
+  expect(codes.filter((code) => code === 'apply-left-to-operator')).toHaveLength(2)
+  expect(await readPolicy(client, named('edit-analytics'))).toContain('variables/fresh')
+  await hub.apply()
+  expect(await readPolicy(client, named('read-analytics'))).toContain('variables/fresh')
 })
 
 it('gives no project the new ids that another one could mean, and nothing to one that is removed', async () => {

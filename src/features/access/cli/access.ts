@@ -1,6 +1,6 @@
 /** `plenum access` and `plenum access review`. */
 import { grantRows } from '../model/report.ts'
-import { RIGHTS } from '../../../core/access/rights.ts'
+import { RIGHTS, ROLE_OF } from '../../../core/access/rights.ts'
 import { requireRecentReview, reviewAccess } from '../review.ts'
 import { showAccess } from '../show.ts'
 import { openHub, shown } from '../../../core/runtime/open-hub.ts'
@@ -19,13 +19,23 @@ export async function access(options: GlobalOptions, screen: Screen, wanted: str
   const rows = found.holders.flatMap(({ kind, name, entries, policies }) => {
     const who = `${kind} ${name}`
     if (wanted !== undefined)
-      return entries.map((one) => [who, one.right, `${one.kind} ${one.id}`, one.policies.join(', ')])
+      return entries.map((one) => [who, ROLE_OF[one.right], `${one.kind} ${one.id}`, one.policies.join(', ')])
     const counts = RIGHTS.map((right) => String(entries.filter((one) => one.right === right).length))
     return [[who, ...counts, policies.join(', ')]]
   })
-  if (rows.length === 0) screen.say('no right on an entry was found')
-  print([['who', ...(wanted === undefined ? RIGHTS : ['right', 'entry']), 'policies'], ...rows], screen)
-  screen.document(found)
+  if (rows.length === 0) screen.say('no access to an entry was found')
+  print(
+    [
+      ['who', ...(wanted === undefined ? RIGHTS.map((right) => ROLE_OF[right]) : ['role', 'entry']), 'policies'],
+      ...rows,
+    ],
+    screen,
+  )
+  const holders = found.holders.map((holder) => ({
+    ...holder,
+    entries: holder.entries.map((one) => ({ ...one, role: ROLE_OF[one.right] })),
+  }))
+  screen.document({ ...found, holders })
   return 0
 }
 

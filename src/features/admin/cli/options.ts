@@ -3,7 +3,7 @@ import type { Flags } from '../../../terminal/globals.ts'
 
 export const ADMIN_OPTIONS = {
   '--offline': 'print the first setup, without asking Vault',
-  '--with-people': 'add the policies for people: review, replace and edit',
+  '--with-people': 'add the policies for people: review, read, replace and edit',
   '--with-rotate': 'add the role of the rotation timer',
   '--with-monitor': 'add the role of `plenum monitor`',
   '--with-backup': "add the backup role, which can read other teams' secrets",

@@ -3,14 +3,15 @@ import { parseDuration } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { YES } from '../../../terminal/shared-options.ts'
 
-const RIGHTS = {
-  '--right <right>': {
-    help: 'review sees no values; replace writes them unseen; edit reads and writes them',
-    choices: ['review', 'replace', 'edit'],
-    required: true,
+const ROLES = ['review', 'read', 'replace', 'edit'] as const
+const ROLE = {
+  '--role <role>': {
+    help: 'review sees no values; read reads them; replace writes them unseen; edit reads and writes them (required)',
+    choices: ROLES,
   },
-  '--project <name>': { help: 'the project that the right is for', repeat: true },
-  '--all-projects': { help: 'the right is for the whole hub, future projects included', conflicts: ['project'] },
+  '--right <role>': { help: 'the earlier name of --role', choices: ROLES, conflicts: ['role'], hidden: true },
+  '--project <name>': { help: 'the project that the role is for', repeat: true },
+  '--all-projects': { help: 'the role is for the whole hub, future projects included', conflicts: ['project'] },
 } as const
 const GROUP = {
   '--group': "the name is a group of the Vault's OIDC; needs an administrator's token",
@@ -22,7 +23,7 @@ const PAGE_URL = {
 const VALID = { help: 'how long the link works (default: 24h)', parse: parseDuration } as const
 
 export const ADD_OPTIONS = {
-  ...RIGHTS,
+  ...ROLE,
   ...GROUP,
   ...PAGE_URL,
   '--valid <duration>': { ...VALID, conflicts: ['group'] },
@@ -30,7 +31,7 @@ export const ADD_OPTIONS = {
 } as const
 export type AddFlags = Flags<typeof ADD_OPTIONS>
 
-export const CHANGE_OPTIONS = { ...RIGHTS, ...GROUP, ...PAGE_URL, ...YES } as const
+export const CHANGE_OPTIONS = { ...ROLE, ...GROUP, ...PAGE_URL, ...YES } as const
 
 export const LINK_OPTIONS = { ...PAGE_URL, '--valid <duration>': VALID, ...YES } as const
 export type LinkFlags = Flags<typeof LINK_OPTIONS>

@@ -1,6 +1,8 @@
 /** `plenum people`: lists who has access; its subcommands show a change, ask, and make it. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { ADMINISTRATORS } from '../../../hub/index.ts'
+import { PERSON_ROLES } from '../../../hub/people-roles.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
 import { describeGrant } from '../grants.ts'
 import { changeGroup } from '../group.ts'
 import { listPeople } from '../list.ts'
@@ -19,18 +21,22 @@ export async function people(options: GlobalOptions, screen: Screen): Promise<nu
   const hub = openHub(options, screen, 'unchecked')
   const { holders, hidden } = await interruptible((signal) => listPeople(hub, { observer: screen, signal }))
   const rows = holders.map(({ kind, name, grants, otherPolicies }) => {
-    const rights = [...grants.map(describeGrant), ...otherPolicies.map(describePolicy)]
-    return [kind, name, rights.join(', ') || 'no rights']
+    const roles = [...grants.map(describeGrant), ...otherPolicies.map(describePolicy)]
+    return [kind, name, roles.join(', ') || 'no role']
   })
   for (const line of table(rows, { minWidths: ['person'.length] })) screen.print(line)
   if (holders.length + hidden.length === 0)
-    screen.say('nobody has been given access yet: `plenum people add NAME --right edit --project PROJECT`')
+    screen.say('nobody has been given access yet: `plenum people add NAME --role edit --project PROJECT`')
   for (const mount of hidden)
     screen.warn(
       `this token may not see the ${mount === ADMINISTRATORS.mount ? 'administrators' : 'groups'} of auth/${mount}`,
       "an administrator's token lists them too",
     )
-  screen.document({ holders, hidden })
+  const withRoles = holders.map((one) => ({
+    ...one,
+    grants: one.grants.map((held) => ({ role: held.right, ...held })),
+  }))
+  screen.document({ holders: withRoles, hidden })
   return 0
 }
 
@@ -39,7 +45,8 @@ function describePolicy(name: string): string {
 }
 
 export function grant(kind: 'add' | 'change', name: string, options: AddFlags, screen: Screen): Promise<number> {
-  const { right, project = [], allProjects = false } = options
+  const { role, right = role, project = [], allProjects = false } = options
+  if (right === undefined) throw wrongCall('missing --role <role>', `choose one of: ${PERSON_ROLES.join(', ')}`)
   return changeAccess({ kind, right, projects: allProjects ? 'all' : project }, name, options, screen)
 }
 
@@ -73,7 +80,7 @@ function outcomeText({ outcome }: Changed, name: string, isGroup: boolean): stri
     case 'declined':
       return 'nothing was changed'
     case 'unchanged':
-      return `${name} has this right already${isGroup ? '' : `; \`plenum people link ${name}\` makes a new link`}`
+      return `${name} has this role already${isGroup ? '' : `; \`plenum people link ${name}\` makes a new link`}`
     case 'changed':
       return isGroup ? 'done; what was taken is gone at once, also for members who are signed in' : 'done'
   }

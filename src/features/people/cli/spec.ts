@@ -10,7 +10,7 @@ const LIST = defineCommand({
   name: 'list',
   summary: 'List who has access (the default)',
   description:
-    'Lists the people and OIDC groups that were given access to this environment of the hub, with their rights.',
+    'Lists the people and OIDC groups that were given access to this environment of the hub, with their roles.',
   examples: ['plenum people list -e prod --json'],
   run: async (options, screen) => (await commands()).people(options, screen),
 })
@@ -19,7 +19,7 @@ export const PEOPLE_COMMAND = defineCommand({
   name: 'people',
   summary: 'Invite people and manage their roles',
   description: LIST.description,
-  examples: ['plenum people', 'plenum people add analyst --right edit --project trading'],
+  examples: ['plenum people', 'plenum people add analyst --role edit --project trading'],
   run: async (options, screen) => (await commands()).people(options, screen),
   commands: [
     LIST,
@@ -27,12 +27,12 @@ export const PEOPLE_COMMAND = defineCommand({
       name: 'add',
       summary: 'Give a person or group a role',
       description:
-        'Gives a right in the named projects, and leaves rights in others as they are. For a new person it prints a one-time link, with which they set their own password.',
+        'Gives a role in the named projects, and leaves roles in others as they are. For a new person it prints a one-time link, with which they set their own password.',
       arguments: NAME,
       options: ADD_OPTIONS,
       examples: [
-        'plenum people add analyst --right edit --project trading',
-        'plenum people add security --group --right review --all-projects -e prod --url https://plenum.example.com',
+        'plenum people add analyst --role read --project trading',
+        'plenum people add security --group --role review --all-projects -e prod --url https://plenum.example.com',
       ],
       run: async (options, screen, { name }) => (await commands()).grant('add', name, options, screen),
     }),
@@ -42,7 +42,7 @@ export const PEOPLE_COMMAND = defineCommand({
       description: 'Gives this right and takes all others in the hub away, at once. A person has to sign in again.',
       arguments: NAME,
       options: CHANGE_OPTIONS,
-      examples: ['plenum people change analyst --right replace --project trading'],
+      examples: ['plenum people change analyst --role replace --project trading'],
       run: async (options, screen, { name }) => (await commands()).grant('change', name, options, screen),
     }),
     defineCommand({
