@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { formOf, isSecretField } from './connection-types.ts'
+import { CONNECTION_TYPES, formOf, isSecretField } from './connection-types.ts'
+import { fieldLabelled } from './field-synonyms.ts'
 
 test('a type names and hides standard fields, and an unknown one has all', () => {
   expect(formOf('postgresql').fields.map(({ label }) => label)).toContain('Database')
@@ -18,4 +19,25 @@ test.for([
   ['postgres', ['host'], false],
 ] as const)('%s %j is secret: %s', ([type, keys, isSecret]) => {
   expect(isSecretField(type, keys)).toBe(isSecret)
+})
+
+test('every label of every form leads to its own field', () => {
+  for (const type of CONNECTION_TYPES) {
+    const { fields, hidden, extra, extraLabel } = formOf(type)
+    for (const { name, label } of [...fields, ...hidden])
+      expect(fieldLabelled(type, label), `${type} ${label}`).toEqual([name])
+    for (const { name, label } of extra) expect(fieldLabelled(type, label), `${type} ${label}`).toEqual(['extra', name])
+    expect(fieldLabelled(type, `${extraLabel} as JSON`)).toEqual(['extra'])
+  }
+})
+
+test.for([
+  ['snowflake', 'database', ['extra', 'database']],
+  ['trino', 'database', ['schema']],
+  ['postgres', 'username', ['login']],
+  ['http', 'database', undefined],
+  ['aws', 'user', undefined],
+  ['', 'database', undefined],
+] as const)('for %j, %s is %j', ([type, label, keys]) => {
+  expect(fieldLabelled(type, label)).toEqual(keys)
 })

@@ -27,6 +27,8 @@ export interface ConnectionForm {
   readonly extra: readonly FormField[]
   /** What `extra` is to this type. */
   readonly extraLabel: string
+  /** The key of `extra` for a private key that replaces the password. The password is then its passphrase. */
+  readonly keyPair?: string | undefined
 }
 
 const STANDARD = { host: 'Host', port: 'Port', schema: 'Schema', login: 'Login', password: 'Password' }
@@ -37,6 +39,7 @@ interface Written extends Partial<Record<keyof typeof STANDARD, string | false>>
   /** Keys with blanks between them, each followed by its signs: `!` usual, `*` secret, `#` number, `?` boolean. */
   readonly extra?: string
   readonly extraLabel?: string
+  readonly keyPair?: string
 }
 
 const NO_ADDRESS = { host: false, port: false, schema: false } as const
@@ -63,7 +66,7 @@ const WRITTEN: Readonly<Record<string, Written>> = {
     ...NO_ADDRESS,
     login: 'Access key ID',
     password: 'Secret access key',
-    extra: 'region_name! role_arn endpoint_url aws_session_token*',
+    extra: 'region_name! role_arn! endpoint_url aws_session_token*',
   },
   azure: {
     title: 'Azure',
@@ -142,7 +145,8 @@ const WRITTEN: Readonly<Record<string, Written>> = {
     title: 'Snowflake',
     host: false,
     port: false,
-    extra: 'account! warehouse! database! role! region private_key_file private_key_content* insecure_mode?',
+    extra: 'account! warehouse! database! role! region private_key_file private_key_content!* insecure_mode?',
+    keyPair: 'private_key_content',
   },
   spark: {
     title: 'Spark',
@@ -210,6 +214,7 @@ export function formOf(connType: string): ConnectionForm {
     hidden: standard.filter(({ isUsual }) => !isUsual),
     extra: known?.extra?.split(' ').map(extraField) ?? [],
     extraLabel: known?.extraLabel ?? 'Extra',
+    keyPair: known?.keyPair,
   }
 }
 
@@ -234,6 +239,7 @@ function extraField(written: string): FormField {
     .replaceAll(/[_.-]+|(?=[A-Z])/g, ' ')
     .toLowerCase()
     .replace('sslmode', 'ssl mode')
+    .replace('private key content', 'private key')
   return {
     name,
     label: words.replaceAll(/\b(?:arn|aws|ca|db|http|iam|id|json|jwt|kv|sasl?|sid|sql|srv|ssl|tls|url)\b|^./g, (part) =>

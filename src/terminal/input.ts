@@ -81,8 +81,8 @@ export function editText(text: Sensitive<string>, { env }: Io): Sensitive<string
   }
 }
 
-/** Line breaks become LF, as in a paste. */
-function readTextFile(path: string): Sensitive<string> {
+/** Line breaks become LF, as in a paste. @throws {CommandError} */
+export function readTextFile(path: string): Sensitive<string> {
   try {
     return decoded(readBytes(path), path, 'keep').map((text) => withoutFinalNewline(text.replaceAll(/\r\n?/g, '\n')))
   } catch (error) {
@@ -96,7 +96,9 @@ function readTextFile(path: string): Sensitive<string> {
 }
 
 async function ask(question: string, isSecret: boolean, io: Io): Promise<Sensitive<string>> {
-  return isSecret ? askSecret(question, io) : sensitive(await askText(question, io))
+  return isSecret
+    ? askSecret(question, io, { hint: 'the value was not saved' })
+    : sensitive(await askText(question, io))
 }
 
 async function readInput(io: Io, signal: AbortSignal): Promise<Sensitive<string>> {

@@ -8,28 +8,53 @@ import { withoutFinalNewline } from '../base/text/final-newline.ts'
 import type { Io } from './io.ts'
 import { forTerminal } from './paint.ts'
 
-/** False if the answer is no, and also for Ctrl-C. */
+export const NOT_SAVED = 'nothing was changed'
+
+/** Returns what is wrong with an answer, as a sentence without its full stop. */
+type Check = (answer: string) => string | undefined
+
+/** False if the answer is no, and also for Ctrl-C. Enter means no. */
 export async function confirmed(question: string, io: Io): Promise<boolean> {
-  const { confirm } = await import('@clack/prompts')
-  const message = forTerminal(question)
-  return (await confirm({ message, initialValue: false, input: io.stdin, output: io.stderr })) === true
+  return (await confirm(question, false, io)) === true
 }
 
-/** Asks without showing what is typed or pasted. @throws {CommandError} if the person cancels. */
-export async function askSecret(question: string, io: Io): Promise<Sensitive<string>> {
-  return sensitive(await ask(question, true, io, 'run it again: it goes on where it stopped'))
+/** `initial` is what Enter answers. @throws {CommandError} if the person cancels. */
+export async function askYesNo(question: string, initial: boolean, io: Io): Promise<boolean> {
+  const answer = await confirm(question, initial, io)
+  if (typeof answer === 'boolean') return answer
+  throw new CommandError('interrupted', 'interrupted', { hint: NOT_SAVED })
+}
+
+async function confirm(question: string, initialValue: boolean, io: Io): Promise<boolean | symbol> {
+  const prompts = await import('@clack/prompts')
+  return prompts.confirm({ message: forTerminal(question), initialValue, input: io.stdin, output: io.stderr })
+}
+
+/**
+ * Asks without showing what is typed or pasted, and again as long as `complaintOf` finds something wrong.
+ * @throws {CommandError} with `hint`, if the person cancels.
+ */
+export async function askSecret(
+  question: string,
+  io: Io,
+  { hint = 'run it again: it goes on where it stopped', complaintOf }: { hint?: string; complaintOf?: Check } = {},
+): Promise<Sensitive<string>> {
+  return sensitive(await askUntilValid(question, (asked) => ask(asked, true, io, hint), complaintOf))
 }
 
 /** Asks again as long as `complaintOf` finds something wrong. @throws {CommandError} if the person cancels. */
-export async function askText(
+export function askText(question: string, io: Io, complaintOf?: Check): Promise<string> {
+  return askUntilValid(question, (asked) => ask(asked, false, io, NOT_SAVED), complaintOf)
+}
+
+async function askUntilValid(
   question: string,
-  io: Io,
-  complaintOf?: (answer: string) => string | undefined,
+  askOnce: (asked: string) => Promise<string>,
+  complaintOf?: Check,
 ): Promise<string> {
   let complaint: string | undefined
   for (;;) {
-    const asked = complaint === undefined ? question : `${complaint}. ${question}`
-    const answer = await ask(asked, false, io, 'nothing was changed')
+    const answer = await askOnce(complaint === undefined ? question : `${complaint}. ${question}`)
     complaint = complaintOf?.(answer)
     if (complaint === undefined) return answer
   }

@@ -64,6 +64,12 @@ class Terminal {
   press(...keys: readonly string[]): void {
     tmux('send-keys', '-t', this.#name, ...keys)
   }
+  /** Waits until the question is the last thing on the screen, and answers it. */
+  async answer(question: string, text = ''): Promise<void> {
+    await this.shows(new RegExp(`${question}[^\\n]*\\n│ *\\s*$`))
+    if (text !== '') this.press('-l', text)
+    this.press('Enter')
+  }
   /** `-p` marks the paste, if the program asked for that. tmux sends each LF as CR, unless `-r` is given. */
   paste(text: string, ...options: readonly string[]): void {
     writeFileSync(join(work, 'paste'), text)
@@ -194,6 +200,63 @@ describe('a terminal', () => {
     await terminal.shows(/rest=end\./)
     expect(terminal.text()).not.toMatch(/Two\?|planted/)
     expect((await plenum('history', 'project_trading_marked')).stdout).not.toContain('deleted')
+  })
+
+  it('`add connection` asks again after a bad answer, retries after a failure, and saves on Enter', async () => {
+    const { privateKey } = generateKeyPairSync('ed25519')
+    writeFileSync(
+      join(hub, 'key.p8'),
+      privateKey.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'planted' }),
+    )
+    const terminal = new Terminal('plenum add connection snow')
+    for (const [question = '', text] of [
+      ['Type', 'Snowflake'],
+      ['Schema', 'public'],
+      ['Login', 'app'],
+      ['Private key', 'nowhere.p8'],
+      ['does not exist[^]*Private key', 'key.p8'],
+      ['Passphrase', 'planted-wrong'],
+      ['Wrong passphrase', 'planted'],
+      ['Account', 'acme'],
+      ['Warehouse'],
+      ['Database', 'sales'],
+      ['Role'],
+    ])
+      await terminal.answer(question, text)
+    await terminal.shows(/Add connection snow in dev\?/)
+    declare('project_trading_day: sunday')
+    terminal.press('Enter')
+    await terminal.shows(/edited at the same time[^]*Try again with what you typed\?/)
+    terminal.press('Enter')
+    await terminal.shows(/Try again[^]*Add connection snow in dev\?/)
+    terminal.press('Enter')
+    await terminal.shows(/`plenum test snow`[^]*status 0/)
+    expect(terminal.text()).not.toContain('planted')
+    expect((await plenum('show', 'snow')).stdout).toMatch(/conn_type +snowflake[^]*extra.database +sales/)
+    expect((await plenum('remove', 'snow', '--yes')).status).toBe(0)
+  })
+
+  it('Enter neither overwrites a value despite a warning, nor discards the new one', async () => {
+    declare(
+      'project_trading_day: monday\n      project_trading_same: { vault: { path: airflow/variables/project_trading_day, field: value } }',
+    )
+    const terminal = new Terminal('plenum set project_trading_day')
+    await terminal.answer('value of variable', 'friday')
+    await terminal.shows(/takes this value too[^]*Change variable/)
+    terminal.press('Enter')
+    await terminal.shows(/Discard what you typed\?/)
+    terminal.press('Enter')
+    await terminal.shows(/Discard[^]*Change variable/)
+    terminal.press('y')
+    await terminal.shows(/saved as version[^]*status 0/)
+  })
+
+  it('Ctrl-C at a yes-or-no field ends the form', async () => {
+    const terminal = new Terminal('plenum add connection cluster --type kubernetes')
+    await terminal.shows(/In cluster\?/)
+    terminal.press('C-c')
+    await terminal.shows(/nothing was changed\nstatus 1/)
+    expect(terminal.text()).not.toContain('Namespace')
   })
 
   it('`exec --restart` leaves the terminal to the program, and Ctrl-C ends all of its processes', async () => {

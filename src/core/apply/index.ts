@@ -2,7 +2,7 @@
 export { type ApplyOptions, applyPlan } from './apply.ts'
 export { readAppliedCatalog, readCatalog } from './applied-catalog.ts'
 export { ApplyError } from './errors.ts'
-export { AUTH_DESCRIPTION, maxLeaseTtlOf, MOUNT_DESCRIPTION } from './write-settings.ts'
+export { AUTH_DESCRIPTION, enableKvMount, maxLeaseTtlOf, MOUNT_DESCRIPTION } from './write-settings.ts'
 export { isMarkedPolicy, listHubPolicies } from './read-access.ts'
 export { readGrantedCopies, readOccupied } from './occupied.ts'
 export { readActual } from './read-actual.ts'

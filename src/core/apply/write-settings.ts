@@ -42,6 +42,15 @@ interface Target {
 export const MOUNT_DESCRIPTION = 'secrets of Airflow hubs'
 export const AUTH_DESCRIPTION = 'roles of Airflow hubs'
 
+export function enableKvMount(client: VaultClient, path: string, signal?: AbortSignal): Promise<void> {
+  return enableSecretsEngine(
+    client,
+    path,
+    { type: 'kv', options: { version: '2' }, description: MOUNT_DESCRIPTION },
+    signal,
+  )
+}
+
 /** Creates or updates. Never rejects. */
 export async function writeSettings(kind: SettingsKind, change: Change, writer: SettingsWriter): Promise<Outcome> {
   try {
@@ -101,7 +110,7 @@ function mountTarget({ client, hub }: SettingsWriter): Target {
       return mount.version === undefined ? { type: mount.type } : { type: mount.type, version: mount.version }
     },
     write: async () => {
-      await enableSecretsEngine(client, path, { type: 'kv', options: { version: '2' }, description: MOUNT_DESCRIPTION })
+      await enableKvMount(client, path)
       // A new mount takes a moment to set itself up, and the client waits for that. Only a folder of the hub is listed,
       // as an operator may have no right to list more.
       await listSecrets(client, path, hub.vault.connections)

@@ -1,10 +1,10 @@
 /** Finds the entry that somebody names: in plenum.yaml, else in the hub's folders of Vault. No value is read for that. */
 import { checkConnectionId, checkVariableKey, nearestWord, shellQuote } from '../../airflow/index.ts'
-import { unlessDenied } from '../apply/index.ts'
+import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { objectPath, optionKey, teamFolders } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
+import { readMounts, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Job } from '../runtime/connect.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
@@ -14,7 +14,13 @@ import { withVault } from '../runtime/with-vault.ts'
 import { declaredEntry, denied, type Entry, isLive, type Kind, KINDS, titleOf, undeclaredEntry } from './entry.ts'
 import { readInventory } from './inventory.ts'
 
-export type EntryOptions = OperationOptions
+export interface EntryOptions extends OperationOptions {
+  /**
+   * What to do if the embedded server of the hub's first environment is stopped: start it for this operation, or work on
+   * a copy in memory that is then discarded. Default: fail.
+   */
+  readonly ifStopped?: 'start' | 'copy' | undefined
+}
 
 /** A hub with its Vault at hand. */
 export interface Session extends OpenHub, EntryOptions {
@@ -25,7 +31,7 @@ export interface Session extends OpenHub, EntryOptions {
 
 export function inSession<T>(
   hub: OpenHub,
-  { observer, signal }: EntryOptions,
+  { observer, signal, ifStopped }: EntryOptions,
   purpose: 'look' | 'change',
   work: (session: Session) => Promise<T>,
   as?: Job,
@@ -34,10 +40,17 @@ export function inSession<T>(
     as,
     hub,
     observer,
-    isLook: purpose === 'look',
-    needsFirst: true,
+    isLook: purpose === 'look' || ifStopped === 'copy',
+    needsFirst: ifStopped === undefined,
+    // Airflow does not use this server, so it need not have the usual port, which another program may have taken.
+    ...(ifStopped !== undefined && { port: 0, prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal) }),
     work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
   })
+}
+
+/** A store on which `plenum up` has never run has no KV engine yet. */
+async function ensureMount(client: VaultClient, mount: string, signal: AbortSignal): Promise<void> {
+  if (!(await readMounts(client, signal)).has(`${mount}/`)) await enableKvMount(client, mount, signal)
 }
 
 /** A name is an id, or `variable:id` where entries of two kinds have it. */

@@ -25,6 +25,8 @@ export interface VaultWork<T> {
    * none of their own. Default false.
    */
   readonly needsFirst?: boolean | undefined
+  /** Runs before the work, if the embedded server was started for it. */
+  readonly prepare?: ((client: VaultClient) => Promise<void>) | undefined
   /** Who logs in to a server that runs already. Default: the operator. */
   readonly as?: Job | undefined
   /** Makes the client for such a server instead of `connect`. */
@@ -39,7 +41,10 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   if (await mustStart(options)) {
     const embedded = await start(options)
     try {
-      return await embedded.asRoot((client) => work(embedded.endpoint, client))
+      return await embedded.asRoot(async (client) => {
+        await options.prepare?.(client)
+        return work(embedded.endpoint, client)
+      })
     } finally {
       await embedded.close()
     }

@@ -1,5 +1,5 @@
 /**
- * Adds a connection or a variable. As after an import, only Vault has its values, and its project declares it as
+ * Adds a connection, a variable or a service secret. As after an import, only Vault has its values, and its project declares it as
  * `external`: so each environment can have its own, and the web page can edit them.
  */
 import {
@@ -18,7 +18,7 @@ import {
   type Hub,
   newIdsOf,
   objectIn,
-  type ObjectKind,
+  optionKey,
   pathsOfObject,
   setValue,
   textOf,
@@ -30,7 +30,7 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { badValue, inStoredForm } from '../../core/entries/change-fields.ts'
 import { type Values, withChanges } from '../../core/entries/content.ts'
 import { requireNotLeftOut } from '../../core/entries/declarations.ts'
-import { type Entry, isLive } from '../../core/entries/entry.ts'
+import { type Entry, isLive, type Kind } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { inSession, nameOf, requireFree, type Session, taken } from '../../core/entries/find.ts'
 import {
@@ -46,25 +46,29 @@ import { fieldsOfUri } from './set.ts'
 import { copySteps, firstMarks, mark, write } from '../../core/entries/write.ts'
 
 export interface NewEntry {
-  readonly kind: ObjectKind
+  readonly kind: Kind
+  /** For a secret: `NAME` or `PROJECT/NAME`. */
   readonly id: string
-  /** Default: the one that declares it, the only one, or the one that the id names as `project_<name>_`. */
+  /**
+   * Default: the one that declares it, the only one, or the one that the id names as `project_<name>_`. A hub without
+   * projects gets its first one, by default with the hub's name.
+   */
   readonly project?: string | undefined
-  /** A variable's text, or a connection as URI or JSON. A function is called once the id is known to be free. */
+  /**
+   * A variable's text, a connection as URI or JSON, or a secret's fields as JSON. A function is called once the id is
+   * known to be free.
+   */
   readonly value: Sensitive<string> | (() => Promise<Sensitive<string>>)
 }
 
 /** @throws {CommandError | ProblemsError | VaultError} */
-export function addEntry(
-  hub: OpenHub,
-  { kind, id, project: given, value }: NewEntry,
-  options: ChangeOptions,
-): Promise<EntryChanged> {
+export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions): Promise<EntryChanged> {
   return inSession(hub, options, 'change', async (session) => {
+    const { kind, id, project: given, value } = asked.kind === 'secret' ? withProject(hub.hub, asked) : asked
     const known = await requireFree(session, kind, id)
     const declared = known?.declared
     const project = given ?? declared?.project ?? projectFor(hub.hub, id)
-    requireProject(hub.hub, project)
+    if (hub.hub.projects.length > 0) requireProject(hub.hub, project)
     if (known !== undefined && declared !== undefined && (!declared.external || declared.project !== project))
       throw taken(session, known)
     const entry = await freePlace(session, {
@@ -73,7 +77,9 @@ export function addEntry(
       project,
       declared,
       stored: undefined,
-      ...pathsOfObject(hub.hub, kind, declared ?? { id, project }),
+      ...(kind === 'secret'
+        ? { path: `${hub.hub.vault.projects}/${optionKey(hub.hub, id)}` }
+        : pathsOfObject(hub.hub, kind, declared ?? { id, project })),
     })
     const edits = new FileEdits(session)
     const { file, keys } = declarationPath(hub.hub, { kind, id, project })
@@ -81,10 +87,7 @@ export function addEntry(
     // The rules of plenum.yaml are checked before anybody types a value.
     edits.result()
     const text = typeof value === 'function' ? await value() : value
-    const fields = withChanges(
-      new Map(),
-      inStoredForm(entry, kind === 'variable' ? new Map([['value', text]]) : connectionFields(id, text)),
-    )
+    const fields = withChanges(new Map(), inStoredForm(entry, FIELDS_OF[kind](id, text)))
     const how = { kind: 'put', data: assembleData(kind, fields) } as const
     return propose(
       session,
@@ -121,7 +124,7 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
   try {
     await requireChangeable(session, entry)
   } catch (cause) {
-    const prefix = newIdsOf(hub, entry.project ?? '') ?? ''
+    const prefix = entry.kind === 'secret' ? '' : (newIdsOf(hub, entry.project ?? '') ?? '')
     if (!(cause instanceof CommandError) || cause.code !== 'entry-denied' || entry.id.startsWith(prefix)) throw cause
     throw new CommandError(cause.code, cause.message, {
       hint: `the people of a project may add ids that begin with ${prefix}\n${cause.hint}`,
@@ -131,6 +134,33 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
   const found = { ...entry, stored: await readSecretVersions(client, mount, entry.path, signal) }
   if (isLive(found.stored)) throw taken(session, found)
   return found
+}
+
+/** The id of a secret begins with its project. @throws {CommandError} */
+function withProject(hub: Hub, secret: NewEntry): NewEntry {
+  const [, named, name = ''] = /^(?:([^/]*)\/)?(.*)$/s.exec(secret.id) ?? []
+  if (named !== undefined && secret.project !== undefined && named !== secret.project)
+    throw wrongCall('the id and --project name different projects', 'give only one of them')
+  const project = named ?? secret.project ?? projectFor(hub, name)
+  return { ...secret, id: `${project}/${name}`, project }
+}
+
+const FIELDS_OF: Readonly<Record<Kind, (id: string, text: Sensitive<string>) => Values>> = {
+  connection: connectionFields,
+  variable: (_, text) => new Map([['value', text]]),
+  secret: (_, text) => secretFields(text),
+}
+
+/** @throws {CommandError} */
+function secretFields(text: Sensitive<string>): Values {
+  const data = objectIn(text.reveal()) ?? {}
+  const fields = Object.entries(data)
+  if (fields.length > 0 && fields.every(([name, value]) => name !== '' && value !== '' && value !== null))
+    return flattenData('secret', sensitive(data))
+  throw badValue(
+    'expected a JSON object with at least one field, and a value for each',
+    'for example {"api_key": "…"}; to give a single value as it is, add --field NAME',
+  )
 }
 
 /** Reads a URI or JSON, as Airflow reads `AIRFLOW_CONN_…`. @throws {CommandError} */
@@ -165,12 +195,9 @@ function misspeltType(type: string): string[] {
 
 function projectFor(hub: Hub, id: string): string {
   const names = hub.projects.map(({ name }) => name)
+  if (names.length === 0) return hub.name.replace(/[.-]+$/, '')
   const [only, ...more] =
     names.length === 1 ? names : names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
   if (only !== undefined && more.length === 0) return only
-  const hint =
-    names.length === 0
-      ? 'declare one in plenum.yaml first:  projects: { NAME: {} }'
-      : `add --project with one of ${names.join(', ')}`
-  throw wrongCall(`${id} needs a project`, hint)
+  throw wrongCall(`${id} needs a project`, `add --project with one of ${names.join(', ')}`)
 }

@@ -19,10 +19,10 @@ import { findEntry, inSession, missing } from '../../core/entries/find.ts'
 import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
-import { noField } from './show.ts'
+import { fieldOfLabel, noField } from './show.ts'
 
 export interface FieldValue {
-  /** `password`, `extra.sslmode`; `extra` and `uri` replace all that they hold. A variable needs none. */
+  /** `password`, `extra.sslmode`, or a form's label such as `Database`; `extra` and `uri` replace all that they hold. A variable needs none. */
   readonly field?: string | undefined
   /** Null removes the field. A function is called once entry and field are found. */
   readonly value: Sensitive<string> | null | ((question: string, isSecret: boolean) => Promise<Sensitive<string>>)
@@ -97,7 +97,8 @@ function fieldMeant(entry: Entry, type: string, given: string | undefined, known
   }
   const all = [...known, ...usual[entry.kind]]
   const found = all.includes(field) ? field : all.find((one) => splitFieldPath(one).join('.') === field)
-  if (found !== undefined) return found
+  const meant = found ?? fieldOfLabel(entry, type, field, known)
+  if (meant !== undefined) return meant
   const isName = !field.includes('=') && !splitFieldPath(field).includes('')
   if (isName && entry.kind === 'secret') return joinFieldPath([field])
   if (isName && entry.kind === 'connection' && field.startsWith('extra.')) return joinFieldPath(splitFieldPath(field))

@@ -1,6 +1,6 @@
 /** Shows one entry: its fields with secrets masked, one value on request, and its versions. */
-import { CONNECTION_FIELDS, nearestWord } from '../../airflow/index.ts'
-import { splitFieldPath, textOf } from '../../hub/index.ts'
+import { CONNECTION_FIELDS, fieldLabelled, nearestWord } from '../../airflow/index.ts'
+import { joinFieldPath, splitFieldPath, textOf } from '../../hub/index.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -53,9 +53,13 @@ export function revealField(
     const content = await readContent(session, entry)
     if (content === undefined) throw missing(session, entry)
     if (content.data === undefined) throw denied(hub.hub, entry, 'read')
-    const whole = new Map(Object.entries(content.data.reveal())).get(field)
-    const value = content.fields.get(field) ?? (whole === undefined ? undefined : sensitive(whole))
-    if (value === undefined) throw noField(entry, field, [...content.fields.keys()])
+    const stored = new Map(Object.entries(content.data.reveal()))
+    const known = [...content.fields.keys()]
+    const isExact = known.includes(field) || stored.has(field)
+    const meant = isExact ? field : (fieldOfLabel(entry, typeOf(entry, content.fields), field, known) ?? field)
+    const whole = stored.get(meant)
+    const value = content.fields.get(meant) ?? (whole === undefined ? undefined : sensitive(whole))
+    if (value === undefined) throw noField(entry, field, known)
     return textOf(value)
   })
 }
@@ -86,6 +90,22 @@ export function inOrder(fields: Values): Values {
   return new Map([...fields].sort(([a], [b]) => rank(a) - rank(b)))
 }
 
+/** The field that a form shows under this label. Forms show a key that the type does not have without `extra.` before it. */
+export function fieldOfLabel(
+  { kind }: Entry,
+  type: string,
+  label: string,
+  known: readonly string[],
+): string | undefined {
+  if (kind !== 'connection') return known.find((one) => splitFieldPath(one).join('.') === label)
+  const keys = fieldLabelled(type, label)
+  const labelled = keys && joinFieldPath(keys)
+  const inExtra = known.find((one) => splitFieldPath(one).join('.') === `extra.${label}`)
+  // If the entry has both, the label is ambiguous, and the user has to give the field's name.
+  if (labelled === undefined || inExtra === undefined || labelled === inExtra) return labelled ?? inExtra
+  return undefined
+}
+
 /** The message does not repeat the name, which may be a value in the wrong place. */
 export function noField(entry: Entry, field: string, known: readonly string[]): CommandError {
   const nearest = nearestWord(field, known) ?? known.find((one) => one === `extra.${field}`)
@@ -93,7 +113,9 @@ export function noField(entry: Entry, field: string, known: readonly string[]): 
     'entry-field',
     field === '' ? `name a field of ${titleOf(entry)}` : `${titleOf(entry)} has no such field`,
     {
-      hint: visible(nearest === undefined ? `there is ${[...new Set(known)].join(', ')}` : `did you mean ${nearest}?`),
+      hint: visible(
+        nearest === undefined ? `valid fields: ${[...new Set(known)].join(', ')}` : `did you mean ${nearest}?`,
+      ),
       status: 2,
     },
   )

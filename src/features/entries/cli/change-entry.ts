@@ -1,6 +1,8 @@
 /**
  * `plenum set`, `add`, `edit`, `restore`, `remove` and `rename`: each shows its review, asks, and names the way back.
- * After a failure the person can try again with what they typed, which is kept in memory alone.
+ *
+ * Invariant: in a terminal, what the user typed is discarded only by Ctrl-C or an explicit answer, never by Enter or a
+ * failure. It is kept in memory alone.
  */
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
@@ -12,18 +14,22 @@ import { setField } from '../set.ts'
 import { describeFailure } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { enterSecret } from './secret-form.ts'
+import { shellQuote } from '../../../airflow/index.ts'
 import { enterConnection } from './connection-form.ts'
 import { editText, enterValue } from '../../../terminal/input.ts'
 import { actionText, reviewText } from './output.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { askSecret, confirmed } from '../../../terminal/question.ts'
+import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { AddConnectionFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
+import type { AddConnectionFlags, AddSecretFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
 
 /** What lasts from one try to the next. */
 interface Memory {
   typed?: Sensitive<string>
+  /** Calls `enter` on the first try, and returns `typed` on later ones. */
+  once(enter: () => Promise<Sensitive<string>>): Promise<Sensitive<string>>
   /** Whether the person was told of somebody else's version. */
   hasLostRace?: boolean
   /** The environment, with a token that the person has entered in place of a denied one. */
@@ -32,24 +38,31 @@ interface Memory {
 
 export function set(options: SetFlags, screen: Screen, name: string, field: string | undefined): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
-    const enter = async (question: string, isSecret: boolean) =>
-      (memory.typed ??= await enterValue(question, isSecret, screen, how.signal, options.fromFile))
+    const enter = (question: string, isSecret: boolean) =>
+      memory.once(() => enterValue(question, isSecret, screen, how.signal, options.fromFile))
     return setField(hub, name, { ...how, field, value: options.unset === true ? null : enter, isJson: options.asJson })
   })
 }
 
 export function addConnection(options: AddConnectionFlags, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
-    const value = async () => (memory.typed ??= await enterConnection(options, screen, how.signal))
+    const value = () => memory.once(() => enterConnection(options, screen, how.signal))
     return addEntry(hub, { kind: 'connection', id, project: options.project, value }, how)
   })
 }
 
 export function addVariable(options: AddVariableFlags, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
-    const value = async () =>
-      (memory.typed ??= await enterValue(`value of variable ${id}`, true, screen, how.signal, options.fromFile))
+    const value = () =>
+      memory.once(() => enterValue(`value of variable ${id}`, true, screen, how.signal, options.fromFile))
     return addEntry(hub, { kind: 'variable', id, project: options.project, value }, how)
+  })
+}
+
+export function addSecret(options: AddSecretFlags, screen: Screen, id: string): Promise<number> {
+  return change(options, screen, (hub, how, memory) => {
+    const value = () => memory.once(() => enterSecret(options, screen, how.signal))
+    return addEntry(hub, { kind: 'secret', id, project: options.project, value }, how)
   })
 }
 
@@ -57,8 +70,9 @@ export function edit(options: ChangeFlags, screen: Screen, name: string): Promis
   let draft: EntryDraft | undefined
   return change(options, screen, async (hub, how, memory) => {
     draft ??= await draftEntry(hub, name, how)
-    memory.typed ??= editText(sensitive(draft.text), screen.io)
-    return saveDraft(hub, memory.hasLostRace === true ? { ...draft, version: undefined } : draft, memory.typed, how)
+    const { text } = draft
+    const edited = await memory.once(async () => editText(sensitive(text), screen.io))
+    return saveDraft(hub, memory.hasLostRace === true ? { ...draft, version: undefined } : draft, edited, how)
   })
 }
 
@@ -79,16 +93,28 @@ function change(
   screen: Screen,
   work: (hub: OpenHub, how: ChangeOptions, memory: Memory) => Promise<EntryChanged>,
 ): Promise<number> {
+  const { yes = false, dryRun = false } = options
+  const memory: Memory = {
+    processEnv: options.processEnv,
+    async once(enter) {
+      // With --json or a redirected stderr, the user could type a value but not confirm it.
+      if (screen.io.stdin.isTTY === true && !screen.interactive && !dryRun)
+        await confirmOrFail('save a value', options, screen)
+      return (memory.typed ??= await enter())
+    },
+  }
   const approve = async (review: EntryReview): Promise<boolean> => {
     screen.print(screen.calls(reviewText(review, screen.paint)))
-    return options.dryRun !== true && confirmOrFail(actionText(review), options, screen)
+    if (dryRun) return false
+    const hasTyped = screen.interactive && memory.typed !== undefined
+    return hasTyped && !yes ? confirmTyped(review, screen) : confirmOrFail(actionText(review), options, screen)
   }
+  const ifStopped = dryRun ? 'copy' : 'start'
   return interruptible(async (signal) => {
-    const memory: Memory = { processEnv: options.processEnv }
     for (;;) {
       try {
         const hub = openHub({ ...options, processEnv: memory.processEnv }, screen, 'unchecked')
-        return report(await work(hub, { observer: screen, signal, approve }, memory), options, screen)
+        return report(await work(hub, { observer: screen, signal, approve, ifStopped }, memory), options, screen)
       } catch (error) {
         const failure = describeFailure(error)
         const code = failure.problems[0]?.code ?? 'internal'
@@ -100,12 +126,28 @@ function change(
   })
 }
 
-async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>, { io }: Screen): Promise<boolean> {
+/** Enter saves, unless it would overwrite a value despite a warning. */
+async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolean> {
+  const question = `${actionText(review).replace(/^./, (letter) => letter.toUpperCase())}?`
+  if (review.action === 'add' || review.notes.length === 0) return askYesNo(question, true, io)
+  while (!(await askYesNo(question, false, io))) if (await askYesNo('Discard what you typed?', false, io)) return false
+  return true
+}
+
+async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>, screen: Screen): Promise<boolean> {
+  const { io } = screen
   const isOfText =
     code.startsWith('hub-') || ['entry-value', 'entry-decided-elsewhere', 'entry-not-editable'].includes(code)
-  if (!(await confirmed(isOfText ? 'Correct what you typed in your editor?' : 'Try again with what you typed?', io)))
+  if (
+    !(await askYesNo(isOfText ? 'Correct what you typed in your editor?' : 'Try again with what you typed?', true, io))
+  )
     return false
-  if (isOfText) memory.typed = editText(typed, io)
+  try {
+    if (isOfText) memory.typed = editText(typed, io)
+  } catch (error) {
+    screen.failure(describeFailure(error))
+    return prepareRetry('entry-editor', memory, typed, screen)
+  }
   if (code === 'entry-race') memory.hasLostRace = true
   // A token in a file is read again by the next try. Nobody else can change this process's variable.
   if (code.endsWith('-denied') && io.env['VAULT_TOKEN'] !== undefined) {
@@ -130,6 +172,8 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
   screen.say(
     `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; ${undo} takes it back`}`,
   )
+  if (action === 'add' && changed.kind === 'connection')
+    screen.say(`Next: \`plenum test ${shellQuote(changed.id)}\` checks that it connects`)
   for (const text of unfinished)
     screen.fail(`it is saved, but not all that follows: ${text}`, '`plenum apply` does the rest', 'entry-unfinished')
   const isStale = changed.login !== undefined && reportLogin(changed.login, screen)

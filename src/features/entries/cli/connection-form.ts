@@ -1,15 +1,22 @@
-/** Gathers a new connection from options, and asks for the fields that its type needs beyond them. */
-import { type FormField, formOf } from '../../../airflow/index.ts'
-import { objectIn, parsePort, PORT_TEXT } from '../../../hub/index.ts'
+/**
+ * Gathers a new connection from options, and asks for the fields that its type needs beyond them.
+ *
+ * Invariant: options are checked before the first question, and each answer before the next question.
+ */
+import { fieldLabelled, type FormField, formOf, normalizeConnType } from '../../../airflow/index.ts'
+import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { askSecret, askText, confirmed } from '../../../terminal/question.ts'
+import { badValue } from '../../../core/entries/change-fields.ts'
+import { askSecret, askText, askYesNo, NOT_SAVED } from '../../../terminal/question.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import type { Io } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { askKeyPair, type KeyPair, readKeyPair } from './key-pair.ts'
 import type { AddConnectionFlags } from './options.ts'
 
 const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
+const OTHER = ['database', 'roleArn', 'privateKeyFile', 'extra', 'passwordStdin'] as const
 
 /** Returns a URI or JSON. @throws {CommandError} */
 export async function enterConnection(
@@ -18,43 +25,97 @@ export async function enterConnection(
   signal: AbortSignal,
 ): Promise<Sensitive<string>> {
   const { interactive, io } = screen
-  const fields = new Map<string, Json>(
-    PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
-  )
   if (options.uri === true || options.fromFile !== undefined || (!interactive && options.type === undefined)) {
-    if (fields.size === 0 && options.extra === undefined && options.passwordStdin !== true)
+    if ([...PLAIN, ...OTHER].every((name) => options[name] === undefined))
       return enterValue('URI or JSON of the connection', true, screen, signal, options.fromFile)
     throw wrongCall('a connection needs a type', 'add --type, such as postgres, http or generic')
   }
   const given = objectIn(options.extra ?? '{}')
   if (given === undefined) throw wrongCall('--extra is no JSON object', `for example --extra '{"sslmode": "require"}'`)
+  if (options.port !== undefined && options.port !== '' && parsePort(options.port) === undefined)
+    throw badValue('invalid --port', `a port is ${PORT_TEXT}`)
+  const type = options.type ?? (await askType(io))
+  const fields = new Map<string, Json>(
+    PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
+  )
   const extra = new Map(Object.entries(given))
-  const type =
-    options.type ??
-    (await askText('Type, such as postgres, http, aws or generic', io, (text) =>
-      /^[\w.+-]+$/.test(text) ? undefined : 'A type is one word',
-    ))
-  if (options.passwordStdin === true)
-    fields.set('password', (await enterValue('password', true, screen, signal)).reveal())
+  const form = formOf(type)
+  for (const [flag, value] of [
+    ['database', options.database],
+    ['role-arn', options.roleArn],
+  ] as const) {
+    if (value === undefined) continue
+    const [name, key] = fieldLabelled(type, flag) ?? []
+    if (name === undefined) throw notForType(flag, type)
+    if (key === undefined ? fields.has(name) : extra.has(key))
+      throw wrongCall(`--${flag} and --${name} set the same field`, 'give only one of them')
+    if (key === undefined) fields.set(name, value)
+    else extra.set(key, value)
+  }
+  if (options.privateKeyFile !== undefined && form.keyPair === undefined) throw notForType('private-key-file', type)
+  const problem = problemOf(type, new Map([...extra].map(([key, value]) => [joinFieldPath(['extra', key]), value])))
+  if (problem !== undefined) throw badValue(problem.text, problem.hint)
+
+  const password = options.passwordStdin === true ? await enterValue('password', true, screen, signal) : undefined
+  if (password !== undefined) fields.set('password', password.reveal())
+  const useKey = (name: string, pair: KeyPair | undefined): void => {
+    if (pair === undefined) return
+    extra.set(name, pair.key.reveal())
+    fields.set('password', pair.passphrase.reveal())
+  }
+  if (form.keyPair !== undefined && options.privateKeyFile !== undefined)
+    useKey(form.keyPair, await readKeyPair(options.privateKeyFile, password, screen))
   if (interactive) {
-    const form = formOf(type)
-    await fillIn(fields, form.fields, io)
-    await fillIn(extra, form.extra, io)
+    for (const field of form.fields) {
+      const hasKey = extra.has(form.keyPair ?? '') || extra.has('private_key_file')
+      if (field.name === 'password' && form.keyPair !== undefined && !fields.has('password') && !hasKey)
+        useKey(form.keyPair, await askKeyPair(screen))
+      await fillIn(fields, field, (answer) => complaintOf(type, [field.name], answer), io)
+    }
+    for (const field of form.extra.filter(({ name }) => name !== form.keyPair))
+      await fillIn(extra, field, (answer) => complaintOf(type, ['extra', field.name], answer), io)
   }
   return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
 }
 
-async function fillIn(values: Map<string, Json>, fields: readonly FormField[], io: Io): Promise<void> {
-  for (const field of fields.filter(({ name, isUsual }) => isUsual && !values.has(name))) {
-    const answer = await answerTo(field, io)
-    if (answer !== '') values.set(field.name, answer)
-  }
+function notForType(flag: string, type: string): Error {
+  return wrongCall(
+    `--${flag} does not apply to a connection of type ${normalizeConnType(type)}`,
+    'check --type, or use --extra',
+  )
 }
 
-async function answerTo({ name, label, kind, isSecret }: FormField, io: Io): Promise<Json> {
-  if (kind === 'boolean') return confirmed(`${label}?`, io)
-  if (isSecret) return (await askSecret(label, io)).reveal()
-  return askText(label, io, (text) =>
-    name !== 'port' || text === '' || parsePort(text) !== undefined ? undefined : `A port is ${PORT_TEXT}`,
+/** A known type is accepted in any case. */
+async function askType(io: Io): Promise<string> {
+  const answer = await askText('Type, such as postgres, http, aws or generic', io, (text) =>
+    /^[\w.+-]+$/.test(text.trim()) ? undefined : 'A type is one word',
   )
+  const type = answer.trim()
+  return problemOf(type, new Map()) === undefined ? type : type.toLowerCase()
+}
+
+async function fillIn(
+  values: Map<string, Json>,
+  { name, label, kind, isSecret, isUsual }: FormField,
+  check: (answer: string) => string | undefined,
+  io: Io,
+): Promise<void> {
+  if (!isUsual || values.has(name)) return
+  let answer: Json
+  if (kind === 'boolean') answer = await askYesNo(`${label}?`, false, io)
+  else if (isSecret) answer = (await askSecret(label, io, { hint: NOT_SAVED, complaintOf: check })).reveal()
+  else answer = await askText(label, io, check)
+  if (answer !== '') values.set(name, answer)
+}
+
+function complaintOf(type: string, keys: readonly string[], answer: string): string | undefined {
+  if (answer === '') return undefined
+  if (keys[0] === 'port') return parsePort(answer) === undefined ? `A port is ${PORT_TEXT}` : undefined
+  return problemOf(type, new Map([[joinFieldPath(keys), answer]]))?.text
+}
+
+/** The first problem for which saving these fields would be refused. */
+function problemOf(type: string, fields: ReadonlyMap<string, Json>): { text: string; hint: string } | undefined {
+  const values = new Map([['conn_type', type] as const, ...fields].map(([name, value]) => [name, sensitive(value)]))
+  return problemsOfFields({ kind: 'connection', id: 'new' }, values).find(({ severity }) => severity === 'error')
 }

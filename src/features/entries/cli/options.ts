@@ -15,13 +15,15 @@ const OWNER = {
 
 export const LIST_OPTIONS = {
   '--project <name>': 'only this project',
-  '--problems': 'only what needs somebody',
+  '--problems': 'only entries with a problem',
   '--older-than <time>': { help: 'only what was last written before: 90d, or a date', parse: parseMoment },
   '--deleted': 'only what is deleted',
 } as const
 export type ListFlags = Flags<typeof LIST_OPTIONS>
 
-export const SHOW_OPTIONS = { '--reveal <field>': 'print the value of this field IN CLEAR, and nothing else' } as const
+export const SHOW_OPTIONS = {
+  '--reveal <field>': 'print the value of this field IN PLAINTEXT, and nothing else',
+} as const
 export type ShowFlags = Flags<typeof SHOW_OPTIONS>
 
 export const WHY_OPTIONS = {
@@ -37,7 +39,19 @@ export const SET_OPTIONS = {
 } as const
 export type SetFlags = Flags<typeof SET_OPTIONS>
 
-const FIELD_OPTIONS = ['type', 'host', 'port', 'schema', 'login', 'description', 'extra', 'passwordStdin'] as const
+const FIELD_OPTIONS = [
+  'type',
+  'host',
+  'port',
+  'schema',
+  'database',
+  'login',
+  'description',
+  'roleArn',
+  'privateKeyFile',
+  'extra',
+  'passwordStdin',
+] as const
 
 export const ADD_CONNECTION_OPTIONS = {
   ...OWNER,
@@ -47,11 +61,14 @@ export const ADD_CONNECTION_OPTIONS = {
   },
   '--from-file <path>': { help: 'read a URI or JSON from this file', conflicts: FIELD_OPTIONS },
   '--type <type>': 'conn_type: postgres, http, aws, …',
-  '--host <host>': 'its host',
-  '--port <port>': 'its port',
-  '--schema <schema>': 'its schema',
-  '--login <login>': 'its login',
-  '--description <description>': 'its description',
+  '--host <host>': 'host name',
+  '--port <port>': 'port',
+  '--database <name>': "database (Airflow's schema field; for Snowflake, extra.database)",
+  '--schema <schema>': "Airflow's schema field",
+  '--login <login>': 'user name',
+  '--description <description>': 'description',
+  '--role-arn <arn>': 'aws: the IAM role to assume',
+  '--private-key-file <path>': 'snowflake: log in with this PEM key; the password is its passphrase',
   '--extra <json>': 'a JSON object without secrets',
   '--password-stdin': 'read the password from standard input',
   ...CHANGE_OPTIONS,
@@ -64,3 +81,11 @@ export const ADD_VARIABLE_OPTIONS = {
   ...CHANGE_OPTIONS,
 } as const
 export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>
+
+export const ADD_SECRET_OPTIONS = {
+  ...OWNER,
+  '--field <name>': { help: 'a field to enter', repeat: true },
+  '--from-file <path>': 'read the value of the --field, or else a JSON object, from this file',
+  ...CHANGE_OPTIONS,
+} as const
+export type AddSecretFlags = Flags<typeof ADD_SECRET_OPTIONS>

@@ -50,7 +50,8 @@ export async function history(options: GlobalOptions, screen: Screen, name: stri
 export async function why(options: WhyFlags, screen: Screen, name: string): Promise<number> {
   const { explainLookUp } = await import('../why.ts')
   const found = await look(options, screen, (hub, how) =>
-    explainLookUp(hub, name, { ...how, project: options.project }),
+    // Airflow gets nothing from a stopped server, so this must not answer from a copy.
+    explainLookUp(hub, name, { ...how, ifStopped: undefined, project: options.project }),
   )
   const lookUp = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
   screen.print(lookupText(lookUp, screen.paint))
@@ -64,5 +65,5 @@ function look<T>(
   work: (hub: OpenHub, how: EntryOptions) => Promise<T>,
 ): Promise<T> {
   const hub = openHub(options, screen, 'unchecked')
-  return interruptible((signal) => work(hub, { observer: screen, signal }))
+  return interruptible((signal) => work(hub, { observer: screen, signal, ifStopped: 'start' }))
 }

@@ -3,6 +3,7 @@ import { InvalidArgumentError } from 'commander'
 import { defineCommand } from '../../../terminal/command.ts'
 import {
   ADD_CONNECTION_OPTIONS,
+  ADD_SECRET_OPTIONS,
   ADD_VARIABLE_OPTIONS,
   CHANGE_OPTIONS,
   LIST_OPTIONS,
@@ -57,7 +58,10 @@ export const SET_COMMAND = defineCommand({
   summary: 'Change one field of an entry',
   description:
     'Changes one field in Vault, and in plenum.yaml or the file of env_files that decides it. The value is asked for, or read from a file or standard input; it is never an argument.',
-  arguments: { ...ID, '[field]': 'password, host, extra.KEY, extra, uri, …; a variable needs none' },
+  arguments: {
+    ...ID,
+    '[field]': "password, host, extra.KEY, extra, uri, or a form's label such as database; a variable needs none",
+  },
   options: SET_OPTIONS,
   examples: [
     'plenum set warehouse password',
@@ -70,22 +74,24 @@ export const SET_COMMAND = defineCommand({
 
 export const ADD_COMMAND = defineCommand({
   name: 'add',
-  summary: 'Add a connection or variable',
+  summary: 'Add a connection, variable or service secret',
   description: 'Writes a new entry to Vault, and declares it in its project as external.',
-  examples: ['plenum add connection warehouse', 'plenum add variable region'],
+  examples: ['plenum add connection warehouse', 'plenum add variable region', 'plenum add secret stripe'],
   commands: [
     defineCommand({
       name: 'connection',
       summary: 'Add a connection from a form, options, a URI or JSON',
       description:
-        'Asks for what the type needs and the options do not say. Without a terminal and without --type, it reads a URI or JSON from standard input.',
+        'Asks for the fields of the connection type that no option gives. Without a terminal and without --type, it reads a URI or JSON from standard input.',
       arguments: { '<id>': 'its conn_id' },
       options: ADD_CONNECTION_OPTIONS,
       examples: [
         'plenum add connection warehouse --project analytics',
         'plenum add connection warehouse --uri',
         'plenum add connection warehouse --yes < warehouse.json',
-        'plenum add connection api --type http --host api.example.com',
+        'plenum add connection warehouse --type postgres --host db --database sales --login app --password-stdin --yes < password',
+        'plenum add connection lake --type aws --role-arn arn:aws:iam::123456789012:role/airflow',
+        'plenum add connection snow --type snowflake --private-key-file rsa_key.p8',
       ],
       run: async (options, screen, { id }) => (await change()).addConnection(options, screen, id),
     }),
@@ -97,6 +103,20 @@ export const ADD_COMMAND = defineCommand({
       options: ADD_VARIABLE_OPTIONS,
       examples: ['plenum add variable region --project analytics'],
       run: async (options, screen, { key }) => (await change()).addVariable(options, screen, key),
+    }),
+    defineCommand({
+      name: 'secret',
+      summary: 'Add a service secret',
+      description:
+        "Adds a secret for a project's own services, which get it through `plenum exec`. Asks for its fields and their values. Without a terminal, it reads the value of one --field, or else a JSON object, from standard input.",
+      arguments: { '<name>': 'NAME or PROJECT/NAME' },
+      options: ADD_SECRET_OPTIONS,
+      examples: [
+        'plenum add secret stripe',
+        'plenum add secret billing/stripe --field api_key --yes < key',
+        'plenum add secret billing/stripe --yes < fields.json',
+      ],
+      run: async (options, screen, { name }) => (await change()).addSecret(options, screen, name),
     }),
   ],
 })

@@ -1,0 +1,56 @@
+/** Gathers the fields of a new service secret. */
+import { problemsOfFields, joinFieldPath } from '../../../hub/index.ts'
+import { wrongCall } from '../../../base/findings/failure.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { enterValue } from '../../../terminal/input.ts'
+import type { Io } from '../../../terminal/io.ts'
+import { askSecret, askText, NOT_SAVED } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import type { AddSecretFlags } from './options.ts'
+
+const FIELD_NAME = /^[\w.-]+$/
+const FIELD_RULE = 'A field name has letters, digits, "_", "." and "-"'
+
+/** Returns a JSON object. @throws {CommandError} */
+export async function enterSecret(
+  { field: names = [], fromFile }: AddSecretFlags,
+  screen: Screen,
+  signal: AbortSignal,
+): Promise<Sensitive<string>> {
+  if (!names.every((name) => FIELD_NAME.test(name))) throw wrongCall('invalid --field: give only its name', FIELD_RULE)
+  if (screen.interactive && fromFile === undefined) return askFields(names, screen.io)
+  const [name, ...more] = names
+  if (name === undefined) return enterValue('JSON object of the fields', true, screen, signal, fromFile)
+  if (more.length > 0)
+    throw wrongCall(
+      'a file or standard input is the value of only one --field',
+      'for several fields, leave out --field and give a JSON object',
+    )
+  const value = await enterValue(name, true, screen, signal, fromFile)
+  return value.map((text) => JSON.stringify({ [name]: text }))
+}
+
+/** Without names, it asks for those too. */
+async function askFields(names: readonly string[], io: Io): Promise<Sensitive<string>> {
+  const fields = new Map<string, string>()
+  const askValue = async (name: string): Promise<void> => {
+    const complaintOf = (answer: string) =>
+      answer === ''
+        ? 'A value is required'
+        : problemsOfFields({ kind: 'secret', id: 'new' }, new Map([[joinFieldPath([name]), sensitive(answer)]])).find(
+            ({ severity }) => severity === 'error',
+          )?.text
+    fields.set(name, (await askSecret(`Value of ${name}`, io, { hint: NOT_SAVED, complaintOf })).reveal())
+  }
+  for (const name of new Set(names)) await askValue(name)
+  if (names.length === 0)
+    for (;;) {
+      const question = fields.size === 0 ? 'Field name, such as api_key' : 'Next field name (empty to finish)'
+      const name = await askText(question, io, (text) =>
+        FIELD_NAME.test(text) || (text === '' && fields.size > 0) ? undefined : FIELD_RULE,
+      )
+      if (name === '') break
+      await askValue(name)
+    }
+  return sensitive(JSON.stringify(Object.fromEntries(fields)))
+}

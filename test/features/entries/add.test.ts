@@ -1,0 +1,106 @@
+/** `plenum add` from a script, on a hub whose embedded server is stopped and has never run. */
+import { generateKeyPairSync } from 'node:crypto'
+import { existsSync, readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { expectRefusal, newPlace, plenum as plenumAt, UP, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+const place = newPlace()
+const plenum = (line: string, input = '') => plenumAt(place, line.split(' '), { input })
+const reveal = async (id: string, field: string) =>
+  (await plenumAt(place, ['show', id, '--reveal', field])).stdout.trimEnd()
+const succeeds = async (line: string, input?: string) => {
+  const ran = await plenum(line, input)
+  expect(ran.status, ran.stderr).toBe(0)
+  expect(ran.stdout + ran.stderr).not.toContain('planted')
+  return ran
+}
+
+const { privateKey, publicKey } = generateKeyPairSync('ed25519')
+const ENCRYPTED = privateKey.export({
+  type: 'pkcs8',
+  format: 'pem',
+  cipher: 'aes-256-cbc',
+  passphrase: 'planted-phrase',
+})
+writeFileSync(join(place.hub, 'locked.p8'), ENCRYPTED)
+writeFileSync(join(place.hub, 'plain.p8'), privateKey.export({ type: 'pkcs8', format: 'pem' }))
+writeFileSync(join(place.hub, 'public.pem'), publicKey.export({ type: 'spki', format: 'pem' }))
+
+const WAREHOUSE = 'add connection warehouse --type postgres --host db --database sales --login app --password-stdin'
+
+it('--dry-run creates no store', async () => {
+  await succeeds(`${WAREHOUSE} --dry-run`, 'planted')
+  expect([existsSync(place.run), readdirSync(place.home)]).toEqual([false, []])
+})
+
+it('adds a connection without `up` or --project, and leaves no server running', async () => {
+  expect((await succeeds(`${WAREHOUSE} --yes`, 'planted\n')).stderr).toContain('`plenum test warehouse`')
+  expect([await reveal('warehouse', 'password'), await reveal('warehouse', 'schema')]).toEqual(['planted', 'sales'])
+  expect((await plenum('down')).stderr).toBe('not running\n')
+})
+
+it('`why` does not claim that Airflow can read from a stopped server', async () => {
+  expectRefusal(await plenum('why warehouse'), { message: /embedded-not-running/ })
+})
+
+it("`set` and `show --reveal` take a form's labels", async () => {
+  await succeeds('set warehouse database --yes', 'orders')
+  await succeeds('set warehouse sslmode --yes', 'require')
+  expect([await reveal('warehouse', 'Database'), await reveal('warehouse', 'SSL mode')]).toEqual(['orders', 'require'])
+  expect(await reveal('warehouse', 'extra')).toMatch(/^{"sslmode": ?"require"}$/)
+})
+
+it('refuses a label that could mean two fields of the entry', async () => {
+  await succeeds('set warehouse extra.database --yes', 'other')
+  expectRefusal(await plenum('set warehouse database --yes', 'x'), { message: /no such field/, status: 2 })
+})
+
+it('stores a Snowflake key as base64, with its passphrase as the password', async () => {
+  const line =
+    'add connection snow --type snowflake --database sales --private-key-file locked.p8 --password-stdin --yes'
+  await succeeds(line, 'planted-phrase')
+  expect(atob(await reveal('snow', 'Private key'))).toBe(ENCRYPTED)
+  expect([await reveal('snow', 'Passphrase'), await reveal('snow', 'extra.database')]).toEqual([
+    'planted-phrase',
+    'sales',
+  ])
+})
+
+it.each([
+  ['connection x --type snowflake --private-key-file locked.p8', '', /is encrypted/, 1],
+  ['connection x --type snowflake --private-key-file locked.p8 --password-stdin', 'wrong', /does not decrypt/, 1],
+  ['connection x --type snowflake --private-key-file plain.p8 --password-stdin', 'extra', /not encrypted/, 1],
+  ['connection x --type snowflake --private-key-file public.pem', '', /not a private key/, 1],
+  ['connection x --type postgres --private-key-file plain.p8', '', /does not apply/, 2],
+  ['connection x --type postgres --role-arn arn', '', /does not apply/, 2],
+  ['connection x --type http --database sales', '', /does not apply/, 2],
+  ['connection x --type postgres --database a --schema b', '', /the same field/, 2],
+  ['secret x', 'planted-trading-key', /expected a JSON object/, 1],
+  ['secret x', '{"a": ""}', /a value for each/, 1],
+  ['secret x --field key=planted-trading-key', 'v', /only its name/, 2],
+  ['secret x --field a --field b', 'v', /only one --field/, 2],
+  ['secret trading/a/b --field a', 'v', /hub-id/, 1],
+  ['secret nobody/x --field a', 'v', /project-unknown/, 2],
+  ['secret trading/x --project other --field a', 'v', /different projects/, 2],
+])('refuses add %s with input %j', async (line, input, message, status) => {
+  expectRefusal(await plenum(`add ${line} --yes`, input), { message, status })
+})
+
+it('a service gets the secrets that were added, after the first `up`', async () => {
+  await succeeds('add secret stripe --field api_key --yes', 'planted-one\n')
+  await succeeds('add secret trading/mail --yes', '{"user": "bot", "password": "planted-two"}')
+  expectRefusal(await plenum('add secret stripe --field other --yes', 'v'), { message: /exists already/ })
+  await succeeds(`${UP.join(' ')} --detach`)
+  try {
+    const { stdout } = await plenum('env --project trading --reveal')
+    expect(stdout).toMatch(/STRIPE_API_KEY='?planted-one/)
+    expect(stdout).toMatch(/MAIL_PASSWORD='?planted-two/)
+    await succeeds('plan --exit-code')
+    await succeeds('why warehouse')
+  } finally {
+    await plenum('down')
+  }
+})
