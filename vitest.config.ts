@@ -48,6 +48,7 @@ const ALSO_ON_VAULT = [
   'import-numbers',
   'kv1',
   'leases',
+  'login',
   'names-fuzz',
   'access',
   'people',

@@ -96,7 +96,7 @@ const TABLE = parseTable({
   'features/backup/model': 'core/backups vault',
   'features/ci/model': 'core/plan hub node:path yaml',
   'features/cluster': 'features/credentials features/people',
-  'features/cluster/cli': 'features/credentials/cli',
+  'features/cluster/cli': 'features/credentials/cli features/login/cli',
   'features/cluster/model': 'core/cluster server/hcl',
   'features/doctor/cli': 'features/adopt features/adopt/cli',
   'features/doctor/model': 'airflow airflow/db airflow/detect sources/dags sources/read node:path zod',
@@ -105,6 +105,8 @@ const TABLE = parseTable({
   'features/import': 'features/doctor',
   'features/init': 'features/doctor features/import',
   'features/lifecycle/cli': 'features/rotate',
+  'features/login': 'features/people',
+  'features/login/cli': 'features/people',
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
   'features/revoke': 'features/people features/rotate',
@@ -306,7 +308,7 @@ const STARTS_PROCESSES = {
   'features/cluster/local-cluster.ts': 'calls `ps` synchronously, as it reads /proc where that exists',
   'features/cluster/node-process.ts': 'a node keeps running, and logs to a file',
   'features/lifecycle/cli/detached.ts': 'the server outlives the command, and reports over IPC',
-  'features/ui/cli/browser.ts': 'the browser outlives the command',
+  'terminal/browser.ts': 'the browser outlives the command',
   'terminal/input.ts': 'the editor gets the terminal',
 }
 

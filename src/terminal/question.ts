@@ -3,7 +3,7 @@
  * loaded when one is asked.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { CommandError } from '../base/findings/failure.ts'
+import { CommandError, wrongCall } from '../base/findings/failure.ts'
 import { withoutFinalNewline } from '../base/text/final-newline.ts'
 import type { Io } from './io.ts'
 import { forTerminal } from './paint.ts'
@@ -40,6 +40,13 @@ export async function askSecret(
   { hint = 'run it again: it goes on where it stopped', complaintOf }: { hint?: string; complaintOf?: Check } = {},
 ): Promise<Sensitive<string>> {
   return sensitive(await askUntilValid(question, (asked) => ask(asked, true, io, hint), complaintOf))
+}
+
+/** Asks twice. @throws {CommandError} if the person cancels, or the answers differ. */
+export async function askNewPassword(question: string, io: Io): Promise<Sensitive<string>> {
+  const password = await askSecret(question, io)
+  if ((await askSecret('Confirm password', io)).reveal() === password.reveal()) return password
+  throw wrongCall('the two passwords differ', 'nothing was changed')
 }
 
 /** Asks again as long as `complaintOf` finds something wrong. @throws {CommandError} if the person cancels. */

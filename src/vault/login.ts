@@ -72,7 +72,12 @@ async function logIn(
 ): Promise<LoginResult> {
   const path = `auth/${encodeFolder(mount)}/${below}`
   const answer = await transport.login(path, body)
-  const auth = new Field(answer.body, { method: 'POST', path, address: transport.address }).at('auth')
+  return loginResultOf(new Field(answer.body, { method: 'POST', path, address: transport.address }))
+}
+
+/** Reads the response to a login or a renewal. */
+export function loginResultOf(body: Field): LoginResult {
+  const auth = body.at('auth')
   const token = auth.at('client_token').string()
   if (!isToken(token)) auth.at('client_token').refuse('a token')
   return {

@@ -10,7 +10,7 @@ import { exactJsonText, type Sensitive, sensitive } from '../base/sensitive/inde
 import type { VaultClient } from './client.ts'
 import { VaultError, VaultUsageError } from './errors.ts'
 import { inMount, readSecret } from './kv2.ts'
-import { readServiceFile, serviceClient } from './service-folder.ts'
+import { readServiceFile, serviceClient, type ServiceFile } from './service-folder.ts'
 import { revokeSelf } from './token.ts'
 
 export interface ServiceOptions {
@@ -51,7 +51,7 @@ const MAX_PAUSE_MS = 2 ** 31 - 1
 
 /** Logs in and reads every secret, or throws. It keeps no process alive. @throws {VaultError | VaultUsageError} */
 export async function openSecrets(options: ServiceOptions = {}): Promise<ServiceSecrets> {
-  const { env = process.env, refreshMs = 30_000, onChange, onError = (error) => process.emitWarning(error) } = options
+  const { env = process.env } = options
   const folder = options.credentials ?? env['PLENUM_CREDENTIALS']
   if (!folder)
     throw new VaultUsageError(
@@ -60,10 +60,28 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
       "name the project's credential folder in credentials or PLENUM_CREDENTIALS",
     )
   const client = await serviceClient(folder, env)
+  return followSecrets({ client, describe: () => readServiceFile(folder), ownsToken: true }, options)
+}
+
+export type FollowOptions = Omit<ServiceOptions, 'credentials' | 'env'>
+
+interface SecretSource {
+  /** Closed with the secrets. */
+  readonly client: VaultClient
+  /** Called before each reading. */
+  readonly describe: () => Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary'>
+  /** Whether to revoke the client's token at the end. */
+  readonly ownsToken: boolean
+}
+
+/** `openSecrets` with any login. @throws {VaultError | VaultUsageError} */
+export async function followSecrets(source: SecretSource, options: FollowOptions): Promise<ServiceSecrets> {
+  const { client } = source
+  const { refreshMs = 30_000, onChange, onError = (error) => process.emitWarning(error) } = options
   const report = (error: unknown) => onError(error instanceof Error ? error : new Error(String(error)))
   const reading = new AbortController()
   setMaxListeners(0, reading.signal)
-  const read = () => readAll(client, folder, options.secrets, reading.signal)
+  const read = () => readAll(source, options.secrets, reading.signal)
   let held = await read().catch(async (error: unknown) => {
     await client.close()
     throw error
@@ -85,7 +103,7 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
   }
   const leave = async () => {
     reading.abort()
-    await revokeSelf(client, AbortSignal.timeout(LOGOUT_MS)).catch(report)
+    if (source.ownsToken) await revokeSelf(client, AbortSignal.timeout(LOGOUT_MS)).catch(report)
     await client.close()
   }
   if (refreshMs > 0) void follow()
@@ -101,12 +119,11 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
 }
 
 async function readAll(
-  client: VaultClient,
-  folder: string,
+  { client, describe }: SecretSource,
   only: ServiceOptions['secrets'],
   signal: AbortSignal,
 ): Promise<ServiceField[]> {
-  const { mount, path, secrets, binary } = readServiceFile(folder)
+  const { mount, path, secrets, binary } = describe()
   const fields = await mapBounded([...new Set(only ?? secrets)], client.pace, async (secret) => {
     const place = `${path}/${secret}`
     const read = await readSecret(client, mount, place, { exactNumbers: true, signal })

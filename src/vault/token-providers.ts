@@ -25,6 +25,8 @@ export interface TokenProvider {
    * may do better. If so, the client gets it with `token()` and sends the request once more.
    */
   invalidate(used: Sensitive<string>): boolean
+  /** Advice for a 403 that is specific to this login. */
+  readonly deniedHint?: string | undefined
 }
 
 export const NO_TOKEN: Sensitive<string> = sensitive('')
@@ -92,6 +94,7 @@ export function platformToken({ mount, role, tokenFile, now }: PlatformTokenOpti
 export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): TokenProvider {
   let passed: Promise<void> | undefined
   return {
+    deniedHint: tokens.deniedHint,
     async token(login) {
       await (passed ??= check().catch((error: unknown) => {
         passed = undefined

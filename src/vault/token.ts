@@ -3,6 +3,7 @@ import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
+import { type LoginResult, loginResultOf } from './login.ts'
 
 export interface TokenInfo {
   readonly accessor: string
@@ -36,6 +37,11 @@ export async function lookupSelf(client: VaultClient, signal?: AbortSignal): Pro
     renewable: data.at('renewable').optional()?.boolean() ?? false,
     metadata: data.at('meta').stringMap(),
   }
+}
+
+/** Extends the client's token by its usual time, up to its maximum. */
+export async function renewSelf(client: VaultClient): Promise<LoginResult> {
+  return loginResultOf((await ask(client, 'POST', 'auth/token/renew-self', { body: {} })).body)
 }
 
 /** Revokes the client's token and its children at once. A job that has logged in should do this at its end. */

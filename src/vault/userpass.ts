@@ -40,6 +40,11 @@ export async function writeUser(
   await ask(client, 'POST', pathOf(user), { body: settings, signal })
 }
 
+/** Needs only the permission to change this one password. */
+export async function setOwnPassword(client: VaultClient, user: UserPlace, password: Sensitive<string>): Promise<void> {
+  await ask(client, 'POST', `${pathOf(user)}/password`, { body: password.map((text) => ({ password: text })) })
+}
+
 /** The user's tokens stay valid. */
 export async function deleteUser(client: VaultClient, user: UserPlace, signal?: AbortSignal): Promise<void> {
   await ask(client, 'DELETE', pathOf(user), { signal })

@@ -2,6 +2,7 @@
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
+import type { Field } from './decode.ts'
 
 export interface Wrapped {
   readonly token: Sensitive<string>
@@ -20,4 +21,14 @@ export async function wrapData(
   const info = body.at('wrap_info')
   const expiresAt = info.at('creation_time').time() + info.at('ttl').count() * 1000
   return { token: sensitive(info.at('token').string()), expiresAt }
+}
+
+/** Checks a wrapping token without using it up. One that is used or expired is a VaultError 'vault-bad-request'. */
+export async function lookupWrapped(client: VaultClient, token: Sensitive<string>, signal: AbortSignal): Promise<void> {
+  await ask(client, 'POST', 'sys/wrapping/lookup', { body: token.map((text) => ({ token: text })), signal })
+}
+
+/** The client's token is the wrapping token. */
+export async function unwrapData(client: VaultClient): Promise<Field> {
+  return (await ask(client, 'POST', 'sys/wrapping/unwrap')).body.at('data')
 }

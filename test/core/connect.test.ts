@@ -472,7 +472,7 @@ describe('the check of the server', () => {
   })
 
   it('keeps a saved session from every address but its own', async () => {
-    saveSession(open(), await endpointOf(open()), sensitive(target.token), Date.now() + 60_000)
+    saveSession(open(), await endpointOf(open()), { token: sensitive(target.token), expiresAt: Date.now() + 60_000 })
     await expect(plenum.planHub(open({ VAULT_ADDR: unrelated.address }), HOW)).rejects.toThrow(OTHER_VAULT)
     expectNothingSent(unrelated)
   })
@@ -512,7 +512,10 @@ describe('the order of logins', () => {
     const secrets = { VAULT_TOKEN: await token(), session: await token(), declared: login.HUB_SECRET_ID }
     const hub = open(available.includes('VAULT_TOKEN') ? { VAULT_TOKEN: secrets.VAULT_TOKEN } : {})
     const endpoint = await endpointOf(hub)
-    saveSession(hub, endpoint, sensitive(secrets.session), available.includes('session') ? Date.now() + 60_000 : 0)
+    saveSession(hub, endpoint, {
+      token: sensitive(secrets.session),
+      expiresAt: available.includes('session') ? Date.now() + 60_000 : 0,
+    })
     const role = as.purpose?.kind ?? as
     if (available.includes('own')) secrets.own = secretIdOf(role)
     else rmSync(credentials(role), { recursive: true, force: true })

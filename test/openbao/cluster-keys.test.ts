@@ -5,7 +5,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import { serverConfig } from '../../src/core/cluster/server-config.ts'
 import { type KeyFile, openKeyFiles } from '../../src/features/cluster/keys/key-files.ts'
 import { firstRootToken, newRootToken } from '../../src/features/cluster/keys/root-token.ts'
-import { signIn, signOut } from '../../src/features/cluster/keys/sign-in.ts'
+import { startPasswordSession } from '../../src/core/runtime/start-session.ts'
+import { administrator } from '../../src/features/cluster/keys/administrator.ts'
+import { logIn, logOut } from '../../src/features/login/login.ts'
 import {
   applyHub,
   changeGroup,
@@ -34,6 +36,11 @@ import {
 } from '../../src/vault/index.ts'
 import { failureOf, type KeyedCluster, keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
 import { startOidcIssuer } from '../vault/oidc.helper.ts'
+
+async function signIn(hub, how) {
+  const authenticate = async (at) => startPasswordSession(at, administrator(how.admin), await how.password(false))
+  return (await logIn(hub, { ...how, authenticate })).session
+}
 
 const DAY = 86_400_000
 const EDIT = { kind: 'add', right: 'edit', projects: 'all' } as const
@@ -172,7 +179,7 @@ describe('a node with Shamir shares', () => {
 
   it('renews what ends with nobody signed in, by a role that reads no secret', async () => {
     const { token } = await signIn(c.hub, c.how())
-    await signOut(c.hub, c.how())
+    await logOut(c.hub, c.how())
     expect(await failureOf(c.ask(lookupSelf, staticToken(token)))).toMatch(/^vault-denied/)
     expect((await renewCredentials(c.hub, c.how())).issued).toEqual([])
     const later = { ...c.how(), now: Date.now() + 80 * DAY }
@@ -225,7 +232,7 @@ describe('a node with Shamir shares', () => {
   })
 
   it('has a way back when the password is lost', async () => {
-    await signOut(c.hub, c.how())
+    await logOut(c.hub, c.how())
     expect(await failureOf(newRootToken(c.hub, c.how()))).toMatch(/^cluster-root-refused/)
     await c.restart('bao-1', (text) =>
       text.replace('listener "tcp" {', '$&\n  disable_unauthed_generate_root_endpoints = false'),

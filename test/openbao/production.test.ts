@@ -174,7 +174,7 @@ it('takes the example hub from config to a hardened cluster, with all its versio
   declare(['environments', 'prod'], { vault: { ...vault, airflow_credentials_dir: '/etc/plenum' } })
   await shell(harden)
   await shell(move)
-  const login = await shell('plenum cluster login -e prod --password-file "$SAFE/admin.password" --print-token')
+  const login = await shell('plenum login --admin -e prod --password-file "$SAFE/admin.password" --print-token')
   token = login.slice(0, login.indexOf('\n'))
   await expectEverything()
   const settings = Object.entries(environmentOf('/tmp')).map(([name, value]) => `${name}=${value}`)

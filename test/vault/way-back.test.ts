@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/features/index.ts'
-import { signOut } from '../../src/features/cluster/keys/sign-in.ts'
+import { logOut } from '../../src/features/login/login.ts'
 import { lookupSelf, sealStatus, sensitive, staticToken } from '../../src/vault/index.ts'
 import { keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
 
@@ -18,7 +18,7 @@ it('gives a root token to an administrator, and to the shares alone by following
   expect((await c.ask(lookupSelf, first)).policies).toEqual(['root'])
   await c.ask((client) => client.request('POST', 'auth/token/revoke-self'), first)
 
-  await signOut(c.hub, c.how())
+  await logOut(c.hub, c.how())
   const refused = await c.run(GENERATE)
   const [, setting = 'none'] = /`([^`]+)` at the top level/.exec(refused.stderr) ?? []
   expect([refused.status, refused.stderr.includes('disable_unauthed')]).toEqual([1, false])

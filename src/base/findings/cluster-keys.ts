@@ -48,7 +48,7 @@ export const CLUSTER_KEYS = {
   },
   'cluster-no-recovery-keys': {
     happened: 'the cluster initialised itself, and nobody has shares for a new root token',
-    mend: 'run `plenum cluster login`, then `plenum cluster init`',
+    mend: 'run `plenum login --admin`, then `plenum cluster init`',
   },
   'cluster-audit-devices': {
     happened: 'the cluster has no audit device, which `harden` refuses; as a warning, it has only one',
@@ -60,7 +60,7 @@ export const CLUSTER_KEYS = {
   },
   'cluster-sign-in': {
     happened: "a password, a session or a timer's credentials are missing or refused",
-    mend: 'run `plenum cluster login`; for a lost password see [cluster-keys.md](cluster-keys.md#the-way-back)',
+    mend: 'run `plenum login --admin`; for a lost password see [cluster-keys.md](cluster-keys.md#the-way-back)',
   },
   'cluster-root-alive': {
     happened: 'a warning: a root token is valid',

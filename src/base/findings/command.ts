@@ -57,11 +57,31 @@ export const COMMAND = {
   },
   'environment-auth': {
     happened: '`auth` of this environment refers to a variable that is not set, or to a file that cannot be read',
-    mend: 'set the variable or correct the file; or give a token with `VAULT_TOKEN`',
+    mend: 'set the variable or correct the file; or run `plenum login`',
   },
   'token-missing': {
     happened: 'Plenum has no token for this Vault',
-    mend: 'set `VAULT_TOKEN`, log in with `vault login` or `plenum cluster login`, or declare `auth` for the environment',
+    mend: 'run `plenum login`, set `VAULT_TOKEN`, or declare `auth` for the environment',
+  },
+  'login-refused': {
+    happened: 'Vault or the identity provider refused the login, or the login could not be completed',
+    mend: 'check the name, password and environment; five failed attempts lock a name for 15 minutes. See [people.md](people.md#log-in)',
+  },
+  'own-login': {
+    happened: 'this machine has no credential folder for the project, so `exec` or `env` uses your own login',
+    mend: 'nothing, on your own computer; give a deployed service its [credential folder](services.md)',
+  },
+  'login-expired': {
+    happened: 'your login has expired or was revoked',
+    mend: 'run `plenum login`',
+  },
+  'invite-unusable': {
+    happened: 'the invite link has expired, was used or replaced, or is for another Vault',
+    mend: 'ask the operator to run `plenum people link NAME`',
+  },
+  'login-not-revoked': {
+    happened: 'the login was removed from this machine, but Vault did not revoke its token',
+    mend: 'wait until it expires, or ask the operator to run `plenum people link NAME`, which ends your sessions',
   },
   'operator-credentials-missing': {
     happened:

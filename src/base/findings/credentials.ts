@@ -2,7 +2,7 @@
 export const CREDENTIALS = {
   'credentials-ending': {
     happened: 'a secret-id or certificate ends soon or has ended, or the token may not replace it',
-    mend: 'run `plenum credentials renew` or `plenum cluster renew`, if need be after `plenum cluster login`',
+    mend: 'run `plenum credentials renew` or `plenum cluster renew`, if need be after `plenum login --admin`',
   },
   'credentials-replaced': {
     happened: 'a warning: a replaced secret-id still works, because nothing proves that its readers have the new one',

@@ -24,7 +24,7 @@ export const VAULT = {
   },
   'vault-denied': {
     happened: '403: there is no token, it is no longer valid, or its policies do not allow this',
-    hint: 'check the token for typos and expiry; `vault token lookup` shows whether it is valid, and its policies\nit comes from VAULT_TOKEN, else from `plenum cluster login`, `auth` of the environment in plenum.yaml, or `vault login`',
+    hint: '`plenum whoami` shows whether your login is valid, where it comes from, and its roles\nif it has expired, run `plenum login`, or replace VAULT_TOKEN if that is set',
   },
   'vault-bad-request': {
     happened:

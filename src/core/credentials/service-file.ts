@@ -1,12 +1,12 @@
 /** Writes `service.json` into each project's credential folder: what a service needs to know of plenum.yaml. */
+import { lstatSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { type Hub, projectFolder, shortRoleName, vaultNameOf } from '../../hub/index.ts'
 import { type FolderVault, readServiceFile, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
 import type { CredentialFiles } from '../runtime/credential-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
-import type { Observer } from '../runtime/observer.ts'
-import { type HubOptions, type OpenHub, openHub, requireProject } from '../runtime/open-hub.ts'
+import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { writeCaCopy } from './ca-copies.ts'
 import { stampAsRead } from './stamp.ts'
@@ -14,7 +14,7 @@ import { stampAsRead } from './stamp.ts'
 export function writeServiceFiles(hub: OpenHub, endpoint: Endpoint, clusterId: string | undefined): void {
   for (const { name } of hub.hub.projects) {
     const files = filesOf(hub, name)
-    write(files.folder, { format: 1, clusterId, ...prepareFolder(files, endpoint), ...declared(hub.hub, name) })
+    write(files.folder, { format: 1, clusterId, ...prepareFolder(files, endpoint), ...declaredService(hub.hub, name) })
   }
 }
 
@@ -28,20 +28,26 @@ export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): Folde
   return { addresses, namespace, authority: pem && basename(files.authority) }
 }
 
-/** Brings a project's file up to date with plenum.yaml, and returns its folder. */
-export function updateServiceFile(options: HubOptions, given: string | undefined, observer: Observer): string {
-  const hub = openHub(options, observer, 'unchecked')
-  const names = hub.hub.projects.map(({ name }) => name)
+/** @throws {CommandError} unless `given` is a project, or the hub has only one */
+export function chooseProject(hub: Hub, given: string | undefined): string {
+  const names = hub.projects.map(({ name }) => name)
   const project = given ?? (names.length === 1 ? names[0] : undefined)
   if (project === undefined)
     throw wrongCall('the project is not named', `choose one with --project: ${names.join(', ')}`)
-  requireProject(hub.hub, project)
+  requireProject(hub, project)
+  return project
+}
+
+/** Brings a project's file up to date with plenum.yaml, and returns its folder. Undefined if there is no such folder. */
+export function updateServiceFile(hub: OpenHub, project: string): string | undefined {
   const { folder } = filesOf(hub, project)
-  write(folder, { ...readServiceFile(folder), ...declared(hub.hub, project) })
+  // A folder that is empty, unreadable or a dangling link is broken, not absent.
+  if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) return undefined
+  write(folder, { ...readServiceFile(folder), ...declaredService(hub.hub, project) })
   return folder
 }
 
-function declared(hub: Hub, project: string): Omit<ServiceFile, 'format' | 'addresses'> {
+export function declaredService(hub: Hub, project: string): Omit<ServiceFile, 'format' | 'addresses'> {
   const path = projectFolder(hub, project)
   const secrets = hub.entries
     .filter((entry) => entry.kind === 'secret' && entry.project === project)

@@ -87,13 +87,20 @@ export function copiersOf(
   )
 }
 
+const ROLES_THAT = {
+  see: 'the review role or any other',
+  read: 'the read or edit role',
+  write: 'the edit or replace role',
+}
+
 export function denied(
   hub: Hub,
   entry: Pick<Entry, 'kind' | 'id' | 'project'>,
   what: 'see' | 'read' | 'write',
 ): CommandError {
   const owner = hub.projects.find(({ name }) => name === entry.project)?.owner ?? "the hub's operator"
+  const where = entry.project === undefined ? 'all projects' : `project ${visible(entry.project)}`
   return new CommandError('entry-denied', `this token may not ${what} ${titleOf(entry)}`, {
-    hint: `ask ${owner} for access; if the token has ended, sign in again`,
+    hint: `ask ${owner} for ${ROLES_THAT[what]} in ${where}; \`plenum whoami\` shows your roles, and whether your login has expired`,
   })
 }

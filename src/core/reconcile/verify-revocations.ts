@@ -40,5 +40,5 @@ export async function requireNonePending(
 
 function isWithoutAccess(error: unknown): boolean {
   if (error instanceof VaultError) return error.status === 400 || error.status === 403
-  return error instanceof CommandError && ['token-missing', 'credentials-missing'].includes(error.code)
+  return error instanceof CommandError && ['token-missing', 'login-expired', 'credentials-missing'].includes(error.code)
 }

@@ -7,7 +7,7 @@
  *     credentials/<storeId>/operator/              role_id, secret_id of the operator (0600)
  *     agent/<digest of role and address>.key       the key of an agent's store (0600)
  *     runs/<pid>-<random>/                         Airflow's login during `plenum run` or `test`, see airflow-login.ts
- *     sessions/<digest of addresses>.json          the token of `plenum cluster login` (0600), see saved-session.ts
+ *     sessions/<digest of addresses>.json          the token of `plenum login` (0600), see saved-session.ts
  *     trusted/<digest>.json                        an address accepted for a folder (0600), see consent-records.ts
  *
  * Somebody who has only `.plenum` cannot decrypt the store in it. Somebody who has only this folder has keys, but no

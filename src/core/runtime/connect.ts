@@ -9,8 +9,9 @@
  *   monitor        its own files    VAULT_TOKEN      saved session    `auth`
  *   a `HubRole`    its own files, or its platform's token: these callers test what the role itself can read
  *
- * `auth` is the login that plenum.yaml declares, by default `~/.vault-token`. On the embedded server, the operator's
- * AppRole replaces the session and `auth`.
+ * `auth` is the login that plenum.yaml declares, by default `~/.vault-token`. On the embedded server it is the
+ * operator's AppRole. An expired session stops a person's command, but a job must outlast whoever logged in on its
+ * machine: it skips a session that has expired, or that is for the embedded server.
  *
  * Invariant: role files, platform tokens and declared logins reach only a server that passes `requireOwnServer`. A
  * session is found only at the addresses where it was made. VAULT_TOKEN and `~/.vault-token` go wherever VAULT_ADDR
@@ -49,7 +50,8 @@ import { type OpenHub, shown } from './open-hub.ts'
 import { refuseOtherEnvironment, requireOwnServer, type ServerCheck } from './own-server.ts'
 import { homeOf } from './process-env.ts'
 import { isReadable, requireCredentials, roleFiles, whereAirflowIs } from './role-files.ts'
-import { readSession } from './saved-session.ts'
+import { readSession, type SavedSession } from './saved-session.ts'
+import { sessionTokens } from './session-tokens.ts'
 
 /** A command that can run unattended, with a role of its own. */
 export type Job = 'sync' | keyof typeof TIMER
@@ -61,8 +63,6 @@ export interface ConnectOptions {
   readonly issued?: Credentials | undefined
   /** Has the VAULT_TOKEN that counts. Default: the hub's variables. */
   readonly env?: NodeJS.ProcessEnv | undefined
-  /** The saved session was refused, so `renew` uses its own files if it has any. */
-  readonly isSessionOver?: boolean | undefined
 }
 
 /**
@@ -75,11 +75,11 @@ export function connect(hub: OpenHub, options: ConnectOptions): VaultClient {
 
 /** The login of `connect`, for callers that need the token itself or several clients. @throws {CommandError} */
 export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider {
-  const { as, endpoint, issued, env = hub.env.all(), isSessionOver = false } = options
+  const { as, endpoint, issued, env = hub.env.all() } = options
   if (issued !== undefined) return appRoleTokens(issued)
   if (typeof as === 'object') return roleTokens(hub, as, endpoint)
-  const own = as === 'operator' ? undefined : jobTokens(hub, as, endpoint, env, isSessionOver)
-  return own ?? operatorTokens(hub, endpoint, env, refusalFolderFor(hub, as))
+  const own = as === 'operator' ? undefined : jobTokens(hub, as, endpoint, env)
+  return own ?? operatorTokens(hub, as, endpoint, env)
 }
 
 /** Where the login for `as: 'operator'` comes from. */
@@ -87,8 +87,8 @@ export type LoginSource = 'VAULT_TOKEN' | 'session' | 'embedded' | 'auth' | 'tok
 
 export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): LoginSource {
   if (readVaultEnvironment(env).token !== undefined) return 'VAULT_TOKEN'
-  if (endpoint.storeId !== undefined) return 'embedded'
   if (readSession(hub, endpoint) !== undefined) return 'session'
+  if (endpoint.storeId !== undefined) return 'embedded'
   return hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient' ? 'auth' : 'token-file'
 }
 
@@ -98,25 +98,31 @@ export function usesOwnRole(hub: OpenHub, job: Job, endpoint: Endpoint): boolean
 }
 
 /** The token in VAULT_TOKEN, else the one that `vault login` saved. @throws {CommandError} if there is neither. */
-export function ambientTokens(env: NodeJS.ProcessEnv, where = ''): TokenProvider {
+export function ambientTokens(env: NodeJS.ProcessEnv, hub?: OpenHub): TokenProvider {
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return staticToken(token)
   const file = join(homeOf(env), '.vault-token')
   if (existsSync(file)) return fileToken(file)
-  throw new CommandError('token-missing', `no token${where}`, {
-    hint: 'set VAULT_TOKEN, log in with `vault login` or `plenum cluster login`, or declare `auth` for the environment in plenum.yaml',
+  if (hub === undefined) throw new CommandError('token-missing', 'no token', { hint: 'set VAULT_TOKEN' })
+  throw new CommandError('token-missing', `not logged in to ${hub.environment}`, {
+    hint: 'run `plenum login`, set VAULT_TOKEN, or declare `auth` for the environment in plenum.yaml',
   })
 }
 
-function jobTokens(
-  hub: OpenHub,
-  job: Job,
-  endpoint: Endpoint,
-  env: NodeJS.ProcessEnv,
-  isSessionOver = false,
-): TokenProvider | undefined {
+function jobTokens(hub: OpenHub, job: Job, endpoint: Endpoint, env: NodeJS.ProcessEnv): TokenProvider | undefined {
   if (job !== 'monitor' && readVaultEnvironment(env).token !== undefined) return undefined
-  if (job === 'renew' && !isSessionOver && readSession(hub, endpoint) !== undefined) return undefined
+  if (job === 'renew' && sessionFor(hub, job, endpoint) !== undefined) return undefined
+  return jobRoleTokens(hub, job, endpoint)
+}
+
+function sessionFor(hub: OpenHub, as: 'operator' | Job, endpoint: Endpoint): SavedSession | undefined {
+  const session = readSession(hub, endpoint)
+  if (as === 'operator' || session === undefined) return session
+  return endpoint.storeId === undefined && session.expiresAt > Date.now() ? session : undefined
+}
+
+/** The job's own role, whatever other login there is. Undefined if this machine does not have its files. */
+export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): TokenProvider | undefined {
   // The embedded server is backed up with its unseal key, and has no such role.
   if (job === 'backup' && hub.target.kind === 'embedded') return undefined
   const files = hub.run.credentials(hub.environment, job)
@@ -162,25 +168,21 @@ function roleTokens(hub: OpenHub, role: HubRole, endpoint: Endpoint): TokenProvi
   return guarded(hub, endpoint, platformToken({ mount, role: name, tokenFile, now: Date.now }))
 }
 
-function operatorTokens(
-  hub: OpenHub,
-  endpoint: Endpoint,
-  env: NodeJS.ProcessEnv,
-  refusalFolder: string | undefined,
-): TokenProvider {
+function operatorTokens(hub: OpenHub, as: 'operator' | Job, endpoint: Endpoint, env: NodeJS.ProcessEnv): TokenProvider {
   const own = (tokens: TokenProvider) => afterCheck(() => refuseOtherEnvironment(hub, endpoint), tokens)
   const { token } = readVaultEnvironment(env)
   if (token !== undefined) return own(staticToken(token))
+  const session = sessionFor(hub, as, endpoint)
+  if (session !== undefined) return own(sessionTokens(hub, endpoint, session))
   if (endpoint.storeId !== undefined) return embeddedTokens(hub, endpoint.storeId)
-  const session = readSession(hub, endpoint)
-  if (session !== undefined) return staticToken(session)
-  const { target, environment } = hub
+  const { target } = hub
   if (target.kind === 'embedded' || target.auth.kind === 'ambient')
-    return own(ambientTokens({ HOME: hub.env.get('HOME') }, ` for environment ${environment}`))
+    return own(ambientTokens({ HOME: hub.env.get('HOME') }, hub))
   const { auth } = target
   if (auth.kind === 'token') return guarded(hub, endpoint, staticToken(credential(hub, 'token', auth.token)))
   const roleId = credential(hub, 'approle.role_id', auth.roleId)
   const secretId = credential(hub, 'approle.secret_id', auth.secretId)
+  const refusalFolder = refusalFolderFor(hub, as)
   return guarded(hub, endpoint, appRoleToken({ mount: auth.mount, roleId, secretId, now: Date.now, refusalFolder }))
 }
 
@@ -197,7 +199,7 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
   const credentials = readCredentials(files)
   if (credentials === undefined) {
     throw new CommandError('operator-credentials-missing', `no operator credentials in ${files.folder}`, {
-      hint: '`plenum down`, then `plenum up` issues new ones; or give a token with VAULT_TOKEN',
+      hint: "if this is your server, `plenum down`, then `plenum up` issues new ones; on somebody else's, run `plenum login`",
     })
   }
   return appRoleTokens(credentials)
@@ -220,7 +222,7 @@ function credential(hub: OpenHub, field: string, reference: Reference): Sensitiv
       'environment-auth',
       `${shown(hub.hub.file)}: environments.${hub.environment}.vault.auth.${field}: ${what}`,
       {
-        hint: missing.kind === 'env' ? 'set it, or give a token with VAULT_TOKEN' : 'is it there, and may you read it?',
+        hint: `${missing.kind === 'env' ? 'set it' : 'check its path and permissions'}, or log in as yourself with \`plenum login\``,
         cause,
       },
     )

@@ -176,7 +176,7 @@ export function embeddedEndpoint(
 }
 
 export function openClient(endpoint: Endpoint, tokens: TokenProvider): VaultClient {
-  const deniedHint = endpoint.storeId === undefined ? undefined : EMBEDDED_DENIED
+  const deniedHint = tokens.deniedHint ?? (endpoint.storeId === undefined ? undefined : EMBEDDED_DENIED)
   return new VaultClient({ ...endpoint.connection, tokens, deniedHint })
 }
 

@@ -65,7 +65,7 @@ function holderOf(hub: Hub, { path, displayName, metadata }: TokenInfo): Pick<Id
   return { kind: 'token', name: displayName, method: 'token' }
 }
 
-const SOURCES: Readonly<Record<LoginSource, string>> = {
+export const SOURCES: Readonly<Record<LoginSource, string>> = {
   VAULT_TOKEN: 'VAULT_TOKEN',
   session: 'plenum login',
   embedded: "the embedded server's credentials on this machine",

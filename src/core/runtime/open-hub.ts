@@ -141,7 +141,7 @@ export function embeddedOf({ environments }: Hub): string[] {
 }
 
 /** The command line for this environment: `plenum up`, `plenum up -e staging`. */
-export function callFor(command: 'up' | 'down', { environment }: Pick<OpenHub, 'environment'>): string {
+export function callFor(command: string, { environment }: Pick<OpenHub, 'environment'>): string {
   return environment === 'dev' ? `plenum ${command}` : `plenum ${command} -e ${environment}`
 }
 

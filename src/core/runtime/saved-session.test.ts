@@ -17,7 +17,12 @@ afterAll(() => rmSync(home, { recursive: true }))
 it('opens a session of version 1, at its own addresses alone', () => {
   writeFileSync(FILE, '{"version":1,"token":"canary","expiresAt":9999999999999}')
   const places = [PLACE, at('https://b', 'https://a'), at('https://a', 'https://b', 'https://c'), at('https://c')]
-  expect(places.map((place) => readSession(user, place)?.reveal())).toEqual(['canary', 'canary', undefined, undefined])
+  expect(places.map((place) => readSession(user, place)?.token.reveal())).toEqual([
+    'canary',
+    'canary',
+    undefined,
+    undefined,
+  ])
 })
 
 it.each(['canary', '{"version":2,"token":"canary","expiresAt":1}'])('refuses %s without quoting it', (text) => {
@@ -25,7 +30,13 @@ it.each(['canary', '{"version":2,"token":"canary","expiresAt":1}'])('refuses %s 
   expect(() => readSession(user, PLACE)).toThrow(/^\S+ is not a session of version 1$/)
 })
 
-it('keeps a session private, and not beyond its time', () => {
-  saveSession(user, PLACE, sensitive('canary'), Date.now() - 1)
+it('keeps a session private, and ignores one of an older release once it has expired', () => {
+  saveSession(user, PLACE, { token: sensitive('canary'), expiresAt: Date.now() - 1 })
   expect([statSync(FILE).mode & 0o777, readSession(user, PLACE)]).toEqual([0o600, undefined])
+})
+
+it('opens an expired session that records its method', () => {
+  const method = '{"kind":"password","mount":"plenum-quay","name":"pat"}'
+  writeFileSync(FILE, `{"version":1,"token":"canary","method":${method},"expiresAt":2,"renewAt":1,"isPrinted":true}`)
+  expect(readSession(user, PLACE)).toMatchObject({ method: JSON.parse(method), renewAt: 1, isPrinted: true })
 })

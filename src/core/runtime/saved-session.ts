@@ -1,8 +1,9 @@
 /**
- * Keeps the token of `plenum cluster login` in the user's configuration folder, for the commands that follow.
+ * Keeps the token of `plenum login` in the user's configuration folder, for the commands that follow.
  *
  * Invariant: the token goes only to the addresses at which it was made. The file is named after all of them, so a
- * plenum.yaml or a VAULT_ADDR with one other address finds no session.
+ * plenum.yaml or a VAULT_ADDR with one other address finds no session. Embedded servers share and change their ports, so
+ * theirs is named after the server's folder.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -15,40 +16,86 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import { parseRecord } from '../../base/json/record.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
-type User = Pick<OpenHub, 'config'>
+type User = Pick<OpenHub, 'config' | 'run'>
 
-interface SessionLocation {
-  readonly connection: Pick<VaultClientOptions, 'address' | 'otherAddresses' | 'namespace'>
+/** An `Endpoint` is one. */
+export type SessionLocation =
+  | { readonly kind: 'embedded' }
+  | {
+      readonly kind?: 'remote'
+      readonly connection: Pick<VaultClientOptions, 'address' | 'otherAddresses' | 'namespace'>
+    }
+
+/** How somebody logged in. The next `plenum login` repeats it. */
+export type LoginMethod =
+  | { readonly kind: 'password'; readonly mount: string; readonly name: string }
+  | { readonly kind: 'oidc'; readonly mount: string; readonly role: string }
+  | { readonly kind: 'token' }
+
+export interface SavedSession {
+  readonly token: Sensitive<string>
+  /** Unix ms, as of the last renewal. */
+  readonly expiresAt: number
+  /** When to renew it next, in Unix ms. Undefined if it cannot be renewed. */
+  readonly renewAt?: number | undefined
+  /** Undefined in the sessions of older releases, which are an administrator's. */
+  readonly method?: LoginMethod | undefined
+  /** The token was printed, so other programs may use it. */
+  readonly isPrinted?: boolean | undefined
 }
 
-/** Undefined if there is none, or its time is over. @throws {CommandError} */
-export function readSession(user: User, place: SessionLocation): Sensitive<string> | undefined {
+/** The `expiresAt` of a token that does not expire. */
+export const NEVER: number = Number.MAX_SAFE_INTEGER
+
+/**
+ * Also returns an expired session, so that commands report it instead of using another login. Older releases left theirs
+ * behind on machines that rely on another login, so those count as absent once they have expired.
+ * @throws {CommandError}
+ */
+export function readSession(user: User, place: SessionLocation): SavedSession | undefined {
   const file = fileOf(user, place)
   if (!existsSync(file)) return undefined
   // The error of `JSON.parse` would quote the token.
-  const { version, token, expiresAt } = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()) ?? {}
+  const stored = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()) ?? {}
+  const { version, token, expiresAt, renewAt, isPrinted } = stored
   if (version !== 1 || typeof token !== 'string' || typeof expiresAt !== 'number')
     throw new CommandError('cluster-sign-in', `${file} is not a session of version 1`, {
-      hint: '`plenum cluster login` replaces it',
+      hint: '`plenum login` replaces it, and `plenum logout` removes it',
     })
-  return expiresAt > Date.now() ? sensitive(token) : undefined
+  const method = parseMethod(stored['method'])
+  if (method === undefined && expiresAt <= Date.now()) return undefined
+  return {
+    token: sensitive(token),
+    expiresAt,
+    renewAt: typeof renewAt === 'number' ? renewAt : undefined,
+    method,
+    isPrinted: isPrinted === true,
+  }
 }
 
-/** `expiresAt` is in Unix ms. */
-export function saveSession(user: User, place: SessionLocation, token: Sensitive<string>, expiresAt: number): void {
+export function saveSession(user: User, place: SessionLocation, session: SavedSession): void {
   const file = fileOf(user, place)
   makePrivateFolder(dirname(file))
-  writePrivateFile(file, JSON.stringify({ version: 1, token: token.reveal(), expiresAt }))
+  writePrivateFile(file, JSON.stringify({ version: 1, ...session, token: session.token.reveal() }))
 }
 
 export function forgetSession(user: User, place: SessionLocation): void {
   rmSync(fileOf(user, place), { force: true })
 }
 
-function fileOf(
-  { config }: User,
-  { connection: { address, otherAddresses = [], namespace = '' } }: SessionLocation,
-): string {
-  const name = createHash('sha256').update([namespace, ...[address, ...otherAddresses].sort()].join('\n'))
+function parseMethod(stored: unknown): LoginMethod | undefined {
+  const { kind, mount, name, role } = Object(stored) as Record<string, unknown>
+  if (kind === 'token') return { kind }
+  if (typeof mount !== 'string') return undefined
+  if (kind === 'password' && typeof name === 'string') return { kind, mount, name }
+  return kind === 'oidc' && typeof role === 'string' ? { kind, mount, role } : undefined
+}
+
+function fileOf({ config, run }: User, place: SessionLocation): string {
+  const name = createHash('sha256').update(place.kind === 'embedded' ? run.home : addressesOf(place.connection))
   return join(config.path, 'sessions', `${name.digest('hex')}.json`)
+}
+
+function addressesOf({ address, otherAddresses = [], namespace = '' }: Omit<VaultClientOptions, 'tokens'>): string {
+  return [namespace, ...[address, ...otherAddresses].sort()].join('\n')
 }

@@ -115,7 +115,7 @@ async function serviceWay(project: Project, hub: OpenHub, listen: string | undef
     },
     next: [
       `${compose} up -d --wait openbao`,
-      `plenum cluster login -e ${SERVICE} --password-file ${shellQuote(join(dir, 'openbao/admin.password'))}`,
+      `plenum login --admin -e ${SERVICE} --password-file ${shellQuote(join(dir, 'openbao/admin.password'))}`,
       `plenum promote --from ${hub.environment} --to ${SERVICE} --yes`,
       `plenum up -e ${SERVICE} --yes`,
     ],

@@ -22,6 +22,7 @@ import type { Fetched } from './find.ts'
 import { wrongShares } from './keys.ts'
 import { SEAL_CHECK_PASSED } from './raft-snapshot.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
+import { isLoginExpired } from '../../core/runtime/session-tokens.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { stateWrittenAt } from '../../core/backups/state.ts'
@@ -81,6 +82,7 @@ async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: nu
     const writtenAt = await stateWrittenAt(client, hub.hub)
     return markedAt !== 0 && writtenAt !== markedAt
   } catch (error) {
+    if (isLoginExpired(error)) return true
     if (!(error instanceof VaultError) || error.code === 'vault-unreachable') throw error
     return (
       error.code === 'vault-denied' ||

@@ -8,7 +8,7 @@ import { findBackup, openBackup } from './find.ts'
 import type { BackupRestored, Replaced, RestoreBackupOptions } from './restore-options.ts'
 import { isEmbedded } from './running-vault.ts'
 
-const NEXT = 'next: `plenum cluster login`, `plenum cluster renew`, `plenum verify`, and a new backup'
+const NEXT = 'next: `plenum login --admin`, `plenum cluster renew`, `plenum verify`, and a new backup'
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
   const backup = await findBackup(hub, { ...options, name: options.name ?? nameToResume(hub, options) })

@@ -32,6 +32,7 @@ import { inScratchFolder } from './scratch-folder.ts'
 import { chooseProgram, requirePassive } from './scratch-program.ts'
 import { lendSeal } from './scratch-seal.ts'
 import { tokensFor } from '../../core/runtime/connect.ts'
+import { isLoginExpired } from '../../core/runtime/session-tokens.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { BackupError, reasonOf } from '../../core/backups/errors.ts'
 
@@ -137,6 +138,7 @@ async function enter(
       await withClient(openClient(scratch.endpoint, tokens), (client) => listSecrets(client, mount, ''))
       return tokens
     } catch (error) {
+      if (isLoginExpired(error)) continue
       if (!(error instanceof VaultError && ['vault-denied', 'vault-bad-request'].includes(error.code))) throw error
     }
   }

@@ -36,13 +36,13 @@ export interface RenewedCredentials extends Retirement {
   readonly denied: readonly string[]
 }
 
-const AS_OPERATOR = "run this with an operator's token, or after `plenum cluster login`"
+const AS_OPERATOR = "run this with an operator's token, or after `plenum login --admin`"
 
 function byHand({ target, run, environment }: OpenHub): string {
   if (target.kind === 'embedded') return '`plenum down`, then `plenum up` issues new ones'
   return readCredentials(run.credentials(environment, TIMER.renew)) === undefined
     ? AS_OPERATOR
-    : 'run `plenum cluster login`, then `plenum cluster harden`: it renews all, and tells the timer of new roles'
+    : 'run `plenum login --admin`, then `plenum cluster harden`: it renews all, and tells the timer of new roles'
 }
 
 /** @throws {CommandError | VaultError} */

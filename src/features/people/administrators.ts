@@ -46,7 +46,7 @@ const { mount, policy: POLICY } = ADMINISTRATORS
 /** A token's creation time is rounded down to a second, and the response is logged after it was stored. */
 const LOGGED_WITHIN_MS = 3000
 
-export const AS_ADMINISTRATOR = 'run it as an administrator, after `plenum cluster login`'
+export const AS_ADMINISTRATOR = 'run it as an administrator, after `plenum login --admin`'
 
 /** `hidden` if there may be some that this token cannot see. */
 export async function readAdministrators({ hub, client, signal }: AtVault): Promise<Administrator[] | 'hidden'> {
@@ -78,7 +78,7 @@ export async function planShutOut(
   const active = all.filter(({ canSignIn }) => canSignIn)
   if (active.length === 1 && active[0]?.name === name)
     throw new CommandError('administrator-last', `${name} is the last administrator who can sign in`, {
-      hint: 'add another with `plenum cluster harden --admin NAME`, sign in with `plenum cluster login --admin NAME`, and run this again',
+      hint: 'add another with `plenum cluster harden --admin NAME`, sign in with `plenum login --admin NAME`, and run this again',
     })
   const tokens = await listTokens(client, signal)
   const { accessor } = await lookupSelf(client, signal)
@@ -86,7 +86,7 @@ export async function planShutOut(
   const sessions = tokens.filter(({ path }) => path.toLowerCase() === `auth/${mount}/login/${name}`)
   if (sessions.some((one) => one === own || (one.entityId !== '' && one.entityId === own?.entityId)))
     throw new CommandError('revocation-of-self', `you are signed in as ${name}, and would be locked out halfway`, {
-      hint: 'sign in as another administrator with `plenum cluster login --admin NAME`, and run this again',
+      hint: 'sign in as another administrator with `plenum login --admin NAME`, and run this again',
     })
   const orphans = tokens.filter(isCreatedOrphan)
   const theirs = await createdBy(at, name, orphans, auditLogs)

@@ -6,7 +6,7 @@ export {
   planShutOut,
   readAdministrators,
 } from './administrators.ts'
-export { notPlenums } from './grants.ts'
+export { describeGrant, notPlenums } from './grants.ts'
 export { groupRemoval } from './group.ts'
 export { planLinkRemoval } from './links.ts'
 export { loginName, passwordSignInStep, personRemoval } from './person.ts'

@@ -8,9 +8,7 @@
 import { SESSION } from '../../hub/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import type { JsonRecord } from '../../vault/index.ts'
-
-/** Where `vault login -method=oidc` waits for the browser. */
-const CLI_CALLBACK = 'http://localhost:8250/oidc/callback'
+import { CLI_CALLBACK } from '../../vault/oidc.ts'
 
 const INHERITED = [
   'user_claim',

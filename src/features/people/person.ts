@@ -62,7 +62,9 @@ export interface PersonOptions extends AccessOptions {
 
 export interface PersonChanged extends AccessChanged {
   /** Whoever opens it first sets the person's password. `expiresAt` is in Unix ms. */
-  readonly link: { readonly url: Sensitive<string>; readonly expiresAt: number } | undefined
+  readonly link:
+    | { readonly url: Sensitive<string>; readonly expiresAt: number; readonly vaultAddress: string }
+    | undefined
   /** `left`: the token may not revoke them, and a warning has said how long they last. */
   readonly sessions: 'ended' | 'left' | undefined
 }
@@ -92,7 +94,7 @@ export async function changePerson(
     const { wrapped, sessions } = person
     if (wrapped === undefined) return { ...changed, sessions, link: undefined }
     const url = sensitive(`${welcome}#wrap=${encodeURIComponent(wrapped.token.reveal())}`)
-    return { ...changed, sessions, link: { url, expiresAt: wrapped.expiresAt } }
+    return { ...changed, sessions, link: { url, expiresAt: wrapped.expiresAt, vaultAddress: at.client.address } }
   })
 }
 

@@ -7,7 +7,9 @@ import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { readSession } from '../../core/runtime/saved-session.ts'
+import { openClient } from '../../core/runtime/endpoint.ts'
+import { readSession, type SavedSession } from '../../core/runtime/saved-session.ts'
+import { sessionTokens } from '../../core/runtime/session-tokens.ts'
 import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { isSameVault, variablesFor } from './variables.ts'
@@ -46,11 +48,13 @@ export function withSide<T>(
       `${hub.environment} and ${twin.environment} are the same Vault`,
       'name environments with different servers or namespaces',
     )
+  let saved: SavedSession | undefined
   return withVault({
     hub,
     observer,
     isLook,
-    env: variablesFor(hub, all, env, (connection) => readSession(hub, { connection })),
+    env: variablesFor(hub, all, env, (connection) => (saved = readSession(hub, { connection }))?.token),
+    enter: (endpoint) => saved && openClient(endpoint, sessionTokens(hub, endpoint, saved)),
     async work(endpoint, client) {
       const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
       const entries = new Map((await entriesIn(session)).map((entry) => [entry.path, entry]))

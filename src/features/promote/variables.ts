@@ -13,7 +13,7 @@ type Known = Pick<OpenHub, 'environment' | 'target'>
 type Remote = Extract<Known['target'], { kind: 'remote' }>
 
 /**
- * The variables that count for `one` of `all`. `session` finds the token of its `plenum cluster login`.
+ * The variables that count for `one` of `all`. `session` finds the token of its `plenum login`.
  * @throws {CommandError} if it needs a token, and none is known to be its own
  */
 export function variablesFor(
@@ -45,7 +45,7 @@ export function variablesFor(
     'environment-token-unclear',
     `VAULT_TOKEN and ~/.vault-token are not sent to ${environment}: ${why}`,
     {
-      hint: `if the token is that of ${environment}, set VAULT_ADDR=${target.address}\nelse run \`plenum cluster login -e ${environment}\`, or give it its own in plenum.yaml:  auth: { token: { env: NAME } }`,
+      hint: `if the token is that of ${environment}, set VAULT_ADDR=${target.address}\nelse run \`plenum login -e ${environment}\`, or give it its own in plenum.yaml:  auth: { token: { env: NAME } }`,
       status: 2,
     },
   )

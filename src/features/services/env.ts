@@ -2,7 +2,6 @@
 import { lstatSync } from 'node:fs'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readBytes } from '../../base/text/index.ts'
-import { openSecrets } from '../../vault/service.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
@@ -11,8 +10,9 @@ import { findService, type ServiceChoice } from './find-service.ts'
 import { type Variable, variablesOf } from './variables.ts'
 
 export async function readVariables(choice: ServiceChoice, observer: Observer): Promise<Variable[]> {
-  const secrets = await openSecrets({
-    ...(await findService(choice, observer)),
+  const service = await findService(choice, observer)
+  const secrets = await service.open({
+    secrets: choice.secret,
     refreshMs: 0,
     onError: ({ message }) => warn(observer, message),
   })

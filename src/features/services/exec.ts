@@ -5,8 +5,6 @@
  * starts only when every process of the last one has exited.
  */
 import { visible } from '../../base/sensitive/index.ts'
-import { readServiceFile } from '../../vault/service-folder.ts'
-import { openSecrets } from '../../vault/service.ts'
 import {
   catchSignals,
   ENDING_SIGNALS,
@@ -34,15 +32,15 @@ export async function execService(
 ): Promise<ProgramEnd> {
   const { restart = false, interval } = options
   const service = await findService(options, observer)
-  const { withheld } = readServiceFile(service.credentials)
+  const { withheld } = service
   const inherited = Object.fromEntries(
     Object.entries(withoutLogins(processEnvOf(options))).filter(([name]) => !withheld.includes(name)),
   )
   let running: Program | undefined
   let next: HandOver | undefined
   let isEnding = false
-  const secrets = await openSecrets({
-    ...service,
+  const secrets = await service.open({
+    secrets: options.secret,
     refreshMs: restart ? interval : 0,
     onError: ({ message }) => warn(observer, message, 'the program is left as it is'),
     onChange(changed) {

@@ -8,6 +8,7 @@ import type { HubOptions } from '../../core/runtime/open-hub.ts'
 import { runFolder } from '../../core/runtime/run-folder.ts'
 import { stampOf } from '../../core/credentials/stamp.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
+import { type FoundService, inFolder } from './service.ts'
 
 export interface ServiceChoice extends HubOptions {
   readonly project?: string | undefined
@@ -19,21 +20,19 @@ export interface ServiceChoice extends HubOptions {
   readonly prefix?: string | undefined
 }
 
-interface FoundService {
-  readonly credentials: string
-  readonly secrets: ServiceChoice['secret']
-  readonly env: NodeJS.ProcessEnv
-}
-
 export async function findService(choice: ServiceChoice, observer: Observer): Promise<FoundService> {
-  const { credentials, secret: secrets } = choice
-  if (credentials) return { credentials, secrets, env: processEnvOf(choice) }
+  if (choice.credentials) return inFolder(choice.credentials, processEnvOf(choice))
   // An operator's shell may point at another Vault, which must not get this environment's credentials.
   const env = { ...processEnvOf(choice), VAULT_ADDR: undefined, VAULT_NAMESPACE: undefined }
-  const folder =
-    currentFolder(choice) ??
-    (await import('../../core/credentials/service-file.ts')).updateServiceFile(choice, choice.project, observer)
-  return { credentials: folder, secrets, env }
+  const current = currentFolder(choice)
+  if (current !== undefined) return inFolder(current, env)
+  const { openHub } = await import('../../core/runtime/open-hub.ts')
+  const { chooseProject, updateServiceFile } = await import('../../core/credentials/service-file.ts')
+  const hub = openHub(choice, observer, 'unchecked')
+  const project = chooseProject(hub.hub, choice.project)
+  const folder = updateServiceFile(hub, project)
+  if (folder !== undefined) return inFolder(folder, env)
+  return (await import('./own-login.ts')).withOwnLogin(hub, project, observer)
 }
 
 function currentFolder({ hub, environment, project }: ServiceChoice): string | undefined {

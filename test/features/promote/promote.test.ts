@@ -84,7 +84,7 @@ describe('promote', () => {
       const opened = hub.open(name)
       const endpoint = await endpointOf(opened, {})
       const token = sensitive(process.env[`${name.toUpperCase()}_TOKEN`] ?? '')
-      saveSession(opened, endpoint, token, Date.now() + 3_600_000)
+      saveSession(opened, endpoint, { token, expiresAt: Date.now() + 3_600_000 })
       onTestFinished(() => forgetSession(opened, endpoint))
     }
     expect((await hub.promote({ env })).verified).toEqual(['variable:v'])

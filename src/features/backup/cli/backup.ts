@@ -141,7 +141,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   if (done.unfinished === null || done.unfinished === undefined) return 0
   screen.fail(
     `the restore is not finished: ${done.unfinished}`,
-    'run the same command again, if necessary after `plenum cluster login`; until then `plenum verify` fails',
+    'run the same command again, if necessary after `plenum login --admin`; until then `plenum verify` fails',
     'restore-unfinished',
   )
   return 1

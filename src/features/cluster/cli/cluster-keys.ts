@@ -1,11 +1,11 @@
-/** `plenum cluster init`, `unseal`, `harden`, `login`, `logout` and `root-token`. */
+/** `plenum cluster init`, `unseal`, `harden` and `root-token`. */
 import type { OidcClient } from '../keys/harden-steps.ts'
 import { hardenCluster } from '../keys/harden.ts'
 import { initCluster } from '../keys/init.ts'
 import type { KeyFile } from '../keys/key-files.ts'
 import type { NodesOptions } from '../keys/nodes.ts'
 import { firstRootToken, newRootToken } from '../keys/root-token.ts'
-import { DEFAULT_ADMIN, signIn, signOut } from '../keys/sign-in.ts'
+import { DEFAULT_ADMIN } from '../keys/administrator.ts'
 import { unsealCluster } from '../keys/unseal.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
@@ -14,8 +14,7 @@ import { identitiesOf, passwordOf, secretIn, sharesOf } from './key-input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
-import type { HardenFlags, InitFlags, LoginFlags, NodesFlags, RootTokenFlags, UnsealFlags } from './options.ts'
-import { isoMinute } from '../../../base/text/time.ts'
+import type { HardenFlags, InitFlags, NodesFlags, RootTokenFlags, UnsealFlags } from './options.ts'
 
 export function atNodes<T>(
   flags: NodesFlags,
@@ -89,7 +88,9 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
     ],
   )
   if (done.rootEnded) {
-    screen.say(`the root token has ended. You are signed in as ${admin}; \`plenum cluster login\` does that again`)
+    screen.say(
+      `the root token has ended. You are logged in as ${admin}; \`plenum login --admin ${admin}\` does that again`,
+    )
     screen.say('the way back, with a quorum of shares: `plenum cluster root-token --generate`')
     warnOfToken(screen)
   }
@@ -108,25 +109,6 @@ async function oidcOf(
     'the OIDC client is incomplete',
     'give --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
   )
-}
-
-export async function login(flags: LoginFlags, screen: Screen): Promise<number> {
-  const { admin = DEFAULT_ADMIN, passwordFile, printToken = false } = flags
-  const { token, expiresAt } = await atNodes(flags, screen, (hub, how) =>
-    signIn(hub, { ...how, admin, password: passwordOf(admin, passwordFile, screen, how.signal) }),
-  )
-  screen.document({ admin, expiresAt, token: printToken ? token.reveal() : undefined })
-  screen.say(`signed in as ${admin} until ${isoMinute(expiresAt)}`)
-  if (printToken) screen.print(token.reveal())
-  else warnOfToken(screen)
-  return 0
-}
-
-export async function logout(flags: NodesFlags, screen: Screen): Promise<number> {
-  const ended = await atNodes(flags, screen, signOut)
-  screen.document({ ended })
-  screen.say(ended ? 'signed out' : 'you were not signed in')
-  return 0
 }
 
 export async function rootToken(flags: RootTokenFlags, screen: Screen): Promise<number> {

@@ -1,10 +1,10 @@
 /** Gets private keys, shares and passwords from files or from the person. None of them is ever an argument. */
-import type { SignInOptions } from '../keys/sign-in.ts'
+import type { AdministratorOptions } from '../keys/administrator.ts'
 import type { ShareOptions } from '../keys/unseal.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
-import { askSecret } from '../../../terminal/question.ts'
+import { askNewPassword, askSecret } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { KeyFlags } from './options.ts'
 
@@ -47,13 +47,11 @@ export function passwordOf(
   file: string | undefined,
   screen: Screen,
   signal: AbortSignal,
-): SignInOptions['password'] {
+): AdministratorOptions['password'] {
   return async (isNew) => {
     if (file !== undefined) return secretIn(file, screen, signal)
     if (!screen.interactive) throw nobodyToAsk(`the password of ${admin}`, 'add --password-file')
-    const password = await askSecret(`Password of ${admin}`, screen.io)
-    if (!isNew || (await askSecret('Once more', screen.io)).reveal() === password.reveal()) return password
-    throw wrongCall('the two passwords differ', 'nothing was changed')
+    return (isNew ? askNewPassword : askSecret)(`Password of ${admin}`, screen.io)
   }
 }
 

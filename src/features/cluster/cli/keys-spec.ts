@@ -1,13 +1,7 @@
 /** Defines the commands of `plenum cluster` that talk to running nodes. */
 import { defineCommand } from '../../../terminal/command.ts'
-import {
-  HARDEN_OPTIONS,
-  INIT_OPTIONS,
-  LOGIN_OPTIONS,
-  ROOT_TOKEN_OPTIONS,
-  STATUS_OPTIONS,
-  UNSEAL_OPTIONS,
-} from './options.ts'
+import { CLUSTER_LOGIN_COMMANDS } from '../../login/cli/index.ts'
+import { HARDEN_OPTIONS, INIT_OPTIONS, ROOT_TOKEN_OPTIONS, STATUS_OPTIONS, UNSEAL_OPTIONS } from './options.ts'
 
 const commands = () => import('./cluster-keys.ts')
 
@@ -51,22 +45,7 @@ export const KEY_COMMANDS = [
     examples: ['plenum cluster status -e prod', 'plenum cluster status -e prod --wait 1m --json'],
     run: async (options, screen) => (await import('./cluster-status.ts')).status(options, screen),
   }),
-  defineCommand({
-    name: 'login',
-    summary: 'sign in as administrator, for all commands in this environment',
-    description:
-      'Signs in with the password. For 8 hours at most, every command of yours uses this session for this cluster, unless VAULT_TOKEN is set.',
-    options: LOGIN_OPTIONS,
-    examples: ['plenum cluster login -e prod'],
-    run: async (options, screen) => (await commands()).login(options, screen),
-  }),
-  defineCommand({
-    name: 'logout',
-    summary: 'end that session',
-    description: "Revokes the session's token and removes it from this machine.",
-    examples: ['plenum cluster logout -e prod'],
-    run: async (options, screen) => (await commands()).logout(options, screen),
-  }),
+  ...CLUSTER_LOGIN_COMMANDS,
   defineCommand({
     name: 'root-token',
     summary: 'Print the first root token, or create one from key shares',

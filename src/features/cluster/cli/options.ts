@@ -107,12 +107,6 @@ export const STATUS_OPTIONS = {
 } as const
 export type StatusFlags = Flags<typeof STATUS_OPTIONS>
 
-export const LOGIN_OPTIONS = {
-  ...ADMINISTRATOR,
-  '--print-token': "also print the session's token, for bao or vault",
-} as const
-export type LoginFlags = Flags<typeof LOGIN_OPTIONS>
-
 export const ROOT_TOKEN_OPTIONS = {
   '--generate': 'make a new one from shares',
   ...SHARES,

@@ -20,10 +20,15 @@ import {
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { CommandError, wrongCall } from '../../../base/findings/failure.ts'
 import { liftHint } from '../../../core/credentials/revocation-guards.ts'
-import { readAdministrators } from '../../people/index.ts'
+import { loginName, readAdministrators } from '../../people/index.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { type Hardening, hasMethod, step } from './harden-steps.ts'
-import { administrator, endToken, type SignInOptions, startSession, tryPassword } from './sign-in.ts'
+import {
+  checkNewPassword,
+  revokeToken,
+  startPasswordSession,
+  tryPassword,
+} from '../../../core/runtime/start-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 const POLICY = ADMINISTRATORS.policy
@@ -35,6 +40,19 @@ const POWERS = [
   'sys/generate-root/attempt',
 ]
 
+export interface AdministratorOptions {
+  /** Default: `admin`. */
+  readonly admin?: string | undefined
+  /** Called only if it is needed. `isNew`: it may be set, so a typing error would be costly. */
+  readonly password: (isNew: boolean) => Promise<Sensitive<string>>
+}
+
+export const DEFAULT_ADMIN = 'admin'
+
+export function administrator(name: string = DEFAULT_ADMIN): UserPlace {
+  return { mount: ADMINISTRATORS.mount, name: loginName(name) }
+}
+
 /**
  * An administrator who exists is changed only with a root token: that is the way back from a lost password. One who was
  * revoked or removed comes back only by name, never as the default.
@@ -42,7 +60,7 @@ const POWERS = [
 export async function administratorSteps(
   at: Hardening,
   root: Sensitive<string> | undefined,
-  options: SignInOptions,
+  options: AdministratorOptions,
 ): Promise<AccessStep[]> {
   const { client, signal } = at
   const user = administrator(options.admin)
@@ -66,10 +84,11 @@ export async function administratorSteps(
   }
   if (held !== undefined && !isFormer && root === undefined) return []
   const password = await options.password(true)
-  const login = held === undefined || isFormer ? undefined : await tryPassword(at, user, password)
-  if (login === undefined) checkPassword(password)
-  else await endToken(at, login.token)
-  // Commands do not renew a session, so it gets its whole time at once.
+  const tried = held === undefined || isFormer ? undefined : await tryPassword(at, user, password)
+  const login = typeof tried === 'object' ? tried : undefined
+  if (login === undefined) checkNewPassword(password)
+  else await revokeToken(at, login.token)
+  // An administrator's token is also used by programs that do not renew it, so it gets its whole time at once.
   const settings = {
     ...SESSION,
     token_ttl: SESSION.token_max_ttl,
@@ -111,7 +130,7 @@ async function handOver(
   user: UserPlace,
   password: Sensitive<string>,
 ): Promise<void> {
-  const { token } = await startSession(at, user, password)
+  const { token } = await startPasswordSession(at, user, password)
   const rights = await withClient(openClient(at.endpoint, staticToken(token)), (client) =>
     capabilitiesSelf(client, POWERS, at.signal),
   )
@@ -124,15 +143,5 @@ async function handOver(
         hint: `allow it in policy ${POLICY}, or delete that policy; then run this again`,
       },
     )
-  await endToken(at, root)
-}
-
-/** Vault hashes passwords with bcrypt, which takes 72 bytes. */
-function checkPassword(password: Sensitive<string>): void {
-  const text = password.reveal()
-  if (text.length >= 12 && Buffer.byteLength(text) <= 72 && !/[\r\n]/.test(text)) return
-  throw wrongCall(
-    "an administrator's password is one line, from 12 characters to 72 bytes",
-    'nothing was changed; `openssl rand -base64 24` makes one',
-  )
+  await revokeToken(at, root)
 }

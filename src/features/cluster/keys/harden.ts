@@ -19,7 +19,7 @@ import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, takeSteps } from '../../../core/runtime/steps.ts'
 import { publishHub } from '../../../core/reconcile/publish.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
-import { administratorSteps } from './administrator.ts'
+import { administrator, type AdministratorOptions, administratorSteps } from './administrator.ts'
 import {
   accessStep,
   auditSteps,
@@ -33,12 +33,19 @@ import {
 } from './harden-steps.ts'
 import { recoveryProblems, rootProblems } from './health.ts'
 import { openKeyFiles } from './key-files.ts'
-import { findOwnCluster, type FoundCluster, readNodeStates, problemsOfNodes, refuseAny } from './nodes.ts'
+import {
+  findOwnCluster,
+  type FoundCluster,
+  type NodesOptions,
+  readNodeStates,
+  problemsOfNodes,
+  refuseAny,
+} from './nodes.ts'
 import { lookUp, tokensAtHand } from './root-token.ts'
-import { administrator, type SignInOptions, startSession } from './sign-in.ts'
+import { startPasswordSession } from '../../../core/runtime/start-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
-export interface HardenOptions extends SignInOptions, Pick<AccessOptions, 'approve'> {
+export interface HardenOptions extends NodesOptions, AdministratorOptions, Pick<AccessOptions, 'approve'> {
   /** They open the root token that `init` wrote. Default: the token that other commands would use. */
   readonly identities?: Identities | undefined
   /** Requests a second from one address. */
@@ -113,7 +120,7 @@ async function enter(
     const info = await lookUp(cluster, tokens)
     if (info !== undefined) return { tokens, isRoot: info.policies.includes('root') }
   }
-  const { token } = await startSession(cluster, administrator(admin), await password(false))
+  const { token } = await startPasswordSession(cluster, administrator(admin), await password(false))
   return { tokens: staticToken(token), isRoot: false }
 }
 

@@ -43,7 +43,7 @@ export function judgeCluster(nodes: readonly SeenNode[], inside: Inside, now: nu
       ...ofCredentials(
         'ended',
         'no longer work',
-        'run `plenum cluster login`, then `plenum cluster renew`. A revoked role first needs `plenum revoke NAME --lift`',
+        'run `plenum login --admin`, then `plenum cluster renew`. A revoked role first needs `plenum revoke NAME --lift`',
       ),
       ...(audit?.length === 0 ? auditProblems(0) : []),
       ...(backup?.restoreUnfinished === true ? [UNFINISHED_RESTORE] : []),
@@ -91,7 +91,7 @@ export function recoveryProblems(nodes: readonly NodeState[]): Problem[] {
     open.length > 0 && open.every(({ seal }) => seal?.shares === 0),
     'cluster-no-recovery-keys',
     'the cluster has no recovery keys, so a lost password would lock everybody out',
-    'run `plenum cluster login`, then `plenum cluster init --holder KEY`',
+    'run `plenum login --admin`, then `plenum cluster init --holder KEY`',
   )
 }
 

@@ -18,7 +18,8 @@ import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { initCluster } from './init.ts'
 import { firstRootToken, newRootToken } from './root-token.ts'
-import { signIn, signOut } from './sign-in.ts'
+import { startPasswordSession } from '../../../core/runtime/start-session.ts'
+import { logIn } from '../../login/login.ts'
 import { clusterStatus } from './status.ts'
 import { unsealCluster } from './unseal.ts'
 
@@ -63,7 +64,14 @@ afterAll(() => {
   rmSync(home, { recursive: true })
 })
 
-it.each(Object.entries({ initCluster, unsealCluster, signIn, signOut, firstRootToken, newRootToken }))(
+const signIn = (open, options) =>
+  logIn(open, {
+    ...options,
+    authenticate: async (at) =>
+      startPasswordSession(at, { mount: 'userpass', name: 'admin' }, await options.password()),
+  })
+
+it.each(Object.entries({ initCluster, unsealCluster, signIn, firstRootToken, newRootToken }))(
   '%s sends nothing to a VAULT_ADDR that the environment does not name',
   async (_, operation) => {
     vi.stubEnv('VAULT_ADDR', `${address}/other`)

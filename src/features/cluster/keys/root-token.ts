@@ -24,7 +24,8 @@ import {
   problemsOfNodes,
 } from './nodes.ts'
 import { explainWrongShares, type ShareOptions, sharesFrom } from './unseal.ts'
-import { tokensFor } from '../../../core/runtime/connect.ts'
+import { loginSource, tokensFor } from '../../../core/runtime/connect.ts'
+import { isLoginExpired } from '../../../core/runtime/session-tokens.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 /** @throws {CommandError | VaultError} */
@@ -36,7 +37,7 @@ export async function firstRootToken(
   const [token] = await openKeyFiles(cluster.keys, 'root-token', options.identities)
   if ((await lookUp(cluster, staticToken(token))) !== undefined) return token
   throw new CommandError('cluster-root-refused', 'the first root token has ended', {
-    hint: '`plenum cluster login` signs the administrator in; --generate makes a new root token from shares',
+    hint: '`plenum login --admin` signs the administrator in; --generate makes a new root token from shares',
   })
 }
 
@@ -49,9 +50,13 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const { threshold } = node.seal
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
+  // Shares alone may do, so an expired login must not stop this.
+  const atHand = tokensAtHand(cluster)
+  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, atHand)) === undefined
+  const tokens = isExpired ? noToken : atHand
   for (const api of ['generate-root-token', 'generate-root'] as const) {
     try {
-      const token = await withClient(openNode(cluster, node.address, tokensAtHand(cluster)), (client) =>
+      const token = await withClient(openNode(cluster, node.address, tokens), (client) =>
         generateRoot(client, api, shares),
       )
       if (token !== undefined) return token
@@ -68,7 +73,7 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
     )
   }
   throw new CommandError('cluster-root-refused', 'this cluster makes a root token only for an administrator', {
-    hint: `run \`plenum cluster login\`. If nobody can, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
+    hint: `run \`plenum login --admin\`. If nobody can, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
   })
 }
 
@@ -84,13 +89,9 @@ function openingFor({ described }: FoundCluster): string {
 }
 
 /** The token that other commands would use, which may be none. */
-export function tokensAtHand(
-  { hub, endpoint }: FoundCluster,
-  as: 'operator' | 'renew' = 'operator',
-  isSessionOver = false,
-): TokenProvider {
+export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
   try {
-    return tokensFor(hub, { as, endpoint, isSessionOver })
+    return tokensFor(hub, { as, endpoint })
   } catch (error) {
     if (error instanceof CommandError && (error.code === 'token-missing' || error.code === 'environment-auth'))
       return noToken
@@ -105,6 +106,9 @@ export async function lookUp(
 ): Promise<TokenInfo | undefined> {
   const info = await withClient(openClient(endpoint, tokens), (client) =>
     unlessDenied(() => lookupSelf(client, signal)),
-  )
+  ).catch((error: unknown) => {
+    if (isLoginExpired(error)) return undefined
+    throw error
+  })
   return info === 'hidden' ? undefined : info
 }

@@ -5,12 +5,14 @@
 import { unlessDenied } from '../../../core/apply/index.ts'
 import { readBackupStatus } from '../../../core/backups/status.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../../core/backups/unfinished-restore.ts'
-import { readSession } from '../../../core/runtime/saved-session.ts'
+import { jobRoleTokens, loginSource } from '../../../core/runtime/connect.ts'
+import { isLoginExpired } from '../../../core/runtime/session-tokens.ts'
 import {
   listAuditDevices,
   listRootTokens,
   lookupSelf,
   readRaftMembers,
+  type TokenProvider,
   type VaultClient,
   VaultError,
 } from '../../../vault/index.ts'
@@ -43,7 +45,7 @@ const CATCH_UP_MS = 3000
 const UNSEEN: Problem = {
   code: 'cluster-sign-in',
   message: 'members, credentials or backups are not shown: there is no token that may see them',
-  hint: 'run `plenum cluster login`; a new cluster needs `plenum cluster harden` first',
+  hint: 'run `plenum login --admin`; a new cluster needs `plenum cluster harden` first',
 }
 
 /** With `waitMs` it looks again until there is no error. */
@@ -104,13 +106,12 @@ async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Pro
 /** A restore or a revocation ends the saved session, while the role of the renewal timer may still work. */
 async function lookWithAnyLogin(cluster: FoundCluster, nodes: readonly NodeState[]): Promise<Inside & Verdict> {
   const { hub, endpoint } = cluster
-  const lookWith = (isSessionOver: boolean) =>
-    withClient(openClient(endpoint, tokensAtHand(cluster, 'renew', isSessionOver)), (client) =>
-      lookInside(cluster, client, nodes),
-    )
-  const seen = await lookWith(false)
+  const lookWith = (tokens: TokenProvider) =>
+    withClient(openClient(endpoint, tokens), (client) => lookInside(cluster, client, nodes))
+  const seen = await lookWith(tokensAtHand(cluster, 'renew'))
   const isRefused = seen.backup === undefined && seen.warnings.includes(UNSEEN)
-  return isRefused && readSession(hub, endpoint) !== undefined ? lookWith(true) : seen
+  const role = isRefused && loginSource(hub, endpoint) === 'session' ? jobRoleTokens(hub, 'renew', endpoint) : undefined
+  return role === undefined ? seen : lookWith(role)
 }
 
 async function lookInside(
@@ -126,6 +127,7 @@ async function lookInside(
       return found === 'hidden' ? undefined : found
     } catch (error) {
       signal.throwIfAborted()
+      if (isLoginExpired(error)) return undefined
       // A cluster that is not hardened yet lacks the hub's mount.
       if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
       const isServer = error instanceof VaultError && error.code === 'vault-server'

@@ -14,6 +14,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { AddFlags, LinkFlags, RemoveFlags } from './options.ts'
 import { table } from '../../../base/text/table.ts'
+import { isoMinute } from '../../../base/text/time.ts'
+import { inviteSteps } from './invite-text.ts'
 
 type Changed = AccessChanged & Partial<PersonChanged>
 
@@ -66,11 +68,11 @@ export async function changeAccess(
   })
   const shown = link === undefined ? null : { url: link.url.reveal(), expires: new Date(link.expiresAt).toISOString() }
   screen.document({ ...changed, link: shown })
-  if (shown === null) screen.say(outcomeText(changed, name, group))
+  if (link === undefined) screen.say(outcomeText(changed, name, group))
   else {
-    screen.say(`give this link to ${name} alone; it sets the password, once, until ${shown.expires.slice(0, 16)}Z`)
-    screen.print(shown.url)
-    if (url === undefined) screen.say('it opens where `plenum ui` runs; --url names a page that serves others')
+    screen.say(`Send ${name} this single-use invite link, privately (expires ${isoMinute(link.expiresAt)}):`)
+    screen.print(link.url.reveal())
+    for (const line of inviteSteps(hub, name, link.vaultAddress, url)) screen.say(line)
   }
   return changed.outcome === 'declined' || changed.sessions === 'left' ? 1 : 0
 }

@@ -54,6 +54,7 @@ async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promi
     return { kind: 'known', status }
   } catch (error) {
     if (error instanceof CommandError && TOKENLESS.has(error.code)) return { kind: 'no-token' }
+    if (error instanceof CommandError && error.code === 'login-expired') return { kind: 'denied' }
     const kind = error instanceof VaultError ? UNKNOWN[error.code] : undefined
     if (kind === undefined) throw error
     return { kind }

@@ -6,7 +6,7 @@ export const EXEC_COMMAND = defineCommand({
   name: 'exec',
   summary: "Run a service with its project's secrets",
   description:
-    "Logs in as the project, and gives the program each field as the variable SECRET_FIELD. What is large or no text becomes a file on a memory disk, with its path in SECRET_FIELD_FILE. The exit status is the program's; 127 if it is not there, 126 if it cannot be started.",
+    "For services; `plenum run` does the same for Airflow. Logs in as the project, or with your own login if this machine has no credentials for the project, and gives the program each field as the variable SECRET_FIELD. What is large or no text becomes a file on a memory disk, with its path in SECRET_FIELD_FILE. The exit status is the program's; 127 if it is not there, 126 if it cannot be started.",
   arguments: { '<command...>': 'the program and its arguments, after --' },
   options: EXEC_OPTIONS,
   examples: [

@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { type ServedUi, serveUi } from '../serve.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
-import { openBrowser } from './browser.ts'
+import { openBrowser } from '../../../terminal/browser.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { UiFlags } from './options.ts'
 

@@ -1,0 +1,132 @@
+/** `plenum login`: chooses the method, asks for what it needs, and reports who is logged in. */
+import { wrongCall } from '../../../base/findings/failure.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { describeHolder } from '../../../core/runtime/identity.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import type { LoginMethod, SavedSession } from '../../../core/runtime/saved-session.ts'
+import { type LoginTarget, startPasswordSession } from '../../../core/runtime/start-session.ts'
+import { ADMINISTRATORS, type Hub, oidcRole, peopleMount } from '../../../hub/index.ts'
+import { openBrowser } from '../../../terminal/browser.ts'
+import { readValueFile } from '../../../terminal/input.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { askNewPassword, askSecret, askText } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { readVaultEnvironment } from '../../../vault/index.ts'
+import { loginName } from '../../people/index.ts'
+import { acceptInvite, parseInvite } from '../invite.ts'
+import { logIn, startTokenSession } from '../login.ts'
+import { startOidcSession } from '../oidc.ts'
+import type { LoginFlags } from './options.ts'
+import { describeExpiry, describeRoles } from './whoami.ts'
+
+/** `defaultAdmin` logs in if the options choose no method. */
+export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
+  const hub = openHub(given, screen, 'unchecked')
+  const isChosen = given.invite ?? given.user ?? given.admin ?? given.oidc ?? given.token
+  const flags = isChosen === undefined && defaultAdmin !== undefined ? { ...given, admin: defaultAdmin } : given
+  const { printToken = false } = flags
+  const { address, session, identity } = await interruptible((signal) =>
+    logIn(hub, {
+      observer: screen,
+      signal,
+      isPrinted: printToken,
+      authenticate: (at, previous) =>
+        flags.invite === true ? withInvite(at, flags, screen) : authenticate(at, previous, flags, screen),
+    }),
+  )
+  const { method, token } = session
+  const admin = method?.kind === 'password' && method.mount === ADMINISTRATORS.mount ? method.name : undefined
+  screen.document({
+    ...identity,
+    address,
+    admin,
+    expiresAt: identity.expiresAt ?? null,
+    token: printToken ? token.reveal() : undefined,
+  })
+  screen.say(`Logged in to ${hub.environment} as ${describeHolder(identity)}: ${describeRoles(identity)}`)
+  screen.say(`Expires: ${describeExpiry(identity)}`)
+  if (printToken) screen.print(token.reveal())
+  else if (readVaultEnvironment(hub.env.all()).token !== undefined)
+    screen.warn('VAULT_TOKEN is set, and commands use it instead of this login', 'unset VAULT_TOKEN')
+  return 0
+}
+
+async function authenticate(
+  at: LoginTarget,
+  previous: LoginMethod | undefined,
+  flags: LoginFlags,
+  screen: Screen,
+): Promise<SavedSession> {
+  const { address } = at.endpoint
+  const method = chooseMethod(at.hub.hub, flags, previous) ?? (await askUser(at, flags, screen))
+  switch (method.kind) {
+    case 'token':
+      return startTokenSession(at, (await readSecret('token', `Token for ${address}`, at, screen)).map(trim))
+    case 'oidc':
+      return startOidcSession(at, method, async (url) => {
+        const isOpen = flags.open && (await openBrowser(url, screen.io.env))
+        screen.insist(`${isOpen ? 'Finish the login in your browser, or open' : 'Open this address in a browser'}:`)
+        screen.insist(url)
+        screen.say('Waiting for the browser (Ctrl-C to cancel)')
+      })
+    case 'password': {
+      const question = `Password for ${method.name} at ${address}`
+      return startPasswordSession(at, method, await readSecret('password', question, at, screen, flags.passwordFile))
+    }
+  }
+}
+
+/** Undefined if a username has to be asked for. */
+function chooseMethod(hub: Hub, flags: LoginFlags, previous: LoginMethod | undefined): LoginMethod | undefined {
+  const { user, admin, mount } = flags
+  if (flags.token === true) return { kind: 'token' }
+  if (flags.oidc === true) return { kind: 'oidc', mount: mount ?? 'oidc', role: flags.oidcRole ?? oidcRole(hub) }
+  if (admin !== undefined) return { kind: 'password', mount: ADMINISTRATORS.mount, name: loginName(admin) }
+  if (user !== undefined) return { kind: 'password', mount: mount ?? peopleMount(hub), name: loginName(user) }
+  const fits = mount === undefined && (flags.passwordFile === undefined || previous?.kind === 'password')
+  return fits ? previous : undefined
+}
+
+async function askUser({ hub }: LoginTarget, { mount }: LoginFlags, screen: Screen): Promise<LoginMethod> {
+  if (screen.io.stdin.isTTY !== true)
+    throw wrongCall(
+      'no login method was chosen, and this is not a terminal',
+      'add --user NAME, --admin NAME, --invite, --oidc or --token',
+    )
+  screen.say('With an invite link, use --invite. For single sign-on, use --oidc.')
+  const name = await askText('Username', screen.io, (text) => (text.trim() === '' ? 'Enter a name' : undefined))
+  return { kind: 'password', mount: mount ?? peopleMount(hub.hub), name: loginName(name.trim()) }
+}
+
+/** A pipe has the link on its first line, and the password on the second unless a file has it. */
+async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, screen: Screen): Promise<SavedSession> {
+  const [link = '', ...rest] = (await readSecret('invite link', 'Invite link', at, screen)).reveal().split(/\r?\n/)
+  return acceptInvite(at, parseInvite(at.hub, sensitive(link)), async () => {
+    if (passwordFile !== '-') return readSecret('password', '', at, screen, passwordFile)
+    if (screen.io.stdin.isTTY === true)
+      return askNewPassword(`New password for ${at.endpoint.address} (12 characters or more)`, screen.io)
+    if (rest.length > 0) return sensitive(rest.join('\n'))
+    throw wrongCall(
+      'no new password was given, and this is not a terminal',
+      'add --password-file FILE, or give it on the line after the link; the link has not been used',
+    )
+  })
+}
+
+/** An empty answer is not sent, because it would count towards the lockout. */
+async function readSecret(
+  noun: string,
+  question: string,
+  { signal }: LoginTarget,
+  { io }: Screen,
+  file = '-',
+): Promise<Sensitive<string>> {
+  const isAsked = file === '-' && io.stdin.isTTY === true
+  const secret = isAsked ? await askSecret(question, io) : await readValueFile(file, io, signal)
+  if (secret.reveal().trim() !== '') return secret
+  throw wrongCall(`no ${noun} was given`, 'type it in a terminal, or give it on standard input')
+}
+
+function trim(text: string): string {
+  return text.trim()
+}

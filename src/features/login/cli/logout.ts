@@ -1,0 +1,32 @@
+/** `plenum logout`. */
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { readVaultEnvironment } from '../../../vault/index.ts'
+import { logOut } from '../login.ts'
+
+export async function logout(options: GlobalOptions, screen: Screen): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const result = await interruptible((signal) => logOut(hub, { observer: screen, signal }))
+  const { environment } = hub
+  screen.document({ ended: result.outcome !== 'no-session', revoked: result.outcome === 'revoked' })
+  if (readVaultEnvironment(hub.env.all()).token !== undefined)
+    screen.warn('VAULT_TOKEN is set, and commands still use it', 'unset VAULT_TOKEN')
+  if (result.outcome === 'not-revoked') {
+    screen.fail(
+      `the login was removed from this machine, but not revoked: ${result.reason}`,
+      'if somebody may have a copy of it, ask the operator to run `plenum people link NAME`, which ends your sessions',
+      'login-not-revoked',
+    )
+    return 1
+  }
+  screen.say(
+    {
+      'no-session': `No saved login for ${environment}`,
+      revoked: `Logged out of ${environment}`,
+      forgotten: `Logged out of ${environment}. The token that you gave stays valid: Plenum did not create it.`,
+    }[result.outcome],
+  )
+  return 0
+}

@@ -1,0 +1,152 @@
+/**
+ * Logs a person in to an environment and out again.
+ *
+ * Invariant: a password, token or invite goes only to the environment's own address, or for an embedded environment to
+ * VAULT_ADDR. A login that fails leaves the previous session as it is.
+ */
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import { isoMinute } from '../../base/text/time.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { type Endpoint, endpointOf, isDeclared, isLoopback, openClient } from '../../core/runtime/endpoint.ts'
+import { type Identity, identityOf } from '../../core/runtime/identity.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { refuseOtherEnvironment } from '../../core/runtime/own-server.ts'
+import {
+  forgetSession,
+  type LoginMethod,
+  readSession,
+  type SavedSession,
+  saveSession,
+  type SessionLocation,
+} from '../../core/runtime/saved-session.ts'
+import { type LoginTarget, revokeToken, startSession } from '../../core/runtime/start-session.ts'
+import { lookupSelf, staticToken, type TokenInfo, VaultError } from '../../vault/index.ts'
+import { withClient } from '../../vault/with-client.ts'
+
+export interface LoginOptions extends OperationOptions {
+  /** Logs in and saves the session. `previous` is how the user last logged in to this Vault. */
+  readonly authenticate: (at: LoginTarget, previous: LoginMethod | undefined) => Promise<SavedSession>
+  /** The caller prints the token, so the next login must not revoke it. */
+  readonly isPrinted?: boolean | undefined
+}
+
+export interface LoggedIn {
+  readonly address: string
+  readonly session: SavedSession
+  readonly identity: Identity
+}
+
+/** @throws {CommandError | VaultError} */
+export async function logIn(hub: OpenHub, options: LoginOptions): Promise<LoggedIn> {
+  const { observer, signal, isPrinted } = options
+  const at = { hub, endpoint: await loginEndpoint(hub), signal }
+  const { address } = at.endpoint
+  if (address.startsWith('http:') && !isLoopback(address))
+    warn(observer, `${address} has no TLS, so your password or token crosses the network in plaintext`)
+  const stored = readOrDamaged(hub, at.endpoint)
+  const previous = stored === 'damaged' ? undefined : stored
+  const session = await options.authenticate(at, previous?.method)
+  if (isPrinted === true) saveSession(hub, at.endpoint, { ...session, isPrinted })
+  if (previous !== undefined && isOnlyOurs(previous) && previous.token.reveal() !== session.token.reveal()) {
+    const failure = await tryRevoke(at, previous)
+    if (failure !== undefined) warn(observer, `your previous login was not revoked: ${failure}`)
+  }
+  return { address, session, identity: identityOf(hub.hub, await lookUp(at, session.token), 'session') }
+}
+
+/** Saves a token that Vault accepts. @throws {CommandError | VaultError} */
+export async function startTokenSession(at: LoginTarget, token: Sensitive<string>): Promise<SavedSession> {
+  const info = await unlessDenied(() => lookUp(at, token))
+  if (info === 'hidden')
+    throw new CommandError('login-refused', `Vault at ${at.endpoint.address} does not accept this token`, {
+      hint: 'it may be mistyped, expired or revoked, or lack the `default` policy',
+    })
+  return startSession(at, { kind: 'token' }, { token, leaseSeconds: info.ttlSeconds, renewable: info.renewable })
+}
+
+export type LoggedOut =
+  /** `forgotten`: the user gave the token, so it stays valid. */
+  | { readonly outcome: 'no-session' | 'revoked' | 'forgotten' }
+  | { readonly outcome: 'not-revoked'; readonly reason: string }
+
+/** The session is removed from this machine even if it cannot be revoked. @throws {CommandError} */
+export async function logOut(hub: OpenHub, { signal }: OperationOptions): Promise<LoggedOut> {
+  const endpoint = await endpointOf(hub).catch((error: unknown) => {
+    if (isNotRunning(error)) return undefined
+    throw error
+  })
+  const place = endpoint ?? { kind: 'embedded' }
+  const session = readOrDamaged(hub, place)
+  const end = async (): Promise<LoggedOut> => {
+    if (session === undefined) return { outcome: 'no-session' }
+    if (session === 'damaged') return { outcome: 'not-revoked', reason: 'the saved session could not be read' }
+    if (session.method?.kind === 'token') return { outcome: 'forgotten' }
+    const failure =
+      endpoint === undefined
+        ? 'the embedded server is not running'
+        : await tryRevoke({ hub, endpoint, signal }, session)
+    if (failure === undefined) return { outcome: 'revoked' }
+    return { outcome: 'not-revoked', reason: `${failure}. The token expires at ${isoMinute(session.expiresAt)}` }
+  }
+  const result = await end()
+  forgetSession(hub, place)
+  return result
+}
+
+async function loginEndpoint(hub: OpenHub): Promise<Endpoint> {
+  const { environment, target } = hub
+  const endpoint = await endpointOf(hub).catch((cause: unknown) => {
+    if (!isNotRunning(cause)) throw cause
+    throw new CommandError(
+      'embedded-not-running',
+      `environment ${environment} uses an embedded server, and none is running from this folder`,
+      {
+        hint: `to log in to somebody else's, set VAULT_ADDR to the address that they gave you\na server of your own needs no login: \`plenum up\` starts it`,
+        cause,
+      },
+    )
+  })
+  // A VAULT_ADDR that was left in the shell must not get the password.
+  if (target.kind === 'remote' && !isDeclared(hub, endpoint))
+    throw wrongCall(
+      `VAULT_ADDR is not an address of environment ${environment}`,
+      'nothing was sent there; unset VAULT_ADDR, or name that address in plenum.yaml',
+    )
+  await refuseOtherEnvironment(hub, endpoint)
+  return endpoint
+}
+
+function isNotRunning(error: unknown): boolean {
+  return error instanceof CommandError && error.code === 'embedded-not-running'
+}
+
+function readOrDamaged(hub: OpenHub, place: SessionLocation): SavedSession | 'damaged' | undefined {
+  try {
+    return readSession(hub, place)
+  } catch (error) {
+    if (error instanceof CommandError) return 'damaged'
+    throw error
+  }
+}
+
+/** Whether Plenum created the token, and nothing else is known to use it. */
+function isOnlyOurs({ method, isPrinted }: SavedSession): boolean {
+  return method !== undefined && method.kind !== 'token' && isPrinted !== true
+}
+
+/** Returns why it failed. */
+async function tryRevoke(at: LoginTarget, { token }: SavedSession): Promise<string | undefined> {
+  try {
+    await revokeToken(at, token)
+    return undefined
+  } catch (error) {
+    if (!(error instanceof VaultError)) throw error
+    return error.message
+  }
+}
+
+function lookUp({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<TokenInfo> {
+  return withClient(openClient(endpoint, staticToken(token)), (client) => lookupSelf(client, signal))
+}

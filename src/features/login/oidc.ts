@@ -1,0 +1,97 @@
+/**
+ * Logs in through a browser: Vault names the provider's page, and the provider redirects to a listener on loopback.
+ *
+ * Invariant: only a redirect with this login's `state` counts, and Vault accepts its code only with this process's nonce.
+ */
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { CommandError } from '../../base/findings/failure.ts'
+import { sensitive, visible } from '../../base/sensitive/index.ts'
+import { openClient } from '../../core/runtime/endpoint.ts'
+import type { LoginMethod, SavedSession } from '../../core/runtime/saved-session.ts'
+import { type LoginTarget, startSession } from '../../core/runtime/start-session.ts'
+import { noToken, VaultError } from '../../vault/index.ts'
+import { CLI_CALLBACK, finishOidcLogin, startOidcLogin } from '../../vault/oidc.ts'
+import { withClient } from '../../vault/with-client.ts'
+
+/** Vault forgets a login that is under way after ten minutes. */
+const TIMEOUT_MINUTES = 5
+
+const CALLBACK = new URL(CLI_CALLBACK)
+
+/** `open` shows the provider's page to the person. @throws {CommandError | VaultError} */
+export function startOidcSession(
+  at: LoginTarget,
+  method: Extract<LoginMethod, { kind: 'oidc' }>,
+  open: (url: string) => Promise<void>,
+): Promise<SavedSession> {
+  const { hub, endpoint, signal } = at
+  const request = { ...method, nonce: sensitive(randomUUID()) }
+  return withClient(openClient(endpoint, noToken), async (client) => {
+    const url = await startOidcLogin(client, request, signal).catch((cause: unknown) => {
+      if (!(cause instanceof VaultError && [400, 403, 404].includes(cause.status ?? 0))) throw cause
+      if (cause.status === 400 && /\brole\b/.test(cause.errors.join())) return ''
+      throw new CommandError('login-refused', `${hub.environment} has no OIDC login at auth/${method.mount}`, {
+        hint: 'name the method with --mount, or log in with --user NAME; the embedded server has no OIDC',
+        cause,
+      })
+    })
+    // The browser's opener would also run other schemes.
+    const state = /^https?:\/\//.test(url) ? URL.parse(url)?.searchParams.get('state') : undefined
+    if (typeof state !== 'string')
+      throw new CommandError('login-refused', `Vault has no OIDC role ${method.role} that allows ${CLI_CALLBACK}`, {
+        hint: '`plenum people add GROUP --group` creates it; --oidc-role names another. If it exists, Vault may be unable to reach the provider',
+      })
+    const answer = await receiveRedirect(state, signal, () => open(url))
+    const code = answer.get('code')
+    if (code === null) throw notAdmitted(`your provider refused the login (${answer.get('error') ?? 'no code'})`)
+    const login = await finishOidcLogin(client, request, state, sensitive(code)).catch((cause: unknown) => {
+      if (!(cause instanceof VaultError && (cause.status === 400 || cause.status === 403))) throw cause
+      throw notAdmitted(`Vault refused the login: ${cause.errors.join('; ')}`)
+    })
+    return startSession(at, method, login)
+  })
+}
+
+async function receiveRedirect(
+  state: string,
+  signal: AbortSignal,
+  open: () => Promise<void>,
+): Promise<URLSearchParams> {
+  const server = createServer()
+  await once(server.listen(Number(CALLBACK.port), '127.0.0.1'), 'listening').catch((cause: unknown) => {
+    throw new CommandError('login-refused', `cannot listen on port ${CALLBACK.port} for the browser`, {
+      hint: 'another login may be waiting there: finish or stop it',
+      cause,
+    })
+  })
+  let timer: NodeJS.Timeout | undefined
+  try {
+    return await new Promise<URLSearchParams>((resolve, reject) => {
+      server.on('request', ({ url = '' }, response) => {
+        const { pathname, searchParams } = URL.parse(url, CALLBACK.href) ?? CALLBACK
+        const isOurs = pathname === CALLBACK.pathname && searchParams.get('state') === state
+        response.writeHead(isOurs ? 200 : 404, { 'content-type': 'text/plain', 'cache-control': 'no-store' })
+        if (isOurs) response.once('close', () => resolve(searchParams))
+        response.end(isOurs ? 'You can close this tab and return to the terminal.\n' : 'Not found\n')
+      })
+      const late = new CommandError('login-refused', `the login was not finished within ${TIMEOUT_MINUTES} minutes`, {
+        hint: `run it again. If the browser is on another machine, forward the port: ssh -L ${CALLBACK.port}:127.0.0.1:${CALLBACK.port}`,
+      })
+      timer = setTimeout(reject, TIMEOUT_MINUTES * 60_000, late)
+      signal.throwIfAborted()
+      signal.addEventListener('abort', () => reject(signal.reason))
+      open().catch(reject)
+    })
+  } finally {
+    clearTimeout(timer)
+    server.close().closeAllConnections()
+  }
+}
+
+function notAdmitted(message: string): CommandError {
+  return new CommandError('login-refused', visible(message), {
+    hint: 'ask the operator whether one of your groups has a role in this hub (`plenum people`)',
+  })
+}

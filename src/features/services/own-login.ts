@@ -1,0 +1,40 @@
+/**
+ * Reads a project's secrets with the user's own login, on a machine that has no credential folder for the project.
+ *
+ * Invariant: only a person's login stands in for the project's role, never the embedded operator or an AppRole of `auth`.
+ */
+import { CommandError } from '../../base/findings/failure.ts'
+import { declaredService } from '../../core/credentials/service-file.ts'
+import { denied } from '../../core/entries/entry.ts'
+import { connect, loginSource } from '../../core/runtime/connect.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
+import { SOURCES } from '../../core/runtime/identity.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { VaultError } from '../../vault/index.ts'
+import { followSecrets } from '../../vault/service.ts'
+import type { FoundService } from './service.ts'
+
+/** @throws {CommandError} if there is no such login */
+export async function withOwnLogin(hub: OpenHub, project: string, observer: Observer): Promise<FoundService> {
+  const endpoint = await endpointOf(hub)
+  const source = loginSource(hub, endpoint)
+  const missing = `project ${project} has no credentials on this machine`
+  const isRole = source === 'auth' && hub.target.kind === 'remote' && hub.target.auth.kind === 'approle'
+  if (source === 'embedded' || isRole)
+    throw new CommandError('credentials-missing', missing, {
+      hint: `run \`plenum login\` to use your own login; the hub's operator issues them with \`plenum up\``,
+    })
+  const client = connect(hub, { as: 'operator', endpoint })
+  warn(observer, `${missing}, so your own login is used (from ${SOURCES[source]})`, undefined, 'own-login')
+  const declared = declaredService(hub.hub, project)
+  return {
+    withheld: declared.withheld,
+    open: (options) =>
+      followSecrets({ client, describe: () => declared, ownsToken: false }, options).catch((error: unknown) => {
+        if (!(error instanceof VaultError && error.code === 'vault-denied')) throw error
+        const name = decodeURIComponent(error.path.slice(error.path.lastIndexOf('/') + 1))
+        throw denied(hub.hub, { kind: 'secret', id: `${project}/${name}`, project }, 'read')
+      }),
+  }
+}
