@@ -113,6 +113,7 @@ const TABLE = parseTable({
   'features/rotate/model': 'airflow/db base/system core/audit-log node:crypto zod',
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db hub sources/read sources/read/airflow-db vault node:crypto',
+  'features/test/model': 'airflow airflow/db airflow/detect hub',
   'features/uses': 'features/doctor',
   // The build of the web UI fails if the code that it takes from these parts needs Node.
   web: 'airflow core/access core/apply core/store hub server/policy vault preact',

@@ -10,6 +10,7 @@
  *   setField, draftEntry, saveDraft    change fields where they are decided, and in Vault
  *   addEntry, removeEntry              add or remove one entry with its declaration
  *   renameEntry, restoreEntry          give it another id; bring a version back
+ *   testConnections                    checks that connections really connect
  *   listUses                           tells which DAG needs which entry, and what is missing or unused
  *   configureAirflow                   gives the settings for a process of Airflow
  *   placeToBringUp                     finds the Vault that runs, or the port for an embedded server
@@ -129,6 +130,8 @@ export {
   type UpOptions,
   type UpPlace,
 } from './lifecycle/up.ts'
+export type { ConnectionTest } from './test/model/result.ts'
+export { testConnections, type TestConnectionsOptions, type TestedConnections } from './test/test-connections.ts'
 export type { Needed } from './uses/join.ts'
 export { listUses, type UsesOptions, type UsesReport } from './uses/list.ts'
 export {

@@ -19,7 +19,7 @@ export interface ConsentRule {
   readonly isInspecting: boolean
 }
 
-const INSPECTING: ReadonlySet<string> = new Set(['adopt', 'doctor', 'uses'])
+const INSPECTING: ReadonlySet<string> = new Set(['adopt', 'doctor', 'test', 'uses'])
 
 /** These are for a project that is no hub yet, so a pipeline is no sign that the project is the user's. */
 const NEVER_A_PIPELINE_STEP: ReadonlySet<string> = new Set(['adopt', 'doctor', 'import'])

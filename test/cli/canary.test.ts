@@ -36,7 +36,7 @@ projects:
     connections:
       broker:
         conn_type: http
-        host: broker.example.com
+        host: broker.invalid
         password: { env: BROKER_PASSWORD }
         extra: { api_token: { env: EXTRA_TOKEN }, other: 1 }
     variables:
@@ -105,6 +105,7 @@ describe('canaries', () => {
     for (const flags of [[], ['--json']]) {
       expect(await plenum(['plan', ...flags], changed)).toBe(0)
       expect(await plenum(['verify', ...flags])).toBe(0)
+      expect(await plenum(['test', '--all', '--no-airflow', '--debug', ...flags], changed)).toBe(1)
       expect(await plenum(['airflow', 'config', ...flags])).toBe(0)
     }
     for (const format of ['cfg', 'json', 'compose']) expect(await plenum(['airflow', 'config', format])).toBe(0)

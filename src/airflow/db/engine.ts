@@ -23,6 +23,8 @@ export interface ScramSalt {
 export interface Session {
   /** Only after a PostgreSQL login with SCRAM. */
   readonly scramSalt?: ScramSalt | undefined
+  /** Only for PostgreSQL: false if the server did not ask for a password, as with `trust` in pg_hba.conf. */
+  readonly usedPassword?: boolean
   query(sql: string, values?: readonly SqlValue[]): Promise<readonly SqlRow[]>
 }
 

@@ -9,7 +9,7 @@
 export { EMPTIED_DESCRIPTION, emptiedColumns, isEmptied } from './emptied-row.ts'
 export type { AirflowDatabase, Columns, DatabaseIdentity, DatabaseOptions, RawRow, RowChange } from './database.ts'
 export { type DatabaseKind, type DatabaseTarget, parseDsn, readDsn, type ServerDsn } from './dsn.ts'
-export { mysqlTls, postgresTls } from './dsn-tls.ts'
+export { connectionDsn } from './connection-dsn.ts'
 export type { ScramSalt, Session } from './engine.ts'
 export { AirflowDatabaseError, type Failure } from './errors.ts'
 export { codeOf } from './failures.ts'

@@ -20,6 +20,7 @@ import { POSTGRES, POSTGRES_BYTES } from './sql.ts'
 import type { Shape } from './tables.ts'
 
 const READ_ONLY = 'BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY'
+const PASSWORD_REQUESTS = ['authenticationCleartextPassword', 'authenticationMD5Password', 'authenticationSASL']
 
 export class PostgresEngine implements ServerEngine {
   readonly #dsn: ServerDsn
@@ -29,6 +30,7 @@ export class PostgresEngine implements ServerEngine {
   #listener: Client | undefined
   #onNotify: (() => void) | undefined
   #scramSalt: ScramSalt | undefined
+  #usedPassword = false
 
   constructor(dsn: ServerDsn, attempt: Attempt, timeoutMs: number) {
     this.#dsn = dsn
@@ -100,6 +102,7 @@ export class PostgresEngine implements ServerEngine {
     }
     return {
       scramSalt: this.#scramSalt,
+      usedPassword: this.#usedPassword,
       query: async (sql: string, values: readonly SqlValue[] = []): Promise<readonly SqlRow[]> => {
         const work = client.query<Record<string, unknown>>(sql, [...values])
         const { rows } = await inTime(work, this.#timeoutMs, this.#attempt, cut)
@@ -163,6 +166,7 @@ export class PostgresEngine implements ServerEngine {
     // Without a listener a lost connection would end the process.
     client.on('error', () => onLost(client))
     client.on('end', () => onLost(client))
+    for (const request of PASSWORD_REQUESTS) client.connection.on(request, () => (this.#usedPassword = true))
     client.connection.on('authenticationSASLContinue', ({ data }: { data: string }) => {
       const [, salt, iterations] = /,s=([A-Za-z\d+/=]+),i=(\d+)/.exec(data) ?? []
       this.#scramSalt = salt === undefined ? undefined : { salt, iterations: Number(iterations) }

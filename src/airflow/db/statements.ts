@@ -7,9 +7,13 @@ import { PostgresEngine } from './postgres.ts'
 const TIMEOUT_MS = 30_000
 
 /** One connection and one transaction. @throws {AirflowDatabaseError}, which never quotes a statement. */
-export async function onServer<T>(dsn: ServerDsn, work: (session: Session) => Promise<T>): Promise<T> {
+export async function onServer<T>(
+  dsn: ServerDsn,
+  work: (session: Session) => Promise<T>,
+  timeoutMs: number = TIMEOUT_MS,
+): Promise<T> {
   const attempt = { label: labelOf(dsn), access: 'write', schema: undefined } as const
-  const engine = new (dsn.kind === 'postgres' ? PostgresEngine : MysqlEngine)(dsn, attempt, TIMEOUT_MS)
+  const engine = new (dsn.kind === 'postgres' ? PostgresEngine : MysqlEngine)(dsn, attempt, timeoutMs)
   try {
     return await engine.write(work)
   } finally {

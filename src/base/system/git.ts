@@ -4,6 +4,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { installed } from './programs.ts'
 
 /** The subcommands that the safeguards cover. Before adding one, look up in git-config(1) which programs it can start. */
@@ -75,4 +76,10 @@ function runGit(words: readonly string[], options: GitOptions, settings: readonl
   })
   if (error !== undefined) return { status: null, error: error.message }
   return { status, stdout: status === 0 ? stdout : undefined }
+}
+
+/** The nearest folder upwards that has a `.git`. Runs nothing. */
+export function repositoryOf(folder: string): string | undefined {
+  if (existsSync(join(folder, '.git'))) return folder
+  return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder))
 }

@@ -1,11 +1,12 @@
 /** Tells the user where to run adopt, if the given folder has several Airflows, or only a part of one. */
 import { existsSync } from 'node:fs'
-import { dirname, join, relative, resolve } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import type { Deployment } from './model/deployment.ts'
 import type { Step } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { HUB_FILE, shown, type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { Project } from './project.ts'
+import { repositoryOf } from '../../base/system/git.ts'
 import { isInside } from '../../base/system/programs.ts'
 
 export function whereToRun(
@@ -37,9 +38,4 @@ export function whereToRun(
   if (above === undefined) return undefined
   const text = `Airflow mounts ${shown(above.source)}, whose code may read any value. Run adopt on the whole repository`
   return { kind: 'wiring', text, commands: [withFiles(root, deployment)] }
-}
-
-function repositoryOf(folder: string): string | undefined {
-  if (existsSync(join(folder, '.git'))) return folder
-  return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder))
 }

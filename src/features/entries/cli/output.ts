@@ -4,6 +4,7 @@ import type { EntrySummary } from '../../../core/entries/summary.ts'
 import type { EntryVersion, ShownEntry } from '../show.ts'
 import type { ExplainedLookUp } from '../why.ts'
 import type { Paint } from '../../../core/plan/index.ts'
+import { shellQuote } from '../../../airflow/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
@@ -65,6 +66,9 @@ export function lookupText({ kind, id, outcome, message, reason, mend, steps }: 
     ...(mend === null ? [] : [`mend:   ${mend.split('\n').map(visible).join('\n        ')}`]),
     '',
     ...table(steps.map(({ step, status, text }) => ['', status, step, text])),
+    ...(kind === 'connection' && outcome === 'found'
+      ? ['', `checked the lookup, not the login: \`plenum test ${visible(shellQuote(id))}\` connects`]
+      : []),
   ].join('\n')
 }
 

@@ -54,7 +54,7 @@ export async function why(options: WhyFlags, screen: Screen, name: string): Prom
     explainLookUp(hub, name, { ...how, ifStopped: undefined, project: options.project }),
   )
   const lookUp = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
-  screen.print(lookupText(lookUp, screen.paint))
+  screen.print(screen.calls(lookupText(found, screen.paint)))
   screen.document(lookUp)
   return lookUp.outcome === 'found' && lookUp.reason === null ? 0 : 1
 }

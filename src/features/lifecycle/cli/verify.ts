@@ -20,6 +20,10 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     const { report, real } = verified
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
+    if (report.lookups.some(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')) {
+      const scope = project === undefined ? '--all' : `--project ${project}`
+      screen.print(screen.calls(`checked the lookups, not the logins: \`plenum test ${scope}\` connects`))
+    }
     screen.document({ ...(verifyDocument(report) as object), ...(real === undefined ? {} : { real }) })
     return { status: isVerified(verified) ? 0 : 1, findings: findingsOfVerification(hub.hub, verified) }
   })

@@ -6,7 +6,7 @@
  * where its own connection points, and changes only the users that the rule names.
  */
 import { randomBytes } from 'node:crypto'
-import { mysqlTls, postgresTls, type ServerDsn } from '../../../airflow/db/index.ts'
+import { connectionDsn, type ServerDsn } from '../../../airflow/db/index.ts'
 import { type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { abridged } from '../../../base/text/plural.ts'
 import { changePassword, disablePassword } from './change-password.ts'
@@ -113,18 +113,10 @@ function dsnOf(kind: ServerDsn['kind'], connection: Connection): ServerDsn {
   const field = (name: string): string => connection.get(name)?.reveal() ?? ''
   if (!/^[\w.:-]+$/.test(field('host')) || field('login') === '' || field('password') === '')
     throw new ProviderError('a connection needs the name or address of a host, a login and a password')
-  const isPostgres = kind === 'postgres'
-  const extra = [...connection.keys()].filter((name) => name.startsWith('extra.ssl'))
-  const query = new URLSearchParams(
-    Object.fromEntries(extra.map((name) => [name.slice('extra.'.length).replace('.', '_'), field(name)])),
-  )
+  const dsn = connectionDsn(kind, connection)
   return {
-    kind,
-    user: field('login'),
-    password: field('password'),
-    endpoints: [{ kind: 'tcp', path: field('host'), port: Number(field('port')) || (isPostgres ? 5432 : 3306) }],
-    database: field('schema') || (isPostgres ? 'postgres' : ''),
-    tls: { ...(isPostgres ? postgresTls : mysqlTls)(query), cert: undefined, key: undefined },
-    options: undefined,
+    ...dsn,
+    database: dsn.database || (kind === 'postgres' ? 'postgres' : ''),
+    tls: { ...dsn.tls, cert: undefined, key: undefined },
   }
 }

@@ -1,0 +1,31 @@
+/**
+ * Airflow's backend reads its token from a file, where the embedded server's root token must never be. A command that
+ * has started that server itself gives the backend a token that can read only the connections under test.
+ */
+import type { Session } from '../../core/entries/find.ts'
+import {
+  createChildToken,
+  deletePolicy,
+  lookupSelf,
+  staticToken,
+  type TokenProvider,
+  writePolicy,
+} from '../../vault/index.ts'
+
+/** `work` gets undefined if the user's own login will do. The token expires with the root token, or after an hour. */
+export async function withBackendToken<T>(
+  { hub, endpoint, client, mount, signal }: Session,
+  paths: readonly string[],
+  work: (tokens: TokenProvider | undefined) => Promise<T>,
+): Promise<T> {
+  if (endpoint.kind !== 'embedded' || !(await lookupSelf(client, signal)).policies.includes('root'))
+    return work(undefined)
+  const name = `plenum-test-${hub.name}`
+  const rules = paths.map((path) => [`${mount}/data/${path}`, { capabilities: ['read'] }] as const)
+  await writePolicy(client, name, JSON.stringify({ path: Object.fromEntries(rules) }), signal)
+  try {
+    return await work(staticToken(await createChildToken(client, { policies: [name], ttl: '1h' }, signal)))
+  } finally {
+    await deletePolicy(client, name)
+  }
+}

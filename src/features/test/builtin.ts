@@ -1,0 +1,45 @@
+/** Tests a connection without Airflow: the login for PostgreSQL, MySQL and HTTP, and reachability for other types. */
+import { testLogin } from './database.ts'
+import { testRequest } from './http.ts'
+import { addressOf } from './model/address.ts'
+import { planLogin } from './model/database.ts'
+import { planRequest } from './model/http.ts'
+import { outcomeOf, type TestOutcome, untested, unverified } from './model/result.ts'
+import { fieldOf, type Subject } from './model/subject.ts'
+import { type Limits, probe } from './reach.ts'
+
+export interface BuiltinOptions extends Limits {
+  readonly httpPath?: string | undefined
+  readonly env: NodeJS.ProcessEnv
+}
+
+export function hasBuiltinLogin(type: string): type is 'postgres' | 'mysql' | 'http' {
+  return type === 'postgres' || type === 'mysql' || type === 'http'
+}
+
+export async function testBuiltin(subject: Subject, options: BuiltinOptions): Promise<TestOutcome> {
+  const { type } = subject
+  if (!hasBuiltinLogin(type)) return testReachability(subject, options, null)
+  const plan = type === 'http' ? planRequest(subject, options.httpPath) : planLogin(type, subject)
+  switch (plan.kind) {
+    case 'invalid':
+      return outcomeOf('builtin', plan.verdict)
+    case 'unsupported':
+      return testReachability(subject, options, plan.reason)
+    case 'request':
+      return outcomeOf('builtin', await testRequest(plan, options.env, options))
+    case 'login': {
+      const verdict = await testLogin(plan.dsn, fieldOf(subject, 'password') !== '', options)
+      return outcomeOf('builtin', verdict.status === 'ok' ? (plan.doubt ?? verdict) : verdict)
+    }
+  }
+}
+
+export async function testReachability(subject: Subject, limits: Limits, note: string | null): Promise<TestOutcome> {
+  const address = addressOf(subject)
+  if (address === 'no-host') return outcomeOf('none', untested('the connection has no host to connect to'), note)
+  if (address === 'no-port')
+    return outcomeOf('none', untested('the connection has no valid port, and its type has no default'), note)
+  const failure = await probe(address, limits)
+  return outcomeOf('reachability', failure ?? unverified('the port is open; the login was not tested'), note)
+}

@@ -1,0 +1,31 @@
+/** `plenum test`: checks that connections really connect. */
+import { wrongCall } from '../../../base/findings/failure.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { exitStatusOf } from '../model/result.ts'
+import { testConnections } from '../test-connections.ts'
+import type { TestFlags } from './options.ts'
+import { resultsText } from './output.ts'
+
+const MAX_TIMEOUT_MS = 3_600_000
+
+export async function test(options: TestFlags, screen: Screen, given: readonly string[]): Promise<number> {
+  const { all = false, project, airflow: python, timeout: timeoutMs, httpPath, allowUnverified = false } = options
+  if (given.length === 0 && !all && project === undefined)
+    throw wrongCall('no connection to test', 'name one, or pass --all or --project <name>; `plenum list` shows the ids')
+  if (given.length > 0 && all) throw wrongCall('--all cannot be combined with connection ids', 'pass one or the other')
+  if (timeoutMs > MAX_TIMEOUT_MS) throw wrongCall('--timeout is too long', 'the maximum is 1h')
+  const ids = given.length === 0 ? undefined : given
+  const hub = openHub(options, screen, 'unchecked')
+  const tested = await interruptible((signal) =>
+    testConnections(hub, { ids, project, python, timeoutMs, httpPath, observer: screen, signal }),
+  )
+  const status = exitStatusOf(tested.results, allowUnverified)
+  if (tested.results.length === 0) screen.insist(`no connections to test in ${hub.environment}`)
+  else screen.print(screen.calls(resultsText(tested, screen.paint)))
+  if (status === 1 && tested.results.length > 0 && exitStatusOf(tested.results, true) !== 1)
+    screen.say('nothing failed, but not every login was verified; --allow-unverified accepts that')
+  screen.document({ ok: exitStatusOf(tested.results, false) === 0, ...tested })
+  return status
+}

@@ -1,0 +1,45 @@
+/** The results of `plenum test` as text. Pure. */
+import { visible } from '../../../base/sensitive/index.ts'
+import { table } from '../../../base/text/table.ts'
+import type { Paint } from '../../../core/plan/index.ts'
+import type { ConnectionTest, TestStatus, TestStep } from '../model/result.ts'
+import type { TestedConnections } from '../test-connections.ts'
+
+const STATUSES: Readonly<Record<TestStatus, string>> = {
+  ok: 'ok',
+  failed: 'failed',
+  unverified: 'unverified',
+  untested: 'not tested',
+}
+
+const STEPS: Readonly<Partial<Record<TestStep, string>>> = { dns: 'DNS', tcp: 'TCP', tls: 'TLS' }
+
+export function resultsText({ airflow, results }: TestedConnections, paint: Paint): string {
+  const rows = results.flatMap((result) => {
+    const { status, id, step, message, hint, note, differs } = result
+    const color = status === 'ok' ? paint.good : status === 'failed' ? paint.bad : paint.warn
+    const details = [methodText(result, airflow?.version), note, hint].filter((line) => line !== null)
+    const fields = differs.map(visible).join(', ')
+    const difference = `plenum.yaml differs from the tested value in Vault (${fields}): see \`plenum plan\``
+    return [
+      [color(STATUSES[status]), visible(id), step === null ? message : `${STEPS[step] ?? step}: ${message}`],
+      ...details.map((line) => ['', '', paint.dim(line)]),
+      ...(differs.length === 0 ? [] : [['', '', paint.warn(difference)]]),
+    ]
+  })
+  const totals = Object.entries(STATUSES).flatMap(([status, name]) => {
+    const count = results.filter((one) => one.status === status).length
+    return count === 0 ? [] : `${count} ${name}`
+  })
+  return [...table(rows, { colored: true }), ...(results.length > 1 ? [totals.join(', ')] : [])].join('\n')
+}
+
+function methodText({ method, hook, type, address }: ConnectionTest, version: string | undefined): string | null {
+  if (method === 'none') return null
+  const names = {
+    airflow: `${hook ?? 'VaultBackend'} of Airflow ${version}`,
+    builtin: `built-in ${type} test`,
+    reachability: 'reachability test',
+  }
+  return address === null ? names[method] : `${names[method]}, ${address}`
+}

@@ -1,0 +1,203 @@
+/**
+ * The Python program that looks connections up with Airflow's VaultBackend and calls their hooks' `test_connection`.
+ *
+ * Airflow is imported once, with an empty temporary home, so no airflow.cfg, plugin, local settings or database is used.
+ * Each test runs in a forked process with its own process group, which is killed at the time limit. A hook gets the
+ * connection under test and no other, and none of the user's own credential files.
+ *
+ * Invariant: what Airflow and the hooks print is discarded. A hook's message may quote a secret, so it goes only to
+ * Plenum, which classifies it.
+ */
+export const ANSWER_MARK = 'plenum-answer:'
+
+export const HOOK_PROGRAM: string = String.raw`
+import sys
+sys.path[:] = [path for path in sys.path if path]
+import importlib, json, math, os, re, select, shutil, signal, tempfile, time
+
+SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+IDENTITY = re.compile(
+    r"(?!PGSSLROOTCERT$|AWS_CA_BUNDLE$)(PG[A-Z]+|(MYSQL|AWS|AZURE|ARM|GOOGLE|CLOUDSDK|VAULT|BAO|PLENUM|XDG|AIRFLOW__SECRETS_)_.*"
+    r"|.*_(TOKEN|API_KEY|PASSWORD|SECRET)|SSH_AUTH_SOCK|KUBECONFIG|NETRC)"
+)
+answers = os.fdopen(os.dup(1), "w")
+os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+
+def say(**line):
+    answers.write("\n${ANSWER_MARK}" + json.dumps(line) + "\n")
+    answers.flush()
+
+def ignore_signals():
+    for number in SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+
+def stop(*_):
+    ignore_signals()
+    sys.exit(1)
+
+def load_airflow(scratch):
+    os.environ.update(AIRFLOW_HOME=scratch, _AIRFLOW_PROCESS_CONTEXT="server")
+    from airflow.providers.hashicorp.secrets.vault import VaultBackend
+    try:
+        from airflow.sdk.configuration import get_custom_secret_backend
+        from airflow.sdk.definitions.connection import Connection
+    except ImportError:
+        from airflow.configuration import get_custom_secret_backend
+        from airflow.models.connection import Connection
+    try:
+        from airflow.sdk.providers_manager_runtime import ProvidersManagerTaskRuntime as Providers
+    except ImportError:
+        from airflow.providers_manager import ProvidersManager as Providers
+    backend = get_custom_secret_backend()
+    if not isinstance(backend, VaultBackend):
+        raise LookupError()
+    if hasattr(backend, "_set_connection_class"):
+        backend._set_connection_class(Connection)
+    return backend, Providers()
+
+def prepare(backend, providers, name, skipped):
+    """The test for a connection, or the reason why there is none."""
+    try:
+        connection = backend.get_connection(conn_id=name)
+    except Exception:
+        connection = None
+    if connection is None:
+        return {"kind": "not-found"}
+    try:
+        info = providers.hooks[connection.conn_type]
+        module, _, hook = info.hook_class_name.rpartition(".")
+        build = getattr(importlib.import_module(module), hook)
+    except Exception:
+        return {"kind": "no-provider"}
+    tester = next((one.__name__ for one in build.__mro__ if "test_connection" in vars(one)), None)
+    if tester is None:
+        return {"kind": "no-method", "hook": hook}
+    if tester in skipped:
+        return {"kind": "skipped", "hook": tester}
+    make = lambda: build(**{info.connection_id_attribute_name: name})
+    return {"kind": "test", "hook": hook, "tester": tester, "connection": connection, "make": make}
+
+def drop_identity(scratch):
+    authorities = os.path.expanduser("~/.postgresql/root.crt")
+    if os.path.isfile(authorities):
+        os.environ.setdefault("PGSSLROOTCERT", authorities)
+    for name in [name for name in os.environ if IDENTITY.fullmatch(name)]:
+        del os.environ[name]
+    absent = os.path.join(scratch, "absent")
+    os.environ.update(HOME=scratch, PGPASSFILE=absent, PGSSLCERT=absent, AWS_EC2_METADATA_DISABLED="true")
+
+def serve_only(connection, asked):
+    def get(cls, conn_id, *args, **kwargs):
+        asked.add(conn_id)
+        if conn_id != connection.conn_id:
+            raise LookupError("another connection")
+        return connection
+
+    async def get_later(cls, conn_id, *args, **kwargs):
+        return get(cls, conn_id)
+
+    getters = {"get": get, "async_get": get_later, "get_connection_from_secrets": get}
+    for module in ("airflow.models.connection", "airflow.sdk.definitions.connection"):
+        owner = getattr(sys.modules.get(module), "Connection", None)
+        for name, getter in getters.items():
+            if hasattr(owner, name):
+                setattr(owner, name, classmethod(getter))
+
+def used_password(hook):
+    opened = hook.get_conn()
+    try:
+        return bool((opened.pgconn if hasattr(opened, "pgconn") else opened.info).used_password)
+    finally:
+        opened.close()
+
+def call(test):
+    connection, asked, more = test["connection"], set(), {}
+    serve_only(connection, asked)
+    try:
+        hook = test["make"]()
+        passed, message = hook.test_connection()
+        if passed is True and connection.conn_type == "postgres":
+            more["usedPassword"] = used_password(hook)
+    except Exception as error:
+        passed, message = False, error
+    if asked - {connection.conn_id} or (passed is True and not asked):
+        return {"kind": "other-connection"}
+    if passed is True:
+        return {"kind": "passed", "tester": test["tester"], **more}
+    return {"kind": "failed", "message": str(message)[:2000]}
+
+def start(test, timeout, scratch):
+    reading, writing = os.pipe()
+    pid = os.fork()
+    if pid == 0:
+        try:
+            os.setpgid(0, 0)
+            os.close(answers.fileno())
+            for number in (*SIGNALS, signal.SIGALRM):
+                signal.signal(number, signal.SIG_DFL)
+            # Ends the test even if the parent is killed.
+            signal.alarm(math.ceil(timeout) + 5)
+            drop_identity(scratch)
+            os.write(writing, json.dumps(call(test)).encode())
+        finally:
+            os._exit(0)
+    os.close(writing)
+    return reading, pid
+
+def end(pid):
+    for kill in (os.kill, os.killpg):
+        try:
+            kill(pid, signal.SIGKILL)
+        except (ProcessLookupError, PermissionError):
+            pass
+    os.waitpid(pid, 0)
+
+def run_all(waiting, order, scratch, running):
+    while waiting or running:
+        while waiting and len(running) < order["concurrency"]:
+            name, test = waiting.pop(0)
+            pipe, pid = start(test, order["timeout"], scratch)
+            running[pipe] = pid, name, test["hook"], time.monotonic() + order["timeout"]
+        soonest = min(deadline for *_, deadline in running.values())
+        ready, _, _ = select.select(list(running), [], [], max(0, soonest - time.monotonic()))
+        now = time.monotonic()
+        for pipe, (pid, name, hook, deadline) in list(running.items()):
+            if pipe in ready:
+                answer = json.loads(os.read(pipe, 65536) or '{"kind": "failed", "message": ""}')
+            elif deadline <= now:
+                answer = {"kind": "timeout"}
+            else:
+                continue
+            del running[pipe]
+            end(pid)
+            os.close(pipe)
+            say(id=name, hook=hook, **answer)
+
+def main():
+    order = json.load(sys.stdin)
+    for number in SIGNALS:
+        signal.signal(number, stop)
+    scratch, running = tempfile.mkdtemp(prefix="plenum-airflow-"), {}
+    try:
+        try:
+            backend, providers = load_airflow(scratch)
+        except Exception as error:
+            return say(kind="broken", reason=type(error).__name__)
+        waiting = []
+        for name in order["ids"]:
+            test = prepare(backend, providers, name, order["skipped"])
+            if test["kind"] == "test":
+                waiting.append((name, test))
+            else:
+                say(id=name, **test)
+        run_all(waiting, order, scratch, running)
+    finally:
+        ignore_signals()
+        for pid, *_ in running.values():
+            end(pid)
+        shutil.rmtree(scratch, ignore_errors=True)
+
+main()
+# Airflow's exit handlers take long, and have nothing to save.
+os._exit(0)
+`

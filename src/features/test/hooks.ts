@@ -1,0 +1,135 @@
+/** Runs `hook-program.ts` in a Python that has Airflow, and turns its answers into test results. */
+import { delimiter, dirname, isAbsolute } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { sensitive, visible } from '../../base/sensitive/index.ts'
+import { repositoryOf } from '../../base/system/git.ts'
+import { isInside } from '../../base/system/programs.ts'
+import { run, type RunResult } from '../../base/system/run.ts'
+import { type AirflowLogin, withAirflowSettings } from '../../core/credentials/airflow-login.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { realPath } from '../../core/runtime/consent-records.ts'
+import { withBackendToken } from './backend-token.ts'
+import { ANSWER_MARK, HOOK_PROGRAM } from './hook-program.ts'
+import { addressOf } from './model/address.ts'
+import { classifyMessage, type HookAnswer, judgePassed, SKIPPED_TESTERS } from './model/hooks.ts'
+import { FAILURES, failed, type TestOutcome, type Verdict } from './model/result.ts'
+import type { Subject } from './model/subject.ts'
+import { type Limits, probe } from './reach.ts'
+
+export interface LocalAirflow {
+  readonly python: string
+  readonly version: string
+  /** The version of the HashiCorp provider. */
+  readonly provider: string
+}
+
+export interface HookOrder extends Limits, LocalAirflow {
+  /** The team whose role makes the lookups, if teams are apart. */
+  readonly project: string | undefined
+  readonly entries: readonly Entry[]
+  readonly concurrency: number
+}
+
+/** For importing Airflow and the providers. */
+const STARTUP_MS = 120_000
+
+/** @throws {CommandError | VaultError} 'python-backend-broken' unless every id has an answer */
+export async function callHooks(session: Session, order: HookOrder): Promise<Map<string, HookAnswer>> {
+  const { python, project, entries, concurrency, timeoutMs, signal } = order
+  const installed = { airflow: order.version, provider: order.provider }
+  const ids = entries.map(({ id }) => id)
+  const input = JSON.stringify({ ids, concurrency, timeout: timeoutMs / 1000, skipped: Object.keys(SKIPPED_TESTERS) })
+  const start = ({ env }: AirflowLogin): Promise<RunResult> => {
+    const backend = Object.entries(env).filter(([name]) => name.startsWith('AIRFLOW__SECRETS__BACKEND'))
+    return run(python, ['-c', HOOK_PROGRAM], {
+      env: { ...pythonEnv(env, session.hub.folder), ...Object.fromEntries(backend) },
+      input,
+      signal,
+      timeoutMs: Math.min(STARTUP_MS + ids.length * timeoutMs, 2 ** 31 - 1),
+    })
+  }
+  const { stdout, failure } = await withBackendToken(
+    session,
+    entries.map(({ path }) => path),
+    (tokens) => withAirflowSettings(session, { endpoint: session.endpoint, project, installed, tokens, signal }, start),
+  )
+  const records = stdout
+    .split('\n')
+    .map((line) => (line.startsWith(ANSWER_MARK) ? parseRecord(line.slice(ANSWER_MARK.length)) : undefined))
+    .filter((record) => record !== undefined)
+  const answers = new Map(
+    records.flatMap(({ id, message, ...rest }) =>
+      typeof id === 'string' ? [[id, { ...rest, message: sensitive(message) } as HookAnswer] as const] : [],
+    ),
+  )
+  if (ids.every((id) => answers.has(id))) return answers
+  const raised = records.find(({ kind }) => kind === 'broken')?.['reason']
+  const reason = typeof raised === 'string' ? `Airflow raised ${raised}` : `it ${failure ?? 'gave no answer'}`
+  throw new CommandError('python-backend-broken', `${python} could not run Airflow's hooks: ${reason}`, {
+    hint: 'name another interpreter with --airflow, or use the built-in tests with --no-airflow',
+  })
+}
+
+/** Without Airflow's variables, except the providers' options, and without import paths into the repository. */
+export function pythonEnv(env: NodeJS.ProcessEnv, hubFolder: string): NodeJS.ProcessEnv {
+  const paths = (env['PYTHONPATH'] ?? '').split(delimiter)
+  return {
+    ...Object.fromEntries(Object.entries(env).filter(([name]) => !/^_?AIRFLOW_(?!_PROVIDERS[._])/.test(name))),
+    PYTHONPATH: paths.filter((path) => isAbsolute(path) && !isInRepository(hubFolder, path)).join(delimiter),
+    PYTHONSAFEPATH: '1',
+    // Otherwise macOS ends a forked process that uses the system's proxy settings.
+    OBJC_DISABLE_INITIALIZE_FORK_SAFETY: 'YES',
+  }
+}
+
+/** Whether the path is in the hub's git repository, or in its folder if there is none. */
+export function isInRepository(hubFolder: string, path: string): boolean {
+  const root = repositoryOf(realPath(hubFolder)) ?? realPath(hubFolder)
+  // A virtualenv's interpreter is a link to the system's, so its folder counts too.
+  return [path, realPath(path), realPath(dirname(path))].some((one) => isInside(root, one))
+}
+
+/** A string says why the hook could not test the connection. */
+export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: Limits): Promise<TestOutcome | string> {
+  const by = (verdict: Verdict, hook: string | null): TestOutcome => ({
+    ...verdict,
+    method: 'airflow',
+    hook,
+    note: null,
+  })
+  const orNetwork = async (verdict: Verdict): Promise<Verdict> => {
+    const address = addressOf(subject)
+    return (typeof address === 'string' ? undefined : await probe(address, limits)) ?? verdict
+  }
+  switch (answer.kind) {
+    case 'no-provider':
+      return `no installed provider has a usable hook for ${visible(subject.type)}`
+    case 'no-method':
+      return `${answer.hook} has no test_connection`
+    case 'skipped':
+      return `${answer.hook}.test_connection is not used, because it ${SKIPPED_TESTERS[answer.hook]}`
+    case 'other-connection':
+      return `the test of ${answer.hook} depends on another connection`
+    case 'not-found':
+      return by(failed('lookup', "Airflow's VaultBackend does not get it", '`plenum why` shows the lookup'), null)
+    case 'passed':
+      return by(judgePassed(subject, answer), answer.hook)
+    case 'timeout':
+      return by(await orNetwork(addressOf(subject) === 'no-host' ? HOOK_TIMEOUT : FAILURES.silent), answer.hook)
+    case 'failed': {
+      const known = classifyMessage(answer.message)
+      if (known === 'no-driver')
+        return `the driver of ${answer.hook} is not installed, so tasks in this Python would fail`
+      return by(known ?? (await orNetwork(UNKNOWN_FAILURE)), answer.hook)
+    }
+  }
+}
+
+const HOOK_TIMEOUT = failed('hook', 'timed out', '--timeout waits longer')
+const UNKNOWN_FAILURE = failed(
+  'hook',
+  "the hook's test failed; its message is hidden because it may contain a secret",
+  'to see it: AIRFLOW__CORE__TEST_CONNECTION=Enabled plenum run -- airflow connections test ID',
+)

@@ -1,0 +1,90 @@
+/**
+ * The built-in test for HTTP: a GET request with the connection's credentials, then the same without them.
+ *
+ * Invariant: credentials go only to the connection's own origin. No response body is read.
+ */
+import { request as plainRequest } from 'node:http'
+import { request as tlsRequest } from 'node:https'
+import { createSecureContext, type SecureContextOptions } from 'node:tls'
+import { FileLimitError, readBytes } from '../../base/text/index.ts'
+import { UNREADABLE_TLS_FILE } from './model/database.ts'
+import { hasCredentials, type Headers, type HttpRequest, isRedirect, isSuccess, judgeResponse } from './model/http.ts'
+import { FAILURES, failed, type Verdict } from './model/result.ts'
+import { type Limits, networkFailure } from './reach.ts'
+
+const MAX_REDIRECTS = 5
+
+interface Sending extends Limits {
+  readonly headers: Headers
+  readonly tls: SecureContextOptions & { readonly rejectUnauthorized: boolean }
+}
+
+interface Response {
+  readonly code: number
+  readonly location: string | undefined
+}
+
+export async function testRequest(request: HttpRequest, env: NodeJS.ProcessEnv, limits: Limits): Promise<Verdict> {
+  let url = request.url.reveal()
+  const files = url.protocol === 'https:' ? readTlsFiles(request, env) : {}
+  if (files === undefined) return UNREADABLE_TLS_FILE
+  const tls = { ca: files.ca, rejectUnauthorized: request.verify !== false }
+  const anonymous = { ...limits, tls, headers: { 'user-agent': 'plenum', accept: '*/*', ...request.headers } }
+  const own = {
+    ...limits,
+    tls: { ...tls, ...files },
+    headers: { ...anonymous.headers, ...request.credentials.reveal() },
+  }
+  let response = await send(url, own)
+  for (let left = MAX_REDIRECTS; left > 0 && 'code' in response && isRedirect(response.code); left -= 1) {
+    const { location } = response
+    const next = location !== undefined && URL.canParse(location, url.href) ? new URL(location, url) : undefined
+    if (next?.origin !== url.origin) break
+    url = Object.assign(next, { username: '', password: '' })
+    response = await send(url, own)
+  }
+  if (!('code' in response)) return response
+  if (!isSuccess(response.code) || !hasCredentials(request)) return judgeResponse(request, response.code)
+  const control = await send(url, anonymous)
+  return judgeResponse(request, response.code, 'code' in control ? control.code : undefined)
+}
+
+/** Undefined if a file is missing or is not what it should be. The variables are those that `requests` reads. */
+function readTlsFiles({ verify, clientFiles }: HttpRequest, env: NodeJS.ProcessEnv): SecureContextOptions | undefined {
+  const caFile = verify === true ? env['REQUESTS_CA_BUNDLE'] || env['CURL_CA_BUNDLE'] : verify
+  try {
+    const [cert, key = cert] = clientFiles.map((file) => readBytes(file))
+    const files = { ca: caFile ? readBytes(caFile) : undefined, cert, key }
+    createSecureContext(files)
+    return files
+  } catch (error) {
+    if (error instanceof FileLimitError || (error instanceof Error && 'code' in error)) return undefined
+    throw error
+  }
+}
+
+async function send(url: URL, { headers, tls, timeoutMs, signal }: Sending): Promise<Response | Verdict> {
+  const isTls = url.protocol === 'https:'
+  const request = (isTls ? tlsRequest : plainRequest)(url, { ...tls, headers, agent: false, signal })
+  let step: 'dns' | 'tcp' | 'tls' | 'request' = /[g-z]/i.test(url.hostname) ? 'dns' : 'tcp'
+  request.once('socket', (socket) => {
+    socket.once('lookup', () => (step = 'tcp'))
+    socket.once('connect', () => (step = isTls ? 'tls' : 'request'))
+    socket.once('secureConnect', () => (step = 'request'))
+  })
+  let timer: NodeJS.Timeout | undefined
+  const result = await new Promise<Response | Verdict>((resolve) => {
+    timer = setTimeout(() => resolve(failed(step, 'timed out', FAILURES.tcpTimeout.hint)), timeoutMs)
+    request.once('response', ({ statusCode = 0, headers: { location } }) => resolve({ code: statusCode, location }))
+    request.on('error', (error) =>
+      resolve(
+        step === 'tls' ? FAILURES.tls : step === 'request' ? { ...FAILURES.closed, step } : networkFailure(error),
+      ),
+    )
+    request.end()
+  })
+  clearTimeout(timer)
+  request.destroy()
+  signal.throwIfAborted()
+  return result
+}

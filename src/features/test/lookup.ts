@@ -1,0 +1,96 @@
+/** Selects the connections to test and reads them from Vault. A value in plenum.yaml is only compared, never used. */
+import { providerOf, readStoredConnection } from '../../airflow/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { isSame, type Values } from '../../core/entries/content.ts'
+import { denied, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { entryNamed, findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { resolveOne } from '../../core/entries/sources.ts'
+import { centralReader, fieldsOf, foldersAsked, readerOfProject, URI_FIELD } from '../../hub/index.ts'
+import { readSecret } from '../../vault/index.ts'
+import { failed, untested, type Verdict } from './model/result.ts'
+import { type Subject, subjectOf } from './model/subject.ts'
+
+export interface Selection {
+  /** Default: every connection that the user may see. */
+  readonly ids?: readonly string[] | undefined
+  readonly project?: string | undefined
+}
+
+export interface Found {
+  readonly entry: Entry
+  readonly subject: Subject
+  readonly differs: readonly string[]
+}
+
+export type Lookup = Found | { readonly entry: Entry; readonly verdict: Verdict }
+
+/** @throws {CommandError | VaultError} for an id that is not a connection of the hub, before anything is tested. */
+export async function lookUp(session: Session, { ids, project }: Selection): Promise<Lookup[]> {
+  const { pace } = session.client
+  const entries =
+    ids === undefined
+      ? (await readInventory(session)).filter(
+          ({ kind, declared, stored }) => kind === 'connection' && (declared !== undefined || isLive(stored)),
+        )
+      : await mapBounded([...new Set(ids)], pace, (id) => connectionNamed(session, id))
+  const isOutside = (entry: Entry): boolean => project !== undefined && entry.project !== project
+  const outside = ids === undefined ? undefined : entries.find(isOutside)
+  if (outside !== undefined) throw wrongCall(`${titleOf(outside)} is not in project ${project}`, 'leave out --project')
+  return mapBounded(
+    entries.filter((entry) => !isOutside(entry)),
+    pace,
+    (entry) => read(session, entry),
+  )
+}
+
+async function connectionNamed(session: Session, name: string): Promise<Entry> {
+  const entry = (await entryNamed(session, `connection:${name}`)) ?? (await findEntry(session, name))
+  if (entry.kind === 'connection') return entry
+  throw wrongCall(`${titleOf(entry)} is not a connection`, '`plenum verify` checks the lookup of every entry')
+}
+
+async function read(session: Session, entry: Entry): Promise<Lookup> {
+  const { hub, client, mount, signal } = session
+  const failure = (message: string, hint?: string): Lookup => ({ entry, verdict: failed('lookup', message, hint) })
+  const secret = await unlessDenied(() => readSecret(client, mount, entry.path, { signal }))
+  if (secret === 'hidden') {
+    const hint = describeFailure(denied(hub, entry, 'read')).problems[0]?.hint
+    return { entry, verdict: untested('your login may not read its values', hint) }
+  }
+  if (secret.kind !== 'found') {
+    const { message, hint } = missing(session, entry)
+    const isNew = entry.stored === undefined && entry.declared?.external === false
+    return failure(isNew ? 'declared in plenum.yaml, but not applied to Vault yet' : message, hint)
+  }
+  const why = `\`plenum why ${nameOf(session, entry)}\` shows the lookup`
+  const reader = entry.project === undefined ? centralReader(hub) : readerOfProject(hub, entry.project)
+  if (!foldersAsked(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))
+    return failure('it is stored at a path that Airflow does not read', why)
+  const reading = readStoredConnection(entry.id, secret.data, providerOf(hub.airflow.provider).generation)
+  if (reading.kind !== 'connection')
+    return failure(`Airflow cannot read it${reading.kind === 'lost' ? `: ${visible(reading.reason)}` : ''}`, why)
+  const subject = subjectOf(reading.connection)
+  if (subject.type === '') return failure('it has no conn_type, so Airflow finds no hook for it')
+  return { entry, subject, differs: differingFields(session, entry, fieldsOf(entry, secret.data)) }
+}
+
+/** A field whose source is not available on this machine cannot be compared, and is left out. */
+function differingFields(session: Session, { declared }: Entry, stored: Values): string[] {
+  if (declared === undefined || declared.external) return []
+  const uri = declared.fields.has(URI_FIELD) ? resolveOne(session, declared, URI_FIELD) : undefined
+  const names = new Set([...declared.fields.keys(), ...(uri?.keys() ?? []), ...stored.keys()])
+  return [...names].filter((name) => {
+    if (name === URI_FIELD || name === 'description') return false
+    const resolved = resolveOne(session, declared, name)
+    if (resolved === undefined) return false
+    const wanted = resolved.get(name)
+    if (wanted !== undefined)
+      return wanted.kind === 'value' ? !isSame(wanted.value, stored.get(name)) : !stored.has(name)
+    // A reference can fill a whole mapping, whose keys are not declared one by one.
+    return stored.has(name) && ![...declared.fields.keys()].some((outer) => name.startsWith(`${outer}.`))
+  })
+}

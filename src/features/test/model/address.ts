@@ -1,0 +1,63 @@
+/** Finds the host and port that a connection points to. Pure. */
+import { isSecretHost } from '../../../airflow/detect/index.ts'
+import { fieldOf, type Subject } from './subject.ts'
+
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+/** By connection type or URL scheme. Types whose port depends on their settings, such as smtp, are left out. */
+const DEFAULT_PORTS: ReadonlyMap<string, number> = new Map(
+  Object.entries({
+    cassandra: 9042,
+    databricks: 443,
+    elasticsearch: 9200,
+    ftp: 21,
+    hiveserver2: 10_000,
+    http: 80,
+    https: 443,
+    kafka: 9092,
+    mongo: 27_017,
+    mssql: 1433,
+    mysql: 3306,
+    neo4j: 7687,
+    oracle: 1521,
+    postgres: 5432,
+    postgresql: 5432,
+    redis: 6379,
+    redshift: 5439,
+    samba: 445,
+    sftp: 22,
+    ssh: 22,
+    vertica: 5433,
+  }),
+)
+
+/** Their `host` is a file's path. */
+const LOCAL_TYPES: ReadonlySet<string> = new Set(['fs', 'leveldb', 'sqlite'])
+
+/** A name or a URL, also of JDBC. Of a list of servers it matches the first. */
+const LOCATION =
+  /^(?:(?:jdbc:)?([a-z][\w+.-]*):\/\/)?(?:[^/?#]*@)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d+))?(?:[/?#;,]|$)/i
+
+export function addressOf(subject: Subject): Address | 'no-host' | 'no-port' {
+  const { type, extra } = subject
+  const servers = type === 'kafka' ? extra.reveal()['bootstrap.servers'] : undefined
+  const text = typeof servers === 'string' ? servers : fieldOf(subject, 'host')
+  const [, scheme, ipv6, name, inText] =
+    LOCATION.exec(/^[\da-f]*:[\da-f]*:[\da-f:.]*$/i.test(text) ? `[${text}]` : text) ?? []
+  const host = ipv6 ?? name
+  if (host === undefined || LOCAL_TYPES.has(type)) return 'no-host'
+  const protocol = scheme ?? /^https?$/i.exec(fieldOf(subject, 'schema'))?.[0] ?? type
+  const port = Number(inText ?? (fieldOf(subject, 'port') || DEFAULT_PORTS.get(protocol.toLowerCase())))
+  return Number.isInteger(port) && port > 0 && port < 2 ** 16 ? { host, port } : 'no-port'
+}
+
+/** Null if `host` may contain a secret. A password with a "/" in a URL would be mistaken for the host and port. */
+export function shownAddress(subject: Subject): string | null {
+  const address = addressOf(subject)
+  const text = fieldOf(subject, 'host')
+  if (typeof address === 'string' || text.includes('@') || isSecretHost(text)) return null
+  return `${address.host.includes(':') ? `[${address.host}]` : address.host}:${address.port}`
+}

@@ -1,0 +1,73 @@
+import { expect, it } from 'vitest'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { addressOf, shownAddress } from './address.ts'
+import { classifyMessage, isForHook, judgePassed, localKeysOf } from './hooks.ts'
+import { subjectOf } from './subject.ts'
+
+const subject = (connType: string, { password, extra, ...rest }: Record<string, unknown> = {}) =>
+  subjectOf({
+    connId: 'one',
+    connType,
+    ...rest,
+    password: password && sensitive(password),
+    extra: extra && sensitive(extra),
+  })
+
+it.each([
+  ['connection to server at "ssl.test" failed: FATAL:  password authentication failed for user "a"', 'login'],
+  ['FATAL:  no pg_hba.conf entry for host "10.0.0.1", user "a", database "b", SSL encryption', 'login'],
+  [`(1045, "Access denied for user 'a'@'h' (using password: YES)")`, 'login'],
+  ['530 Login incorrect.', 'login'],
+  ['Authentication failed.', 'login'],
+  ['could not translate host name "certificate.invalid" to address', 'dns'],
+  ['[Errno 111] Connection refused', 'tcp'],
+  ['[SSL: CERTIFICATE_VERIFY_FAILED] certificate verify failed', 'tls'],
+  ["No module named 'MySQLdb'", 'no-driver'],
+  ['something else', undefined],
+])('classifies %s', (message, step) => {
+  const found = classifyMessage(sensitive(message))
+  expect(typeof found === 'object' ? found.step : found).toBe(step)
+})
+
+it.each([
+  ['aws', { extra: { region_name: 'north' } }, false],
+  ['google_cloud_platform', { extra: { is_anonymous: true } }, false],
+  ['aws', { login: 'id', password: 'key' }, true],
+  ['http', { host: 'api.invalid' }, false],
+  ['sqlite', { host: 'data.db' }, false],
+  ['fs', { extra: { path: '/data' } }, true],
+])('calls the hook of %s with %j: %s', (type, fields, expected) => {
+  expect(isForHook(subject(type, fields))).toBe(expected)
+})
+
+it.each([
+  ['KubernetesHook', {}],
+  ['SmtpHook', { password: 'unused' }],
+  ['GoogleBaseHook', { extra: { is_anonymous: true } }],
+])('does not take a pass of %s with %j for a login', (tester, fields) => {
+  expect(judgePassed(subject('any', fields), { kind: 'passed', hook: tester, tester }).status).toBe('unverified')
+})
+
+it.each([
+  ['postgres', { sslmode: 'require', sslrootcert: '/ca.pem', connect_timeout: 5, passfile: '/f' }, ['passfile']],
+  ['ssh', { key_file: '/k', host_proxy_cmd: 'x', private_key: 'k' }, ['host_proxy_cmd', 'key_file']],
+  ['kubernetes', { namespace: 'n', kube_config: '{}' }, ['kube_config']],
+  ['odbc', { driver: '/lib.so' }, ['driver']],
+])('asks before the hook of %s gets %j', (type, extra, keys) => {
+  expect(localKeysOf(subject(type, { extra }), 'hook')).toEqual(keys)
+})
+
+it.each([
+  ['redis', { host: 'cache' }, 'cache:6379'],
+  ['redis', { host: '::1', port: 7000 }, '[::1]:7000'],
+  ['elasticsearch', { host: 'https://search/logs' }, 'search:443'],
+  ['jdbc', { host: 'jdbc:postgresql://db/sales' }, 'db:5432'],
+  ['kafka', { extra: { 'bootstrap.servers': 'one:9093,two:9093' } }, 'one:9093'],
+])('finds the address of %s with %j', (type, fields, address) => {
+  expect(shownAddress(subject(type, fields))).toBe(address)
+})
+
+it('shows no address that could be part of a password', () => {
+  const spilled = subject('mongo', { host: 'mongodb://user:1234/5@db' })
+  expect([addressOf(spilled), shownAddress(spilled)]).toEqual([expect.anything(), null])
+})

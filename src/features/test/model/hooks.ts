@@ -1,0 +1,112 @@
+/** Decides which hooks are worth calling and what their answers mean. Pure. */
+import { formOf } from '../../../airflow/index.ts'
+import type { Sensitive } from '../../../base/sensitive/index.ts'
+import { FAILURES, failed, PASSWORD_NOT_USED, passed, unverified, type Verdict } from './result.ts'
+import { fieldOf, hasSecret, type Subject } from './subject.ts'
+
+export type HookAnswer =
+  /** `tester` is the class that defines `test_connection`. `usedPassword` is known only for PostgreSQL. */
+  | { readonly kind: 'passed'; readonly hook: string; readonly tester: string; readonly usedPassword?: boolean }
+  /** The message may quote a secret. */
+  | { readonly kind: 'failed'; readonly hook: string; readonly message: Sensitive<string> }
+  | { readonly kind: 'timeout' | 'no-method' | 'skipped' | 'other-connection'; readonly hook: string }
+  | { readonly kind: 'no-provider' | 'not-found' }
+
+/** Classes whose `test_connection` is never called, and why. Their subclasses are skipped too, unless they override it. */
+export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
+  AzureDataFactoryHook: 'passes without connecting',
+  CohereHook: 'sends a billed request',
+  EmrHook: 'always fails',
+  HttpHook: 'sends a POST request',
+  PackageIndexHook: 'puts the password on a command line',
+  PagerdutyEventsHook: 'sends an event',
+  PsrpHook: 'returns no result',
+  PydanticAIHook: 'passes without connecting',
+}
+
+/** These request an endpoint that is public on most servers. */
+const WITHOUT_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHook', 'VespaHook'])
+/** These ignore a password that has no login. */
+const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
+
+/**
+ * False for HTTP, whose built-in test is stronger, and for SQLite, whose hook creates the file that it should find. A
+ * connection with neither a host nor a secret would only test this machine's own identity.
+ */
+export function isForHook(subject: Subject): boolean {
+  const { type } = subject
+  if (type === 'http' || type === 'sqlite') return false
+  return type === 'fs' || type === 'kafka' || hasSecret(subject) || fieldOf(subject, 'host') !== ''
+}
+
+const PLAIN_KEY =
+  /^(?:application_name|client_encoding|connect_timeout|cursor|client|dbname|keepalives\w*|options|ssl_mode|sslrootcert|ssl_ca)$/
+const LOCAL_KEY =
+  /^(?:driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
+
+/**
+ * The keys of `extra` by which a test could run a program or present a file of this machine as a credential. Hooks pass
+ * `extra` on to their libraries, so for a hook every unknown key counts.
+ */
+export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
+  const known = new Set(formOf(type).extra.map(({ name }) => name))
+  const isLocal = (key: string, text: string): boolean =>
+    by === 'builtin'
+      ? /^(?:ssl_?)?(?:cert|key)$/.test(key) || (key === 'ssl' && /cert|key/.test(text))
+      : key !== 'http_path' && !PLAIN_KEY.test(key) && (!known.has(key) || LOCAL_KEY.test(key))
+  return Object.entries(extra.reveal())
+    .filter(
+      ([key, value]) => typeof value !== 'boolean' && typeof value !== 'number' && isLocal(key, JSON.stringify(value)),
+    )
+    .map(([key]) => key)
+    .sort()
+}
+
+export function judgePassed(
+  subject: Subject,
+  { tester, usedPassword }: Extract<HookAnswer, { kind: 'passed' }>,
+): Verdict {
+  const hasPassword = fieldOf(subject, 'password') !== ''
+  if (usedPassword === false && hasPassword) return PASSWORD_NOT_USED
+  if (WITHOUT_LOGIN.has(tester)) return unverified("the hook's test passed, but it does not check the login")
+  if (NEEDING_LOGIN.has(tester) && hasPassword && fieldOf(subject, 'login') === '')
+    return unverified('connected, but the hook ignores the password because the connection has no login')
+  if (tester === 'GoogleBaseHook' && subject.extra.reveal()['is_anonymous'])
+    return unverified('the hook passes an anonymous connection without connecting')
+  return passed("the hook's test passed")
+}
+
+/** The first match counts. Messages about a login often mention TLS, so the login comes first. */
+const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
+  [
+    /invalid (?:dsn|connection option|sslmode|integer value)/i,
+    failed('settings', 'the driver rejects a setting of the connection', 'check the port and the keys of extra'),
+  ],
+  [
+    /could not translate host|name or service not known|name resolution|nodename nor servname|failed to resolve|unknown (?:mysql )?server host/i,
+    FAILURES.dns,
+  ],
+  [/password authentication failed|no password supplied/i, FAILURES.login],
+  [/pg_hba\.conf|is not allowed to connect/i, FAILURES.origin],
+  [
+    /database "[^"]*" does not exist|unknown database|permission denied for database|denied for user .* to database/i,
+    FAILURES.database,
+  ],
+  [
+    /access denied|auth\w* (?:has )?(?:failed|error|credentials invalid)|login (?:failed|incorrect)|unauthori[sz]ed|incorrect username|invalid[ _](?:auth|token|credentials|username)|bad credentials|InvalidClientTokenId|SignatureDoesNotMatch|role "[^"]*" does not exist|^\(?(?:401|403|530|535)\b/i,
+    FAILURES.login,
+  ],
+  [/connection refused|no route to host|network is unreachable|unable to connect to port/i, FAILURES.refused],
+  [
+    /certificate|\[SSL|SSL(?: |\/TLS )?(?:connection )?error|TLS\/SSL error|does not support SSL|STARTTLS/i,
+    FAILURES.tls,
+  ],
+]
+
+const MISSING_DRIVER = /^No module named|do not have `[\w-]+` (?:package )?installed|pip install /i
+
+/** Undefined if the message is not recognised. */
+export function classifyMessage(message: Sensitive<string>): Verdict | 'no-driver' | undefined {
+  const text = message.reveal()
+  return MESSAGES.find(([pattern]) => pattern.test(text))?.[1] ?? (MISSING_DRIVER.test(text) ? 'no-driver' : undefined)
+}

@@ -1,0 +1,117 @@
+/** Reads an HTTP connection as HttpHook does, and decides what the responses show about its credentials. Pure. */
+import { isFalsy } from '../../../airflow/connection.ts'
+import { unquote } from '../../../airflow/python-url.ts'
+import { type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
+import { failed, passed, unverified, type Verdict } from './result.ts'
+import { fieldOf, type Subject } from './subject.ts'
+
+export type Headers = Readonly<Record<string, string>>
+
+export interface HttpRequest {
+  readonly kind: 'request'
+  readonly url: Sensitive<URL>
+  readonly headers: Headers
+  /** Basic authentication, and every header of `extra` that could be a credential. */
+  readonly credentials: Sensitive<Headers>
+  /** A password without a login: HttpHook does not send it, but a DAG may. */
+  readonly hasUnsentPassword: boolean
+  /** False, true, or the path of a CA file. */
+  readonly verify: boolean | string
+  /** The paths of a client certificate and its key. */
+  readonly clientFiles: readonly string[]
+}
+
+export type HttpPlan =
+  | HttpRequest
+  | { readonly kind: 'invalid'; readonly verdict: Verdict }
+  | { readonly kind: 'unsupported'; readonly reason: string }
+
+/** The keys of `extra` that are not headers. */
+const OPTIONS =
+  /^(?:stream|cert|proxies|proxy|timeout|verify|verify_ssl|allow_redirects|max_redirects|trust_env|check_response|srv_lookup)$/
+const PLAIN_HEADER = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
+
+/** `path` is appended to the base URL, like the `endpoint` of HttpOperator. */
+export function planRequest(subject: Subject, path = ''): HttpPlan {
+  const extra = subject.extra.reveal()
+  if (!isFalsy(extra['proxies'] ?? extra['proxy']) || /^(?:true|t|1)$/i.test(fieldOf(subject, 'extra.srv_lookup')))
+    return { kind: 'unsupported', reason: 'the built-in test uses no proxy and no SRV record' }
+  const url = urlOf(subject, path)
+  if (url === undefined) return invalid('host, port and schema do not form an http or https URL')
+  const given = Object.entries(extra).filter(([name, value]) => !OPTIONS.test(name) && value !== null)
+  const headers = given.filter(isHeader)
+  const wrong = given.find((header) => !isHeader(header))
+  if (wrong !== undefined) return invalid(`extra.${visible(wrong[0])} is not a valid HTTP header`)
+  const login = fieldOf(subject, 'login')
+  const inUrl = url.username === '' ? undefined : `${unquote(url.username)}:${unquote(url.password)}`
+  const user = login === '' ? inUrl : `${login}:${fieldOf(subject, 'password') || 'None'}`
+  if (user !== undefined && /[^\0-\u00FF]/.test(user))
+    return invalid('HttpHook cannot send a login or password with characters outside Latin-1')
+  if (user !== undefined) headers.push(['authorization', `Basic ${Buffer.from(user, 'latin1').toString('base64')}`])
+  Object.assign(url, { username: '', password: '' })
+  const only = (isPlain: boolean): Headers =>
+    Object.fromEntries(
+      headers.flatMap(([name, value]) => (PLAIN_HEADER.test(name) === isPlain ? [[name.toLowerCase(), value]] : [])),
+    )
+  const verify = extra['verify'] ?? extra['verify_ssl'] ?? true
+  return {
+    kind: 'request',
+    url: sensitive(url),
+    headers: only(true),
+    credentials: sensitive(only(false)),
+    hasUnsentPassword: login === '' && fieldOf(subject, 'password') !== '',
+    verify: typeof verify === 'string' && verify !== '' ? verify : !isFalsy(verify),
+    clientFiles: [extra['cert']].flat().filter((file) => typeof file === 'string'),
+  }
+}
+
+function isHeader(header: [string, Json]): header is [string, string] {
+  const [name, value] = header
+  return (
+    /^[\w!#$%&'*+.^`|~-]+$/.test(name) && typeof value === 'string' && /^(?![\t ])[\t -~\u0080-\u00FF]*$/.test(value)
+  )
+}
+
+/** The hook appends the port to the whole host, even after a path. */
+function urlOf(subject: Subject, path: string): URL | undefined {
+  const [host, port] = [fieldOf(subject, 'host'), fieldOf(subject, 'port')]
+  const base = `${host.includes('://') ? '' : `${fieldOf(subject, 'schema') || 'http'}://`}${host}${port && `:${port}`}`
+  const text = path === '' || base.endsWith('/') || path.startsWith('/') ? base + path : `${base}/${path}`
+  return URL.canParse(base) && URL.canParse(text) && /^https?:\/\/[^/]/i.test(base) ? new URL(text) : undefined
+}
+
+function invalid(message: string): HttpPlan {
+  return { kind: 'invalid', verdict: failed('settings', message) }
+}
+
+export function hasCredentials({ credentials, clientFiles }: HttpRequest): boolean {
+  return Object.keys(credentials.reveal()).length > 0 || clientFiles.length > 0
+}
+
+export const isSuccess = (status: number): boolean => status >= 200 && status < 300
+export const isRedirect = (status: number): boolean => status >= 300 && status < 400
+const isDenied = (status: number): boolean => status === 401 || status === 403
+
+const OTHER_PATH = '--http-path <path> tests an endpoint that requires a login'
+
+/** `anonymous` is the status of the same request without credentials, which is made only after a success. */
+export function judgeResponse(request: HttpRequest, status: number, anonymous?: number): Verdict {
+  if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)
+  if (request.hasUnsentPassword && (isDenied(status) || !hasCredentials(request)))
+    return unverified(
+      `HTTP ${status}; the password was not sent, because the connection has no login`,
+      'HttpHook sends a token only as a header: put it in extra.Authorization',
+    )
+  if (isDenied(status))
+    return failed(
+      'login',
+      `the server ${hasCredentials(request) ? 'rejected the credentials' : 'requires credentials'} (HTTP ${status})`,
+    )
+  if (isRedirect(status))
+    return unverified(`HTTP ${status}; a redirect to another server, or in a loop, is not followed`, OTHER_PATH)
+  if (!isSuccess(status)) return unverified(`HTTP ${status}, which says nothing about the login`, OTHER_PATH)
+  if (!hasCredentials(request)) return passed(`HTTP ${status}; the connection has no credentials to test`)
+  return anonymous !== undefined && (isDenied(anonymous) || isRedirect(anonymous))
+    ? passed(`logged in (HTTP ${status}, and ${anonymous} without credentials)`)
+    : unverified(`HTTP ${status}, but the server does not refuse a request without credentials`, OTHER_PATH)
+}

@@ -1,0 +1,96 @@
+/** The result of testing one connection. Its texts are Plenum's own: none quotes a value, a server or a hook. */
+
+/** `unverified`: something answered, but that does not show that the login works. */
+export type TestStatus = 'ok' | 'failed' | 'unverified' | 'untested'
+
+/** `request` is whatever follows the login. `hook` is a failure in Airflow's hook that could not be classified. */
+export type TestStep = 'lookup' | 'settings' | 'dns' | 'tcp' | 'tls' | 'login' | 'request' | 'hook'
+
+export interface Verdict {
+  readonly status: TestStatus
+  /** Null unless the test failed. */
+  readonly step: TestStep | null
+  readonly message: string
+  readonly hint: string | null
+}
+
+export interface TestOutcome extends Verdict {
+  readonly method: 'airflow' | 'builtin' | 'reachability' | 'none'
+  /** The hook's class, if `method` is `airflow`. */
+  readonly hook: string | null
+  /** Why a stronger test was not used. */
+  readonly note: string | null
+}
+
+export interface ConnectionTest extends TestOutcome {
+  readonly id: string
+  readonly project: string | null
+  readonly type: string | null
+  /** `host:port`. Null if there is none, or if the host may contain a secret. */
+  readonly address: string | null
+  /** The fields for which plenum.yaml has another value than the one in Vault, which was tested. */
+  readonly differs: readonly string[]
+}
+
+export function passed(message: string): Verdict {
+  return { status: 'ok', step: null, message, hint: null }
+}
+
+export function failed(step: TestStep, message: string, hint: string | null = null): Verdict {
+  return { status: 'failed', step, message, hint }
+}
+
+export function unverified(message: string, hint: string | null = null): Verdict {
+  return { status: 'unverified', step: null, message, hint }
+}
+
+export function untested(message: string, hint: string | null = null): Verdict {
+  return { status: 'untested', step: null, message, hint }
+}
+
+export function outcomeOf(method: TestOutcome['method'], verdict: Verdict, note: string | null = null): TestOutcome {
+  return { ...verdict, method, hook: null, note }
+}
+
+/** Failures that the built-in tests and Airflow's hooks have in common. */
+export const FAILURES: Readonly<
+  Record<'dns' | 'refused' | 'tcpTimeout' | 'silent' | 'closed' | 'tls' | 'login' | 'origin' | 'database', Verdict>
+> = {
+  dns: failed(
+    'dns',
+    'the host name does not resolve',
+    'check the host; the name of a Compose or Kubernetes service resolves only inside its network',
+  ),
+  refused: failed('tcp', 'connection refused or host unreachable', 'check the host and port, and that the server runs'),
+  tcpTimeout: failed('tcp', 'timed out', 'a firewall may block this machine; --timeout waits longer'),
+  silent: failed(
+    'login',
+    'the port is open, but the server did not respond in time',
+    'check the port; --timeout waits longer',
+  ),
+  closed: failed('login', 'the server closed the connection or speaks another protocol', 'check the type and the port'),
+  tls: failed(
+    'tls',
+    'the handshake failed or the certificate is not trusted',
+    "check the connection's TLS settings and CA file, and that the certificate names this host",
+  ),
+  login: failed('login', 'the server rejected the credentials'),
+  origin: failed(
+    'login',
+    'the server does not accept this user from this machine',
+    "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
+  ),
+  database: failed('login', 'the database does not exist or this user may not open it', 'check the field schema'),
+}
+
+export const PASSWORD_NOT_USED: Verdict = unverified(
+  'connected, but the server did not ask for the password',
+  'pg_hba.conf trusts this machine, so a wrong password would pass too',
+)
+
+/** 1 for a failure, and for a login that was not verified unless that is allowed. 3 if only an apply is pending. */
+export function exitStatusOf(results: readonly ConnectionTest[], allowUnverified: boolean): 0 | 1 | 3 {
+  const isAccepted = ({ status }: Verdict): boolean => status === 'ok' || (allowUnverified && status !== 'failed')
+  if (!results.every(isAccepted) || (results.length === 0 && !allowUnverified)) return 1
+  return results.some(({ differs }) => differs.length > 0) ? 3 : 0
+}

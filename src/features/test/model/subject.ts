@@ -1,0 +1,35 @@
+/** A connection as the tests read it. Pure. */
+import { isFalsy } from '../../../airflow/connection.ts'
+import { isSecretField, type JsonObject, type ReadConnection } from '../../../airflow/index.ts'
+import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { flattenData, splitFieldPath, textOf } from '../../../hub/index.ts'
+
+export interface Subject {
+  readonly id: string
+  readonly type: string
+  /** The fields that have a value, by dotted name: `host`, `extra.ssl.ca`. */
+  readonly fields: ReadonlyMap<string, Sensitive<string>>
+  readonly extra: Sensitive<JsonObject>
+}
+
+export function subjectOf(connection: ReadConnection): Subject {
+  const { connId, connType, host, port, schema, login, password, extra = sensitive({}) } = connection
+  const all = Object.entries({ host, port, schema, login, password: password?.reveal(), extra: extra.reveal() })
+  const filled = all.filter((entry): entry is [string, Json] => !isFalsy(entry[1]))
+  const fields = [...flattenData('connection', sensitive(Object.fromEntries(filled)))]
+  return {
+    id: connId,
+    type: typeof connType === 'string' ? connType : '',
+    fields: new Map(fields.flatMap(([name, value]) => (value.reveal() === null ? [] : [[name, textOf(value)]]))),
+    extra,
+  }
+}
+
+/** Empty if the connection does not have the field. */
+export function fieldOf({ fields }: Subject, name: string): string {
+  return fields.get(name)?.reveal() ?? ''
+}
+
+export function hasSecret({ type, fields }: Subject): boolean {
+  return [...fields].some(([name, value]) => value.reveal() !== '' && isSecretField(type, splitFieldPath(name)))
+}

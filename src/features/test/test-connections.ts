@@ -1,0 +1,187 @@
+/**
+ * Tests whether connections really connect: with their hooks if Airflow is installed, else with the built-in tests.
+ *
+ * Invariants: `ok` means that a server accepted the connection as Vault has it. Nothing of the repository runs, and no
+ * file of this machine is presented as a credential, without the user's consent.
+ */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { TRUST_HINT } from '../../core/runtime/consent.ts'
+import { findAirflowPython, PROVIDER_PACKAGE, probeAirflow } from '../../core/runtime/find-python.ts'
+import { type OperationOptions, warn, withStep } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
+import { callHooks, isInRepository, judgeAnswer, type LocalAirflow, pythonEnv } from './hooks.ts'
+import { type Found, type Lookup, lookUp, type Selection } from './lookup.ts'
+import { shownAddress } from './model/address.ts'
+import { type HookAnswer, isForHook, localKeysOf } from './model/hooks.ts'
+import { type ConnectionTest, outcomeOf, type TestOutcome } from './model/result.ts'
+import type { Subject } from './model/subject.ts'
+
+export interface TestConnectionsOptions extends OperationOptions, Selection {
+  /** The interpreter that has Airflow, or false for the built-in tests alone. Default: the one that is found. */
+  readonly python?: string | false | undefined
+  /** For each attempt to connect. */
+  readonly timeoutMs: number
+  /** What HTTP connections request, below their base URL. */
+  readonly httpPath?: string | undefined
+}
+
+export interface TestedConnections {
+  /** Null if no hook was tried. */
+  readonly airflow: LocalAirflow | null
+  readonly results: readonly ConnectionTest[]
+}
+
+const CONCURRENCY = 8
+const NO_CONSENT = 'its extra can run a program or use a file of this machine; --trust allows that'
+
+/** @throws {CommandError | VaultError} if the tests cannot start. A connection that fails is a result. */
+export async function testConnections(hub: OpenHub, options: TestConnectionsOptions): Promise<TestedConnections> {
+  const { project, observer, signal, python: named } = options
+  if (project !== undefined) requireProject(hub.hub, project)
+  const python = named === false ? undefined : (named ?? findAirflowPython(hub.env.all()))
+  const { lookups, airflow, answers } = await withVault({
+    hub,
+    observer,
+    // Airflow's backend needs a server that listens.
+    isLook: python === undefined,
+    async work(endpoint, client) {
+      const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+      const all = await lookUp(session, options)
+      const forHooks = all.filter((one) => 'subject' in one).filter(({ subject }) => isForHook(subject))
+      const usable = python === undefined || forHooks.length === 0 ? null : await usableAirflow(hub, python, options)
+      const asked = usable === null ? undefined : await askHooks(session, usable, forHooks, options)
+      return { lookups: all, airflow: usable, answers: asked }
+    },
+  })
+  // All questions come before the progress line.
+  const refused = new Set<Lookup>()
+  for (const one of lookups) {
+    // Consent to a hook's test covers the built-in one.
+    if (!('subject' in one) || !hasBuiltinLogin(one.subject.type) || typeof answers?.get(one) === 'object') continue
+    if (!(await mayUseMachine(hub, one.subject, 'builtin'))) refused.add(one)
+  }
+  const results = await withStep(observer, 'test', (onProgress) => {
+    let done = 0
+    return mapBounded(lookups, CONCURRENCY, async (one) => {
+      signal.throwIfAborted()
+      const outcome =
+        'verdict' in one
+          ? outcomeOf('none', one.verdict)
+          : await testOne(hub, one.subject, answers?.get(one), refused.has(one), options)
+      onProgress((done += 1), lookups.length)
+      return resultOf(one, outcome)
+    })
+  })
+  signal.throwIfAborted()
+  return { airflow, results }
+}
+
+async function testOne(
+  hub: OpenHub,
+  subject: Subject,
+  answer: HookAnswer | 'no-consent' | undefined,
+  isRefused: boolean,
+  options: TestConnectionsOptions,
+): Promise<TestOutcome> {
+  const judged = answer === 'no-consent' ? NO_CONSENT : answer && (await judgeAnswer(subject, answer, options))
+  if (typeof judged === 'object') return judged
+  if (isRefused) return testReachability(subject, options, NO_CONSENT)
+  const outcome = await testBuiltin(subject, { ...options, env: hub.env.all() })
+  return { ...outcome, note: [judged ?? [], outcome.note ?? []].flat().join('; ') || null }
+}
+
+function resultOf(lookup: Lookup, outcome: TestOutcome): ConnectionTest {
+  const { id, project = null } = lookup.entry
+  if ('verdict' in lookup) return { id, project, type: null, address: null, ...outcome, differs: [] }
+  const { subject, differs } = lookup
+  return { id, project, type: subject.type, address: shownAddress(subject), ...outcome, differs }
+}
+
+/** An interpreter that the user named has to work. One that was only found is left out if it does not. */
+async function usableAirflow(
+  { hub, env, consent }: OpenHub,
+  python: string,
+  { python: named, observer, signal }: TestConnectionsOptions,
+): Promise<LocalAirflow | null> {
+  const isNamed = named !== undefined
+  if (!isNamed && isInRepository(hub.folder, python)) {
+    const request = { folder: hub.folder, kind: 'command', target: `the Python at ${python}`, sends: [] } as const
+    if ((await consent?.obtain(request)) === false) {
+      warn(observer, `using the built-in tests: ${shown(python)} is inside the repository`, TRUST_HINT)
+      return null
+    }
+  }
+  const installed = await probeAirflow(python, pythonEnv(env.all(), hub.folder), signal)
+  if (installed?.airflow !== undefined && installed.provider !== undefined)
+    return { python, version: installed.airflow, provider: installed.provider }
+  const install = `install it: ${python} -m pip install ${PROVIDER_PACKAGE}`
+  if (!isNamed) {
+    if (installed?.airflow !== undefined)
+      warn(observer, `using the built-in tests: ${python} has Airflow, but not ${PROVIDER_PACKAGE}`, install)
+    return null
+  }
+  const hint = 'name a Python interpreter that has Airflow'
+  if (installed === undefined)
+    throw new CommandError('python-not-started', `${python} is not a working Python interpreter`, { hint })
+  const lacksAirflow = installed.airflow === undefined
+  throw new CommandError(
+    'python-backend-broken',
+    `${python} does not have ${lacksAirflow ? 'Airflow' : PROVIDER_PACKAGE}`,
+    {
+      hint: lacksAirflow ? hint : install,
+    },
+  )
+}
+
+/** Starts Python once for each of Airflow's roles, because one process has one secrets backend. */
+async function askHooks(
+  session: Session,
+  airflow: LocalAirflow,
+  found: readonly Found[],
+  { timeoutMs, signal }: TestConnectionsOptions,
+): Promise<Map<Lookup, HookAnswer | 'no-consent'>> {
+  const answers = new Map<Lookup, HookAnswer | 'no-consent'>()
+  for (const one of found) if (!(await mayUseMachine(session, one.subject, 'hook'))) answers.set(one, 'no-consent')
+  const allowed = found.filter((one) => !answers.has(one))
+  const teamOf = ({ entry }: Found): string | undefined => (session.hub.teams === 'apart' ? entry.project : undefined)
+  await withStep(session.observer, "Airflow's hooks", async (onProgress) => {
+    for (const project of new Set(allowed.map(teamOf))) {
+      onProgress(answers.size, found.length)
+      const group = allowed.filter((one) => teamOf(one) === project)
+      const entries = group.map(({ entry }) => entry)
+      const byId = await callHooks(session, {
+        ...airflow,
+        project,
+        entries,
+        concurrency: CONCURRENCY,
+        timeoutMs,
+        signal,
+      })
+      for (const one of group) answers.set(one, byId.get(one.entry.id) ?? { kind: 'not-found' })
+    }
+  })
+  return answers
+}
+
+/** Whoever may edit a connection chooses its `extra`, so a changed value needs new consent. */
+async function mayUseMachine({ hub, consent }: OpenHub, subject: Subject, by: 'hook' | 'builtin'): Promise<boolean> {
+  const keys = localKeysOf(subject, by)
+  if (keys.length === 0 || consent === undefined) return true
+  const names = keys.map((key) => `extra.${key}`).join(', ')
+  return consent.obtain({
+    folder: hub.folder,
+    kind: 'command',
+    target: visible(`the test of ${subject.id}, whose ${names} may run a program or use a file of this machine`),
+    sends: [],
+    detail: JSON.stringify([
+      subject.type,
+      subject.fields.get('host')?.reveal(),
+      keys.map((key) => subject.extra.reveal()[key]),
+    ]),
+  })
+}

@@ -1,0 +1,117 @@
+/** `plenum test` with the hooks of a real Airflow. Only hooks that connect to the test's own servers are called. */
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { dirname, join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { freePort } from '../ports.helper.ts'
+import { searchFolder, searchFor } from '../support/canary.helper.ts'
+import { usePlaces } from '../support/hub-place.helper.ts'
+import { startPlenum } from '../support/plenum.helper.ts'
+import { type RunningDatabase, startPostgres, trustUser } from '../support/postgres.helper.ts'
+import {
+  type Listening,
+  listen,
+  PASSWORD,
+  RIGHT_ONE,
+  TestedHub,
+  WRONG,
+  WRONG_ONE,
+} from '../support/tested-hub.helper.ts'
+import { AIRFLOW_LINES, pythonOf } from './airflow.helper.ts'
+
+usePlaces()
+
+const host = '127.0.0.1'
+let postgres: RunningDatabase
+let silent: Listening
+let echoing: Listening
+
+beforeAll(async () => {
+  postgres = await startPostgres()
+  await postgres.query('postgres', `CREATE USER etl PASSWORD '${PASSWORD}'`)
+  await trustUser(postgres, 'trusted')
+  silent = await listen()
+  // An FTP server whose error, and so the hook's message, has the password.
+  echoing = await listen(createServer((socket) => socket.end(`421 ${PASSWORD}\r\n`)))
+})
+
+afterAll(async () => {
+  silent.close()
+  echoing.close()
+  await postgres.stop()
+})
+
+const pg = (more: object = {}): object => ({
+  conn_type: 'postgres',
+  host,
+  port: postgres.port,
+  schema: 'postgres',
+  login: 'etl',
+  password: RIGHT_ONE,
+  ...more,
+})
+
+it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the repository', async (line) => {
+  const hub = new TestedHub()
+  const { hub: folder, home } = hub.place
+  const ran = join(home, 'ran')
+  const cases: Record<string, [string, object]> = {
+    right: ['ok airflow', pg()],
+    wrong: ['failed airflow login', pg({ password: WRONG_ONE })],
+    no_password: ['failed airflow login', pg({ password: undefined })],
+    trusted: ['unverified airflow', pg({ login: 'trusted', password: WRONG_ONE })],
+    no_tls: ['failed airflow tls', pg({ extra: { sslmode: 'require' } })],
+    bad_key: ['failed airflow settings', pg({ extra: { retries: 3 } })],
+    closed: ['failed airflow tcp', pg({ port: await freePort() })],
+    unknown_host: ['failed airflow dns', pg({ host: 'db.invalid' })],
+    echoed: ['failed airflow hook', pg({ conn_type: 'ftp', port: echoing.port })],
+    no_hook: ['unverified reachability', pg({ conn_type: 'generic' })],
+    proxied: ['unverified reachability', pg({ conn_type: 'ssh', extra: { host_proxy_cmd: `touch ${ran}` } })],
+  }
+  const part = (index: number) => Object.fromEntries(Object.entries(cases).map(([id, one]) => [id, one[index]]))
+  await hub.declare(part(1)).applied()
+  // As before the first `up`, when Airflow's role has no credentials.
+  rmSync(join(hub.place.run, 'credentials'), { recursive: true })
+  for (const file of [
+    'json.py',
+    'linecache.py',
+    'sitecustomize.py',
+    'config/airflow_local_settings.py',
+    'plugins/one.py',
+  ]) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true })
+    writeFileSync(join(folder, file), `open(${JSON.stringify(ran)}, "w")\n`)
+  }
+  const temporary = join(home, 'tmp')
+  mkdirSync(temporary)
+  const env = {
+    PATH: `${dirname(pythonOf(line))}:/usr/bin:/bin`,
+    TMPDIR: temporary,
+    AIRFLOW_HOME: folder,
+    PYTHONPATH: `.:${folder}`,
+    PGPASSWORD: PASSWORD,
+    AIRFLOW_CONN_WRONG: `postgres://etl:${PASSWORD}@${host}:${postgres.port}/postgres`,
+  }
+  expect(await hub.outcomes(['--all', '--timeout', '60s'], env)).toEqual(part(0))
+  expect([existsSync(ran), readdirSync(temporary)]).toEqual([false, []])
+  expect([folder, home].flatMap((one) => searchFolder(searchFor([PASSWORD, WRONG]), one))).toEqual([])
+})
+
+it("stops a hook that hangs, at the time limit and at Ctrl-C, with the role of the connection's team", async () => {
+  const projects = { etl: { connections: { hanging: pg({ port: silent.port }) } } }
+  const hub = new TestedHub().declare({}, { teams: 'apart', projects })
+  const server = await hub.up()
+  onTestFinished(() => server.close())
+  const args = ['hanging', '--airflow', pythonOf('3.3'), '--timeout']
+  expect(await hub.outcomes([...args, '500ms'])).toEqual({ hanging: 'failed airflow login' })
+  await expect.poll(() => silent.sockets.size, { timeout: 20_000 }).toBe(0)
+
+  const { hub: cwd, home } = hub.place
+  const env = { HOME: home, XDG_CONFIG_HOME: join(home, 'config') }
+  const { child, ended } = startPlenum(['test', ...args, '10m'], { cwd, env })
+  await expect.poll(() => silent.sockets.size, { timeout: 200_000 }).toBe(1)
+  child.kill('SIGINT')
+  expect(await ended).toMatchObject({ stdout: '', stderr: expect.stringContaining('[interrupted]') })
+  await expect.poll(() => silent.sockets.size, { timeout: 20_000 }).toBe(0)
+  expect(readdirSync(join(home, 'config/plenum/runs'))).toEqual([])
+})
