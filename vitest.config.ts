@@ -15,7 +15,7 @@ const RESTORE = 'test/restore.helper.ts'
 const WORKERS = availableParallelism() + 2
 
 /** Slow suites start first and quick ones last, so that no core is idle at the end. */
-const START_ORDER = ['airflow', 'openbao', 'vault', 'web', 'web-vault', 'interop', 'integration']
+const START_ORDER = ['airflow', 'python', 'openbao', 'vault', 'web', 'web-vault', 'interop', 'integration']
 const FOLDER_ORDER = ['airflow', 'openbao', 'vault', 'package', 'simulation', 'cli', 'features', 'core', 'server']
 
 class SlowFirst extends BaseSequencer {
@@ -173,6 +173,7 @@ const config: ViteUserConfig = defineConfig({
       pooled('openbao', ['test/openbao/**/*.test.ts', ...ALSO_ON_OPENBAO], withOwn('openbao')),
       pooled('web', ['test/web/{journeys,states}.test.ts']),
       pooled('web-vault', ['test/web/{journeys,oidc}.test.ts'], withOwn('vault')),
+      pooled('python', ['test/python/**/*.test.ts']),
       // Go compiles its standard library first, once on a machine.
       pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),
       // Only `npm run soak` sets the variable.

@@ -39,21 +39,40 @@ export async function makePythonEnvironments() {
   return undefined
 }
 
+/** Makes the environment with pip, pytest, ruff and mypy that checks `python/`. Returns the reason if it cannot. */
+export function installPythonTools() {
+  const python = findPython()
+  const requirements = join(root, 'python/requirements-dev.txt')
+  return installUv(python) ?? makeEnvironment('python-tools', 'pytest, ruff and mypy', requirements, python)
+}
+
 function installAirflow(line, python) {
   const requirements = join(root, 'test/airflow', `requirements-${line}.txt`)
+  return makeEnvironment(`airflow-${line}`, `Airflow ${line}`, requirements, python)
+}
+
+function makeEnvironment(name, content, requirements, python) {
   const digest = createHash('sha256').update(readFileSync(requirements)).digest('hex')
-  const folder = join(cache, `airflow-${line}`)
+  const folder = join(cache, name)
   const stamp = join(folder, 'plenum.stamp')
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return undefined
-  process.stderr.write(`making a Python environment with Airflow ${line} ...\n`)
+  process.stderr.write(`making a Python environment with ${content} ...\n`)
   rmSync(folder, { recursive: true, force: true })
   const made = attempt(uv, ['venv', '--quiet', '--python', python, folder])
   if (made !== undefined) return `uv venv failed: ${made}`
   // `--no-deps`, because the requirements list every package. Without compiling here, each start of Airflow would
   // take twice as long.
   const flags = ['--quiet', '--no-deps', '--compile-bytecode']
-  const installed = attempt(uv, ['pip', 'install', ...flags, '--python', pythonOf(line), '-r', requirements])
-  if (installed !== undefined) return `Airflow ${line} cannot be installed from PyPI: ${installed}`
+  const installed = attempt(uv, [
+    'pip',
+    'install',
+    ...flags,
+    '--python',
+    join(folder, 'bin', 'python'),
+    '-r',
+    requirements,
+  ])
+  if (installed !== undefined) return `${content} cannot be installed from PyPI: ${installed}`
   writeFileSync(stamp, digest)
   return undefined
 }

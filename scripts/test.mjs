@@ -6,12 +6,12 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { findChromium, NO_CHROMIUM } from './chromium.mjs'
-import { installOpenBao, makePythonEnvironments } from './python.mjs'
+import { installOpenBao, installPythonTools, makePythonEnvironments } from './python.mjs'
 import { build, cache, checkNode, installDependencies, root } from './setup.mjs'
 import { check, CHECK_NAMES, execute, finish, skip, step, suites } from './stages.mjs'
 import { installVault } from './vault.mjs'
 
-const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'web']
+const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web']
 const DEFAULT_PARTS = [...CHECK_NAMES, 'unit', ...SUITES, 'node-smoke']
 /** `node` runs only on request: the unit tests on `SUITE_NODE`, and all integration tests on this Node. */
 const PARTS = [...DEFAULT_PARTS, 'node']
@@ -53,12 +53,16 @@ await step('dependencies and build', () => {
 await Promise.all(CHECK_NAMES.filter((name) => wanted.has(name)).map(check))
 
 // Everything is installed before the first suite, so that a fresh clone skips nothing that a second run would test.
-const { node, noAirflow, noVault, noOpenBao } = await step('Node, Airflow, Vault and OpenBao', async () => ({
-  node: wantsAny(...SUITES, 'node') ? await installSuiteNode() : process.execPath,
-  noAirflow: wantsAny(...SUITES, 'node') ? await makePythonEnvironments() : undefined,
-  noVault: wantsAny('vault', 'web') ? installVault() : undefined,
-  noOpenBao: wantsAny('openbao', 'airflow') ? installOpenBao() : undefined,
-}))
+const { node, noAirflow, noPythonTools, noVault, noOpenBao } = await step(
+  'Node, Airflow, Vault and OpenBao',
+  async () => ({
+    node: wantsAny(...SUITES, 'node') ? await installSuiteNode() : process.execPath,
+    noAirflow: wantsAny(...SUITES, 'node') ? await makePythonEnvironments() : undefined,
+    noPythonTools: wanted.has('python') ? installPythonTools() : undefined,
+    noVault: wantsAny('vault', 'web') ? installVault() : undefined,
+    noOpenBao: wantsAny('openbao', 'airflow') ? installOpenBao() : undefined,
+  }),
+)
 if (noAirflow !== undefined) process.stdout.write(`Tests that need Airflow or hvac are skipped: ${noAirflow}\n`)
 
 if (wanted.has('unit')) await suites(['unit'])
@@ -81,6 +85,7 @@ function runnableProjects() {
     { name: 'openbao', part: 'openbao', problem: noOpenBao },
     { name: 'interop', part: 'interop' },
     { name: 'airflow', part: 'airflow', problem: noAirflow },
+    { name: 'python', part: 'python', problem: noPythonTools ?? noAirflow },
     { name: 'web', part: 'web', problem: noBrowser },
     { name: 'web-vault', part: 'web', problem: noBrowser ?? noVault },
   ].filter(({ part }) => wanted.has(part))

@@ -85,7 +85,7 @@ const TABLE = parseTable({
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
   'core/store': 'hub vault',
   'core/verify': 'airflow hub vault',
-  testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url',
+  testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url zod',
   'features/access/model': 'core/access core/audit-log server/policy',
   'features/adopt': 'features/cluster features/doctor features/import features/uses',
   'features/adopt/model':
@@ -111,6 +111,7 @@ const TABLE = parseTable({
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
   'features/revoke': 'features/people features/rotate',
   'features/rotate/model': 'airflow/db base/system core/audit-log node:crypto zod',
+  'features/server/cli': 'testing',
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db hub sources/read sources/read/airflow-db vault node:crypto',
   'features/test/model': 'airflow airflow/db airflow/detect hub',

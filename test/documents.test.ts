@@ -399,12 +399,12 @@ describe('docs/glossary.md', () => {
   })
 })
 
-describe('docs/testing.md', () => {
+describe('docs/pytest.md', () => {
   it('shows its pytest as it stands in examples/testing', () => {
-    const [shown = ''] = captures(read('docs/testing.md'), /^```python\n([^]*?)^```$/gm)
+    const [shown = ''] = captures(read('docs/pytest.md'), /^```python\n([^]*?)^```$/gm)
     const functions = shown.split('\n\n\n').map((text) => text.trim())
     const file = read('examples/testing/test_hub.py')
-    expect(functions).toHaveLength(2)
+    expect(functions).toHaveLength(4)
     expect(functions.filter((text) => !file.includes(text))).toEqual([])
   })
 })

@@ -4,6 +4,7 @@
  */
 export type TestServerErrorCode =
   | 'testing-audit'
+  | 'testing-call'
   | 'testing-clock'
   | 'testing-failure'
   | 'testing-hub'

@@ -20,7 +20,7 @@ import {
 } from '../hub/index.ts'
 import { desiredState, makePlan, type Plan } from '../core/plan/index.ts'
 import { fingerprintKey, type Json, type Sensitive } from '../base/sensitive/index.ts'
-import { type VaultClient, writePolicy, writeRole, writeSecret } from '../vault/index.ts'
+import { readSecret, type VaultClient, writePolicy, writeRole, writeSecret } from '../vault/index.ts'
 import { TestServerError } from './errors.ts'
 import { placeholder } from './hub-source.ts'
 import { CONFIG_PATH, type EntryData } from './secrets.ts'
@@ -54,6 +54,16 @@ export async function seedServer(
 }
 
 const AT_ONCE = 32
+
+/** Writes secrets to a server that is seeded, and to the copies that other teams read. */
+export async function putSecrets(client: VaultClient, hub: Hub, secrets: Seed['secrets']): Promise<void> {
+  for (const [original, data] of secrets) {
+    for (const path of [original, ...(hub.entries.find((one) => one.path === original)?.copies ?? [])]) {
+      const read = await readSecret(client, hub.vault.mount, path)
+      await writeSecret(client, hub.vault.mount, path, data, read.kind === 'absent' ? 0 : read.version)
+    }
+  }
+}
 
 /** Does what `plenum apply` does. */
 async function applyToServer(

@@ -9,7 +9,7 @@ import { type VerifyReport, verifyHub } from '../core/verify/index.ts'
 import { emptyHub, type HubSource, type HubValues, readHub, resolveHub } from './hub-source.ts'
 import { Roles, type RolesOptions } from './roles.ts'
 import { seedsOf, type TestSecrets } from './secrets.ts'
-import { allowConfigs, seedServer } from './seed.ts'
+import { allowConfigs, putSecrets, seedServer } from './seed.ts'
 
 export interface EquipOptions extends HubValues {
   readonly hub?: HubSource | undefined
@@ -20,6 +20,7 @@ export interface EquipOptions extends HubValues {
 
 export interface Equipment {
   rolesAt(place: Pick<RolesOptions, 'open' | 'address' | 'now'>): Roles
+  put(secrets: Omit<TestSecrets, 'configs'>): Promise<void>
   verify(roles: Roles): Promise<VerifyReport>
 }
 
@@ -36,6 +37,7 @@ export async function setUpServer(local: VaultClient, options: EquipOptions): Pr
   if (hasConfigs) await allowConfigs(local, hub, access)
   return {
     rolesAt: (place) => new Roles({ ...place, hub, access, local, hasConfigs }),
+    put: (more) => putSecrets(local, hub, seedsOf(more, hub)),
     async verify(roles) {
       const clients = await Promise.all(roles.all.map(async ({ name }) => [name, await roles.clientFor(name)] as const))
       const byRole = new Map(clients)

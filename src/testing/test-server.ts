@@ -63,6 +63,11 @@ export interface TestServer {
    */
   env(role?: string): Promise<Record<string, string>>
   /**
+   * Adds or replaces secrets, given as in the option `secrets`.
+   * @throws {TestServerError} 'testing-secrets'; 'testing-role' without `hub` and `secrets`
+   */
+  put(secrets: Parameters<Equipment['put']>[0]): Promise<void>
+  /**
    * Does what `plenum verify` does: makes every look-up of the hub as Airflow and the projects make it.
    * @throws {TestServerError} 'testing-role' without `hub` and `secrets`
    */
@@ -158,6 +163,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     clientFor: async (role, patience) => withHub(roles).clientFor(role, patience),
     env: async (role) =>
       role === undefined ? { VAULT_ADDR: address, VAULT_TOKEN: token.reveal() } : withHub(roles).env(role),
+    put: async (secrets) => withHub(equipment).put(secrets),
     verify: async () => withHub(equipment).verify(withHub(roles)),
     auditEntries(filter = {}) {
       if (audit) return record.entries(filter)

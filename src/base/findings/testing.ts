@@ -25,6 +25,10 @@ export const TESTING = {
       'a test calls `failNext` with options that make no sense, such as a status below 400, or no failure at all',
     mend: 'give a `status` from 400 to 599, or `breaks`, or `delayMs`; `times` is 1 or more',
   },
+  'testing-call': {
+    happened: '`plenum server test` got a line that is not one of its calls, or a call before `start`',
+    mend: 'send one of [the calls](testing.md#other-languages) as a line of JSON',
+  },
   'testing-audit': {
     happened: 'a test asks for audit entries, but its server keeps none, or there were too many to keep',
     mend: 'start the server without `audit: false`; call `clearAuditEntries` from time to time',

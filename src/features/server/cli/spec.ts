@@ -37,5 +37,13 @@ export const SERVER_COMMAND = defineCommand({
       ],
       run: async (options, screen) => (await import('./server-status.ts')).serverStatusCommand(options, screen),
     }),
+    defineCommand({
+      name: 'test',
+      summary: 'Serve throwaway copies of the hub to a test framework',
+      description:
+        "Runs in-memory servers that hold the hub with placeholder values. It reads calls from stdin and responds on stdout, one line of JSON each, and exits when its input is closed. Plenum's pytest plugin uses it; docs/testing.md lists the calls.",
+      examples: ['plenum server test < calls.jsonl'],
+      run: async (options, screen) => (await import('./server-test.ts')).serveTests(options, screen),
+    }),
   ],
 })

@@ -1,0 +1,50 @@
+"""The value of the `plenum_hub` fixture."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from typing import Any
+
+from pytest_plenum._server import Server
+
+
+class Hub:
+    """The hub of plenum.yaml on a server that only this test uses."""
+
+    def __init__(self, server: Server, address: str) -> None:
+        self._server = server
+        self.address = address
+        """The URL of the server."""
+
+    def set_connection(self, conn_id: str, connection: str | Mapping[str, object]) -> None:
+        """Adds or replaces a connection: a URI, or Airflow's fields such as `conn_type`, `host` and `extra`."""
+        value = connection if isinstance(connection, str) else dict(connection)
+        self._server.call("put", {"connections": {conn_id: value}})
+
+    def set_variable(self, key: str, value: object) -> None:
+        """Adds or replaces a variable. A value that is not a string is stored as JSON."""
+        self._server.call("put", {"variables": {key: value}})
+
+    def set_secret(self, path: str, fields: Mapping[str, object]) -> None:
+        """Adds or replaces the secret at a path below the mount, such as `projects/trading/exchange`."""
+        self._server.call("put", {"kv": {path: dict(fields)}})
+
+    def env(self, role: str) -> dict[str, str]:
+        """The variables for a program: Airflow's settings for `airflow`, VAULT_ADDR and VAULT_TOKEN for `project-X`."""
+        return dict(self._server.call("env", role))
+
+    @contextmanager
+    def outage(self, status: int = 503, path: str = "*") -> Iterator[None]:
+        """Fails requests with this status. `path` is below `/v1/`, and may end in `*`."""
+        outage = self._server.call("startOutage", {"status": status, "path": path})
+        try:
+            yield
+        finally:
+            self._server.call("endOutage", outage)
+
+    def advance(self, duration: str) -> None:
+        """Moves the server's clock forward, for example by `90s` or `2h`, so that tokens expire."""
+        self._server.call("advance", duration)
+
+    def audit_entries(self, path: str = "*") -> list[dict[str, Any]]:
+        """The entries of Vault's audit log for the responses of this test."""
+        return list(self._server.call("auditEntries", {"path": path, "type": "response"}))

@@ -1,0 +1,13 @@
+version: 1
+hub: tests
+airflow: { version: "3.3", provider: "4.8" }
+environments:
+  dev: { vault: embedded }
+projects:
+  shop:
+    connections:
+      orders: { conn_type: postgres, host: orders.example.com, password: { env: ORDERS_PASSWORD } }
+    variables:
+      region: north
+    secrets:
+      keys: { main: { generate: {} } }
