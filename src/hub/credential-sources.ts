@@ -25,7 +25,7 @@ const VARIABLES = [
 const PATHS = [
   /^\/(?:proc|sys)\//,
   /^\/dev\/(?!null\/|shm\/)/,
-  /\/(?:\.plenum|\.config\/plenum|\.vault-token|\.bao-token|(?:previous-)?seal(?:-\d+)?\.key)\//,
+  /\/(?:\.plenum|\.config\/plenum|\.local\/share\/plenum|\.vault-token|\.bao-token|(?:previous-)?seal(?:-\d+)?\.key)\//,
   /\/(?:\.git|\.git-credentials|\.gitconfig)\//,
   // Service account tokens
   /\/run\/secrets\/(?:kubernetes\.io|(?:pods\.)?eks\.amazonaws\.com|azure|tokens)\//,
@@ -41,6 +41,7 @@ const PATHS = [
 const NAMED_BY: Readonly<Record<string, readonly string[]>> = {
   HOME: ['/.vault-token', '/.config/plenum'],
   XDG_CONFIG_HOME: ['/plenum'],
+  XDG_DATA_HOME: ['/plenum'],
   PLENUM_CREDENTIALS: [''],
   PLENUM_IMPORT_TOKEN_FILE: [''],
   VAULT_CLIENT_KEY: [''],

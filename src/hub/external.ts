@@ -2,8 +2,25 @@
  * The hint that people get when an entry is declared `external: true` and Vault does not have it. plenum.yaml has no
  * value for such an entry, so no plan can make it: the value has to come from whoever has it.
  */
-export const EXTERNAL_HINT: string = [
-  'external: plenum.yaml has no value for it. Import it from the Vault that has it, or from its source:',
-  '`plenum import vault --from-address URL --from-token-file FILE`, `plenum import env-file FILE` and others;',
-  'or say in plenum.yaml where a value of your own comes from, in place of `external: true`',
-].join('\n')
+import type { Hub } from './hub.ts'
+
+const hintWith = (promote: readonly string[]): string =>
+  [
+    'external: plenum.yaml has no value for it',
+    ...promote,
+    'enter it with `plenum add`, or replace `external: true` with a reference',
+    'or import it: `plenum import vault --from-address URL --from-token-file FILE`, `plenum import env-file FILE`',
+  ].join('\n')
+
+/** For callers that do not know the hub's environments. */
+export const EXTERNAL_HINT: string = hintWith(['if another environment has it, copy it with `plenum promote`'])
+
+export function externalHint({ environments }: Pick<Hub, 'environments'>, environment: string): string {
+  const others = [...environments.keys()].filter((name) => name !== environment)
+  const from = others.includes('dev') ? 'dev' : others[0]
+  return hintWith(
+    from === undefined
+      ? []
+      : [`copy it from another environment: \`plenum promote --from ${from} --to ${environment}\``],
+  )
+}

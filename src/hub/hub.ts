@@ -212,6 +212,8 @@ export interface Hub {
   }
   /** Whether each team has folders and a role of its own; `layout.ts` has the paths. Default: all share one. */
   readonly teams?: 'moving' | 'apart' | undefined
+  /** The name of its embedded store in the user's data folder. Default: the store is in `.plenum`. */
+  readonly store?: string | undefined
   /** Absolute paths. */
   readonly envFiles: readonly string[]
   /** The `env_files` that only other environments read. Default: none. */

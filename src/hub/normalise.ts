@@ -82,6 +82,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
     airflow: { ...written.airflow, options: new Map(Object.entries(written.airflow.options ?? {})) },
     vault: written.vault,
     ...(written.teams === undefined || written.teams === 'together' ? {} : { teams: written.teams }),
+    ...(written.store === undefined ? {} : { store: written.store }),
     envFiles: written.env_files.map((path) => resolve(folder, path)),
     ...(otherEnvFiles.length === 0 ? {} : { otherEnvFiles }),
     environments: new Map(environments),

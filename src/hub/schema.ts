@@ -351,6 +351,11 @@ const hub = z
       .default(VAULT_DEFAULTS)
       .meta({ description: 'Where the entries are in Vault. Paths are written without the mount and without data/.' }),
     teams: TEAMS,
+    store: nonEmpty.optional().meta({
+      description:
+        'A name, not a path. The embedded server keeps its data in ~/.local/share/plenum/stores/NAME, where `git clean` does not delete it. Left out: in .plenum.',
+      examples: ['analytics-5f3a9c1e'],
+    }),
     env_files: z
       .array(nonEmpty)
       .default([])

@@ -125,6 +125,7 @@ export interface WrittenHub {
   }
   readonly vault: Hub['vault']
   readonly teams?: 'together' | 'moving' | 'apart' | undefined
+  readonly store?: string | undefined
   readonly env_files: readonly string[]
   readonly environments: Readonly<Record<string, WrittenEnvironment>>
   readonly projects: Readonly<Record<string, WrittenProject>>

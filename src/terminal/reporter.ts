@@ -14,7 +14,8 @@ export interface Messages {
   readonly io: Io
   readonly quiet: boolean
   /** Prints a warning to stderr; nothing with `-q`. `code` is the one in docs/errors.md, if there is one. */
-  warn(text: string, hint?: string, code?: string): void
+  /** Prints nothing with `-q`, unless it is urgent. */
+  warn(text: string, hint?: string, code?: string, isUrgent?: boolean): void
   /** Prints an error to stderr, also with `-q`. */
   fail(message: string, hint?: string, code?: string): void
   /** In a GitHub workflow, also shows the message at its place in the changed file under review. */
@@ -27,7 +28,7 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
   return (event) => {
     switch (event.kind) {
       case 'warning':
-        screen.warn(event.text, event.hint, event.code)
+        screen.warn(event.text, event.hint, event.code, event.isUrgent)
         screen.annotate('warning', event.code ?? '', event.text, event.at)
         return
       case 'progress': {

@@ -105,8 +105,8 @@ export function createScreen(options: ScreenOptions): Screen {
       if (!quiet) toStderr(text)
     },
     insist: toStderr,
-    warn(text, hint, code) {
-      if (!quiet) tell(`${err.warn('warning:')} ${text}`, hint, code)
+    warn(text, hint, code, isUrgent = false) {
+      if (isUrgent || !quiet) tell(`${err.warn('warning:')} ${text}`, hint, code)
     },
     fail(message, hint, code) {
       tell(`${err.bad('plenum:')} ${message}`, hint, code)

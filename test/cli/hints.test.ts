@@ -100,7 +100,7 @@ describe('an external entry that Vault lacks', () => {
     await root.request('POST', `${theirs}/data/airflow/variables/team_key`, { body: { data: { value: 'of-theirs' } } })
     await withEmbedded(place, async () => {
       const { stdout } = await plenum(place, ['verify'])
-      const [fromVault = [], fromFile = []] = commandsIn(stdout)
+      const [fromVault = [], fromFile = []] = commandsIn(stdout).filter(([command]) => command === 'import')
       writeFileSync(join(place.hub, 'token'), 'root', { mode: 0o600 })
       writeFileSync(join(place.hub, 'team.env'), 'AIRFLOW_VAR_TEAM_KEY=mine\n')
       const given: Readonly<Record<string, string>> = { URL: address, FILE: 'token' }

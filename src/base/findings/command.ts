@@ -41,6 +41,10 @@ export const COMMAND = {
     happened: '`plenum.yaml` has no environment of that name',
     mend: 'choose another environment with `-e`, or declare this one below `environments`',
   },
+  'environment-undeclared': {
+    happened: 'warning: `environments` does not list `dev`, which works only because this machine still has its store',
+    mend: 'add `dev: { vault: embedded }` under `environments`',
+  },
   'project-unknown': {
     happened: '`plenum.yaml` has no project of the name that `--project` gives',
     mend: 'choose one of the projects that the message lists',

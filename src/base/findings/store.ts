@@ -17,6 +17,23 @@ export const STORE = {
     happened: 'the folder for which you want a root token has no store, or its store was never initialised',
     mend: 'name the folder of the store with `--data`, the configuration of its server with `--config`, or its hub with `--hub`',
   },
+  'store-vanished': {
+    happened:
+      'this machine had an embedded store for the environment, and it is gone. An error if `store` names it and it had values that no file has, else a warning',
+    mend: '[restore a backup](backup.md#a-hub-that-runs-with-plenum-up), or accept the loss with `plenum init --new-store`',
+  },
+  'store-elsewhere': {
+    happened: '`store` in `plenum.yaml` or `XDG_DATA_HOME` has changed, and the data is still in the old place',
+    mend: 'undo the change or [move the files](store.md#change-or-remove-the-key); `plenum init --new-store` starts empty',
+  },
+  'store-untrusted': {
+    happened: '`store` in `plenum.yaml` names a store that another folder created; it was not opened',
+    mend: 'if both are the same hub, [share it](store.md#clones-worktrees-and-moved-folders) with `plenum init`; else choose another name',
+  },
+  'store-unmoved': {
+    happened: 'warning: `plenum.yaml` has `store`, but the data is still in `.plenum`, and is used there',
+    mend: 'stop the server, and move the data with `plenum init`',
+  },
   'store-foreign': {
     happened: 'the folder contains other files than a store; Plenum does not touch them',
     mend: 'choose an empty or a new folder',

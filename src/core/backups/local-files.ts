@@ -1,18 +1,17 @@
-/** The small JSON files about backups in `.plenum`, one of each kind for an environment. None holds a secret. */
+/** The small JSON files about backups in `.plenum` or beside a named store, one of each kind for an environment. None holds a secret. */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { z } from 'zod'
 import { writeDurably } from '../../base/system/private-files.ts'
-import { type OpenHub, shown } from '../runtime/open-hub.ts'
-import { prepareRunFolder } from '../runtime/run-folder.ts'
+import { type OpenHub, prepareRecordsFolder, recordsFolder, shown } from '../runtime/open-hub.ts'
 import { BackupError } from './errors.ts'
 import { FileLimitError, readStoredFile } from '../../base/text/index.ts'
 import { parseStoredJson } from '../../base/json/stored.ts'
 
 type Kind = 'destinations' | 'revocations' | 'unfinished-restore'
 
-export function localPath({ run, environment }: OpenHub, kind: Kind): string {
-  return join(run.path, `${kind}.${environment}.json`)
+export function localPath(hub: OpenHub, kind: Kind): string {
+  return join(recordsFolder(hub), `${kind}.${hub.environment}.json`)
 }
 
 /** Undefined if there is no such file. @throws {BackupError} if it is damaged */
@@ -28,7 +27,7 @@ export function readLocal<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T 
 }
 
 export function writeLocal(hub: OpenHub, kind: Kind, content: object): void {
-  prepareRunFolder(hub.run)
+  prepareRecordsFolder(hub)
   writeDurably(localPath(hub, kind), `${JSON.stringify({ version: 1, ...content })}\n`)
 }
 

@@ -43,7 +43,8 @@ export function inSession<T>(
     isLook: purpose === 'look' || ifStopped === 'copy',
     needsFirst: ifStopped === undefined,
     // Airflow does not use this server, so it need not have the usual port, which another program may have taken.
-    ...(ifStopped !== undefined && { port: 0, prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal) }),
+    ...(ifStopped !== undefined && { port: 0 }),
+    prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal),
     work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
   })
 }

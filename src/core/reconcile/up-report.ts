@@ -54,7 +54,7 @@ export function isAllWell({ apply, leftAlone, verify }: UpReport): boolean {
 /** What a plan found, but applying it does not change. `driftHint` says how to overwrite what drifted. */
 export function leftAloneOf(
   { drifted, blocked, missing }: Plan,
-  driftHint = '`plenum plan` shows what differs, `plenum apply --overwrite` writes it again',
+  { driftHint = DRIFT_HINT, missingHint = EXTERNAL_HINT }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
 ): LeftAlone[] {
   return [
     ...blocked.map(({ address, text, hint }) => ({ address, text, hint })),
@@ -66,10 +66,12 @@ export function leftAloneOf(
     ...missing.map((address) => ({
       address,
       text: 'is declared external and not in Vault',
-      hint: EXTERNAL_HINT,
+      hint: missingHint,
     })),
   ]
 }
+
+const DRIFT_HINT = '`plenum plan` shows what differs, `plenum apply --overwrite` writes it again'
 
 const DRIFT_LABELS: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',

@@ -7,8 +7,8 @@
 /** Everything in it is chosen by the folder's files. If any part changes, the user is asked again. */
 export interface ConsentRequest {
   readonly folder: string
-  /** A server is connected to, a command is run. */
-  readonly kind: 'server' | 'command'
+  /** A server is connected to, a command is run, a named store is opened (store-location.ts). */
+  readonly kind: 'server' | 'command' | 'store'
   /** Shown and stored, so it holds no secret: `Vault at https://vault.example.com`. */
   readonly target: string
   /** The credentials that the server may get, by name: `the variable DEPLOY_TOKEN`. */

@@ -22,9 +22,11 @@ import {
 } from '../../server/index.ts'
 import { createChildToken, revokeSelf, saveSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
 import { listenForContainers } from './container-listener.ts'
-import type { OpenHub } from './open-hub.ts'
+import { checkStore, rememberStore } from './missing-store.ts'
+import { type OpenHub, runOf } from './open-hub.ts'
 import { dropOtherCredentials } from './other-credentials.ts'
-import { prepareHome, type RunFolder, runFolder } from './run-folder.ts'
+import type { RunFolder } from './run-folder.ts'
+import { prepareHome } from './store-location.ts'
 import { removeServerFile, writeServerFile } from './server-file.ts'
 import { type ServerErrors, watchServerErrors } from './server-errors.ts'
 import { endSharing, keepStores } from './stores.ts'
@@ -55,8 +57,9 @@ export async function startEmbedded(
   listen?: string,
 ): Promise<Embedded> {
   const { run, environment } = hub
-  prepareHome(run)
-  keepStores(run.path, hub.stores)
+  checkStore(hub, observer)
+  prepareHome(hub)
+  keepStores(run.data, hub.stores)
   let firstToken: Sensitive<string> | undefined
   const troubles = watchServerErrors(observer)
   const containers = listen === undefined ? undefined : await listenForContainers(listen)
@@ -68,7 +71,7 @@ export async function startEmbedded(
     // Done before the server listens, so that nobody else can initialise a new store first.
     beforeListen: async (core) => {
       if (!core.initialized) firstToken = await initialize(hub, core, observer)
-      endSharing(run.path, environment)
+      endSharing(run.data, environment)
       await withKey(hub, core.storeId, (key) => unseal(hub, core, key))
     },
   })
@@ -76,6 +79,7 @@ export async function startEmbedded(
     const { storeId } = server.core
     const running = { pid: process.pid, address: server.address, storeId, containers: containers?.endpoint }
     writeServerFile(run, running)
+    rememberStore(hub, storeId, observer)
     return {
       endpoint: embeddedEndpoint(running),
       asRoot: rootOf(server, {
@@ -111,6 +115,7 @@ export async function lookInto(
   hub: OpenHub,
   observer: Observer,
 ): Promise<Pick<Embedded, 'endpoint' | 'asRoot' | 'close'>> {
+  checkStore(hub, observer)
   const own = await readStored(hub.run.vault)
   if (own.length > 0 || !sharesFirst(hub)) return openInMemory(hub, { content: own, audit: hub.run, observer })
   const first = firstRun(hub)
@@ -136,8 +141,8 @@ function sharesFirst({ stores, environment }: OpenHub): boolean {
   return stores.copies.includes(environment)
 }
 
-function firstRun({ hub, stores: { first } }: OpenHub): RunFolder {
-  return runFolder(hub.folder, first, first)
+function firstRun(hub: OpenHub): RunFolder {
+  return runOf(hub, hub.stores.first)
 }
 
 /** The address that messages show for a server that does not listen. */

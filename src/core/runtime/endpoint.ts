@@ -25,6 +25,7 @@ import { callFor, type OpenHub, shown } from './open-hub.ts'
 import { findRunning } from './running.ts'
 import { readSession } from './saved-session.ts'
 import type { RunningServer } from './server-file.ts'
+import { requireStoreConsent } from './store-location.ts'
 import { requireVaultConsent, vaultRequest } from './vault-consent.ts'
 
 /** The operator of an embedded store may do what plenum.yaml needed when it was last started. */
@@ -81,8 +82,9 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
   if (vault.address !== undefined) requireUrl(vault.address, 'VAULT_ADDR')
   if (target.kind === 'embedded' && vault.address === undefined) {
     const running = await findRunning(hub.run)
-    if (running === undefined) throw notRunning(hub)
-    return embeddedEndpoint(running)
+    if (running !== undefined) return embeddedEndpoint(running)
+    requireStoreConsent(hub)
+    throw notRunning(hub)
   }
   const declared = target.kind === 'remote' ? target : undefined
   const files = {

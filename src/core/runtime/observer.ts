@@ -20,6 +20,8 @@ export type OperationEvent =
       readonly code: string | undefined
       /** The place in a file, if the warning is about one. The text names it too. */
       readonly at?: FilePlace | undefined
+      /** Data was lost, so it is shown with `-q` too. Default false. */
+      readonly isUrgent?: boolean | undefined
     }
   /** `step` names a part of the work that takes long: `read Vault`, `apply`, `verify`. */
   | { readonly kind: 'progress'; readonly step: string; readonly done: number; readonly total: number }

@@ -36,7 +36,7 @@ describe('the hub', () => {
     } catch (error) {
       thrown = error
     }
-    expect(thrown).toMatchObject({ code: 'hub-not-found', hint: expect.stringContaining('version: 1') })
+    expect(thrown).toMatchObject({ code: 'hub-not-found', hint: expect.stringContaining('plenum init') })
   })
 })
 

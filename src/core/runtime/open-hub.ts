@@ -3,7 +3,7 @@
  * reports every mistake in it. The only place where `hub/` gets access to the environment variables and the disk.
  */
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
-import { relative } from 'node:path'
+import { basename, relative } from 'node:path'
 import {
   type Declaration,
   type Hub,
@@ -20,9 +20,11 @@ import { type ConfigFolder, configFolder } from './config-folder.ts'
 import type { ConsentOptions } from './consent.ts'
 import { CommandError, type Problem, ProblemsError, systemHint } from '../../base/findings/failure.ts'
 import { findHub, type FoundHub } from './find-hub.ts'
-import { type RunFolder, runFolder, runPath } from './run-folder.ts'
+import { readKnownStores } from './known-stores.ts'
+import { prepareRunFolder, type RunFolder, runFolder } from './run-folder.ts'
+import { hasStore, homesIn, locateStores, prepareStoreFolder } from './store-location.ts'
 import { findStores, isMixed, type Stores } from './stores.ts'
-import { type Observer, silent } from './observer.ts'
+import { type Observer, silent, warn } from './observer.ts'
 import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from './process-env.ts'
 
 export * from './find-hub.ts'
@@ -94,13 +96,16 @@ export function openHubText(
   for (const { message: text, ...problem } of result.warnings.map(problemOf))
     observer.tell({ kind: 'warning', text, ...problem })
   if (result.kind === 'errors') throw new ProblemsError(result.errors.map(problemOf))
-  const { hub } = result
+  const config = configFolder({ env: env.all() })
+  const data = locateStores({ hub: result.hub, config }).folder
+  const stores = findStores(data, embeddedOf(result.hub))
+  const run = runFolder(folder, environment, stores.first, data)
+  const isFormerDev = environment === 'dev' && stores.first === 'dev' && hasStore(run.home)
+  const hub = isFormerDev ? withDev(result.hub, observer) : result.hub
   if (typeof references === 'object') requireProject(hub, references.project)
   const target = hub.environments.get(environment)
   if (target === undefined) throw unknownEnvironment(hub, environment)
-  const stores = findStores(runPath(folder), embeddedOf(hub))
-  const run = runFolder(folder, environment, stores.first)
-  const hasMixedHistory = target.kind === 'embedded' && isMixed(run.path, stores, environment)
+  const hasMixedHistory = target.kind === 'embedded' && isMixed(data, stores, environment)
   return {
     hub,
     environment,
@@ -110,9 +115,47 @@ export function openHubText(
     run,
     stores,
     hasMixedHistory,
-    config: configFolder({ env: env.all() }),
+    config,
     consent: options.consent,
   }
+}
+
+/** `dev` is implied until `environments` is written. A hub that has used it keeps it, and no other hub gains one. */
+function withDev(hub: Hub, observer: Observer): Hub {
+  if (hub.environments.has('dev')) return hub
+  warn(
+    observer,
+    `${shown(hub.file)} does not declare dev; using the store that dev has on this machine`,
+    `${DECLARE_DEV}, or choose another environment with -e`,
+    'environment-undeclared',
+  )
+  return { ...hub, environments: new Map([['dev', { kind: 'embedded' }], ...hub.environments]) }
+}
+
+const DECLARE_DEV = 'add  dev: { vault: embedded }  under environments'
+
+/** The folders of another environment of the same hub. */
+export function runOf({ hub, stores, run }: Pick<OpenHub, 'hub' | 'stores' | 'run'>, environment: string): RunFolder {
+  return runFolder(hub.folder, environment, stores.first, run.data)
+}
+
+/** Where the environment's records about backups and removed entries are. Those of an embedded one stay with its store. */
+export function recordsFolder({ target, run }: Pick<OpenHub, 'target' | 'run'>): string {
+  return target.kind === 'embedded' ? run.data : run.path
+}
+
+/** @throws {CommandError} */
+export function prepareRecordsFolder(hub: OpenHub): void {
+  if (recordsFolder(hub) === hub.run.path) prepareRunFolder(hub.run)
+  else prepareStoreFolder(hub)
+}
+
+/** Undefined if plenum.yaml has mistakes. Reports nothing, and needs no environment or value. */
+export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | undefined {
+  const text = textWithGaps({ bytes: readFile(file) ?? Buffer.alloc(0) })
+  const { environment } = options
+  const result = loadHub({ file, text, env: envSourceOf(options), files: DISK, references: 'unchecked', environment })
+  return result.kind === 'errors' ? undefined : result.hub
 }
 
 /**
@@ -123,14 +166,20 @@ export function openHubText(
  */
 export function findRun(options: HubOptions): RunFolder {
   const { hub: given, environment } = options
-  const { file, folder } = findHub(given)
-  const text = textWithGaps({ bytes: readFile(file) ?? Buffer.alloc(0) })
-  const result = loadHub({ file, text, env: envSourceOf(options), files: DISK, references: 'unchecked', environment })
-  const hub = result.kind === 'errors' ? undefined : result.hub
-  const { first } = findStores(runPath(folder), hub === undefined ? [] : embeddedOf(hub))
-  const run = runFolder(folder, environment, first)
+  const found = findHub(given)
+  const { folder } = found
+  const hub = peekHub(found, options)
+  const config = configFolder({ env: envSourceOf(options).all() })
+  const declared = locateStores({ hub: hub ?? found, config }).folder
+  // A server keeps running when `store` is changed or cannot be read.
+  const last = readKnownStores(config, { folder })?.folder
+  const isStranded = last !== undefined && (hub === undefined || !homesIn(declared).some(hasStore))
+  const store = last?.startsWith(config.namedStores) === true ? basename(last) : undefined
+  const data = isStranded ? locateStores({ hub: { folder, store }, config }).folder : declared
+  const { first } = findStores(data, hub === undefined ? [] : embeddedOf(hub))
+  const run = runFolder(folder, environment, first, data)
   if (hub?.environments.has(environment) ?? existsSync(run.home)) return run
-  if (environment === 'dev') return runFolder(folder, first, first)
+  if (environment === 'dev') return runFolder(folder, first, first, data)
   if (hub !== undefined) throw unknownEnvironment(hub, environment)
   return run
 }
@@ -218,7 +267,7 @@ function unknownEnvironment(hub: Hub, environment: string): CommandError {
       hint:
         known.length === 0
           ? `declare it:  environments: { ${environment}: { vault: embedded } }`
-          : `it has: ${known.join(', ')}; choose one with -e`,
+          : `it has: ${known.join(', ')}; choose one with -e${environment === 'dev' ? `, or ${DECLARE_DEV}` : ''}`,
       status: 2,
     },
   )

@@ -16,8 +16,7 @@ import { readRoleId, readVaultEnvironment, staticToken, VaultError } from '../..
 import { type CredentialFiles, readCredentials } from './credential-files.ts'
 import { type Endpoint, isDeclared, openClient } from './endpoint.ts'
 import { readRecord } from './issue-record.ts'
-import type { OpenHub } from './open-hub.ts'
-import { runFolder } from './run-folder.ts'
+import { type OpenHub, runOf } from './open-hub.ts'
 import { readServerFile } from './server-file.ts'
 import { vaultRequest } from './vault-consent.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -73,7 +72,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
  * must not get the values of `-e prod` written to dev. @throws as `requireOwnServer`
  */
 export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {
-  const { environments, folder } = hub.hub
+  const { environments } = hub.hub
   if (environments.size === 1 || isDeclared(hub, endpoint)) return
   const others = [...environments]
     .filter(([environment]) => environment !== hub.environment)
@@ -81,7 +80,7 @@ export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): 
       ...hub,
       environment,
       target,
-      run: runFolder(folder, environment, hub.stores.first),
+      run: runOf(hub, environment),
     }))
   if (others.some((other) => isDeclared(other, endpoint)) || (await reportsIdOf(others, hub, endpoint)))
     await requireOwnServer(hub, endpoint, { acceptUnknown: true })

@@ -6,7 +6,7 @@ import { silent } from './observer.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { type OpenHub, openHubText } from './open-hub.ts'
 import { portFor, rememberPort } from './ports.ts'
-import { prepareHome } from './run-folder.ts'
+import { prepareHome } from './store-location.ts'
 
 const HUB = `version: 1
 hub: demo
@@ -25,7 +25,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 function open(environment: string): OpenHub {
   const hub = openHubText({ folder, file: join(folder, 'plenum.yaml') }, HUB, { environment }, silent, 'unchecked')
-  prepareHome(hub.run)
+  prepareHome(hub)
   return hub
 }
 

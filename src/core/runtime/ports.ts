@@ -9,9 +9,9 @@ import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { isMainThread } from 'node:worker_threads'
-import { embeddedOf, type OpenHub } from './open-hub.ts'
+import { embeddedOf, type OpenHub, runOf } from './open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
-import { type RunFolder, runFolder } from './run-folder.ts'
+import type { RunFolder } from './run-folder.ts'
 import { type Observer, warn } from './observer.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
@@ -52,7 +52,7 @@ export async function portFor(hub: OpenHub, named?: number): Promise<number> {
   const { first } = hub.stores
   if (hub.environment === first) return DEFAULT_PORT
   // Ports of the hub's other environments are left out, even if their servers are down at the moment.
-  const others = new Set(embeddedOf(hub.hub).map((name) => readPort(runFolder(hub.hub.folder, name, first))))
+  const others = new Set(embeddedOf(hub.hub).map((name) => readPort(runOf(hub, name))))
   for (let port = DEFAULT_PORT + 1; port <= LAST_PORT; port += 1) {
     if (!others.has(port) && (await canListen(port))) return port
   }

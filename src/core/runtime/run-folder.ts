@@ -16,6 +16,9 @@
  *     airflow.<env>.env              the same for every other environment
  *     credentials/<env>/<role>/      role_id, secret_id, ca.pem (0600); for airflow also backend_kwargs.json, for a project service.json
  *
+ * With `store` in plenum.yaml, the files of the embedded environments are in another folder (store-location.ts), and
+ * only settings and credentials, which `plenum up` writes again, stay here.
+ *
  * Folders are 0700 and files 0600, whatever the umask says.
  */
 import { appendFileSync, existsSync, lstatSync, readdirSync } from 'node:fs'
@@ -27,6 +30,8 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 export interface RunFolder {
   readonly path: string
+  /** The folder of the hub's embedded stores: `path`, or the one that `store` names. */
+  readonly data: string
   /** The folder of this environment's embedded server, with its store, logs and `server.json`. */
   readonly home: string
   readonly vault: string
@@ -38,12 +43,18 @@ export interface RunFolder {
   credentials(environment: string, role: string): CredentialFiles
 }
 
-/** `first` is the environment whose server has its files in `.plenum` itself. */
-export function runFolder(hubFolder: string, environment: string, first: string): RunFolder {
+/** `first` is the environment whose server has its files in `data` itself. */
+export function runFolder(
+  hubFolder: string,
+  environment: string,
+  first: string,
+  data: string = runPath(hubFolder),
+): RunFolder {
   const path = runPath(hubFolder)
-  const home = environment === first ? path : join(path, 'environments', environment)
+  const home = environment === first ? data : join(data, 'environments', environment)
   return {
     path,
+    data,
     home,
     vault: join(home, 'vault'),
     auditLog: join(home, 'audit.log'),
@@ -83,10 +94,4 @@ export function addToIgnoreFile(path: string): string[] {
   if (added === '') return []
   appendFileSync(path, added)
   return [path]
-}
-
-/** Makes the folders that an embedded server needs. */
-export function prepareHome(folder: RunFolder): void {
-  prepareRunFolder(folder)
-  makePrivateFolder(folder.home)
 }

@@ -22,7 +22,7 @@ export interface VaultWork<T> {
   /**
    * Fail if the server of the hub's first environment does not run, instead of starting it. The servers of other
    * environments are started all the same: in older versions these environments used the first one's server, and needed
-   * none of their own. Default false.
+   * none of their own. So is the server of a hub with `store`. Default false.
    */
   readonly needsFirst?: boolean | undefined
   /** Runs before the work, if the embedded server was started for it. */
@@ -73,6 +73,6 @@ async function mustStart({
 }: Omit<VaultWork<unknown>, 'work'>): Promise<boolean> {
   const { VAULT_ADDR } = env
   if (hub.target.kind !== 'embedded' || (VAULT_ADDR !== undefined && VAULT_ADDR !== '')) return false
-  if (needsFirst && hub.environment === hub.stores.first) return false
+  if (needsFirst && hub.environment === hub.stores.first && hub.hub.store === undefined) return false
   return (await findRunning(hub.run)) === undefined
 }

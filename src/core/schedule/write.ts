@@ -24,6 +24,7 @@ export interface WrittenSchedule {
 /** Variables that say where things are. The timer gets them, so that it finds what this command found. */
 const PLACES = [
   'XDG_CONFIG_HOME',
+  'XDG_DATA_HOME',
   'PLENUM_OPENBAO',
   'PLENUM_VAULT',
   'VAULT_ADDR',

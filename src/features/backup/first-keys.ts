@@ -11,7 +11,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import type { InitialKeys } from '../../vault/index.ts'
 import { readIfThere } from '../../core/cluster/folder.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, recordsFolder, shown } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 
 export function keepFirstKeys(hub: OpenHub, snapshot: Buffer, { rootToken, keys }: InitialKeys): void {
@@ -54,6 +54,6 @@ function keyOf(snapshot: Buffer): Buffer {
   return createHmac('sha256', 'plenum restore').update(snapshot).digest()
 }
 
-function fileOf({ run, environment }: OpenHub): string {
-  return join(run.path, `restoring-${environment}`)
+function fileOf(hub: OpenHub): string {
+  return join(recordsFolder(hub), `restoring-${hub.environment}`)
 }

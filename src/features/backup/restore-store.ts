@@ -8,7 +8,7 @@ import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
 import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { callFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
-import { prepareHome } from '../../core/runtime/run-folder.ts'
+import { prepareHome, requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { keepStores } from '../../core/runtime/stores.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -29,6 +29,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   const { run } = hub
   if (backup.server !== 'plenum')
     throw new BackupError('backup-foreign', `${backup.name} is of a cluster, and ${hub.environment} is embedded`)
+  requireStoreConsent(hub)
   await requireStopped(hub)
   const aside = existsSync(run.vault) ? `${run.vault}.before-${Date.now()}` : undefined
   // A run that was killed just after the new store took its place has not noted that.
@@ -50,8 +51,8 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   const key = readKeyFile(seal, backup.origin)
   writeKeyFile(keyFile, key, backup.origin)
   key.fill(0)
-  prepareHome(run)
-  keepStores(run.path, hub.stores)
+  prepareHome(hub)
+  keepStores(run.data, hub.stores)
   const draft = `${run.vault}.new`
   await build(draft, snapshot)
   const { observer, signal } = options

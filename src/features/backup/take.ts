@@ -11,6 +11,7 @@ import { againAfterLostAnswer, sealStatus } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
+import { checkStore } from '../../core/runtime/missing-store.ts'
 import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type BackupPlaceOptions, type Fetched, listChecked, type Listing, placeOf } from './find.ts'
 import { warnIfGone } from './gone.ts'
@@ -52,6 +53,7 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
   const { keep = 30, proveEvery = 7 } = options
   const recipients = await recipientsOf(options)
   const place = placeOf(hub, options)
+  if (isEmbedded(hub)) checkStore(hub, options.observer)
   if (isEmbedded(hub) && !existsSync(hub.run.vault))
     throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
       hint: `choose another environment with -e; \`${callFor('up', hub)}\` makes the store`,

@@ -8,9 +8,8 @@ import { dirname, join } from 'node:path'
 import { declarationPath, type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
-import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, prepareRecordsFolder, recordsFolder, shown } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
-import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
 import {
   allCopiers,
   type DeclarationFile,
@@ -72,7 +71,7 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
         save() {
           forget(hub, declared)
           for (const place of places) {
-            prepareRunFolder(hub.run)
+            prepareRecordsFolder(hub)
             makePrivateFolder(dirname(keptFile(hub, entry)))
             writePrivateFile(keptFile(hub, entry, place), place.before)
           }
@@ -153,13 +152,13 @@ function forget(open: OpenHub, declared: DeclaredEntry | undefined): void {
 
 /** An id may be too long for the name of a file, and may have slashes. Default: the project's declaration. */
 function keptFile(
-  { run }: OpenHub,
+  hub: OpenHub,
   { project, kind, id }: Pick<Entry, 'project' | 'kind' | 'id'>,
   place?: DeclarationFile,
 ): string {
   const name = createHash('sha256').update(`${project} ${kind} ${id}`).digest('hex').slice(0, 16)
   return join(
-    run.path,
+    recordsFolder(hub),
     'removed',
     place?.environment === undefined ? `${name}.yaml` : `${name}.${place.environment}.yaml`,
   )

@@ -55,10 +55,9 @@ export async function importEntries(
       const planning = { client, history: opened.history, overwrite: options.overwrite === true, observer, signal }
       const planned = await planImport(hub, entries, planning)
       const { plan } = planned
-      const leftAlone = leftAloneOf(
-        plan,
-        'the plan above says what differs; the same call with --overwrite writes it again',
-      )
+      const leftAlone = leftAloneOf(plan, {
+        driftHint: 'the plan above says what differs; the same call with --overwrite writes it again',
+      })
       observer.tell({ kind: 'planned', plan })
       if (dryRun || (plan.changes.length > 0 && !(await approve(plan, endpoint)))) return undefined
       const last = await afterHistory(hub, opened, planned, planning)

@@ -3,6 +3,7 @@
  * is changed.
  */
 import { resolve } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
 import {
   askedSpellings,
   CLASSES,
@@ -90,20 +91,41 @@ function selectFrom(
     caseless.map(({ id }) => id),
   )
   const rules = projectRules(
-    { ...options, holding: holdingOf(hub, options.holding) },
+    { ...options, holding: holdingOf(hub, options) },
     hub.current?.hub.projects.map(({ name }) => name) ?? [],
     [...found.map(({ id }) => id), ...[...asked.values()].flatMap((spellings) => [...spellings.keys()])],
     options.dags === undefined ? [] : dags(),
   )
-  return selectWith(readings, hub, options, { asked, rules })
+  const selection = selectWith(readings, hub, options, { asked, rules })
+  if (isAfterImport(options)) requireKnownProjects(hub, selection)
+  return selection
 }
 
-/** `plenum adopt` keeps what belongs to no team in the project `shared`, or in one with the hub's name. */
-function holdingOf({ current }: ImportHub, given: string): string {
+const isAfterImport = ({ check, finish }: ImportOptions): boolean => check === true || finish !== undefined
+
+/** A service secret is read with its project's role, so one of an undeclared project cannot have been imported. */
+function requireKnownProjects({ current }: ImportHub, { entries }: Selection): void {
+  const names = current?.hub.projects.map(({ name }) => name)
+  const stray = entries.find(({ kind, project }) => kind === 'secret' && names?.includes(project) === false)
+  if (stray === undefined) return
+  throw new CommandError('project-unknown', 'cannot tell which project has the service secrets of this source', {
+    hint: `pass the same --project as for the import (plenum.yaml has: ${names?.join(', ')}), or import the source first`,
+    status: 2,
+  })
+}
+
+/**
+ * `plenum adopt` keeps what belongs to no team in the project `shared`, or in one with the hub's name. After an import,
+ * the only project with such a secret is meant: the values are compared before anything is removed.
+ */
+function holdingOf({ current }: ImportHub, options: ImportOptions): string {
+  const given = options.holding
   if (current === undefined || given !== 'unassigned') return given
   const { name, projects, entries } = current.hub
   if (projects.some((project) => project.name === given)) return given
-  return ['shared', name].find((project) => entries.some(({ id }) => id === `${project}/${ENV_SECRET}`)) ?? given
+  const holders = entries.flatMap(({ id, project }) => (id === `${project}/${ENV_SECRET}` ? project : []))
+  const only = isAfterImport(options) && holders.length === 1 ? holders[0] : undefined
+  return ['shared', name].find((project) => holders.includes(project)) ?? only ?? given
 }
 
 /** For a caller that knows the code and the projects itself. */

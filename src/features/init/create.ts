@@ -1,12 +1,15 @@
 /** Creates a hub: plenum.yaml and the ignore files. It starts nothing and overwrites nothing. */
+import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { findAirflowPython, probeAirflow } from '../../core/runtime/find-python.ts'
+import { readKnownStores, writeKnownStores } from '../../core/runtime/known-stores.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { type FoundHub, nearestHub, openHubText, shown } from '../../core/runtime/open-hub.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 import { addToIgnoreFile, keepOutOfImages } from '../../core/runtime/run-folder.ts'
+import { hasStore, homesIn } from '../../core/runtime/store-location.ts'
 import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import { type Facts, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { hubNameOf } from '../import/index.ts'
@@ -35,8 +38,10 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
   requireName('--project', project)
   if (/-project(?:-|$)/.test(name))
     throw wrongCall('the name of a hub cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false)
-    throw wrongCall(`${shown(folder)} is not a folder`, 'give --hub the folder for the new hub')
+  let nearest = folder
+  while (!existsSync(nearest)) nearest = dirname(nearest)
+  if (!statSync(nearest).isDirectory())
+    throw wrongCall(`${shown(nearest)} is not a folder`, 'give --hub the folder for the new hub')
   const env = processEnvOf(options)
   const facts = existsSync(folder) ? await gatherFacts(projectFiles(folder, env)) : undefined
   const python = findAirflowPython(env)
@@ -47,17 +52,44 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
     { name: "the project's files", airflow: facts?.airflow, provider: facts?.provider },
   ])
   const outerHub = nearestHub(dirname(folder))?.file
-  return { ...found, name, project, versions, outerHub, existing: facts === undefined ? 'none' : existingIn(facts) }
+  const store = `${name.slice(0, 50)}-${randomBytes(4).toString('hex')}`
+  return {
+    ...found,
+    name,
+    project,
+    store,
+    versions,
+    outerHub,
+    existing: facts === undefined ? 'none' : existingIn(facts),
+  }
 }
 
-/** Returns the files that were created or extended. @throws {CommandError | ProblemsError} */
-export function createHub(draft: HubDraft, options: ProcessEnvOptions): string[] {
+export interface CreatedHub {
+  /** The files that were created or extended. */
+  readonly files: readonly string[]
+  /** The named store of an earlier plenum.yaml in this folder, if it still exists. */
+  readonly earlierStore: string | undefined
+}
+
+/** @throws {CommandError | ProblemsError} */
+export function createHub(draft: HubDraft, options: ProcessEnvOptions): CreatedHub {
   const { folder, file } = draft
   const text = newHubText(draft)
-  openHubText(draft, text, { processEnv: options.processEnv, environment: 'dev' }, silent, 'unchecked')
+  const { config, run } = openHubText(
+    draft,
+    text,
+    { processEnv: options.processEnv, environment: 'dev' },
+    silent,
+    'unchecked',
+  )
   mkdirSync(folder, { recursive: true })
   writeFileSync(file, text, { flag: 'wx' })
-  return [file, ...addToIgnoreFile(join(folder, '.gitignore')), ...keepOutOfImages(folder, true)]
+  const files = [file, ...addToIgnoreFile(join(folder, '.gitignore')), ...keepOutOfImages(folder, true)]
+  // A new hub has lost nothing, whatever was in this folder before.
+  const earlier = readKnownStores(config, { folder })?.folder
+  writeKnownStores(config, { folder }, undefined)
+  const isKept = earlier !== undefined && earlier !== run.path && homesIn(earlier).some(hasStore)
+  return { files, earlierStore: isKept ? basename(earlier) : undefined }
 }
 
 function requireName(option: string, name: string): void {

@@ -5,10 +5,11 @@ import type { FoundVersions } from './versions.ts'
 export interface NewHub {
   readonly name: string
   readonly project: string
+  readonly store: string
   readonly versions: FoundVersions
 }
 
-export function newHubText({ name, project, versions: { airflow, provider } }: NewHub): string {
+export function newHubText({ name, project, store, versions: { airflow, provider } }: NewHub): string {
   const note = (source: string | undefined, command: string): string =>
     source === undefined ? ` # assumed: check with \`${command}\`` : ''
   return `# Declares the connections, variables and secrets of one Airflow. Commit this file: the values are in Vault.
@@ -19,6 +20,9 @@ hub: ${quotedText(name)}
 airflow:
   version: "${airflow.version}"${note(airflow.source, 'airflow version')}
   provider: "${provider.version}"${note(provider.source, 'airflow providers list')}
+
+# The embedded Vault keeps its data under this name in ~/.local/share/plenum/stores, safe from \`git clean\`.
+store: ${quotedText(store)}
 
 # Choose one with -e. For an existing Vault, add:  prod: { vault: { address: https://vault.example.com:8200 } }
 environments:

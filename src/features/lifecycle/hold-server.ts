@@ -17,7 +17,7 @@ import { embeddedEndpoint, type Endpoint } from '../../core/runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { addressAt, orFreePort, settlePort } from '../../core/runtime/ports.ts'
-import { prepareHome } from '../../core/runtime/run-folder.ts'
+import { prepareHome } from '../../core/runtime/store-location.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { isAlive, type RunningServer } from '../../core/runtime/server-file.ts'
 import { StoreError } from '../../server/storage/errors.ts'
@@ -105,7 +105,7 @@ async function start(hub: OpenHub, port: number, observer: Observer): Promise<Em
 
 /** One process at a time starts the server and issues credentials. */
 async function inTurn<T>(hub: OpenHub, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
-  prepareHome(hub.run)
+  prepareHome(hub)
   const path = join(hub.run.home, 'starting.lock')
   const lock =
     (await waitUntil({ waitMs: TURN_MS, intervalMs: WATCH_MS, signal }, () => tryLock(path))) ?? acquireLock(path)

@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path'
 import { renderSettings } from '../../airflow/index.ts'
-import { readersOf, shortRoleName, type ResolvedEntry } from '../../hub/index.ts'
+import { externalHint, readersOf, shortRoleName, type ResolvedEntry } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { requireRoles } from '../../core/admin/state.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
@@ -74,7 +74,7 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
     },
     apply,
     leftAlone: [
-      ...leftAloneOf(plan),
+      ...leftAloneOf(plan, { missingHint: externalHint(hub.hub, hub.environment) }),
       ...[...kept].map(({ address }) => ({ address, ...KEPT })),
       ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : []),
     ],

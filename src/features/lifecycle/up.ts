@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import type { ResolvedEntry } from '../../hub/index.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
+import { rememberStore } from '../../core/runtime/missing-store.ts'
 import { makeReady } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
@@ -52,6 +53,7 @@ export async function placeToBringUp(
       `this server belongs to a \`plenum run\` (process ${running.pid}), and stops when that command ends`,
       `run \`${callFor('up', hub)}\` again afterwards to keep a server running`,
     )
+  if (running !== undefined) rememberStore(hub, running.storeId, observer)
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const settled = await settlePort(hub, port, observer)
   const listen = await containerAddress(hub.target, settled)

@@ -6,8 +6,7 @@
  */
 import { readVaultEnvironment, Relay } from '../../vault/index.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { runFolder } from '../../core/runtime/run-folder.ts'
+import { type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
 import { readServerFile } from '../../core/runtime/server-file.ts'
 
 interface Way {
@@ -18,7 +17,7 @@ interface Way {
 export function vaultsOf(chosen: OpenHub): ReadonlyMap<string, EnvironmentVault> {
   return new Map(
     [...chosen.hub.environments].map(([environment, target]) => {
-      const run = runFolder(chosen.hub.folder, environment, chosen.stores.first)
+      const run = runOf(chosen, environment)
       const env = environment === chosen.environment ? { ...chosen.env.all() } : {}
       return [environment, new EnvironmentVault({ ...chosen, environment, target, run }, env)]
     }),

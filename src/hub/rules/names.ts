@@ -20,11 +20,12 @@ export const PROJECT_NAME_FORM =
   'lower-case letters, digits, _ . and -, a letter or digit first, no . or - last, 63 characters at most'
 
 export function checkNames({ draft, document, findings }: RuleContext): void {
-  const { name, projects, environments } = draft.hub
+  const { name, store, projects, environments } = draft.hub
   const say = (spot: Spot, complaint: Complaint | undefined): void => {
     if (complaint !== undefined) findings.error(spot, complaint)
   }
   say({ path: ['hub'], on: 'value' }, nameComplaint('the name of a hub', name) ?? hubComplaint(name))
+  if (store !== undefined) say({ path: ['store'], on: 'value' }, nameComplaint('the name of a store', store))
   for (const environment of environments.keys()) {
     say({ path: ['environments', environment], on: 'key' }, nameComplaint('the name of an environment', environment))
   }

@@ -5,7 +5,7 @@ import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
 import { forgetSession, saveSession } from '../../../src/core/runtime/saved-session.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { addressAt, rememberPort } from '../../../src/core/runtime/ports.ts'
-import { prepareHome } from '../../../src/core/runtime/run-folder.ts'
+import { prepareHome } from '../../../src/core/runtime/store-location.ts'
 import { freePort } from '../../ports.helper.ts'
 import { CANARY } from '../../support/entries.helper.ts'
 import { TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
@@ -226,9 +226,9 @@ projects:
         .replace(/, auth.*PROD_TOKEN.*/, ' }'),
     )
     const env = { VAULT_TOKEN: process.env['PROD_TOKEN'], VAULT_ADDR: /http:[^"]+/.exec(hub.text())?.[0] }
-    const { run } = hub.open('dev')
-    prepareHome(run)
-    rememberPort(run, addressAt(await freePort()))
+    const dev = hub.open('dev')
+    prepareHome(dev)
+    rememberPort(dev.run, addressAt(await freePort()))
     await hub.promote({ env })
     await hub.write('prod', 'w', 'ab')
     expect((await hub.promote({ env }, 'dev')).verified).toEqual(['variable:v', 'variable:w'])

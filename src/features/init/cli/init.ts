@@ -1,17 +1,18 @@
 /** `plenum init`: asks where a new hub may be a mistake, creates it, and prints the next steps. */
-import { lstatSync } from 'node:fs'
+import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { table } from '../../../base/text/table.ts'
-import { HUB_FILE, shown } from '../../../core/runtime/open-hub.ts'
+import { type FoundHub, HUB_FILE, shown } from '../../../core/runtime/open-hub.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { type AttachOptions, attachStore } from '../attach-store.ts'
 import { createHub, draftHub, type HubDraft, type InitOptions } from '../create.ts'
 import type { FoundVersion } from '../versions.ts'
 
-type Options = GlobalOptions & InitOptions & { readonly yes?: boolean | undefined }
+type Options = GlobalOptions & InitOptions & Pick<AttachOptions, 'newStore'> & { readonly yes?: boolean | undefined }
 
 const NEXT_STEPS = [
   ['plenum add connection mydb', 'store a connection in Vault'],
@@ -25,27 +26,52 @@ export async function init(options: Options, screen: Screen): Promise<number> {
   const given = resolve(options.hub ?? '.')
   const folder = basename(given) === HUB_FILE ? dirname(given) : given
   const file = join(folder, HUB_FILE)
-  if (lstatSync(folder, { throwIfNoEntry: false })?.isFile() !== true && lstatSync(file, { throwIfNoEntry: false })) {
-    screen.say(`${shown(file)} already exists; nothing was changed`)
-    screen.document({ created: false, file })
-    return 0
-  }
+  if (existsSync(`${folder}/`) && lstatSync(file, { throwIfNoEntry: false }) !== undefined)
+    return initExisting({ folder, file }, options, screen)
   const draft = await interruptible((signal) => draftHub({ folder, file }, { ...options, signal }))
   if (!(await isWanted(draft, options, screen))) {
     screen.say('nothing was created')
     return 1
   }
-  const files = createHub(draft, options)
+  const { files, earlierStore } = createHub(draft, options)
   const { name, project, versions, existing, outerHub } = draft
   screen.say(`created hub ${name} with project ${project}: ${files.map((one) => shown(one)).join(', ')}`)
   const rows = [versionRow('Airflow', versions.airflow), versionRow('HashiCorp provider', versions.provider)]
   screen.say(indented(rows))
   if (outerHub !== undefined) screen.say(`commands in this folder now use the new hub, not ${shown(outerHub)}`)
+  if (earlierStore !== undefined)
+    screen.say(`the values of an earlier hub in this folder still exist: to use them, set  store: ${earlierStore}`)
   if (existing !== 'none') screen.say(ADOPT)
   const enter = folder === process.cwd() ? [] : [[`cd ${shown(folder)}`]]
   screen.say(`\nnext steps:\n${indented([...enter, ...NEXT_STEPS])}`)
-  screen.document({ created: true, file, hub: name, project, ...versions, files })
+  screen.document({ created: true, file, hub: name, project, store: draft.store, ...versions, files })
   return 0
+}
+
+async function initExisting(found: FoundHub, options: Options, screen: Screen): Promise<number> {
+  const attached = await attachStore(found, { ...options, approve: (problem) => mayShare(problem, options, screen) })
+  const store = 'store' in attached ? attached.store : ''
+  const messages = {
+    unchanged: `${shown(found.file)} already exists; nothing was changed`,
+    declined: 'nothing was changed',
+    reset: `${options.environment} will start with an empty store`,
+    moved: `moved the store to ${store}`,
+    shared: `this folder now uses the store in ${store}`,
+  }
+  screen.say(messages[attached.outcome])
+  screen.document({ created: false, file: found.file, ...attached })
+  return attached.outcome === 'declined' ? 1 : 0
+}
+
+/** --yes is not enough: a stranger's set-up script would have it. @throws {CommandError} */
+async function mayShare(problem: string, { trust }: Options, screen: Screen): Promise<boolean> {
+  if (trust === true) return true
+  if (!screen.interactive)
+    throw new CommandError('store-untrusted', problem, {
+      hint: 'to let this folder read and change its secrets, run `plenum init --trust`',
+    })
+  screen.insist(problem)
+  return confirmed('Let this folder read and change the secrets in that store?', screen.io)
 }
 
 /** @throws {CommandError} if a confirmation is needed and there is no terminal */

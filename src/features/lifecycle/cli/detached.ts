@@ -10,7 +10,7 @@ import type { Observer, OperationEvent } from '../../../core/runtime/observer.ts
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { prepareHome } from '../../../core/runtime/run-folder.ts'
+import { prepareHome } from '../../../core/runtime/store-location.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 
 /** What the child sends: any warnings, then one of the others. */
@@ -31,7 +31,7 @@ const MAIN = fileURLToPath(
 
 /** @throws {CommandError} when the child ended before it was ready. */
 export async function startDetached(hub: OpenHub, screen: Screen, options: readonly string[]): Promise<Detached> {
-  prepareHome(hub.run)
+  prepareHome(hub)
   const log = openSync(hub.run.serverLog, 'w', 0o600)
   const args = ['up', '--hub', hub.hub.folder, '-e', hub.environment, '--no-color', '--report-to-parent', ...options]
   const child = spawn(process.execPath, [...process.execArgv, MAIN, ...args], {

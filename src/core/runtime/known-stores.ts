@@ -1,0 +1,52 @@
+/**
+ * Records in the user's configuration folder which embedded stores a hub has, so that a missing one is noticed. There
+ * is a record for each hub folder, and one for each named store, which several folders may share. It holds no secret.
+ */
+import { createHash } from 'node:crypto'
+import { existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { parseRecord } from '../../base/json/record.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
+import type { ConfigFolder } from './config-folder.ts'
+import { realPath } from './consent-records.ts'
+
+export interface KnownStores {
+  /** The name of the hub. Another hub in the same folder has lost nothing. */
+  readonly hub: string
+  /** The folder of its stores. */
+  readonly folder: string
+  /** The ID of each environment's store. */
+  readonly stores: Readonly<Record<string, string>>
+}
+
+/** A hub's folder, or the name of a store. */
+export type RecordKey = { readonly folder: string } | { readonly name: string }
+
+const STORED = z.object({
+  version: z.literal(1),
+  hub: z.string(),
+  folder: z.string(),
+  stores: z.record(z.string(), z.string()),
+})
+
+/** A record that is damaged or has another version counts as none. The next start replaces it. */
+export function readKnownStores(config: ConfigFolder, key: RecordKey): KnownStores | undefined {
+  const file = fileOf(config, key)
+  if (!existsSync(file)) return undefined
+  return STORED.safeParse(parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString())).data
+}
+
+/** Undefined removes the record. @throws {CommandError} */
+export function writeKnownStores(config: ConfigFolder, key: RecordKey, known: KnownStores | undefined): void {
+  if (known === undefined) return rmSync(fileOf(config, key), { force: true })
+  const { hub, folder, stores } = known
+  makePrivateFolder(config.knownStores)
+  writePrivateFile(fileOf(config, key), `${JSON.stringify({ version: 1, hub, folder, stores }, undefined, 2)}\n`)
+}
+
+function fileOf({ knownStores }: ConfigFolder, key: RecordKey): string {
+  const text = 'name' in key ? key.name : realPath(key.folder)
+  return join(knownStores, `${createHash('sha256').update(text).digest('hex')}.json`)
+}

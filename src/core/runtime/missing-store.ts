@@ -1,0 +1,153 @@
+/**
+ * Reports an embedded store that this machine had and no longer finds, before an empty one takes its place.
+ *
+ * It is an error if the store still exists somewhere else, or if a named store held values that no file has. Otherwise
+ * it is a warning, because scripts delete `.plenum` to start over.
+ */
+import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { isSameJson } from '../../base/sensitive/index.ts'
+import { abridged } from '../../base/text/plural.ts'
+import type { DeclaredEntry } from '../../hub/index.ts'
+import { type KnownStores, readKnownStores, type RecordKey, writeKnownStores } from './known-stores.ts'
+import { type Observer, warn } from './observer.ts'
+import { type OpenHub, shown } from './open-hub.ts'
+import { runFolder, runPath } from './run-folder.ts'
+import { hasStore, locateStores, requireStoreConsent } from './store-location.ts'
+import { findStores } from './stores.ts'
+
+export interface MissingStore {
+  readonly code: 'store-vanished' | 'store-elsewhere'
+  readonly message: string
+  readonly hint: string
+  /** The ids of the declared entries whose values only that store had. */
+  readonly lost: readonly string[]
+  /** Commands refuse to start an empty store. */
+  readonly isError: boolean
+}
+
+type StoreHub = Pick<OpenHub, 'hub' | 'environment' | 'config' | 'run'>
+
+/** Undefined if the environment has its store, or never had one on this machine. Writes nothing. */
+export function findMissingStore(open: OpenHub): MissingStore | undefined {
+  const { hub, environment, target, run, config } = open
+  if (target.kind !== 'embedded' || hasStore(run.home) || locateStores(open).kind === 'untrusted') return undefined
+  const records = keysOf(open).flatMap((key) => recordOf(open, key) ?? [])
+  const known = records.filter(({ stores }) => Object.hasOwn(stores, environment))
+  const elsewhere = known.find(({ folder }) =>
+    hasStore(runFolder(hub.folder, environment, findStores(folder, []).first, folder).home),
+  )
+  const startOver = 'to start with an empty store, run `plenum init --new-store`'
+  if (elsewhere !== undefined)
+    return {
+      code: 'store-elsewhere',
+      message: `the store of ${environment} is in ${elsewhere.folder}, but plenum.yaml now leads to ${shown(run.data)}`,
+      hint: `undo the change to \`store\` in plenum.yaml (or to XDG_DATA_HOME), or stop the server and move the files there\n${startOver}`,
+      lost: [],
+      isError: true,
+    }
+  const storeId = known[0]?.stores[environment]
+  if (storeId === undefined) return undefined
+  const stored = hub.entries.filter(isOnlyInStore)
+  const isError = stored.length > 0 && isNamed(open)
+  const listed = (what: string, entries: readonly DeclaredEntry[]): string[] =>
+    entries.length === 0
+      ? []
+      : [
+          `${what}: ${abridged(
+            entries.map(({ id }) => id),
+            8,
+          )}`,
+        ]
+  const hint = [
+    ...listed(
+      'values that only it had',
+      stored.filter(({ external }) => external),
+    ),
+    ...listed(
+      'values that a new store generates, asks for or resets',
+      stored.filter(({ external }) => !external),
+    ),
+    `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
+    `to restore a backup: \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --replace\`; it needs ${config.unsealKey(storeId)}`,
+    ...(isError ? [startOver] : []),
+  ]
+  return {
+    code: 'store-vanished',
+    message: `the store of ${environment} has disappeared from ${shown(run.vault)}`,
+    hint: hint.join('\n'),
+    lost: stored.map(({ id }) => id),
+    isError,
+  }
+}
+
+function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
+  const isKept = [...fields.values()].some(({ kind }) => kind === 'generate' || kind === 'prompt' || kind === 'vault')
+  return external || rotate !== undefined || isKept
+}
+
+/** Call it before the environment's store is opened or created. @throws {CommandError} */
+export function checkStore(open: OpenHub, observer: Observer): void {
+  requireStoreConsent(open)
+  const location = locateStores(open)
+  if (location.kind === 'unmoved')
+    warn(
+      observer,
+      `plenum.yaml names the store ${location.name}, but the data is still in ${shown(location.folder)}`,
+      '`plenum init` moves it out of the work tree',
+      'store-unmoved',
+    )
+  const missing = findMissingStore(open)
+  if (missing === undefined) return
+  const { code, message, hint, lost, isError } = missing
+  if (isError) throw new CommandError(code, message, { hint })
+  observer.tell({ kind: 'warning', text: message, hint, code, isUrgent: lost.length > 0 })
+}
+
+/** A configuration folder that is read-only, as under some service managers, does not stop the server. */
+export function rememberStore(open: StoreHub, storeId: string, observer: Observer): void {
+  try {
+    updateRecords(open, (stores) => ({ ...stores, [open.environment]: storeId }))
+  } catch (error) {
+    if (!(error instanceof CommandError || (error instanceof Error && 'syscall' in error))) throw error
+    warn(observer, `a loss of this store will not be noticed: ${describeFailure(error).problems[0]?.message}`)
+  }
+}
+
+/** Accepts the loss of the environment's store: the next start creates an empty one. */
+export function forgetStore(open: StoreHub): void {
+  for (const key of keysOf(open)) {
+    const known = recordOf(open, key)
+    if (known === undefined) continue
+    const stores = Object.fromEntries(Object.entries(known.stores).filter(([name]) => name !== open.environment))
+    writeKnownStores(open.config, key, { ...known, stores })
+  }
+}
+
+/** Records where the hub's stores are now, after they were moved or shared. */
+export function rememberLocation(open: StoreHub): void {
+  const all = keysOf(open).flatMap((key) => Object.entries(recordOf(open, key)?.stores ?? {}))
+  updateRecords(open, () => Object.fromEntries(all))
+}
+
+function updateRecords(open: StoreHub, change: (stores: KnownStores['stores']) => KnownStores['stores']): void {
+  for (const key of keysOf(open)) {
+    const known = recordOf(open, key)
+    const stores = change(known?.stores ?? {})
+    if (known?.folder === open.run.data && isSameJson(known.stores, stores)) continue
+    writeKnownStores(open.config, key, { hub: open.hub.name, folder: open.run.data, stores })
+  }
+}
+
+function recordOf({ hub, config }: StoreHub, key: RecordKey): KnownStores | undefined {
+  const known = readKnownStores(config, key)
+  return 'name' in key || known?.hub === hub.name ? known : undefined
+}
+
+function keysOf(open: StoreHub): RecordKey[] {
+  const { store, folder } = open.hub
+  return [...(store !== undefined && isNamed(open) ? [{ name: store }] : []), { folder }]
+}
+
+function isNamed({ hub, run }: StoreHub): boolean {
+  return run.data !== runPath(hub.folder)
+}

@@ -1,0 +1,127 @@
+/**
+ * Decides where a hub keeps its embedded stores: in `.plenum`, or with `store: NAME` in the user's data folder.
+ *
+ * Invariant: a folder gets the paths of an existing named store only if the user's configuration folder records consent
+ * for that folder. The folder that creates the store has it. Any other one, whose plenum.yaml may be a stranger's, gets
+ * the paths of its own `.plenum` and an error when it would use them.
+ */
+import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
+import { makePrivateFolder } from '../../base/system/private-files.ts'
+import { isInside } from '../../base/system/programs.ts'
+import type { Hub } from '../../hub/index.ts'
+import type { ConfigFolder } from './config-folder.ts'
+import { isRecorded, readConsents, realPath, recordConsent } from './consent-records.ts'
+import type { ConsentRequest } from './consent.ts'
+import { prepareRunFolder, type RunFolder, runPath } from './run-folder.ts'
+
+export interface StoreOwner {
+  readonly hub: Pick<Hub, 'folder' | 'store'>
+  readonly config: ConfigFolder
+}
+
+/** `folder` is the one in use. `named` is the one that `store` names. */
+export type StoreLocation =
+  | { readonly kind: 'local'; readonly folder: string }
+  | {
+      /** `unmoved`: the key was added to a hub with a store in `.plenum`. `untrusted`: this folder has no consent. */
+      readonly kind: 'named' | 'unmoved' | 'untrusted'
+      readonly folder: string
+      readonly name: string
+      readonly named: string
+    }
+
+/** Writes nothing. @throws {CommandError} if `.plenum` is a link to a named store */
+export function locateStores({ hub: { folder, store: name }, config }: StoreOwner): StoreLocation {
+  const local = runPath(folder)
+  refuseLinks(local, config)
+  if (name === undefined) return { kind: 'local', folder: local }
+  const named = join(config.namedStores, name)
+  const exists = existsSync(named)
+  if (exists && isRecorded(config, requestOf(folder, name))) return { kind: 'named', folder: named, name, named }
+  if (homesIn(local).some(hasStore)) return { kind: 'unmoved', folder: local, name, named }
+  return exists ? { kind: 'untrusted', folder: local, name, named } : { kind: 'named', folder: named, name, named }
+}
+
+/** The folders of the embedded servers whose files are below `folder`. */
+export function homesIn(folder: string): string[] {
+  const others = join(folder, 'environments')
+  return [folder, ...(existsSync(`${others}/`) ? readdirSync(others) : []).map((name) => join(others, name))]
+}
+
+/** `home` is the folder of an embedded server. */
+export function hasStore(home: string): boolean {
+  return ['store.json', 'data.mdb'].some((file) => existsSync(join(home, 'vault', file)))
+}
+
+/** A repository can commit links, which would reach a named store without consent. */
+function refuseLinks(local: string, { namedStores }: ConfigFolder): void {
+  if (!existsSync(local) || !existsSync(namedStores)) return
+  const root = realPath(namedStores)
+  const link = homesIn(local)
+    .flatMap((home) => ['', 'vault', 'vault/data.mdb'].map((path) => join(home, path)))
+    .find((path) => isInside(root, realPath(path)))
+  if (link !== undefined)
+    throw new CommandError('store-untrusted', `${link} is a link into ${namedStores}`, {
+      hint: 'remove the link, and name the store with `store` in plenum.yaml',
+    })
+}
+
+/** @throws {CommandError} if plenum.yaml names a store that this folder may not use */
+export function requireStoreConsent(owner: StoreOwner): void {
+  const location = locateStores(owner)
+  if (location.kind !== 'untrusted') return
+  throw new CommandError('store-untrusted', describeUntrusted(owner.config, location.name), {
+    hint: [
+      'if this is the same hub (moved, a second clone or a worktree), `plenum init` asks to share the store; without a terminal, add --trust',
+      'for a separate, empty store, change `store` in plenum.yaml',
+    ].join('\n'),
+  })
+}
+
+export function describeUntrusted(config: ConfigFolder, name: string): string {
+  const folders = [...consentsFor(config, name).values()].toSorted()
+  return `plenum.yaml names the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
+}
+
+export function allowStore({ hub, config }: StoreOwner, name: string): void {
+  recordConsent(config, requestOf(hub.folder, name), new Date())
+}
+
+/** Call it before the folder of a named store is created. Consent to an earlier store of this name does not carry over. */
+export function claimStore(owner: StoreOwner, name: string): void {
+  for (const [file, folder] of consentsFor(owner.config, name))
+    if (folder !== realPath(owner.hub.folder)) rmSync(file, { force: true })
+  allowStore(owner, name)
+  makePrivateFolder(owner.config.namedStores)
+}
+
+/** Creates `.plenum`, and the folder of the hub's stores. @throws {CommandError} */
+export function prepareStoreFolder(owner: StoreOwner & { readonly run: RunFolder }): void {
+  requireStoreConsent(owner)
+  const { hub, run } = owner
+  prepareRunFolder(run)
+  if (hub.store !== undefined && !existsSync(run.data)) claimStore(owner, hub.store)
+  makePrivateFolder(run.data)
+}
+
+/** Creates the folders that an embedded server needs. @throws {CommandError} */
+export function prepareHome(owner: StoreOwner & { readonly run: RunFolder }): void {
+  prepareStoreFolder(owner)
+  makePrivateFolder(owner.run.home)
+}
+
+/** The folders that may use the store, by the file of their consent. */
+function consentsFor(config: ConfigFolder, name: string): Map<string, string> {
+  const all = [...readConsents(config)]
+  return new Map(all.flatMap(([file, { folder, target }]) => (target === targetOf(name) ? [[file, folder]] : [])))
+}
+
+function requestOf(folder: string, name: string): ConsentRequest {
+  return { folder, kind: 'store', target: targetOf(name), sends: [] }
+}
+
+function targetOf(name: string): string {
+  return `the embedded store ${name}`
+}

@@ -1,0 +1,41 @@
+/** What `plenum init` does in a folder that has a plenum.yaml: it connects the folder to the store that the file names. */
+import { findMissingStore, forgetStore, rememberLocation } from '../../core/runtime/missing-store.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { embeddedOf, type EnvironmentOptions, type FoundHub, openHub, peekHub } from '../../core/runtime/open-hub.ts'
+import { allowStore, describeUntrusted, locateStores } from '../../core/runtime/store-location.ts'
+import { moveStores } from './move-store.ts'
+
+export interface AttachOptions extends EnvironmentOptions {
+  /** Accept that the environment's store is missing, so that the next start creates an empty one. */
+  readonly newStore?: boolean | undefined
+  /** Asks whether this folder may use a store of another folder. */
+  readonly approve: (problem: string) => Promise<boolean>
+}
+
+export type Attached =
+  | { readonly outcome: 'unchanged' | 'declined' | 'reset' }
+  | { readonly outcome: 'moved' | 'shared'; readonly store: string }
+
+/** Never deletes a store, and never changes plenum.yaml. @throws {CommandError | ProblemsError} */
+export async function attachStore(found: FoundHub, options: AttachOptions): Promise<Attached> {
+  const open = (environment: string) => openHub({ ...options, hub: found.file, environment }, silent, 'unchecked')
+  if (options.newStore === true) {
+    const hub = open(options.environment)
+    if (findMissingStore(hub) !== undefined) {
+      forgetStore(hub)
+      return { outcome: 'reset' }
+    }
+  }
+  const declared = peekHub(found, options)
+  const [environment] = declared === undefined ? [] : embeddedOf(declared)
+  if (environment === undefined) return { outcome: 'unchanged' }
+  const hub = open(environment)
+  const location = locateStores(hub)
+  if (location.kind === 'local' || location.kind === 'named') return { outcome: 'unchanged' }
+  const { kind, name, named } = location
+  if (kind === 'unmoved') await moveStores(hub, name, named)
+  else if (await options.approve(describeUntrusted(hub.config, name))) allowStore(hub, name)
+  else return { outcome: 'declined' }
+  rememberLocation(open(environment))
+  return { outcome: kind === 'unmoved' ? 'moved' : 'shared', store: named }
+}

@@ -1,0 +1,65 @@
+/**
+ * Moves a hub's embedded stores from `.plenum` to the folder that `store` names.
+ *
+ * Invariant: the originals are deleted only after a complete copy is on disk and in use, so a crash loses nothing.
+ */
+import { cpSync, existsSync, lstatSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
+import { flush } from '../../base/system/flush.ts'
+import { makePrivateFolder } from '../../base/system/private-files.ts'
+import { callFor, embeddedOf, type OpenHub, runOf, shown } from '../../core/runtime/open-hub.ts'
+import { findRunning } from '../../core/runtime/running.ts'
+import { claimStore, homesIn } from '../../core/runtime/store-location.ts'
+
+const SERVER_FILES =
+  /^(?:stores\.json|vault(?:\..+)?|audit\.log.*|\.plenum-audit-reserve|server\.log|port|environments)$/
+const RECORD = /^(?:(?:destinations|revocations|unfinished-restore)\.(.+)\.json|restoring-(.+))$/
+
+/** `to` is the folder of the store `name`. @throws {CommandError} */
+export async function moveStores(hub: OpenHub, name: string, to: string): Promise<void> {
+  const from = hub.run.path
+  if (existsSync(to))
+    throw new CommandError('store-unmoved', `cannot move the store in ${shown(from)}: ${to} already exists`, {
+      hint: `to keep both, change \`store\` in plenum.yaml\nto use that one, move ${shown(from)} out of this folder and run \`plenum init\` again`,
+    })
+  await requireStopped(hub)
+  const embedded = new Set([hub.stores.first, ...embeddedOf(hub.hub)])
+  const moved = readdirSync(from).filter((file) => {
+    const [, environment = '', restoring = ''] = RECORD.exec(file) ?? []
+    return SERVER_FILES.test(file) || embedded.has(environment) || embedded.has(restoring)
+  })
+  // Other environments use `removed` too, so it also stays.
+  const copied = [...moved, ...(existsSync(join(from, 'removed')) ? ['removed'] : [])]
+  // No store has a name that starts with a dot.
+  const draft = join(dirname(to), `.${name}.new`)
+  claimStore(hub, name)
+  rmSync(draft, { recursive: true, force: true })
+  try {
+    makePrivateFolder(draft)
+    for (const file of copied) cpSync(join(from, file), join(draft, file), { recursive: true, dereference: true })
+    flushTree(draft)
+    await requireStopped(hub)
+    renameSync(draft, to)
+  } finally {
+    rmSync(draft, { recursive: true, force: true })
+  }
+  flush(dirname(to), 'folder')
+  for (const file of moved) rmSync(join(from, file), { recursive: true })
+}
+
+async function requireStopped(hub: OpenHub): Promise<void> {
+  const others = homesIn(hub.run.path).slice(1)
+  for (const environment of [hub.stores.first, ...others.map((home) => basename(home))])
+    if ((await findRunning(runOf(hub, environment))) !== undefined)
+      throw new CommandError('store-unmoved', `cannot move the store: the server of ${environment} is running`, {
+        hint: `stop it with \`${callFor('down', { environment })}\`, and run \`plenum init\` again`,
+      })
+}
+
+function flushTree(path: string): void {
+  if (!lstatSync(path).isDirectory()) return flush(path, 'file')
+  makePrivateFolder(path)
+  for (const name of readdirSync(path)) flushTree(join(path, name))
+  flush(path, 'folder')
+}

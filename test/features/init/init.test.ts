@@ -1,0 +1,133 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { expectRefusal, newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+function folderWith(files: Readonly<Record<string, string>> = {}, name = 'shop'): Place {
+  const place = newPlace()
+  const hub = join(dirname(place.hub), name)
+  mkdirSync(hub)
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(hub, file)), { recursive: true })
+    writeFileSync(join(hub, file), text, { mode: 0o700 })
+  }
+  return { ...place, hub }
+}
+
+const read = ({ hub }: Place, file = 'plenum.yaml'): string => readFileSync(join(hub, file), 'utf8')
+/** An Airflow on the tester's PATH must not count. */
+const init = (place: Place, ...args: string[]) =>
+  plenum(place, ['init', ...args], { env: { PATH: join(place.hub, 'bin') } })
+
+describe('plenum init', () => {
+  it('writes a hub that takes a connection without `up`, keeps its comments, and comes up', async () => {
+    const place = folderWith({ '.gitignore': '*.pyc' }, 'My Project (2)')
+    const { status, stderr } = await init(place)
+    expect(status).toBe(0)
+    expect(stderr).toMatch(
+      /hub my_project-2 [^]*3\.3 +assumed[^]*plenum add connection[^]*plenum test[^]*plenum run --/,
+    )
+    expect([read(place, '.gitignore'), read(place, '.dockerignore')]).toEqual(['*.pyc\n.plenum\n', '.plenum\n'])
+    expect(await plenum(place, ['list', '-q'])).toMatchObject({ status: 0, stderr: '' })
+    expect(readdirSync(place.home)).toEqual([])
+
+    const before = read(place)
+    const add = await plenum(place, ['add', 'connection', 'db', '--yes', '-q'], { input: 'postgres://u:planted@h/d' })
+    expect(add).toMatchObject({ status: 0, stderr: '' })
+    const after = read(place)
+    expect(after).toBe(before.replace('connections: {}', 'connections:\n      db: { external: true }'))
+    expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0, stderr: '' })
+    await plenum(place, ['down'])
+
+    expect(await init(place, '--yes', '--name', 'other')).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining('already exists'),
+    })
+    expect(read(place)).toBe(after)
+  })
+
+  it('takes versions from the installed Airflow before those of the files, and says which', async () => {
+    const place = folderWith({
+      'requirements.txt': 'apache-airflow==2.9.3\napache-airflow-providers-hashicorp==4.5.0\n',
+      'bin/airflow': '#!/usr/bin/env python\n',
+      'bin/python': `#!/bin/sh\necho '{"airflow": "2.11.2", "provider": null}'\n`,
+    })
+    const { stdout } = await init(place, '--json', '--name', 'x', '--project', 'null')
+    expect(JSON.parse(stdout)).toMatchObject({
+      hub: 'x',
+      project: 'null',
+      airflow: { version: '2.11', source: 'bin/python' },
+      provider: { version: '4.5', source: "the project's files" },
+    })
+    expect(read(place)).not.toContain('assumed')
+  })
+
+  it('points to adopt in an existing project, and needs --yes there', async () => {
+    const place = folderWith({ '.env': 'AIRFLOW_CONN_DB=postgres://u:planted@h/d\n' })
+    expectRefusal(await init(place), { message: /plenum adopt[^]*--yes/, status: 2 })
+    expect(readdirSync(place.hub)).toEqual(['.env'])
+    expect((await init(place, '--yes')).stderr).toMatch(/created hub[^]*plenum adopt/)
+  })
+
+  it('says that it is inside another hub', async () => {
+    const outer = newPlace()
+    expectRefusal(await init(outer, '--hub', 'inner'), { message: /inside the hub of plenum.yaml/, status: 2 })
+    expect(existsSync(join(outer.hub, 'inner'))).toBe(false)
+    expect((await init(outer, '--hub', 'inner', '--yes')).stderr).toContain('cd inner')
+  })
+
+  it.each([
+    ['--name', 'Big Name'],
+    ['--name', 'my-project'],
+    ['--project', 'a/b'],
+    ['--hub', 'notes.txt'],
+    ['--hub', 'notes.txt/below'],
+  ])('refuses %s %s and writes nothing', async (...args) => {
+    const place = folderWith({ 'notes.txt': '' })
+    expectRefusal(await init(place, ...args), { message: /^plenum: /, status: 2 })
+    expect(readdirSync(place.hub)).toEqual(['notes.txt'])
+  })
+})
+
+describe('declaring an environment', () => {
+  const declare = (place: Place, environments: string): void =>
+    writeFileSync(join(place.hub, 'plenum.yaml'), read(place).replace(/^environments:.*(?:\n .*)*/m, environments))
+
+  it('keeps a dev that was in use, and advises promote for the new one', async () => {
+    const place = folderWith()
+    await init(place)
+    await plenum(place, ['add', 'variable', 'region', '--yes'], { input: 'eu' })
+    declare(place, 'environments: { staging: { vault: embedded } }')
+    const listed = await plenum(place, ['list'])
+    expect([listed.status, listed.stdout]).toEqual([0, expect.stringMatching(/region +1 /)])
+    expect(listed.stderr).toContain('[environment-undeclared]')
+
+    declare(place, 'environments: { dev: { vault: embedded }, staging: { vault: embedded } }')
+    const { stdout, stderr } = await plenum(place, ['up', '-e', 'staging', '--port', '0', '--detach'])
+    const [, advised = ''] = /`plenum (promote --[^`]+)`/.exec(stdout + stderr) ?? []
+    const promoted = await plenum(place, [...advised.split(' '), '--yes'])
+    const verified = await plenum(place, ['verify', '-e', 'staging'])
+    await plenum(place, ['down', '-e', 'staging'])
+    expect([advised, promoted.status, verified.status]).toEqual(['promote --from dev --to staging', 0, 0])
+  })
+
+  it('gives no dev to a hub that never had one', async () => {
+    const place = newPlace()
+    declare(place, 'environments: { prod: { vault: embedded } }')
+    expect((await plenum(place, ['import', 'env-file', '.env', '-e', 'prod', '--yes', '--port', '0'])).status).toBe(0)
+    expect(existsSync(place.vault)).toBe(true)
+    expectRefusal(await plenum(place, UP), { message: /no environment "dev"[^]*dev: \{ vault: embedded/, status: 2 })
+  })
+})
+
+it('import --check and --finish find the project of the import, or ask for it', async () => {
+  const place = folderWith({ 'a.env': 'API_TOKEN=planted-a-1234567890\n', 'b.env': 'B_TOKEN=planted-b-1234567890\n' })
+  const run = (file: string, ...args: string[]) => plenum(place, ['import', 'env-file', file, '--port', '0', ...args])
+  await run('a.env', '--project', 'trading', '--yes')
+  expect((await run('a.env', '--check')).status).toBe(0)
+  expect((await run('b.env', '--check')).status).toBe(1)
+  await run('b.env', '--project', 'billing', '--yes')
+  expectRefusal(await run('a.env', '--finish', '--yes'), { message: /same --project.*trading, billing/, status: 2 })
+})

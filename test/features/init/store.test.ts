@@ -1,0 +1,196 @@
+/** Where the embedded store is, which folders may use it, and what happens when it is gone. */
+import { execFileSync } from 'node:child_process'
+import * as fs from 'node:fs'
+import { dirname, join } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { describe, expect, it } from 'vitest'
+import { expectRefusal, newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+const VALUE = 'planted-region'
+const fileOf = ({ hub }: Place): string => join(hub, 'plenum.yaml')
+const storeOf = ({ home }: Place): string => join(home, '.local/share/plenum/stores/mine')
+const edit = (place: Place, from: string | RegExp, to: string): void =>
+  fs.writeFileSync(fileOf(place), fs.readFileSync(fileOf(place), 'utf8').replace(from, to))
+const addKey = (place: Place, name = 'mine'): void => edit(place, 'hub: demo\n', `hub: demo\nstore: ${name}\n`)
+const add = (place: Place, id: string, ...args: string[]) =>
+  plenum(place, ['add', 'variable', id, '--yes', '-q', ...args], { input: VALUE })
+const show = (place: Place, ...args: string[]) => plenum(place, ['show', 'region', ...args])
+const apply = (place: Place, ...args: string[]) => plenum(place, ['apply', '--yes', ...args])
+
+async function expectValue(place: Place, ...args: string[]): Promise<void> {
+  expect(await show(place, ...args)).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('version 1'),
+    stderr: '',
+  })
+}
+
+/** A hub with the store `mine`, and a variable that only the store has. */
+async function namedHub(): Promise<Place> {
+  const place = newPlace()
+  addKey(place)
+  expect(await add(place, 'region')).toMatchObject({ status: 0, stderr: '' })
+  return place
+}
+
+/** Another folder of the same user, with the same files. */
+function cloneOf(place: Place): Place {
+  const hub = fs.mkdtempSync(join(dirname(place.hub), 'clone-'))
+  for (const file of ['plenum.yaml', '.env']) fs.copyFileSync(join(place.hub, file), join(hub, file))
+  return { ...place, hub, run: join(hub, '.plenum') }
+}
+
+function expectPrivate(folder: string): void {
+  const all = ['', ...fs.readdirSync(folder, { recursive: true, encoding: 'utf8' })]
+  expect(all.filter((path) => (fs.statSync(join(folder, path)).mode & 0o077) !== 0)).toEqual([])
+}
+
+describe('a named store', () => {
+  it('survives git clean, also while its server runs, and only its own folder reaches it', async () => {
+    const place = await namedHub()
+    const git = (...args: string[]) => execFileSync('git', args, { cwd: place.hub, stdio: 'pipe' })
+    git('init')
+    git('add', '--force', 'plenum.yaml', '.env')
+    expect((await plenum(place, [...UP, '--detach'])).status).toBe(0)
+    try {
+      git('clean', '-fdx')
+      expect(fs.existsSync(place.run)).toBe(false)
+      await expectValue(place)
+      expect((await add(place, 'zone')).status).toBe(0)
+      expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0, stderr: '' })
+
+      const stranger = cloneOf(place)
+      const refused = { message: /belongs to .*\/hub +\[store-untrusted/ }
+      for (const args of [['show', 'region'], UP, ['apply', '--yes', '--trust'], ['init', '--yes']])
+        expectRefusal(await plenum(stranger, args), refused)
+      expect((await plenum(stranger, ['down'])).stderr).toContain('not running')
+      edit(stranger, 'store: mine\n', '')
+      fs.symlinkSync(storeOf(place), stranger.run)
+      expectRefusal(await show(stranger), { message: /is a link/ })
+      edit(place, 'store: mine\n', 'store: [\n')
+    } finally {
+      expect((await plenum(place, ['down'])).stderr).toContain('stopped')
+    }
+    expectPrivate(storeOf(place))
+    expect(fs.existsSync(join(storeOf(place), 'audit.log'))).toBe(true)
+  })
+
+  it('is shared with a moved folder after consent; another machine starts empty', async () => {
+    const place = await namedHub()
+    const moved = { ...place, hub: `${place.hub}-moved` }
+    fs.renameSync(place.hub, moved.hub)
+    expectRefusal(await show(moved), { message: /store-untrusted/ })
+    expect((await plenum(moved, ['init', '--trust'])).status).toBe(0)
+    await expectValue(moved)
+    const teammate = await plenum({ ...moved, home: newPlace().home }, ['plan'])
+    expect([teammate.stdout, teammate.stderr]).toEqual([
+      expect.stringContaining('not in Vault'),
+      expect.not.stringContaining('store-'),
+    ])
+    await plenum(moved, ['trust', 'remove'])
+    expectRefusal(await show(moved), { message: /store-untrusted/ })
+  })
+
+  it('does not inherit the consent to an earlier store of its name', async () => {
+    const first = await namedHub()
+    fs.rmSync(storeOf(first), { recursive: true })
+    const second = cloneOf(first)
+    expectRefusal(await apply(second), { message: /store-vanished/ })
+    await plenum(second, ['init', '--new-store'])
+    expect(await add(second, 'region')).toMatchObject({ status: 0, stderr: '' })
+    expectRefusal(await show(first), { message: /store-untrusted/ })
+  })
+
+  it.each(['../x', '/tmp/x', '.hidden', '~/x'])('cannot be the path %s', async (name) => {
+    const place = newPlace()
+    addKey(place, name)
+    expectRefusal(await apply(place), { message: /name of a store/ })
+    expect(fs.readdirSync(place.home)).toEqual([])
+  })
+
+  it('is named again by init after git clean deleted an untracked plenum.yaml', async () => {
+    const place = await namedHub()
+    fs.rmSync(fileOf(place))
+    expect((await plenum(place, ['init', '--name', 'demo'])).stderr).toContain('store: mine')
+    expect(await add(place, 'region')).toMatchObject({ status: 0, stderr: '' })
+  })
+})
+
+it('adding the key moves all stores with init, and removing it starts no empty one', async () => {
+  const place = newPlace()
+  edit(place, 'environments:\n', 'environments:\n  staging: { vault: embedded }\n')
+  await add(place, 'region', '-e', 'staging')
+  await plenum(place, [...UP, '--detach'])
+  await add(place, 'region')
+  const log = '{"version":1,"destinations":[]}'
+  for (const name of ['dev', 'prod'])
+    fs.writeFileSync(join(place.run, `destinations.${name}.json`), log, { mode: 0o600 })
+  addKey(place)
+  const whileRunning = await plenum(place, ['init'])
+  await plenum(place, ['down'])
+  expectRefusal(whileRunning, { message: /server of dev is running/ })
+  expect(await show(place)).toMatchObject({ status: 0, stderr: expect.stringContaining('[store-unmoved]') })
+
+  expect((await plenum(place, ['init'])).stderr).toContain('moved the store')
+  expectPrivate(storeOf(place))
+  expect(fs.readdirSync(place.run).sort()).toEqual([
+    '.gitignore',
+    'airflow.env',
+    'credentials',
+    'destinations.prod.json',
+  ])
+  expect(fs.readdirSync(storeOf(place))).toEqual(expect.arrayContaining(['audit.log', 'destinations.dev.json']))
+  await expectValue(place)
+  await expectValue(place, '-e', 'staging')
+
+  edit(place, 'store: mine\n', '')
+  expectRefusal(await apply(place, '-e', 'staging'), { message: /is in .*stores\/mine.*store-elsewhere/ })
+  fs.cpSync(storeOf(place), place.run, { recursive: true })
+  await expectValue(place, '-e', 'staging')
+})
+
+describe('a store that is gone', () => {
+  it('stops a hub with `store` until a backup is restored', async () => {
+    const place = await namedHub()
+    const [key, identity, backups] = [await generateIdentity(), join(place.home, 'key'), join(place.home, 'backups')]
+    fs.writeFileSync(identity, key, { mode: 0o600 })
+    const taken = await plenum(place, ['backup', '--to', backups, '--recipient', await identityToRecipient(key)])
+    expect(taken.status, taken.stderr).toBe(0)
+    fs.rmSync(storeOf(place), { recursive: true })
+    const refused = await apply(place)
+    expectRefusal(refused, { message: /store-vanished[^]*only it had: region/ })
+    const [, advised = ''] = /`plenum (backup restore[^`]+)`/.exec(refused.stderr) ?? []
+    const words = advised.split(' ').map((word) => ({ DESTINATION: backups, KEY_FILE: identity })[word] ?? word)
+    const restored = await plenum(place, [...words, '--yes'])
+    expect(restored.status, restored.stderr).toBe(0)
+    expect(fs.existsSync(place.vault)).toBe(false)
+    await expectValue(place)
+  })
+
+  it('only warns in any other hub, also with -q if a value is generated again', async () => {
+    const place = newPlace()
+    edit(place, 'environments:\n', 'environments:\n  ci: { vault: embedded }\n')
+    const restart = (...args: string[]) => {
+      fs.rmSync(place.run, { recursive: true, force: true })
+      return apply(place, '-e', 'ci', ...args)
+    }
+    expect((await restart()).stderr).not.toContain('store-vanished')
+    expect(await restart()).toMatchObject({ status: 0, stderr: expect.stringMatching(/warning: .*store-vanished/) })
+    edit(place, '{ env: TRADING_KEY }', '{ generate: {} }')
+    expect(await restart('-q')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/generates.*project_trading_key/),
+    })
+  })
+
+  it('is known from a record of format 1', async () => {
+    const place = await namedHub()
+    const records = join(place.home, 'config/plenum/hubs')
+    const sample = join(import.meta.dirname, '../../older-hubs/known-stores-1/record.json')
+    for (const name of fs.readdirSync(records)) fs.copyFileSync(sample, join(records, name))
+    fs.rmSync(storeOf(place), { recursive: true })
+    expect((await show(place)).stderr).toMatch(/store-vanished[^]*d967c4c7-b8be-4b58-b50f-8d55658be812\.json/)
+  })
+})
