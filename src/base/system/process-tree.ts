@@ -1,7 +1,7 @@
 /**
  * Stops a program together with the processes that it has started.
  *
- * The program gets no process group of its own: Node can only make one with a new session, which loses the terminal
+ * The program usually has no process group of its own: Node can only make one with a new session, which loses the terminal
  * (/dev/tty, Ctrl-Z). So its processes are found by their parents. One whose parent has exited is recognised by a
  * variable in its environment, unless it has left the session, as daemons do on purpose.
  */
@@ -19,12 +19,14 @@ const AFTER_KILL_MS = 10_000
 export class ProcessTree {
   readonly #runId: string
   readonly #root: () => number | undefined
+  readonly #session: number | undefined
   /** When each process that was seen in the tree was started, by its ID. */
   readonly #seen = new Map<number, string>()
   #stopping: Promise<void> | undefined
 
-  /** `root` returns the ID of the program while it runs. */
-  constructor(runId: string, root: () => number | undefined) {
+  /** `root` returns the ID of the program while it runs. `session` is the program's, by default this process's. */
+  constructor(runId: string, root: () => number | undefined, session?: number) {
+    this.#session = session
     this.#runId = runId
     this.#root = root
   }
@@ -35,7 +37,8 @@ export class ProcessTree {
     const self = all.find(({ pid }) => pid === process.pid)
     const isOrphan = ({ pid, session, started }: RunningProcess): boolean =>
       session !== undefined &&
-      session === self?.session &&
+      self !== undefined &&
+      session === (this.#session ?? self.session) &&
       Number(started) >= Number(self.started) &&
       hasVariable(pid, `${RUN_VARIABLE}=${this.#runId}`)
     const root = this.#root()

@@ -10,6 +10,8 @@ export interface ProgramOptions {
   readonly killAfter?: number | undefined
   /** The signals that reach the program without help, and must not arrive twice. */
   readonly direct?: readonly NodeJS.Signals[] | undefined
+  /** Gives the program a session of its own, so that a terminal's signals reach only it, not its children. */
+  readonly ownSession?: boolean | undefined
   /** File descriptors above 2 that the program gets under the same numbers. Default: none. */
   readonly descriptors?: readonly number[] | undefined
 }
@@ -38,10 +40,11 @@ export function catchSignals(listener: (signal: NodeJS.Signals) => void): () => 
 
 /** @throws {CommandError} */
 export function startProgram(command: readonly string[], env: NodeJS.ProcessEnv, options: ProgramOptions): Program {
-  const { killAfter = 10_000, direct = [], descriptors = [] } = options
+  const { killAfter = 10_000, direct = [], ownSession = false } = options
   const runId = randomUUID()
-  const child = start(command, { ...env, [RUN_VARIABLE]: runId }, descriptors)
-  const tree = new ProcessTree(runId, () => ((child.exitCode ?? child.signalCode) === null ? child.pid : undefined))
+  const child = start(command, { ...env, [RUN_VARIABLE]: runId }, options)
+  const root = (): number | undefined => ((child.exitCode ?? child.signalCode) === null ? child.pid : undefined)
+  const tree = new ProcessTree(runId, root, ownSession ? child.pid : undefined)
   let fail: (error: unknown) => void = () => undefined
   const ended = new Promise<ProgramEnd>((resolve, reject) => {
     fail = reject
@@ -52,7 +55,7 @@ export function startProgram(command: readonly string[], env: NodeJS.ProcessEnv,
     ended,
     // Only the program gets a signal, so that it can shut its workers down in its own order.
     pass(signal) {
-      if (direct.includes(signal)) return
+      if (!ownSession && direct.includes(signal)) return
       tree
         .scan()
         .finally(() => child.kill(signal))
@@ -67,7 +70,8 @@ export function startProgram(command: readonly string[], env: NodeJS.ProcessEnv,
 }
 
 /** @throws {CommandError} */
-function start(command: readonly string[], env: NodeJS.ProcessEnv, descriptors: readonly number[]): ChildProcess {
+function start(command: readonly string[], env: NodeJS.ProcessEnv, options: ProgramOptions): ChildProcess {
+  const { descriptors = [], ownSession: detached = false } = options
   const stdio = Array.from({ length: Math.max(2, ...descriptors) + 1 }, (_, fd) =>
     fd <= 2 || descriptors.includes(fd) ? fd : 'ignore',
   )
@@ -77,7 +81,7 @@ function start(command: readonly string[], env: NodeJS.ProcessEnv, descriptors: 
     ? ['/bin/sh', '-c', 'LISTEN_PID=$$; exec "$@"', 'sh', ...command]
     : command
   try {
-    return spawn(program, args, { env, stdio })
+    return spawn(program, args, { env, stdio, detached })
   } catch (cause) {
     throw notStarted(command, cause)
   }

@@ -1,4 +1,5 @@
 /** The work of `plenum run`: runs a command with Airflow's secrets backend, and leaves nothing running. */
+import { basename } from 'node:path'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import {
@@ -61,7 +62,7 @@ export async function runWithAirflow(
       // These are still caught while the server stops, so that a second Ctrl-C does not cut that short.
       release = catchSignals((name) => program?.pass(name))
       onReady({ endpoint, login, report: held?.report })
-      program = startProgram(command, login.env, options)
+      program = startProgram(command, login.env, { ...options, ownSession: isStandalone(command) })
       const stopRenewing = login.own && keepRenewed(login.own, observer)
       try {
         const end = await program.ended
@@ -75,6 +76,14 @@ export async function runWithAirflow(
     await held?.release()
     release()
   }
+}
+
+/**
+ * `airflow standalone` stops its components with SIGTERM. If the terminal's SIGINT has reached them too, the triggerer or
+ * the scheduler hangs (seen in 2.11 and 3.3).
+ */
+function isStandalone(command: readonly string[]): boolean {
+  return command.at(-1) === 'standalone' && basename(command.at(-2) ?? '') === 'airflow'
 }
 
 function teamOf({ hub }: OpenHub, project: string | undefined): string | undefined {
