@@ -44,8 +44,9 @@ export async function askSecret(
 
 /** Asks twice. @throws {CommandError} if the person cancels, or the answers differ. */
 export async function askNewPassword(question: string, io: Io): Promise<Sensitive<string>> {
-  const password = await askSecret(question, io)
-  if ((await askSecret('Confirm password', io)).reveal() === password.reveal()) return password
+  const askOnce = (text: string) => askSecret(text, io, { hint: 'nothing was changed' })
+  const password = await askOnce(question)
+  if ((await askOnce('Confirm password')).reveal() === password.reveal()) return password
   throw wrongCall('the two passwords differ', 'nothing was changed')
 }
 

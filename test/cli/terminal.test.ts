@@ -320,6 +320,25 @@ describe('a terminal', () => {
     expect(await shown('plenum plam')).toContain("unknown command 'plam'  \u001b[2m[call-wrong]")
   })
 
+  it('`login --invite` hides the link and the password, and Ctrl-C does not use the link up', async () => {
+    await plenum('up', '--port', '0', '--detach', '-q')
+    const link = (await plenum('people', 'add', 'pat', '--role', 'read', '--all-projects', '--yes')).stdout.trim()
+    const terminal = new Terminal('plenum login --invite; stty -a | grep -o -- "-\\?echo "; plenum login --invite')
+    await terminal.shows(/Invite link/)
+    terminal.press(link, 'Enter')
+    await terminal.shows(/New password/)
+    terminal.press('planted-password', 'C-c')
+    await terminal.shows(/nothing was changed\necho[^]*Invite link/)
+    terminal.press(link, 'Enter')
+    await terminal.shows(/New password[^]*New password/)
+    terminal.press('planted-password', 'Enter')
+    await terminal.shows(/Confirm password/)
+    terminal.press('planted-password', 'Enter')
+    await terminal.shows(/Logged in to dev as pat: read in all projects[^]*status 0/)
+    expect(terminal.text()).not.toMatch(/planted|wrap=/)
+    expect((await plenum('logout')).status).toBe(0)
+  })
+
   it('shows a whole progress bar on one line when it is narrow', async () => {
     declare(Array.from({ length: 1500 }, (_, n) => `project_trading_v${n}: value`).join('\n      '))
     const terminal = new Terminal('plenum apply --yes --all', 60)

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import { serverConfig } from '../../src/core/cluster/server-config.ts'
 import { type KeyFile, openKeyFiles } from '../../src/features/cluster/keys/key-files.ts'
 import { firstRootToken, newRootToken } from '../../src/features/cluster/keys/root-token.ts'
-import { startPasswordSession } from '../../src/core/runtime/start-session.ts'
+import { passwordSession } from '../../src/core/runtime/new-session.ts'
 import { administrator } from '../../src/features/cluster/keys/administrator.ts'
 import { logIn, logOut } from '../../src/features/login/login.ts'
 import {
@@ -38,7 +38,7 @@ import { failureOf, type KeyedCluster, keyedCluster, PASSWORD } from '../support
 import { startOidcIssuer } from '../vault/oidc.helper.ts'
 
 async function signIn(hub, how) {
-  const authenticate = async (at) => startPasswordSession(at, administrator(how.admin), await how.password(false))
+  const authenticate = async (at) => passwordSession(at, administrator(how.admin), await how.password(false))
   return (await logIn(hub, { ...how, authenticate })).session
 }
 

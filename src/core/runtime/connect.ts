@@ -92,6 +92,14 @@ export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.Proces
   return hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient' ? 'auth' : 'token-file'
 }
 
+/** Whether that login is a machine's AppRole, which gets a new token each time, and not a person's own. */
+export function usesAppRole(hub: OpenHub, endpoint: Endpoint): boolean {
+  const source = loginSource(hub, endpoint)
+  return (
+    source === 'embedded' || (source === 'auth' && hub.target.kind === 'remote' && hub.target.auth.kind === 'approle')
+  )
+}
+
 /** Whether `connect` uses the job's own role, and not the operator's login. */
 export function usesOwnRole(hub: OpenHub, job: Job, endpoint: Endpoint): boolean {
   return jobTokens(hub, job, endpoint, hub.env.all()) !== undefined

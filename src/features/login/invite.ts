@@ -9,7 +9,7 @@ import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { SavedSession } from '../../core/runtime/saved-session.ts'
-import { checkNewPassword, type LoginTarget, startSession, tryPassword } from '../../core/runtime/start-session.ts'
+import { checkNewPassword, type LoginTarget, sessionOf, tryPassword } from '../../core/runtime/new-session.ts'
 import { peopleMount } from '../../hub/index.ts'
 import { noToken, staticToken, VaultError } from '../../vault/index.ts'
 import { setOwnPassword } from '../../vault/userpass.ts'
@@ -61,7 +61,7 @@ export async function acceptInvite(
         hint: `a newer link replaced it, it is for another hub, or the name is locked for 15 minutes; use the newest link, or ${newLink}`,
       })
     await withClient(openClient(endpoint, staticToken(login.token)), (client) => setOwnPassword(client, user, password))
-    return startSession(at, { kind: 'password', ...user }, login)
+    return sessionOf({ kind: 'password', ...user }, login)
   } catch (cause) {
     if (!(cause instanceof VaultError)) throw cause
     throw new CommandError('invite-unusable', `the link was used, but setting the password failed: ${cause.message}`, {

@@ -21,12 +21,12 @@ import {
   saveSession,
   type SessionLocation,
 } from '../../core/runtime/saved-session.ts'
-import { type LoginTarget, revokeToken, startSession } from '../../core/runtime/start-session.ts'
-import { lookupSelf, staticToken, type TokenInfo, VaultError } from '../../vault/index.ts'
+import { type LoginTarget, revokeToken, sessionOf } from '../../core/runtime/new-session.ts'
+import { lookupSelf, noToken, sealStatus, staticToken, type TokenInfo, VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 export interface LoginOptions extends OperationOptions {
-  /** Logs in and saves the session. `previous` is how the user last logged in to this Vault. */
+  /** Gets a token. `previous` is how the user last logged in to this Vault. */
   readonly authenticate: (at: LoginTarget, previous: LoginMethod | undefined) => Promise<SavedSession>
   /** The caller prints the token, so the next login must not revoke it. */
   readonly isPrinted?: boolean | undefined
@@ -45,25 +45,23 @@ export async function logIn(hub: OpenHub, options: LoginOptions): Promise<Logged
   const { address } = at.endpoint
   if (address.startsWith('http:') && !isLoopback(address))
     warn(observer, `${address} has no TLS, so your password or token crosses the network in plaintext`)
+  await requireReachable(at)
   const stored = readOrDamaged(hub, at.endpoint)
   const previous = stored === 'damaged' ? undefined : stored
   const session = await options.authenticate(at, previous?.method)
-  if (isPrinted === true) saveSession(hub, at.endpoint, { ...session, isPrinted })
+  const identity = identityOf(hub.hub, await requireValid(at, session.token), 'session')
+  saveSession(hub, at.endpoint, { ...session, isPrinted })
   if (previous !== undefined && isOnlyOurs(previous) && previous.token.reveal() !== session.token.reveal()) {
     const failure = await tryRevoke(at, previous)
     if (failure !== undefined) warn(observer, `your previous login was not revoked: ${failure}`)
   }
-  return { address, session, identity: identityOf(hub.hub, await lookUp(at, session.token), 'session') }
+  return { address, session, identity }
 }
 
-/** Saves a token that Vault accepts. @throws {CommandError | VaultError} */
-export async function startTokenSession(at: LoginTarget, token: Sensitive<string>): Promise<SavedSession> {
-  const info = await unlessDenied(() => lookUp(at, token))
-  if (info === 'hidden')
-    throw new CommandError('login-refused', `Vault at ${at.endpoint.address} does not accept this token`, {
-      hint: 'it may be mistyped, expired or revoked, or lack the `default` policy',
-    })
-  return startSession(at, { kind: 'token' }, { token, leaseSeconds: info.ttlSeconds, renewable: info.renewable })
+/** @throws {CommandError | VaultError} */
+export async function tokenSession(at: LoginTarget, token: Sensitive<string>): Promise<SavedSession> {
+  const { ttlSeconds, renewable } = await requireValid(at, token)
+  return sessionOf({ kind: 'token' }, { token, leaseSeconds: ttlSeconds, renewable })
 }
 
 export type LoggedOut =
@@ -139,14 +137,33 @@ function isOnlyOurs({ method, isPrinted }: SavedSession): boolean {
 /** Returns why it failed. */
 async function tryRevoke(at: LoginTarget, { token }: SavedSession): Promise<string | undefined> {
   try {
-    await revokeToken(at, token)
-    return undefined
+    const isOver = (await revokeToken(at, token)) || (await lookUp(at, token)) === 'hidden'
+    return isOver ? undefined : 'its policies do not allow that'
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     return error.message
   }
 }
 
-function lookUp({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<TokenInfo> {
-  return withClient(openClient(endpoint, staticToken(token)), (client) => lookupSelf(client, signal))
+/** Nobody should type a password only to learn that Vault is unavailable. */
+async function requireReachable({ endpoint, signal }: LoginTarget): Promise<void> {
+  await withClient(openClient(endpoint, noToken), (client) => sealStatus(client, signal)).catch((error: unknown) => {
+    // A proxy or a namespace may hide this path. Any response shows that the server is there.
+    if (!(error instanceof VaultError) || ['vault-unreachable', 'vault-timeout', 'vault-tls'].includes(error.code))
+      throw error
+  })
+}
+
+async function requireValid(at: LoginTarget, token: Sensitive<string>): Promise<TokenInfo> {
+  const info = await lookUp(at, token)
+  if (info !== 'hidden') return info
+  throw new CommandError('login-refused', `Vault at ${at.endpoint.address} does not accept this token`, {
+    hint: 'it may be mistyped, expired or revoked, or lack the `default` policy',
+  })
+}
+
+function lookUp({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<TokenInfo | 'hidden'> {
+  return withClient(openClient(endpoint, staticToken(token)), (client) =>
+    unlessDenied(() => lookupSelf(client, signal)),
+  )
 }

@@ -10,7 +10,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
 import type { LoginMethod, SavedSession } from '../../core/runtime/saved-session.ts'
-import { type LoginTarget, startSession } from '../../core/runtime/start-session.ts'
+import { type LoginTarget, sessionOf } from '../../core/runtime/new-session.ts'
 import { noToken, VaultError } from '../../vault/index.ts'
 import { CLI_CALLBACK, finishOidcLogin, startOidcLogin } from '../../vault/oidc.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -21,7 +21,7 @@ const TIMEOUT_MINUTES = 5
 const CALLBACK = new URL(CLI_CALLBACK)
 
 /** `open` shows the provider's page to the person. @throws {CommandError | VaultError} */
-export function startOidcSession(
+export function oidcSession(
   at: LoginTarget,
   method: Extract<LoginMethod, { kind: 'oidc' }>,
   open: (url: string) => Promise<void>,
@@ -50,7 +50,7 @@ export function startOidcSession(
       if (!(cause instanceof VaultError && (cause.status === 400 || cause.status === 403))) throw cause
       throw notAdmitted(`Vault refused the login: ${cause.errors.join('; ')}`)
     })
-    return startSession(at, method, login)
+    return sessionOf(method, login)
   })
 }
 

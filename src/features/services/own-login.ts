@@ -6,7 +6,7 @@
 import { CommandError } from '../../base/findings/failure.ts'
 import { declaredService } from '../../core/credentials/service-file.ts'
 import { denied } from '../../core/entries/entry.ts'
-import { connect, loginSource } from '../../core/runtime/connect.ts'
+import { connect, loginSource, usesAppRole } from '../../core/runtime/connect.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { SOURCES } from '../../core/runtime/identity.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
@@ -20,8 +20,7 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
   const endpoint = await endpointOf(hub)
   const source = loginSource(hub, endpoint)
   const missing = `project ${project} has no credentials on this machine`
-  const isRole = source === 'auth' && hub.target.kind === 'remote' && hub.target.auth.kind === 'approle'
-  if (source === 'embedded' || isRole)
+  if (usesAppRole(hub, endpoint))
     throw new CommandError('credentials-missing', missing, {
       hint: `run \`plenum login\` to use your own login; the hub's operator issues them with \`plenum up\``,
     })

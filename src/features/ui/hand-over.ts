@@ -12,18 +12,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SESSION } from '../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import {
-  createChildToken,
-  lookupSelf,
-  readVaultEnvironment,
-  type VaultClient,
-  VaultError,
-  wrapData,
-} from '../../vault/index.ts'
-import { type Endpoint, endpointOf, openClient } from '../../core/runtime/endpoint.ts'
+import { createChildToken, lookupSelf, type VaultClient, VaultError, wrapData } from '../../vault/index.ts'
+import { endpointOf, openClient } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
-import { tokensFor } from '../../core/runtime/connect.ts'
+import { tokensFor, usesAppRole } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 const VALID_SECONDS = 60
@@ -45,7 +38,7 @@ export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal
   const tokens = tokensFor(hub, { as: 'operator', endpoint })
   return withClient(openClient(endpoint, tokens), async (client) => {
     const own = await tokens.token(client)
-    const fresh = logsIn(hub, endpoint) ? own : await childOf(client, signal)
+    const fresh = usesAppRole(hub, endpoint) ? own : await childOf(client, signal)
     const wrapped = await wrapData(client, sensitive({ token: (fresh ?? own).reveal() }), VALID_SECONDS, signal)
     const link = sensitive(`${origin}/ui/sign-in#wrap=${encodeURIComponent(wrapped.token.reveal())}`)
     const lent = fresh === undefined ? digest(own.reveal()) : undefined
@@ -55,12 +48,6 @@ export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal
       hasLent: (token) => lent !== undefined && timingSafeEqual(lent, digest(token)),
     }
   })
-}
-
-/** Whether `tokensFor` makes a new token by AppRole. */
-function logsIn({ target, env }: OpenHub, { storeId }: Endpoint): boolean {
-  if (readVaultEnvironment(env.all()).token !== undefined) return false
-  return storeId !== undefined || (target.kind === 'remote' && target.auth.kind === 'approle')
 }
 
 /** Undefined if the token's policies do not allow children, or its type has none. */

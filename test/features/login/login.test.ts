@@ -1,4 +1,5 @@
-/** A teammate with a home folder and a clone of their own, from the invite link to `exec`. */
+/** A teammate with a home folder and a clone of their own, from the invite link to `exec` and `run`. */
+import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -37,16 +38,17 @@ class Teammate {
     copyFileSync(join(hub.folder, 'plenum.yaml'), this.file)
   }
 
-  static async loggedIn(name: string, right?: string): Promise<Teammate> {
+  static async loggedIn(name: string): Promise<Teammate> {
     const teammate = new Teammate()
-    expect(await teammate.run('login --invite', `${await invite(name, right)}\n${PASSWORD}\n`)).toMatchObject(OK)
+    const { status, stderr } = await teammate.run('login --invite', `${await invite(name)}\n${PASSWORD}\n`)
+    assert.equal(status, 0, stderr)
     return teammate
   }
 
   async run(command: string | string[], input?: string) {
     const args = typeof command === 'string' ? command.split(' ') : command
     const ran = await runPlenum(args, { cwd: this.home, env: this.env, input })
-    expect(ran.stderr).not.toMatch(/canary|\bhv?s\.[\w-]{20}/)
+    assert.doesNotMatch(ran.stderr, /canary|\bhv?s\.[\w-]{20}/)
     return ran
   }
 
@@ -83,7 +85,7 @@ async function bystander(): Promise<{ address: string; requests: string[] }> {
   return { address: `http://127.0.0.1:${server.address().port}`, requests }
 }
 
-it('takes a teammate from the invite link to exec, within their role', async () => {
+it('takes a teammate from the invite link to exec and run, within their role', async () => {
   const pat = new Teammate()
   const page = await bystander()
   expect(await pat.run('whoami')).toMatchObject(failure(/not logged in[^]*`plenum login`/))
@@ -102,6 +104,10 @@ it('takes a teammate from the invite link to exec, within their role', async () 
   expect(exec.stdout).toContain(`EXCHANGE_KEY=${key}\n`)
   expect(exec.stdout).not.toContain(pat.session.token)
   expect(await pat.run('env --project trading')).toMatchObject({ status: 0, stdout: 'EXCHANGE_KEY\n' })
+
+  const probe = [process.execPath, join(import.meta.dirname, '../lifecycle/backend-probe.mjs')]
+  const run = await pat.run(['run', '--project', 'trading', '--', ...probe, 'symbols'])
+  expect(run).toMatchObject({ status: 0, stdout: 'AAPL\n', stderr: expect.stringContaining('pat (from plenum login)') })
 
   const refused = [await pat.run('exec --project analytics -- env'), await pat.run('set broker password --yes', 'x')]
   expect(refused).toMatchObject([
@@ -129,7 +135,6 @@ it('does not use up an invite for bad input, and refuses a used or replaced one'
   expect(await kim.run('login --invite', `${link}\nshort`)).toMatchObject(failure(/12 characters/, 2))
   kim.edit('environments:', 'environments:\n  own: { vault: embedded }')
   kim.env.VAULT_ADDR = 'http://127.0.0.1:9'
-  kim.env.VAULT_MAX_RETRIES = '0'
   expect(await kim.run('login --invite', `${link}\n${PASSWORD}`)).toMatchObject(failure(/not an address of/, 2))
   delete kim.env.VAULT_ADDR
   expect(await kim.run('login --invite -e own', link)).toMatchObject(failure(/set VAULT_ADDR/))
@@ -202,7 +207,16 @@ it('saves a given token, and does not revoke it', async () => {
 })
 
 it('says so when a logout cannot revoke the token', async () => {
-  const joe = await Teammate.loggedIn('joe')
+  const joe = new Teammate()
+  const policy = `${hub.name}-no-logout`
+  const body = { policy: 'path "auth/token/revoke-self" { capabilities = ["deny"] }' }
+  await hub.target.request('PUT', `sys/policies/acl/${policy}`, { body })
+  const token = await tokenOf(hub, policy)
+  expect(await joe.run('login --token', token)).toMatchObject(OK)
+  joe.changeSession({ method: { kind: 'password', mount: 'userpass', name: 'joe' } })
+  expect(await joe.run('logout')).toMatchObject(failure(/not revoked: its policies do not allow that/))
+
+  expect(await joe.run('login --token', token)).toMatchObject(OK)
   writeFileSync(joe.sessionFiles[0], 'canary')
   expect(await joe.run('logout')).toMatchObject(failure(/not revoked: the saved session could not be read/))
   expect(joe.sessionFiles).toEqual([])

@@ -23,12 +23,7 @@ import { liftHint } from '../../../core/credentials/revocation-guards.ts'
 import { loginName, readAdministrators } from '../../people/index.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { type Hardening, hasMethod, step } from './harden-steps.ts'
-import {
-  checkNewPassword,
-  revokeToken,
-  startPasswordSession,
-  tryPassword,
-} from '../../../core/runtime/start-session.ts'
+import { checkNewPassword, revokeToken, startPasswordSession, tryPassword } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 const POLICY = ADMINISTRATORS.policy

@@ -42,7 +42,7 @@ import {
   refuseAny,
 } from './nodes.ts'
 import { lookUp, tokensAtHand } from './root-token.ts'
-import { startPasswordSession } from '../../../core/runtime/start-session.ts'
+import { startPasswordSession } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 export interface HardenOptions extends NodesOptions, AdministratorOptions, Pick<AccessOptions, 'approve'> {

@@ -18,7 +18,7 @@ import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { initCluster } from './init.ts'
 import { firstRootToken, newRootToken } from './root-token.ts'
-import { startPasswordSession } from '../../../core/runtime/start-session.ts'
+import { passwordSession } from '../../../core/runtime/new-session.ts'
 import { logIn } from '../../login/login.ts'
 import { clusterStatus } from './status.ts'
 import { unsealCluster } from './unseal.ts'
@@ -67,8 +67,7 @@ afterAll(() => {
 const signIn = (open, options) =>
   logIn(open, {
     ...options,
-    authenticate: async (at) =>
-      startPasswordSession(at, { mount: 'userpass', name: 'admin' }, await options.password()),
+    authenticate: async (at) => passwordSession(at, { mount: 'userpass', name: 'admin' }, await options.password()),
   })
 
 it.each(Object.entries({ initCluster, unsealCluster, signIn, firstRootToken, newRootToken }))(

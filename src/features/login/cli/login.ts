@@ -4,7 +4,7 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { describeHolder } from '../../../core/runtime/identity.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import type { LoginMethod, SavedSession } from '../../../core/runtime/saved-session.ts'
-import { type LoginTarget, startPasswordSession } from '../../../core/runtime/start-session.ts'
+import { type LoginTarget, passwordSession } from '../../../core/runtime/new-session.ts'
 import { ADMINISTRATORS, type Hub, oidcRole, peopleMount } from '../../../hub/index.ts'
 import { openBrowser } from '../../../terminal/browser.ts'
 import { readValueFile } from '../../../terminal/input.ts'
@@ -14,15 +14,15 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { readVaultEnvironment } from '../../../vault/index.ts'
 import { loginName } from '../../people/index.ts'
 import { acceptInvite, parseInvite } from '../invite.ts'
-import { logIn, startTokenSession } from '../login.ts'
-import { startOidcSession } from '../oidc.ts'
+import { logIn, tokenSession } from '../login.ts'
+import { oidcSession } from '../oidc.ts'
 import type { LoginFlags } from './options.ts'
 import { describeExpiry, describeRoles } from './whoami.ts'
 
 /** `defaultAdmin` logs in if the options choose no method. */
 export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
   const hub = openHub(given, screen, 'unchecked')
-  const isChosen = given.invite ?? given.user ?? given.admin ?? given.oidc ?? given.token
+  const isChosen = given.invite ?? given.user ?? given.admin ?? given.oidc ?? given.token ?? given.mount
   const flags = isChosen === undefined && defaultAdmin !== undefined ? { ...given, admin: defaultAdmin } : given
   const { printToken = false } = flags
   const { address, session, identity } = await interruptible((signal) =>
@@ -61,9 +61,9 @@ async function authenticate(
   const method = chooseMethod(at.hub.hub, flags, previous) ?? (await askUser(at, flags, screen))
   switch (method.kind) {
     case 'token':
-      return startTokenSession(at, (await readSecret('token', `Token for ${address}`, at, screen)).map(trim))
+      return tokenSession(at, (await readSecret('token', `Token for ${address}`, at, screen)).map(trim))
     case 'oidc':
-      return startOidcSession(at, method, async (url) => {
+      return oidcSession(at, method, async (url) => {
         const isOpen = flags.open && (await openBrowser(url, screen.io.env))
         screen.insist(`${isOpen ? 'Finish the login in your browser, or open' : 'Open this address in a browser'}:`)
         screen.insist(url)
@@ -71,7 +71,7 @@ async function authenticate(
       })
     case 'password': {
       const question = `Password for ${method.name} at ${address}`
-      return startPasswordSession(at, method, await readSecret('password', question, at, screen, flags.passwordFile))
+      return passwordSession(at, method, await readSecret('password', question, at, screen, flags.passwordFile))
     }
   }
 }
@@ -122,7 +122,9 @@ async function readSecret(
   file = '-',
 ): Promise<Sensitive<string>> {
   const isAsked = file === '-' && io.stdin.isTTY === true
-  const secret = isAsked ? await askSecret(question, io) : await readValueFile(file, io, signal)
+  const secret = isAsked
+    ? await askSecret(question, io, { hint: 'nothing was changed' })
+    : await readValueFile(file, io, signal)
   if (secret.reveal().trim() !== '') return secret
   throw wrongCall(`no ${noun} was given`, 'type it in a terminal, or give it on standard input')
 }

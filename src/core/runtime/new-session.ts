@@ -25,25 +25,34 @@ export interface LoginTarget {
   readonly signal: AbortSignal
 }
 
-export function startSession(
-  { hub, endpoint }: LoginTarget,
+/** Saves nothing. */
+export function sessionOf(
   method: LoginMethod,
   { token, leaseSeconds, renewable }: Pick<LoginResult, 'token' | 'leaseSeconds' | 'renewable'>,
 ): SavedSession {
-  const session = { token, method, ...sessionTimes(leaseSeconds, renewable) }
-  saveSession(hub, endpoint, session)
-  return session
+  return { token, method, ...sessionTimes(leaseSeconds, renewable) }
 }
 
 /** @throws {CommandError | VaultError} */
-export async function startPasswordSession(
+export async function passwordSession(
   at: LoginTarget,
   user: UserPlace,
   password: Sensitive<string>,
 ): Promise<SavedSession> {
   const login = await tryPassword(at, user, password)
   if (typeof login === 'string') throw refusal(user, login)
-  return startSession(at, { kind: 'password', ...user }, login)
+  return sessionOf({ kind: 'password', ...user }, login)
+}
+
+/** Also saves it. @throws {CommandError | VaultError} */
+export async function startPasswordSession(
+  at: LoginTarget,
+  user: UserPlace,
+  password: Sensitive<string>,
+): Promise<SavedSession> {
+  const session = await passwordSession(at, user, password)
+  saveSession(at.hub, at.endpoint, session)
+  return session
 }
 
 /** `denied`: the name is locked, or there is no such auth method. */
@@ -63,11 +72,12 @@ export async function tryPassword(
   }
 }
 
-/** A token that Vault refuses has already expired. */
-export async function revokeToken({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<void> {
-  await withClient(openClient(endpoint, staticToken(token)), (client) =>
+/** False if Vault refuses the request, as it does for a token that has already expired. */
+export async function revokeToken({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<boolean> {
+  const result = await withClient(openClient(endpoint, staticToken(token)), (client) =>
     againAfterLostAnswer(() => unlessDenied(() => revokeSelf(client, signal))),
   )
+  return result !== 'hidden'
 }
 
 /** Vault hashes passwords with bcrypt, which takes 72 bytes. @throws {CommandError} */

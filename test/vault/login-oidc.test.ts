@@ -1,0 +1,61 @@
+/** `plenum login --oidc` on HashiCorp Vault, with a local issuer. The test plays the browser. */
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { changeGroup } from '../../src/index.ts'
+import { agreeing } from '../support/people.helper.ts'
+import { runPlenum, startPlenum } from '../support/plenum.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
+import { configureOidc, type OidcIssuer, startOidcIssuer } from './oidc.helper.ts'
+
+useTeamsTarget()
+
+let hub: TeamsHub
+let issuer: OidcIssuer
+let home: string
+
+beforeAll(async () => {
+  hub = await new TeamsHub().declare().up()
+  home = mkdtempSync(join(hub.folder, 'home-'))
+  issuer = await startOidcIssuer()
+  await configureOidc(hub.target, issuer)
+  await changeGroup(hub.open(), 'desk', { kind: 'add', right: 'read', projects: ['trading'] }, agreeing())
+})
+afterAll(() => issuer.close())
+
+const plenum = (command: string, env = {}) =>
+  runPlenum(command.split(' '), { cwd: hub.folder, env: { HOME: home, ...env } })
+
+function browser() {
+  const file = join(home, 'browser')
+  writeFileSync(file, `#!${process.execPath}\nfetch(process.argv[2])\n`, { mode: 0o755 })
+  return { BROWSER: file }
+}
+
+it('logs a member in through the browser, and repeats that by default', async () => {
+  issuer.signInAs('pat@example.com', ['desk'])
+  expect((await plenum('login --oidc', browser())).stderr).toContain('as pat@example.com: read in trading')
+  expect(JSON.parse((await plenum('whoami --json')).stdout)).toMatchObject({ name: 'pat@example.com', method: 'oidc' })
+
+  issuer.signInAs('guest@example.com', ['sales'])
+  expect(await plenum('login', browser())).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/Vault refused the login[^]*one of your groups/),
+  })
+  expect(await plenum('logout')).toMatchObject({ status: 0, stderr: expect.stringContaining('Logged out') })
+})
+
+it('names a missing role or method', async () => {
+  expect((await plenum('login --oidc-role none')).stderr).toContain('no OIDC role none')
+  expect((await plenum('login --oidc --mount none')).stderr).toContain('no OIDC login at auth/none')
+})
+
+it("prints the address without a browser, ignores another login's redirect, and stops at Ctrl-C", async () => {
+  const login = startPlenum(['login', '--oidc'], { cwd: hub.folder, env: { HOME: home } })
+  onTestFinished(() => void login.child.kill('SIGKILL'))
+  await vi.waitFor(() => expect(login.stderr()).toContain(`in a browser:\n${issuer.address}/authorize`), 60_000)
+  expect((await fetch('http://127.0.0.1:8250/oidc/callback?state=other&code=other')).status).toBe(404)
+  expect((await plenum('login --oidc')).stderr).toContain('cannot listen on port 8250')
+  login.child.kill('SIGINT')
+  expect(await login.ended).toMatchObject({ status: 1, stderr: expect.stringContaining('[interrupted]') })
+})
