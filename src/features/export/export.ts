@@ -8,10 +8,9 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { denied, type Entry } from '../../core/entries/entry.ts'
-import { missing, nameOf, type Session } from '../../core/entries/find.ts'
+import { inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { withVault } from '../../core/runtime/with-vault.ts'
 import type { ObjectKind } from '../../hub/index.ts'
 import { readSecret, type SecretData } from '../../vault/index.ts'
 import type { EnvFormat } from '../services/index.ts'
@@ -36,21 +35,16 @@ export async function exportEntries(hub: OpenHub, options: ExportOptions): Promi
   const { format, quoting, project, ids, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
   // A stopped server is started, and not read from a copy of its store: the audit log has to show each read.
-  return withVault({
-    hub,
-    observer,
-    async work(endpoint, client) {
-      const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
-      const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
-      const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
-      const read = await mapBounded(sorted, client.pace, (entry) => readItem(session, entry))
-      const formatted = formatItems(
-        read.filter((one) => 'value' in one),
-        format,
-        quoting,
-      )
-      return { ...formatted, ...rest, leftOut: [...read.filter((one) => 'reason' in one), ...formatted.leftOut] }
-    },
+  return inSession(hub, { observer, signal, ifStopped: 'start' }, 'change', async (session) => {
+    const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
+    const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
+    const read = await mapBounded(sorted, session.client.pace, (entry) => readItem(session, entry))
+    const formatted = formatItems(
+      read.filter((one) => 'value' in one),
+      format,
+      quoting,
+    )
+    return { ...formatted, ...rest, leftOut: [...read.filter((one) => 'reason' in one), ...formatted.leftOut] }
   })
 }
 

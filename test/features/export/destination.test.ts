@@ -6,7 +6,7 @@ import { PassThrough } from 'node:stream'
 import { beforeAll, expect, it } from 'vitest'
 import { run } from '../../../src/cli/run.ts'
 import { searchFolder, searchFor } from '../../support/canary.helper.ts'
-import { expectRefusal, goodPlace, type Place, plenum, useGoodPlace } from '../../support/hub-place.helper.ts'
+import { expectRefusal, goodPlace, newPlace, type Place, plenum, useGoodPlace } from '../../support/hub-place.helper.ts'
 
 useGoodPlace()
 
@@ -41,6 +41,11 @@ it('canary: writes the secrets to a 0600 file and nowhere else, and leaves no se
   expect(search('output', stdout + stderr)).toEqual([])
   expect(searchFolder(search, dirname(own.hub), new Set([file, join(own.hub, '.env')]))).toEqual([])
   expect(existsSync(join(own.run, 'server.json'))).toBe(false)
+})
+
+it('names every entry of a hub that was never applied', async () => {
+  const { status, stdout, stderr } = await plenum(newPlace(), ['export', 'variables'])
+  expect([status, stdout, stderr.match(/it has no value in Vault/g)?.length]).toEqual([1, '', 2])
 })
 
 it('replaces a file only with --overwrite', async () => {

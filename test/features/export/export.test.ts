@@ -83,9 +83,11 @@ describe('a hub whose teams are together', () => {
   })
 
   it("gives a project's people their entries, and says what it could not see", async () => {
-    const own = await run(hub, 'variables --project trading', 'edit-trading')
+    const own = await run(hub, 'variables --project trading', 'read-trading')
     expect([own.status, own.ids()]).toEqual([0, ['region', 'symbols']])
     expect(own.stderr).toContain('warning: this login may not see all of airflow/variables')
+    const report = await run(hub, 'variables --project trading --out own.json --json -q', 'read-trading')
+    expect(report.json()).toMatchObject({ complete: false, unseenFolders: ['airflow/variables'] })
     const named = await run(hub, 'variables project_trading_limits', 'edit-trading')
     expect([named.status, named.ids()]).toEqual([0, ['project_trading_limits']])
     const all = await run(hub, 'variables', 'edit-trading')

@@ -28,21 +28,22 @@ export async function exportCommand(
     exportEntries(hub, { format, quoting, project, ids, observer: screen, signal }),
   )
   const { text, ...report } = result
-  const isComplete = reportGaps(result, screen, project !== undefined)
+  const isOk = reportGaps(result, screen, project !== undefined)
+  const isComplete = isOk && result.unseenFolders.length === 0
   // An export in which everything failed must not replace a good one.
-  const isWritten = isComplete || result.exported.length > 0
+  const isWritten = isOk || result.exported.length > 0
   if (isWritten && out !== undefined) writeExport(out, text, options)
   else if (isWritten) {
     const clear = text.reveal()
     screen.verbatim(screen.io.stdout.isTTY === true ? clear.split('\n').map(visible).join('\n') : clear)
   }
-  screen.say(isWritten ? summary(result, format, out, isComplete) : 'Nothing was exported.')
+  screen.say(isWritten ? summary(result, format, out, isOk) : 'Nothing was exported.')
   if (isWritten && out !== undefined && format !== 'dotenv' && !/\.json$/i.test(out))
     screen.warn("Airflow's import needs a file name that ends in .json")
   if (result.serviceSecrets > 0)
     screen.say(`Not included: ${plural(result.serviceSecrets, 'service secret')}. Use \`plenum env\` for those.`)
   screen.document({ format, file: isWritten ? out : undefined, complete: isComplete, ...report })
-  return isComplete ? 0 : 1
+  return isOk ? 0 : 1
 }
 
 function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): void {
@@ -52,7 +53,7 @@ function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): vo
   if ('fd' in stdout && typeof stdout.fd === 'number') protectRedirection(stdout.fd, options)
 }
 
-/** Returns whether the export is complete. */
+/** Returns whether the export has succeeded. */
 function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOneProject: boolean): boolean {
   for (const one of leftOut) {
     const owner = one.project === undefined ? '' : ` of ${one.project}`
@@ -66,10 +67,10 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
   return isOneProject && leftOut.length === 0
 }
 
-function summary({ exported }: Export, format: ExportFormat, out: string | undefined, isComplete: boolean): string {
+function summary({ exported }: Export, format: ExportFormat, out: string | undefined, isOk: boolean): string {
   const counts = ['connection', 'variable']
     .filter((kind) => format === 'dotenv' || format === `${kind}s`)
     .map((kind) => plural(exported.filter((one) => one.kind === kind).length, kind))
   const where = out === undefined ? '.' : ` to ${out}, in plaintext.`
-  return `Exported ${counts.join(' and ')}${where}${isComplete ? '' : ' The export is incomplete.'}`
+  return `Exported ${counts.join(' and ')}${where}${isOk ? '' : ' The export is incomplete.'}`
 }
