@@ -8,7 +8,7 @@ import { CONNECTION_SYNONYMS } from '../airflow/field-synonyms.ts'
 import type { Json } from '../base/sensitive/index.ts'
 import type { DocPath, Findings } from './messages.ts'
 import { KNOWN_KEYS, type MappingKind } from './schema.ts'
-import { nearestWord } from '../airflow/index.ts'
+import { nearestWord, nearIds } from '../airflow/index.ts'
 import { isMapping, valueAt } from './value.ts'
 
 /** Which kind of mapping stands at this path. */
@@ -55,16 +55,24 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
     )
     return
   }
-  const hint = kind === undefined ? undefined : elsewhere(key, kind, known)
+  const hint = kind === undefined ? undefined : elsewhere(key, kind, known, path)
   findings.errorAtKey([...path, key], { code: 'hub-unknown-key', text: 'this key is not known here', hint })
 }
 
-function elsewhere(key: string, kind: MappingKind, known: readonly string[]): string {
+/** The section of a project that this key names, even if misspelled. */
+function sectionMeant(key: string): string | undefined {
+  return nearestWord(key, ['connections', 'variables', 'secrets'])
+}
+
+function elsewhere(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
   if (key === '<<') return 'merge keys are not supported: repeat the keys, or use an alias for a whole value'
+  // The right key is there too, or is `file`, which only `project-files.ts` reads.
+  const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
+  if (near !== undefined) return `did you mean ${near.id}?`
   if (kind === 'connection')
     return `everything that is not a field of a connection belongs below extra; the fields are ${known.join(', ')}`
-  if (kind === 'hub' && ['connections', 'variables', 'secrets'].includes(key))
-    return `${key} belong below a project: projects: { my-project: { ${key}: … } }`
+  const section = sectionMeant(kind === 'hub' ? key : kind === 'project' ? String(path[1]) : '')
+  if (section !== undefined) return `${section} belong below a project: projects: { my-project: { ${section}: … } }`
   if (kind === 'environment' && (key === 'airflow_auth' || key === 'team_auth'))
     return 'it belongs beside the address of a Vault: vault: { address: …, airflow_auth: … }; the embedded server has only AppRole, which needs nothing here'
   return `known are ${known.join(', ')}`
@@ -91,6 +99,14 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   const key = String(path.at(-1))
   const kind = mappingAt(parent)
   if (kind !== undefined && isMisspelt(key, kind, valueAt(plain, parent))) return
+  // Entries at the top level have their own message, which shows `projects`.
+  if (
+    kind === 'hub' &&
+    key === 'projects' &&
+    isMapping(plain) &&
+    Object.keys(plain).some((one) => sectionMeant(one) !== undefined)
+  )
+    return
   const example = key === 'version' && kind === 'airflow' ? 'version: "3.3"' : EXAMPLES.get(key)
   const hint = example === undefined ? undefined : `for example  ${example}`
   findings.error({ path: parent, on: 'key' }, { code: 'hub-missing-key', text: `${key} is missing`, hint })

@@ -12,7 +12,7 @@ import type { Complaint, DocPath, Findings } from './messages.ts'
 import { PORT_TEXT } from './port.ts'
 import { isRotationRule } from './rotation-rule.ts'
 import { VAULT_TARGET } from './schema.ts'
-import { isMapping, readValue, type ValuePlace, valueAt } from './value.ts'
+import { didYouMean, isMapping, readValue, type ValuePlace, valueAt } from './value.ts'
 
 type Issue = z.core.$ZodIssue
 
@@ -75,11 +75,8 @@ const EXPLAIN_VALUE: Readonly<Record<FieldKind, (raw: Json, path: DocPath, findi
 
 function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   const key = path.at(-1)
-  if (path.length === 1 && key === 'version') {
-    const text =
-      raw === '1' ? 'the version is a number, without quotes' : 'this version of the file format is not known'
-    return { code: 'hub-version', text, hint: 'write  version: 1' }
-  }
+  if (path.length === 1 && key === 'version')
+    return { code: 'hub-version', text: 'this version of the file format is not known', hint: 'write  version: 1' }
   if (path.length === 1 && key === 'teams')
     return { code: 'hub-teams', text: 'this way to keep teams is not known', hint: 'write together, moving or apart' }
   if (key === 'external')
@@ -151,8 +148,13 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
     )
   }
   if (raw['external'] === true) return findings.error({ path, on: 'key' }, EXTERNAL_WITH_FIELDS)
-  for (const [field, value] of Object.entries(raw))
-    if (field !== 'rotate' || !isRotationRule(value)) explainValue(value, [...path, field], 'text', findings)
+  for (const [field, value] of Object.entries(raw)) {
+    const keyword = value === true ? 'external' : isRotationRule(value) ? 'rotate' : undefined
+    if (field === 'rotate' && keyword === field) continue
+    const hint = keyword === undefined ? undefined : didYouMean(field, [keyword])
+    if (hint === undefined) explainValue(value, [...path, field], 'text', findings)
+    else findings.errorAtKey([...path, field], { code: 'hub-unknown-key', text: 'this key is not known here', hint })
+  }
 }
 
 /** Explains a value in a place that takes only references, or only texts and references. */

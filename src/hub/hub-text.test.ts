@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { load, project, shownMessages } from './hub-text.helper.ts'
+import { project } from './hub-text.helper.ts'
 import { readHubText } from './hub-text.ts'
 
 const TEXT = project('variables: { a: b }')
@@ -9,10 +9,4 @@ it.each([
   ['Markdown', ['```yaml', TEXT, '```'].join('\n')],
 ])('names the cause when plenum.yaml has %s', (cause, text) => {
   expect(readHubText('/hub/plenum.yaml', text)).toMatchObject({ error: { text: expect.stringContaining(cause) } })
-})
-
-it('names the quotes around its version', () => {
-  expect(shownMessages(load(TEXT.replace('version: 1', 'version: "1"')))).toEqual([
-    expect.stringContaining('without quotes'),
-  ])
 })

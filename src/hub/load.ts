@@ -10,6 +10,7 @@ import type { Json } from '../base/sensitive/index.ts'
 import { type HubDocument, type ParsedText, parseText, readDocument } from './document.ts'
 import { type HubFiles, readEnvLayers } from './env-layers.ts'
 import type { EnvSource } from './dotenv.ts'
+import { withoutEmptyKeys } from './empty-keys.ts'
 import { docPath, explainIssues } from './explain.ts'
 import type { BrokenReference, HubResult } from './hub.ts'
 import { type Complaint, type DocPath, dottedPath } from './messages.ts'
@@ -54,7 +55,9 @@ export function loadHub(options: LoadOptions): HubResult {
   const own = readDocument(file, typeof text === 'string' ? parseText(text) : text)
   const alone = typeof references === 'object' && references.alone === true ? references.project : undefined
   const base = withProjectFiles(own, { file, env, files, texts: projectTexts, alone })
-  const document = withOverrides(base, { file, files, environment })
+  // Before the overrides, where an empty value removes a key.
+  const filled = base.plain === undefined ? base : { ...base, plain: withoutEmptyKeys(base.plain) }
+  const document = withOverrides(filled, { file, files, environment })
   const { findings, plain } = document
   const written = plain === undefined ? undefined : readStructure(plain, document)
   if (written === undefined) return { kind: 'errors', errors: findings.errors, warnings: findings.warnings }

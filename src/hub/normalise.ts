@@ -19,7 +19,15 @@ import { platformLogin, teamLogins } from './platform-login.ts'
 import { parsePort } from './port.ts'
 import { isRotationRule, readRotationRule } from './rotation-rule.ts'
 import { readSharedVariable, sharingOf } from './sharing.ts'
-import { findReference, isFileInShort, isMapping, type Mapping, readValue, type ValuePlace } from './value.ts'
+import {
+  findReference,
+  isFileInShort,
+  isMapping,
+  type Mapping,
+  misspelledKeyword,
+  readValue,
+  type ValuePlace,
+} from './value.ts'
 import type {
   WrittenAuth,
   WrittenConnection,
@@ -287,6 +295,13 @@ class EntryReader {
 
   #doubt(mapping: Mapping, path: DocPath): void {
     if (isFileInShort(mapping)) this.#document.findings.warning({ path, on: 'value' }, FILE_IN_SHORT)
+    const keyword = misspelledKeyword(mapping)
+    if (keyword === undefined) return
+    const hint = `did you mean ${keyword}? If not, write { literal: … } around it`
+    this.#document.findings.warning(
+      { path, on: 'value' },
+      { code: 'hub-reference', text: 'this mapping is stored as the value itself', hint },
+    )
   }
 
   #wrong(path: DocPath, complaint: Complaint): undefined {

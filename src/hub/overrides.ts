@@ -7,12 +7,13 @@ import type { Json } from '../base/sensitive/index.ts'
 import { SECTIONS } from './declare.ts'
 import { type HubDocument, parseText, readDocument } from './document.ts'
 import type { HubFiles } from './env-layers.ts'
+import { isMisspelt } from './explain-keys.ts'
 import { splitFieldPath } from './field-path.ts'
 import type { Override, WrittenPlace } from './hub.ts'
 import { readHubText } from './hub-text.ts'
 import { type DocPath, Findings, type Spot } from './messages.ts'
 import { covers, mergeEntry } from './override-merge.ts'
-import { isMapping, type Mapping, valueAt } from './value.ts'
+import { didYouMean, isMapping, type Mapping, valueAt } from './value.ts'
 
 interface OverrideSources {
   /** Absolute path of plenum.yaml. */
@@ -113,8 +114,15 @@ class Layer {
     for (const [section, entries] of this.#pairs(sections, [name], 'connections, variables or secrets')) {
       const declared = valueAt(project, [section]) ?? {}
       if (!Object.values(SECTIONS).includes(section))
-        this.#say('error', [name, section], 'only connections, variables and secrets can be overridden')
-      else if (isMapping(declared)) merged[section] = this.#section([name, section], declared, entries, hasTeams)
+        this.#say(
+          'error',
+          [name, section],
+          'only connections, variables and secrets can be overridden',
+          didYouMean(section, Object.values(SECTIONS)),
+        )
+      // A misspelled section has its own error, and its entries would all seem to be new and incomplete.
+      else if (isMapping(declared) && !isMisspelt(section, 'project', project))
+        merged[section] = this.#section([name, section], declared, entries, hasTeams)
     }
     return merged
   }

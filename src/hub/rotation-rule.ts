@@ -5,6 +5,7 @@
  * `every`, and in a variable only beside a reference.
  */
 import { z } from 'zod'
+import { nearestWord } from '../airflow/index.ts'
 import type { Json } from '../base/sensitive/index.ts'
 import { durationMs } from '../base/text/index.ts'
 import type { DocPath, Findings } from './messages.ts'
@@ -48,7 +49,12 @@ export function readRotationRule(
     const [key, shape] = Object.entries(RULE.shape).find(([one]) => one === issue.path[0]) ?? []
     const text =
       key === undefined ? `rotate can only have ${Object.keys(RULE.shape).join(', ')}` : `${key} is missing or wrong`
-    const hint = shape?.description ?? 'for example  rotate: { every: 90d, by: postgres }'
+    const meant =
+      issue.code === 'unrecognized_keys' ? nearestWord(issue.keys[0] ?? '', Object.keys(RULE.shape)) : undefined
+    const hint =
+      meant !== undefined
+        ? `did you mean ${meant}?`
+        : (shape?.description ?? 'for example  rotate: { every: 90d, by: postgres }')
     findings.error({ path, on: 'key' }, { code: 'hub-rotate', text, hint })
   }
   if (data === undefined) return undefined

@@ -306,7 +306,7 @@ const path = (description: string, usual: string): z.ZodDefault<z.ZodString> =>
 
 const hub = z
   .strictObject({
-    version: z.literal(1).meta({ description: 'Version of this file format: 1.' }),
+    version: z.literal([1, '1']).meta({ description: 'Version of this file format: 1.' }),
     hub: nonEmpty.meta({
       description: 'Name of the hub, lower case. Part of the names of its policies and roles in Vault.',
     }),

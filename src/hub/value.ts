@@ -13,7 +13,7 @@ import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
 import type { Reference } from './hub.ts'
 import type { Complaint, DocPath } from './messages.ts'
 import { ENV_NAME, LENGTH_RANGE, DEFAULT_LENGTH } from './schema.ts'
-import { nearestWord } from '../airflow/index.ts'
+import { nearestWord, nearIds } from '../airflow/index.ts'
 
 type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
@@ -219,7 +219,28 @@ function unknownKind(keys: readonly string[], place: ValuePlace): ValueReading {
   return wrong([], `this is not a kind of reference; there are ${kinds}`, didYouMean(key, ALLOWED[place]))
 }
 
-function didYouMean(word: string, known: readonly string[]): string | undefined {
+/** Where any JSON may be written, a misspelled keyword is data. This finds one by the value that follows it. */
+export function misspelledKeyword(mapping: Mapping): string | undefined {
+  const [only, ...more] = Object.entries(mapping).filter(([key]) => key !== 'value')
+  if (only === undefined || more.length > 0) return undefined
+  const [key, value] = only
+  const fits =
+    'value' in mapping
+      ? { shared: value === true, share_with: Array.isArray(value) }
+      : {
+          external: value === true,
+          env: typeof value === 'string' && /^[A-Z][A-Z\d]*_\w+$/.test(value),
+          file: typeof value === 'string' && /^\.{1,2}\//.test(value),
+          generate: isMapping(value),
+          vault: isMapping(value) && 'path' in value && 'field' in value,
+        }
+  return nearIds(
+    key,
+    Object.entries(fits).flatMap(([keyword, fit]) => (fit ? [keyword] : [])),
+  )[0]?.id
+}
+
+export function didYouMean(word: string, known: readonly string[]): string | undefined {
   const nearest = nearestWord(word, known)
   return nearest === undefined ? undefined : `did you mean ${nearest}?`
 }

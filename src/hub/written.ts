@@ -116,7 +116,7 @@ export interface WrittenEnvironment {
 }
 
 export interface WrittenHub {
-  readonly version: 1
+  readonly version: 1 | '1'
   readonly hub: string
   readonly airflow: {
     readonly version: string

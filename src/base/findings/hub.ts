@@ -77,8 +77,8 @@ export const HUB = {
     mend: 'write `owner: trading@example.com` into the file',
   },
   'hub-no-projects': {
-    happened: 'the hub declares no project, so that there is nothing to write to Vault',
-    mend: 'declare a project below `projects`',
+    happened: 'warning: the hub declares no project',
+    mend: 'run `plenum add`, or declare a project below `projects`',
   },
   'hub-not-text': {
     happened:

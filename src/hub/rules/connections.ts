@@ -22,7 +22,9 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
       !has('conn_type') &&
       isNone(valueAt(document.plain ?? null, [...path, 'uri'])) &&
       !has('external') &&
-      !isMisspelt('conn_type', 'connection', valueAt(document.plain ?? null, path))
+      !['conn_type', 'uri', 'external'].some((key) =>
+        isMisspelt(key, 'connection', valueAt(document.plain ?? null, path)),
+      )
     ) {
       const hint = 'for example  conn_type: http   (generic, when no type fits); or a uri'
       findings.error({ path, on: 'key' }, { code: 'hub-missing-key', text: 'conn_type is missing', hint })

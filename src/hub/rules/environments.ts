@@ -6,6 +6,8 @@ import { isLoopbackHost } from '../../base/text/index.ts'
 import { clearSecret } from '../clear-secret.ts'
 import type { Reference, VaultAuth } from '../hub.ts'
 import type { Complaint, DocPath, Findings } from '../messages.ts'
+import { isMisspelt } from '../explain-keys.ts'
+import { valueAt } from '../value.ts'
 import type { RuleContext } from './rule.ts'
 import { formComplaint } from './vault-paths.ts'
 
@@ -33,7 +35,9 @@ export function checkEnvironments({ draft, document, findings }: RuleContext): v
         { code: 'hub-missing-key', text: `${missing} is missing: certificate and key go together` },
       )
     }
-    checkAuth(target.auth, path, document.has([...path, 'auth']), findings)
+    const auth = valueAt(document.plain ?? null, [...path, 'auth'])
+    const hasTypo = ['token', 'approle'].some((key) => isMisspelt(key, 'auth', auth))
+    checkAuth(target.auth, path, auth !== undefined && !hasTypo, findings)
     const both = document.has([...path, 'auth', 'token']) && document.has([...path, 'auth', 'approle'])
     if (both)
       findings.error(

@@ -1,5 +1,5 @@
 /**
- * Rule: the names of the hub, its projects and environments are valid, and there is something to manage.
+ * Rule: the names of the hub, its projects and environments are valid. Warns if there is nothing to manage.
  *
  * The names of policies and roles contain those of the hub and the project, and Vault compares them in lower case: two
  * projects that differ in case would share a role. A role's name ends with that of its project, and Vault accepts only
@@ -7,6 +7,7 @@
  */
 import type { Complaint, Spot } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
+import { isMapping, valueAt } from '../value.ts'
 import { metadataTextProblem } from '../metadata-limits.ts'
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,62}$/
@@ -36,7 +37,9 @@ export function checkNames({ draft, document, findings }: RuleContext): void {
     const isEmpty = !['connections', 'variables', 'secrets'].some((section) => document.has([...path, section]))
     if (isEmpty) findings.warning({ path, on: project.file === undefined ? 'key' : 'value' }, EMPTY_PROJECT)
   }
-  if (projects.length === 0 && document.has(['projects'])) say({ path: ['projects'], on: 'key' }, NO_PROJECTS)
+  const written = valueAt(document.plain ?? null, ['projects'])
+  if (isMapping(written) && Object.keys(written).length === 0)
+    findings.warning({ path: ['projects'], on: 'key' }, NO_PROJECTS)
 }
 
 const EMPTY_PROJECT: Complaint = {
@@ -48,7 +51,7 @@ const EMPTY_PROJECT: Complaint = {
 const NO_PROJECTS: Complaint = {
   code: 'hub-no-projects',
   text: 'the hub has no project',
-  hint: 'for example  projects: { my-project: { variables: { my_project_greeting: hello } } }',
+  hint: '`plenum add` creates one with the first connection or variable',
 }
 
 function nameComplaint(what: string, name: string): Complaint | undefined {

@@ -492,7 +492,7 @@ const WRONG: readonly Case[] = [
     `${HEAD}projects: { t: { owner: "a\\nb", variables: { a: b } } }`,
     'error hub-name at projects.t.owner',
   ],
-  ['no project', `${HEAD}projects: {}`, 'error hub-no-projects at projects'],
+  ['no project', `${HEAD}projects: {}`, 'warning hub-no-projects at projects'],
   [
     'a project that declares nothing',
     `${HEAD}projects: { t: { owner: o } }`,
@@ -687,10 +687,7 @@ const WRONG: readonly Case[] = [
   projects('a folder in place of a file', 'trading: { file: projects }', `error hub-project-file at ${AT}.file`),
   projects('a file without a name', 'trading: { file: }', `error hub-project-file at ${AT}.file`),
   projects('plenum.yaml as the file', 'trading: { file: plenum.yaml }', `error hub-project-file at ${AT}.file`),
-  projects('a path without `file`', 'trading: projects/trading.yaml', [
-    'error hub-no-projects at projects',
-    `error hub-type at ${AT}`,
-  ]),
+  projects('a path without `file`', 'trading: projects/trading.yaml', [`error hub-type at ${AT}`]),
   projects(
     'a key beside `file`',
     'trading: { file: projects/trading.yaml, owner: me }',
