@@ -2,10 +2,10 @@
  * Builds the program from the list of commands (`commands.ts`): adds the options that every command takes, help, error
  * messages and exit status.
  */
-import { Command, type CommanderError, Help } from 'commander'
+import { Command, Help, Option } from 'commander'
 import * as COMMANDS from './commands.ts'
 import type { CommandSpec } from '../terminal/command.ts'
-import { CommandError, describeFailure, wrongCall } from '../base/findings/failure.ts'
+import { describeFailure, wrongCall } from '../base/findings/failure.ts'
 import { GLOBAL_OPTIONS, type GlobalOptions } from '../terminal/globals.ts'
 import type { Io } from '../terminal/io.ts'
 import { callsOfHub } from '../terminal/same-hub.ts'
@@ -14,6 +14,7 @@ import { addCompletion } from './completion.ts'
 import { formatMainHelp } from './help.ts'
 import { IoCommand } from './io-command.ts'
 import { argumentsOf, optionsOf } from './parameters.ts'
+import { refuse, unknownCommand } from './usage-errors.ts'
 import { readVersion } from '../base/system/version.ts'
 
 /** Called with the exit status of a command that ran to its end. */
@@ -35,9 +36,9 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
     .version(await readVersion(), '-V, --version', "print Plenum's version")
     .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
-    .exitOverride((error) => refuse(error, '`plenum --help` lists the commands'))
+  program.exitOverride((error) => refuse(error, program))
   // The global options are added here for `plenum --hub DIR plan`, and to each command for completion.
-  for (const option of optionsOf(GLOBAL_OPTIONS)) program.addOption(option)
+  for (const option of globalOptions()) program.addOption(option)
   for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
   program.helpCommand(true)
   addCompletion(program, io.stdout)
@@ -52,29 +53,30 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
  * @throws {CommandError}
  */
 export function refuseStrayFlags(program: Command, args: readonly string[]): void {
-  const hint = '`plenum --help` lists the commands'
   const probe = new Command().option('-V, --version').option('-h, --help')
-  probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => refuse(error, hint))
-  for (const option of optionsOf(GLOBAL_OPTIONS)) probe.addOption(option)
+  probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => refuse(error, program))
+  for (const option of globalOptions()) probe.addOption(option)
   const { operands, unknown } = probe.parseOptions([...args])
   const { version = false, help = false } = probe.opts<{ version?: boolean; help?: boolean }>()
-  if ((!version && !help) || operands[0] === 'help') return
+  const isHelpCommand = operands[0] === 'help'
+  if (!version && !help && !isHelpCommand) return
+  const names = operands.filter((word) => word !== 'help')
   let [command, words] = [program, 'plenum']
-  for (const word of operands) {
+  for (const [at, word] of names.entries()) {
     if (command.commands.length === 0) break
     const below = command.commands.find((one) => one.name() === word)
-    if (below === undefined) throw wrongCall(`unknown command '${word}'`, hint)
+    if (below === undefined) throw unknownCommand(command, names.slice(at))
     command = below
     words += ` ${word}`
   }
-  if (!version || operands.length + unknown.length === 0) return
+  if (!version || isHelpCommand || operands.length + unknown.length === 0) return
   throw wrongCall("--version prints Plenum's own version, and stands alone", `usage: ${words} ${command.usage()}`)
 }
 
 function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {
   const words = `${above} ${spec.name}`
   const command = parent.command(spec.name).summary(spec.summary).description(spec.description)
-  command.exitOverride((error) => refuse(error, `\`${words} --help\` shows the options`))
+  command.exitOverride((error) => refuse(error, command, spec.excessHint))
   command.addHelpText('after', `\nExamples:\n${spec.examples.map((example) => `  $ ${example}`).join('\n')}`)
   for (const argument of argumentsOf(spec.arguments)) command.addArgument(argument)
   for (const child of spec.commands ?? []) addCommand(command, child, words, invocation)
@@ -86,7 +88,7 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   // Without this, commander answers an unknown subcommand with the misleading message that `server` takes no arguments.
   if (only !== undefined) command.allowExcessArguments()
   command.action(async () => {
-    if (only !== undefined && command.args.length > 0) throw noneOf(only, command.args[0] ?? '', words)
+    if (only !== undefined && command.args.length > 0) throw unknownCommand(command, command.args)
     const args = Object.fromEntries(
       command.registeredArguments.map((one, at) => [one.name(), command.processedArgs[at]]),
     )
@@ -95,9 +97,15 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   })
 }
 
+/** `--env` is a second name of `--environment`. Commander has no aliases, so it is an option that sets the same value. */
+function globalOptions(): Option[] {
+  const alias = Object.assign(new Option('--env <name>').hideHelp(), { attributeName: () => 'environment' })
+  return [...optionsOf(GLOBAL_OPTIONS), alias]
+}
+
 /** They are left out of the command's help, but not hidden: completion skips hidden options. */
 function addGlobalOptions(command: Command): void {
-  const options = optionsOf(GLOBAL_OPTIONS)
+  const options = globalOptions()
   for (const option of options) command.addOption(option)
   command
     .configureHelp({
@@ -107,32 +115,6 @@ function addGlobalOptions(command: Command): void {
       },
     })
     .addHelpText('after', '\nSee `plenum --help` for global options such as --hub, -e and --json.')
-}
-
-/** The error for an unknown subcommand of a command that also runs on its own, such as `server`. */
-function noneOf(commands: readonly CommandSpec[], word: string, above: string): CommandError {
-  const names = commands.map(({ name }) => `\`${above} ${name}\``)
-  return wrongCall(
-    `unknown command '${word}'`,
-    `there is ${names.join(' and ')}; \`${above}\` alone takes options\n\`${above} --help\` shows them`,
-  )
-}
-
-/**
- * Turns commander's error about a wrong command line into one in the style of `terminal/screen.ts`. Commander has already
- * printed help and the version itself, so those errors are passed on.
- */
-function refuse(error: CommanderError, hint: string): never {
-  if (error.exitCode === 0 || error.code === 'commander.help') throw error
-  const [message = '', ...more] = error.message
-    .replace(/^error: /, '')
-    // What follows the name of an unknown option may be a secret.
-    .replace(/^(unknown option '[^=]*)=[^]*'/, "$1='")
-    .replaceAll(/\. ([A-Z])/g, (_, letter: string) => `; ${letter.toLowerCase()}`)
-    .replaceAll(/\.$/gm, '')
-    .split('\n')
-  const suggestions = more.map((line) => line.replace(/^\(Did (.*)\)$/, 'did $1'))
-  throw new CommandError('call-wrong', message, { hint: [...suggestions, hint].join('\n'), status: 2, cause: error })
 }
 
 /**

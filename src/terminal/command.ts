@@ -5,13 +5,13 @@ import type { Screen } from './screen.ts'
 
 export interface CommandSpec {
   readonly name: string
-  /** Not read: `cli/help.ts` lists the commands of each heading. */
-  readonly group?: readonly [heading: string, position: number]
   /** One short line that starts with a capitalized verb. */
   readonly summary: string
   readonly description: string
   readonly examples: readonly string[]
   readonly arguments?: ParameterTable
+  /** Added to the error for too many arguments. */
+  readonly excessHint?: string
   readonly options?: ParameterTable
   /** Returns the exit status. Absent for a command that only has subcommands. */
   readonly run?: (options: GlobalOptions, screen: Screen, args: object) => Promise<number>

@@ -4,7 +4,7 @@ import type { ValuesOf } from './parameters.ts'
 
 export const GLOBAL_OPTIONS = {
   '--hub <dir>': 'folder of plenum.yaml (default: search upwards)',
-  '-e, --environment <name>': { help: 'environment to use', default: 'dev' },
+  '-e, --environment <name>': { help: 'environment to use; also --env', default: 'dev' },
   '--trust': "trust the addresses in this folder's files",
   '--json': 'print the result as JSON',
   '--no-color': 'disable colors',

@@ -1,6 +1,6 @@
 /** `plenum add` from a script, on a hub whose embedded server is stopped and has never run. */
 import { generateKeyPairSync } from 'node:crypto'
-import { existsSync, readdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { expectRefusal, newPlace, plenum as plenumAt, UP, usePlaces } from '../../support/hub-place.helper.ts'
@@ -102,5 +102,30 @@ it('a service gets the secrets that were added, after the first `up`', async () 
     await succeeds('why warehouse')
   } finally {
     await plenum('down')
+  }
+})
+
+it('fills in the empty keys of a first plenum.yaml, and `apply --dry-run` only plans', async () => {
+  const first = newPlace()
+  const file = join(first.hub, 'plenum.yaml')
+  const at = async (line: string, input = 'v') => {
+    const ran = await plenumAt(first, line.split(' '), { input })
+    expect(ran.status, `${line}\n${ran.stderr}`).toBe(0)
+    return ran.stdout
+  }
+  writeFileSync(file, 'version: "1"\nhub: first\nairflow: { version: 2.10, provider: 4.8 }\nprojects:\n')
+  await at(`${UP.join(' ')} --detach`)
+  try {
+    await at('add variable region --yes')
+    appendFileSync(file, '    connections:\n      db:\n        conn_type: http\n        description:\n        extra:\n')
+    expect(await at('apply --dry-run --yes')).toMatch(/\+ connection +db/)
+    expect(await at('plan')).toMatch(/\+ connection +db/)
+    await at('apply --yes')
+    await at('set db description --yes')
+    await at('set db extra.region --yes')
+    await at('plan --exit-code')
+    expect(await at('list')).toMatch(/first +variable +region/)
+  } finally {
+    await at('down')
   }
 })

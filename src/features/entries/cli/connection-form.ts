@@ -41,18 +41,18 @@ export async function enterConnection(
   const extra = new Map(Object.entries(given))
   const form = formOf(type)
   for (const [flag, value] of [
-    ['database', options.database],
-    ['role-arn', options.roleArn],
+    ['--database', options.database],
+    ['--role-arn', options.roleArn],
   ] as const) {
     if (value === undefined) continue
     const [name, key] = fieldLabelled(type, flag) ?? []
     if (name === undefined) throw notForType(flag, type)
     if (key === undefined ? fields.has(name) : extra.has(key))
-      throw wrongCall(`--${flag} and --${name} set the same field`, 'give only one of them')
+      throw wrongCall(`${flag} and --${name} set the same field`, 'give only one of them')
     if (key === undefined) fields.set(name, value)
     else extra.set(key, value)
   }
-  if (options.privateKeyFile !== undefined && form.keyPair === undefined) throw notForType('private-key-file', type)
+  if (options.privateKeyFile !== undefined && form.keyPair === undefined) throw notForType('--private-key-file', type)
   const problem = problemOf(type, new Map([...extra].map(([key, value]) => [joinFieldPath(['extra', key]), value])))
   if (problem !== undefined) throw badValue(problem.text, problem.hint)
 
@@ -80,7 +80,7 @@ export async function enterConnection(
 
 function notForType(flag: string, type: string): Error {
   return wrongCall(
-    `--${flag} does not apply to a connection of type ${normalizeConnType(type)}`,
+    `${flag} does not apply to a connection of type ${normalizeConnType(type)}`,
     'check --type, or use --extra',
   )
 }

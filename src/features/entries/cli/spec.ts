@@ -13,6 +13,7 @@ import {
 } from './options.ts'
 
 const ID = { '<id>': 'conn_id, variable key or PROJECT/SECRET; connection:ID or variable:ID where both exist' } as const
+const VALUE_HINT = 'a value is never an argument: leave it out to be asked for it, or pipe it to standard input'
 const see = () => import('./see-entries.ts')
 const change = () => import('./change-entry.ts')
 
@@ -62,6 +63,7 @@ export const SET_COMMAND = defineCommand({
     ...ID,
     '[field]': "password, host, extra.KEY, extra, uri, or a form's label such as database; a variable needs none",
   },
+  excessHint: VALUE_HINT,
   options: SET_OPTIONS,
   examples: [
     'plenum set warehouse password',
@@ -84,6 +86,7 @@ export const ADD_COMMAND = defineCommand({
       description:
         'Asks for the fields of the connection type that no option gives. Without a terminal and without --type, it reads a URI or JSON from standard input.',
       arguments: { '<id>': 'its conn_id' },
+      excessHint: VALUE_HINT,
       options: ADD_CONNECTION_OPTIONS,
       examples: [
         'plenum add connection warehouse --project analytics',
@@ -100,6 +103,7 @@ export const ADD_COMMAND = defineCommand({
       summary: 'Add a variable',
       description: 'Asks for the value, or reads it from a file or standard input.',
       arguments: { '<key>': 'its key' },
+      excessHint: VALUE_HINT,
       options: ADD_VARIABLE_OPTIONS,
       examples: ['plenum add variable region --project analytics'],
       run: async (options, screen, { key }) => (await change()).addVariable(options, screen, key),
@@ -110,6 +114,7 @@ export const ADD_COMMAND = defineCommand({
       description:
         "Adds a secret for a project's own services, which get it through `plenum exec`. Asks for its fields and their values. Without a terminal, it reads the value of one --field, or else a JSON object, from standard input.",
       arguments: { '<name>': 'NAME or PROJECT/NAME' },
+      excessHint: VALUE_HINT,
       options: ADD_SECRET_OPTIONS,
       examples: [
         'plenum add secret stripe',

@@ -10,10 +10,10 @@ const PORT = {
   },
 } as const
 const OVERWRITE = {
-  '--overwrite': 'also write what somebody else changed in Vault since Plenum wrote it, or what was there before',
+  '--overwrite': 'overwrite values that were changed outside Plenum',
 } as const
 const AT_ONCE = {
-  '--at-once': 'also change the walls between teams in a way that takes secrets from running tasks',
+  '--at-once': 'change team isolation in one step, even if running tasks lose secrets',
 } as const
 const HAND_OVER = {
   '--hand-over <id>': {
@@ -21,7 +21,7 @@ const HAND_OVER = {
     repeat: true,
   },
 } as const
-const SARIF = { '--sarif <file>': 'also write what is wrong as SARIF' } as const
+const SARIF = { '--sarif <file>': 'also write the problems to a SARIF file' } as const
 const PROJECT = {
   '--project <name>': 'only this project: others may lack values, and nothing of theirs is read or changed',
 } as const
@@ -43,7 +43,7 @@ export const RUN_OPTIONS = {
 export type RunFlags = Flags<typeof RUN_OPTIONS>
 
 export const PLAN_OPTIONS = {
-  '--exit-code': 'exit 3 when there is something to do',
+  '--exit-code': 'exit with status 3 if there are changes',
   ...SARIF,
   '--all': 'show every line of a long list',
   ...OVERWRITE,
@@ -55,6 +55,7 @@ export type PlanFlags = Flags<typeof PLAN_OPTIONS>
 
 export const APPLY_OPTIONS = {
   ...YES,
+  '--dry-run': 'only show the plan, as `plenum plan` does',
   ...OVERWRITE,
   '--all': 'show every line of a long list',
   ...PROJECT,

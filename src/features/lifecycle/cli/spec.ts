@@ -64,7 +64,10 @@ export const APPLY_COMMAND = defineCommand({
     'Shows the plan, asks, and carries it out in parallel, with check-and-set on every write: what somebody else changed meanwhile is reported and not overwritten. Safe to interrupt and to run again.',
   options: APPLY_OPTIONS,
   examples: ['plenum apply', 'plenum apply --yes', 'plenum apply --project trading', 'plenum apply -e prod'],
-  run: async (options, screen) => (await import('./apply.ts')).apply(options, screen),
+  run: async (options, screen) =>
+    options.dryRun === true
+      ? (await import('./plan.ts')).plan(options, screen)
+      : (await import('./apply.ts')).apply(options, screen),
 })
 
 export const VERIFY_COMMAND = defineCommand({

@@ -1,0 +1,24 @@
+import type { Command } from 'commander'
+import { expect, it } from 'vitest'
+import { describeFailure } from '../base/findings/failure.ts'
+import { buildProgram } from './program.ts'
+
+const newProgram = (): Promise<Command> => buildProgram([], process, () => undefined)
+
+it.each([
+  ['get warehouse', '`plenum show`'],
+  ['delete warehouse', '`plenum remove`'],
+  ['secrets set KEY', '`plenum set`'],
+  ['connections add warehouse', '`plenum add connection`'],
+  ['variables', '`plenum list` or `plenum add variable`'],
+  ['unseal', '`plenum cluster unseal`'],
+  ['airflow standalone', '`plenum run -- airflow standalone`'],
+  ['add var region', '`plenum add variable`'],
+  ['people rm ada', '`plenum people remove`'],
+  ['apply -auto-approve', '--yes'],
+  ['add connection db --conn-type http', '--type'],
+  ['airflow config compos', 'compose'],
+])('after %s, suggests %s', async (line, meant) => {
+  const failure = await (await newProgram()).parseAsync(line.split(' '), { from: 'user' }).catch(describeFailure)
+  expect(failure).toMatchObject({ status: 2, problems: [{ hint: expect.stringContaining(`did you mean ${meant}?`) }] })
+})
