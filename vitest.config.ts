@@ -41,6 +41,7 @@ const ALSO_ON_VAULT = [
   'approle',
   'audit',
   'credentials',
+  'changes',
   'cubbyhole',
   'entries',
   'export',
@@ -132,6 +133,7 @@ const TEAM_TASKS = 'test/airflow/team-tasks.test.ts'
 const ALSO_ON_OPENBAO = [
   'test/vault/answers.test.ts',
   'test/core/connect.test.ts',
+  'test/features/entries/changes.test.ts',
   'test/server/{approle,audit,key-rotation,kv-listing,kv1,leases,security-requests,security-tokens,sys-facts,tools,vault-api}.test.ts',
 ]
 

@@ -83,7 +83,7 @@ const TABLE = parseTable({
   'core/runtime':
     'airflow base/system core/apply core/plan hub server vault node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
-  'core/store': 'hub vault',
+  'core/store': 'airflow hub vault',
   'core/verify': 'airflow hub vault',
   testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url zod',
   'features/access/model': 'core/access core/audit-log server/policy',
@@ -113,7 +113,7 @@ const TABLE = parseTable({
   'features/rotate/model': 'airflow/db base/system core/audit-log node:crypto zod',
   'features/server/cli': 'testing',
   'features/sync': 'features/import',
-  'features/sync/model': 'airflow airflow/db hub sources/read sources/read/airflow-db vault node:crypto',
+  'features/sync/model': 'airflow airflow/db core/store hub sources/read sources/read/airflow-db vault node:crypto',
   'features/test/model': 'airflow airflow/db airflow/detect hub',
   'features/uses': 'features/doctor',
   // The build of the web UI fails if the code that it takes from these parts needs Node.

@@ -40,7 +40,7 @@ const EXCEPTIONS = {
   'src/features/sync/model/sync-key.ts': ['writeSecret', "the key of sync's digests is not an entry"],
   'src/sources/clean-up/undo-store.ts': ['removeSecret writeSecret', 'undo records are not entries'],
   'src/features/sync/model/vault-object.ts': [
-    'createMetadata deleteSecretVersion patchCustomMetadata writeSecret',
+    'createMetadata deleteSecretVersion patchCustomMetadata',
     'sync claims a version in the metadata before it writes, so that several processes can run at once',
   ],
   'src/features/sync/model/follow.ts': ['createMetadata', "part of sync's claim protocol, through vault-object.ts"],

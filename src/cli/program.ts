@@ -92,7 +92,11 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
     const args = Object.fromEntries(
       command.registeredArguments.map((one, at) => [one.name(), command.processedArgs[at]]),
     )
-    const options = { ...command.optsWithGlobals<GlobalOptions>(), processEnv: invocation.io.env }
+    const options = {
+      ...command.optsWithGlobals<GlobalOptions>(),
+      processEnv: invocation.io.env,
+      commandName: words.replace(/^plenum /, ''),
+    }
     invocation.finish(await runReported(run, words, options, args, invocation))
   })
 }

@@ -33,6 +33,13 @@ export const HISTORY_OPEN = 'plenum-history-open'
 /** The id that an entry had before its last rename. */
 export const RENAMED_FROM = 'plenum-renamed-from'
 
+/** The keys of change records begin with this; `change-records.ts` has the format. */
+export const CHANGE_PREFIX = 'plenum-change-'
+
+export function isChangeRecord(key: string): boolean {
+  return key.startsWith(CHANGE_PREFIX)
+}
+
 /** Plenum's keys; whatever else stands in custom_metadata is somebody else's. */
 export const OWN_KEYS: readonly string[] = [MANAGED_BY, HUB, PROJECT, OWNER, WRITTEN_VERSION, SOURCE]
 

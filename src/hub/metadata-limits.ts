@@ -1,4 +1,5 @@
 /** Vault's limits for the custom metadata of a secret. They are no settings, and the same on every server. Pure. */
+import { isChangeRecord } from './marks.ts'
 
 export const MAX_METADATA_KEYS = 64
 export const MAX_METADATA_KEY_BYTES = 128
@@ -13,8 +14,9 @@ export function metadataTextProblem(text: string, most: number = MAX_METADATA_VA
   return code && `has the unprintable character U+${code}, which Vault's custom metadata does not allow`
 }
 
+/** Change records do not count, because they give way to other keys. */
 export function metadataProblem(metadata: Readonly<Record<string, string>>): string | undefined {
-  const entries = Object.entries(metadata)
+  const entries = Object.entries(metadata).filter(([key]) => !isChangeRecord(key))
   if (entries.length > MAX_METADATA_KEYS)
     return `its custom metadata would have ${entries.length} keys, and Vault allows ${MAX_METADATA_KEYS}`
   for (const [key, value] of entries) {

@@ -13,7 +13,7 @@ export const GLOBAL_OPTIONS = {
 } as const
 
 export type GlobalOptions = ValuesOf<typeof GLOBAL_OPTIONS> &
-  ConsentOptions & { readonly processEnv: NodeJS.ProcessEnv }
+  ConsentOptions & { readonly processEnv: NodeJS.ProcessEnv; readonly commandName?: string }
 
 /** What the handler of a command with these options gets. */
 export type Flags<Options> = GlobalOptions & ValuesOf<Options>

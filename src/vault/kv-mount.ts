@@ -21,9 +21,18 @@ export interface KvVersion {
   readonly isLive: boolean
   /** The custom metadata of the path. */
   readonly marks: Marks
+  /** Custom metadata that describes the writes up to this version, and is not stored yet. */
+  readonly unsaved?: Marks | undefined
 }
 
-export interface KvValue extends KvVersion {
+/** Vault's response to a write. */
+export interface KvWritten {
+  readonly version: number
+  /** Unix ms, by Vault's clock. */
+  readonly createdAt?: number | undefined
+}
+
+export interface KvValue extends KvVersion, KvWritten {
   readonly data: SecretData | undefined
 }
 
@@ -36,6 +45,8 @@ export interface KvState extends KvVersion {
   readonly settings: SecretSettings
   /** True if the newest version has no deletion time, even though the settings may give later ones one. */
   readonly isUntimed: boolean
+  /** The deletion time of the newest version, in Unix ms. */
+  readonly deletedAt?: number | undefined
 }
 
 export interface KvMount {
@@ -44,9 +55,9 @@ export interface KvMount {
   /** Default: the newest version. Numbers keep their exact text. */
   readValue(path: string, version?: number): Promise<KvValue>
   /** Sends one check-and-set request, and returns the new version. */
-  putData(path: string, data: SecretData, cas: number): Promise<number>
+  putData(path: string, data: SecretData, cas: number): Promise<KvWritten>
   /** The same for a JSON merge patch. Undefined when the newest version is deleted. */
-  patchData(path: string, patch: SecretData, cas: number): Promise<number | undefined>
+  patchData(path: string, patch: SecretData, cas: number): Promise<KvWritten | undefined>
   putMarks(path: string, marks: Marks): Promise<unknown>
   /** Null removes a key. */
   patchMarks(path: string, changes: Readonly<Record<string, string | null>>): Promise<unknown>
@@ -60,6 +71,8 @@ export interface KvMount {
   conflict(path: string): Error
   /** Whether the token may be a person's, which can patch custom metadata but not create or replace it. */
   readonly patchesMarks: boolean
+  /** Describes who writes through this mount. Without it, no change records are written. */
+  readonly author?: (() => Promise<Readonly<Record<string, string | undefined>>>) | undefined
   /** What is sent again when a response is lost and a read shows that the write is still due. */
   readonly resends: 'everything' | 'metadata' | 'nothing'
 }
@@ -72,7 +85,7 @@ export function isSameData(a: SecretData | undefined, b: SecretData | undefined)
  * Writes the version after `cas`. After a lost response the write is not simply sent again, because it could meet its
  * own version and report a false conflict. If the next version has exactly these data, the write has succeeded.
  */
-export async function writeChecked(kv: KvMount, path: string, data: SecretData, cas: number): Promise<number> {
+export async function writeChecked(kv: KvMount, path: string, data: SecretData, cas: number): Promise<KvWritten> {
   let lost: unknown
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -86,7 +99,7 @@ export async function writeChecked(kv: KvMount, path: string, data: SecretData, 
     const now = await kv.readValue(path).catch((error: unknown) => {
       throw kv.failureOf(error) === undefined ? error : lost
     })
-    if (now.version === cas + 1 && isSameData(now.data, data)) return now.version
+    if (now.version === cas + 1 && isSameData(now.data, data)) return { version: now.version, createdAt: now.createdAt }
     if (now.version !== cas) throw kv.conflict(path)
     if (attempt === MAX_ATTEMPTS || kv.resends !== 'everything') throw lost
   }

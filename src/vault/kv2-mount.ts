@@ -7,6 +7,7 @@ import { type KvMount, type KvState, type SecretData, writeChecked } from './kv-
 import { stateOf, writeSecretSettings } from './kv2-history.ts'
 import { patchSecret } from './kv2-unread.ts'
 import {
+  decodeWritten,
   deleteSecretVersion,
   inMount,
   patchCustomMetadata,
@@ -17,30 +18,31 @@ import {
   writeCustomMetadata,
 } from './kv2.ts'
 
-interface KvMountOptions {
+export interface KvMountOptions extends Pick<KvMount, 'author'> {
   /** Default false. */
   readonly patchesMarks?: boolean
   readonly signal?: AbortSignal | undefined
 }
 
 export function kvMount(client: VaultClient, mount: string, options: KvMountOptions = {}): KvMount {
-  const { patchesMarks = false, signal } = options
+  const { patchesMarks = false, author, signal } = options
   return {
     patchesMarks,
+    author,
     resends: client.repeatsCheckedWrites ? 'everything' : 'metadata',
     readState: async (path) => kvState(path, await readSecretVersions(client, mount, path, signal)),
     async readValue(path, version) {
       const read = await readSecret(client, mount, path, { version, exactNumbers: true, signal })
       if (read.kind === 'absent') return { path, version: 0, isLive: false, marks: {}, data: undefined }
-      const data = read.kind === 'found' ? read.data : undefined
-      return { path, version: read.version, isLive: data !== undefined, marks: read.customMetadata, data }
+      const { data, createdAt } = read.kind === 'found' ? read : {}
+      return { path, version: read.version, isLive: data !== undefined, marks: read.customMetadata, data, createdAt }
     },
     async putData(path, data, cas) {
       const body = data.map((clear): Json => ({ data: clear, options: { cas } }))
       const reply = await ask(client, 'POST', inMount(mount, 'data', path), { body, signal, retry: 'checked' })
-      return reply.body.at('data').at('version').count()
+      return decodeWritten(reply.body.at('data'))
     },
-    patchData: async (path, patch, cas) => (await patchSecret(client, mount, path, patch, cas))?.version,
+    patchData: (path, patch, cas) => patchSecret(client, mount, path, patch, cas),
     putMarks: (path, marks) => writeCustomMetadata(client, mount, path, marks, signal),
     patchMarks: (path, changes) => patchCustomMetadata(client, mount, path, changes, signal),
     putSettings: (path, settings) => writeSecretSettings(client, mount, path, settings),
@@ -62,8 +64,19 @@ export function kvState(path: string, stored: SecretVersions | undefined): KvSta
   const { currentVersion: version = 0, customMetadata: marks = {}, settings = {}, versions: all = [] } = stored ?? {}
   const versions = all.map((one) => one.version)
   const liveVersions = all.filter((one) => stateOf(one) === 'kept').map((one) => one.version)
-  const isUntimed = all.at(-1)?.deletedAt === undefined
-  return { path, version, isLive: liveVersions.includes(version), marks, versions, liveVersions, settings, isUntimed }
+  const deletedAt = all.at(-1)?.deletedAt
+  const isLive = liveVersions.includes(version)
+  return {
+    path,
+    version,
+    isLive,
+    marks,
+    versions,
+    liveVersions,
+    settings,
+    isUntimed: deletedAt === undefined,
+    deletedAt,
+  }
 }
 
 /**
@@ -81,5 +94,5 @@ export async function writeSecret(
   cas: number,
   signal?: AbortSignal,
 ): Promise<{ version: number }> {
-  return { version: await writeChecked(kvMount(client, mount, { signal }), path, data, cas) }
+  return { version: (await writeChecked(kvMount(client, mount, { signal }), path, data, cas)).version }
 }

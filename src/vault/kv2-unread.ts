@@ -3,8 +3,8 @@ import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
-import type { SecretData } from './kv-mount.ts'
-import { decodeVersions, inMount, type SecretVersions } from './kv2.ts'
+import type { KvWritten, SecretData } from './kv-mount.ts'
+import { decodeVersions, decodeWritten, inMount, type SecretVersions } from './kv2.ts'
 
 /** The data of the newest version with null for each value. Undefined when there is none, or it is deleted. */
 export async function readSubkeys(
@@ -27,10 +27,10 @@ export async function patchSecret(
   path: string,
   patch: SecretData,
   cas: number,
-): Promise<{ version: number } | undefined> {
+): Promise<KvWritten | undefined> {
   const body = patch.map((data): Json => ({ data, options: { cas } }))
   const reply = await ask(client, 'PATCH', inMount(mount, 'data', path), { body, retry: false })
-  return reply.status === 404 ? undefined : { version: reply.body.at('data').at('version').count() }
+  return reply.status === 404 ? undefined : decodeWritten(reply.body.at('data'))
 }
 
 /**

@@ -13,7 +13,7 @@ import { ask, askForChildren } from './ask.ts'
 import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
 import { VaultError } from './errors.ts'
-import type { SecretData } from './kv-mount.ts'
+import type { KvWritten, SecretData } from './kv-mount.ts'
 import { decodeSettings, type SecretSettings } from './kv2-settings.ts'
 import { encodeFolder, encodePath } from './path.ts'
 
@@ -64,6 +64,9 @@ export interface SecretVersion {
   readonly createdByEntity?: string
   /** Whether a request deleted it. Only HashiCorp Vault 1.21 and later record that. */
   readonly isDeletedByRequest?: boolean
+  /** Who sent that request, and the entity of their token. */
+  readonly deletedBy?: string
+  readonly deletedByEntity?: string
 }
 
 export interface SecretVersions extends SecretMetadata {
@@ -236,6 +239,10 @@ export async function readSecretVersions(
   return data === undefined ? undefined : decodeVersions(data)
 }
 
+export function decodeWritten(data: Field): KvWritten {
+  return { version: data.at('version').count(), createdAt: data.at('created_time').optional()?.time() }
+}
+
 export function decodeVersions(data: Field): SecretVersions {
   const versions = data.at('versions')
   const decoded = Object.keys(versions.record()).map((name) => decodeVersion(name, versions.at(name)))
@@ -318,14 +325,18 @@ function decodeVersion(name: string, version: Field): SecretVersion {
   const deletion = version.at('deletion_time')
   const writer = version.at('created_by').optional()
   const [actor, entity] = ['actor', 'entity_id'].map((key) => writer?.at(key).optional()?.string())
+  const deleter = version.at('deleted_by').optional()
+  const [deletedBy, deletedByEntity] = ['actor', 'entity_id'].map((key) => deleter?.at(key).optional()?.string())
   const recordsDeleter = writer !== undefined && 'deleted_by' in version.record()
-  const isRequested = recordsDeleter ? version.at('deleted_by').optional() !== undefined : undefined
+  const isRequested = recordsDeleter ? deleter !== undefined : undefined
   const isScheduled =
     deletion.string() !== '' && (isRequested === false || isWholeSecondsLater(version.at('created_time'), deletion))
   return {
     ...(isScheduled ? { isScheduled } : {}),
     ...(actor ? { createdBy: actor } : {}),
     ...(entity ? { createdByEntity: entity } : {}),
+    ...(deletedBy ? { deletedBy } : {}),
+    ...(deletedByEntity ? { deletedByEntity } : {}),
     ...(isRequested === undefined ? {} : { isDeletedByRequest: isRequested }),
     version: /^[1-9]\d{0,14}$/.test(name) ? Number(name) : version.refuse('under the number of a version'),
     createdAt: version.at('created_time').time(),

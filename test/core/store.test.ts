@@ -5,6 +5,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { exactJsonText, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
 import * as store from '../../src/core/store/index.ts'
+import { readChangeRecord, withoutRecords } from '../../src/hub/change-records.ts'
 import { accessOf, copyMarks, isCopy, grantPolicies } from '../../src/hub/index.ts'
 import { loaded } from '../../src/hub/hub-text.helper.ts'
 import { staticToken, VaultClient, writePolicy } from '../../src/vault/index.ts'
@@ -57,7 +58,10 @@ projects: { shop: {} }`)
     const client = new VaultClient({ address: proxy.address, tokens: staticToken(sensitive(token)), maxRetries: 0 })
     clients.push(client)
     sessions.set(role, { token })
-    mounts[`client ${role}`] = kvMount(client, HUB, { patchesMarks: role !== 'operator' })
+    mounts[`client ${role}`] = kvMount(client, HUB, {
+      patchesMarks: role !== 'operator',
+      author: async () => ({ via: 'set' }),
+    })
     mounts[`web ${role}`] = web.kvMount(role)
   }
 })
@@ -81,7 +85,7 @@ const SETTINGS = { maxVersions: 20, casRequired: true, deleteVersionAfter: '720h
 async function seed(letters, { path = newPath(), marks, settings } = {}) {
   if (settings) await root.putSettings(path, settings)
   let { version } = await root.readState(path)
-  for (const letter of letters) version = await root.putData(path, data(letter), version)
+  for (const letter of letters) ({ version } = await root.putData(path, data(letter), version))
   if (marks) await root.putMarks(path, marks)
   return root.readState(path)
 }
@@ -93,7 +97,7 @@ async function lettersAt(path) {
   return values.map((one) => one.data.reveal().value).join('')
 }
 
-const marksAt = async (path) => (await root.readState(path)).marks
+const marksAt = async (path) => withoutRecords((await root.readState(path)).marks)
 const copyOf = ({ path }, letters, version = letters.length) => seed(letters, { marks: copyMarks(HUB, path, version) })
 const failureOf = (kv, work) =>
   work.then(
@@ -235,6 +239,34 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     expect([await lettersAt(own.path), await lettersAt(raced.path)]).toEqual(['ab', 'ax'])
   })
 
+  it('records its own version after a lost response, and never the one that follows', async () => {
+    const recorded = async (path) => {
+      const { marks, versions } = await root.readState(path)
+      const values = await Promise.all(versions.map((version) => root.readValue(path, version)))
+      return values.map(
+        ({ version, createdAt: at }) => readChangeRecord(marks, { action: 'write', version, at })?.fields,
+      )
+    }
+    const [lost, raced] = [await seed('a'), await seed('a')]
+    const change = { ...put('b'), fields: ['value'] }
+    const overtaken = await store.writeVersion(kv, raced, change)
+    await seed('x', raced)
+    await store.writeMarks(kv, overtaken, () => ({ at: '2' }))
+    expect(await recorded(raced.path)).toEqual([undefined, ['value'], undefined])
+
+    onDone = ({ method }) => {
+      if (method === 'POST') throw new Error('lost')
+    }
+    const written = await store.writeVersion(kv, lost, change)
+    onDone = undefined
+    await root.putMarks(lost.path, { meanwhile: 'added' })
+    await store.saveRecords(kv, written)
+    expect([await recorded(lost.path), await marksAt(lost.path)]).toEqual([
+      [undefined, ['value']],
+      { meanwhile: 'added' },
+    ])
+  })
+
   describe.each(['response', 'outage'])('interrupted after each request by a lost %s', (kind) => {
     it('never marks a version that does not exist, and reports success only for a whole write', async () => {
       const runs = await interruptEach(kv, kind, async () => {
@@ -258,7 +290,8 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
           check: async (isDone) => expect(await lettersAt(seen.path)).toBeOneOf(isDone ? ['a'] : ['a', 'ab']),
         }
       })
-      expect(runs).toBe(2)
+      // The last two store the change record.
+      expect(runs).toBe(4)
     })
 
     it('finishes a copy in the next run, and writes its value once', async () => {

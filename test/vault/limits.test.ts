@@ -231,21 +231,6 @@ it('custom metadata that Vault would refuse is found before anything is written'
   expect((await plenum(hub, 'plan')).stderr).toContain('this owner has the unprintable character U+00A0')
 })
 
-it('history names the role that wrote a version, or says what it cannot tell', async () => {
-  const hub = await smallHub().up()
-  const ci = { VAULT_TOKEN: await hub.tokenOf('ci') }
-  await plenum(hub.edit('AAPL', 'MSFT'), 'apply --yes', ci)
-  const asOperator = (line: string) => hub.as('operator', (token) => plenum(hub, line, { VAULT_TOKEN: token }))
-  const { stdout, stderr } = await asOperator('history symbols')
-  const stored = await hub.target.request('GET', `${hub.name}/metadata/airflow/variables/symbols`)
-  if (!stored.text.includes('created_by')) return expect(stderr).toContain('this server has not recorded who wrote')
-  expect(stdout).toContain(`role plenum-${hub.name}-ci`)
-  expect((await asOperator('show symbols')).stdout).toContain(`by role plenum-${hub.name}-ci`)
-  const other = await hub.as('ci', (token) => plenum(hub, 'history symbols', { VAULT_TOKEN: token }))
-  expect(other.stdout).toMatch(/approle \(entity [\da-f-]{36}\)/)
-  expect(other.stderr).toContain('identity/entity/id/*')
-})
-
 describe('a namespace that the server ignores', () => {
   it('stops a new hub before anything is written', async () => {
     const hub = smallHub()

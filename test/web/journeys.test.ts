@@ -115,7 +115,7 @@ describe('with teams together', () => {
     )
     expect(person.reads).toEqual([])
     expect(await hub.plan()).toMatchObject({ changes: [], drifted: [] })
-    await person.sees(hub.target.embedded ? /^2token-edit/ : /^2token-edit|Vault does not say who wrote/)
+    await person.sees(/^2token-edit.*web UI: password/)
     await person.press('Restore version 1')
     await person.save(3)
     expect(await hub.read('connections/warehouse')).toEqual(before)

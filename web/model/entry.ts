@@ -1,4 +1,5 @@
 /** An entry as the page knows it without its values: where it lies, who decides its fields, what is wrong with it. Pure. */
+import type { ChangeRecord } from '../../src/hub/change-records.ts'
 import { checkConnectionId, checkVariableKey } from '../../src/airflow/ids.ts'
 import type { Catalog, CatalogEntry } from '../../src/hub/catalog-format.ts'
 import type { Reference } from '../../src/hub/hub.ts'
@@ -23,6 +24,7 @@ export interface Version {
   readonly number: number
   readonly at: number
   readonly by: string | undefined
+  readonly reported?: ChangeRecord | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
 }
 

@@ -1,7 +1,8 @@
 /** Beside the form: what Airflow makes of the entry, the same entry in other environments, and its versions. */
 import { useState } from 'preact/hooks'
+import { describeFields, describeVia } from '../../src/hub/change-authors.ts'
 import { addressOf, entryAddress, here, parameter, setParameter } from '../address.ts'
-import { declaredType, editedIn, isDecided } from '../model/entry.ts'
+import { declaredType, editedIn, isDecided, type Version } from '../model/entry.ts'
 import { dataOf, type Fields, lossByNames, lossOf } from '../model/fields.ts'
 import { rowsOf } from '../model/form.ts'
 import { Button } from '../parts/controls.tsx'
@@ -88,7 +89,10 @@ export function EntrySide(props: SideProps) {
           {history.versions.map((version) => (
             <div key={version.number} class="fact" aria-current={parameter('version') === String(version.number)}>
               <span>{version.number}</span>
-              <span>{[version.by, version.state !== 'there' && version.state].filter(Boolean).join(', ')}</span>
+              <span class="author">
+                {[version.by, version.state !== 'there' && version.state].filter(Boolean).join(', ')}
+                <span class="quiet">{changeText(version)}</span>
+              </span>
               {mayRead &&
                 mayWrite &&
                 editedIn(entry) !== 'plenum.yaml' &&
@@ -105,7 +109,12 @@ export function EntrySide(props: SideProps) {
               <Age of={version} />
             </div>
           ))}
-          {history.by === undefined && <p class="quiet">Vault does not say who wrote. Its audit log does.</p>}
+          {history.versions.some(({ reported }) => reported === undefined) && (
+            <p class="quiet">
+              No record: written outside Plenum or by an older Plenum, or the record was not kept. See Vault's audit
+              log.
+            </p>
+          )}
         </section>
       )}
       <section>
@@ -120,6 +129,11 @@ export function EntrySide(props: SideProps) {
       </section>
     </div>
   )
+}
+
+function changeText({ reported }: Version): string {
+  if (reported === undefined) return 'no record'
+  return [describeVia(reported), describeFields(reported, 4)].filter(Boolean).join(': ')
 }
 
 function Elsewhere({ env, seen, isCompared, mayWrite, prepare }: SideProps & { env: string; isCompared: boolean }) {

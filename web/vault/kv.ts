@@ -2,12 +2,14 @@
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import type { KvMount, KvState } from '../../src/core/store/index.ts'
+import { attribute, describeAuthor } from '../../src/hub/change-authors.ts'
+import { readChangeRecord } from '../../src/hub/change-records.ts'
 import type { CustomMetadata } from '../../src/hub/marks.ts'
 import { decodeSettings, settingsBody, type WireSettings } from '../../src/vault/kv2-settings.ts'
 import type { History, Version } from '../model/entry.ts'
 import { fieldsOf } from '../model/fields.ts'
 import { expecting, type Method, RACE, Refusal } from './request.ts'
-import { ask } from './session.ts'
+import { ask, sessions } from './session.ts'
 import { site } from './site.ts'
 
 /** A browser opens no more connections to one server. */
@@ -30,22 +32,36 @@ export function kv(
 
 /** Undefined for a path that never had a version. */
 export function historyOf(metadata: Metadata | undefined): History | undefined {
+  const marks = metadata?.custom_metadata ?? {}
   const versions = Object.entries(metadata?.versions ?? {})
-    .map(
-      ([number, one]): Version => ({
-        number: Number(number),
-        at: Date.parse(one.created_time),
-        by: one.created_by?.actor?.replace(`${site.userpass}-`, ''),
+    .map(([key, one]): Version => {
+      const [number, at] = [Number(key), Date.parse(one.created_time)]
+      const reported = readChangeRecord(marks, { action: 'write', version: number, at })
+      const { by } = attribute(one.created_by?.actor || undefined, reported)
+      return {
+        number,
+        at,
+        by: describeAuthor(`plenum-${site.hub}-`, withoutMount(by), reported) || undefined,
+        reported,
         // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
         state: one.destroyed ? 'destroyed' : Date.parse(one.deletion_time) < Date.now() + 300_000 ? 'deleted' : 'there',
-      }),
-    )
+      }
+    })
     .reverse()
-  return versions[0] && { ...versions[0], versions, marks: metadata?.custom_metadata ?? {} }
+  return versions[0] && { ...versions[0], versions, marks }
+}
+
+/** Vault puts the name of the auth mount before a person's. */
+function withoutMount(name: string | null): string | null {
+  return name?.startsWith(`${site.userpass}-`) === true ? name.slice(site.userpass.length + 1) : name
 }
 
 export async function readHistory(env: string, path: string): Promise<History | undefined> {
-  return historyOf(await ask<Metadata>(env, 'GET', kv('metadata', path)).catch(expecting('absent')))
+  return historyOf(await readMetadata(env, path))
+}
+
+function readMetadata(env: string, path: string): Promise<Metadata | undefined> {
+  return ask<Metadata>(env, 'GET', kv('metadata', path)).catch(expecting('absent'))
 }
 
 export async function readNames(env: string, path: string, version: Version | undefined): Promise<string[]> {
@@ -69,17 +85,24 @@ const FAILURES = { race: 'conflict', denied: 'denied', away: 'lost' } as const
 export function kvMount(env: string): KvMount {
   const post = (api: 'metadata' | 'delete' | 'undelete', path: string, body: Json) =>
     ask(env, 'POST', kv(api, path), { body })
-  const write = async (method: Method, path: string, data: JsonObject, cas: number) =>
-    (await ask<{ version: number }>(env, method, kv('data', path), { body: { data, options: { cas } } })).version
+  const write = async (method: Method, path: string, data: JsonObject, cas: number) => {
+    const body = { data, options: { cas } }
+    const written = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
+    return { version: written.version, createdAt: Date.parse(written.created_time) }
+  }
   return {
     patchesMarks: true,
     resends: 'nothing',
+    author: async () => ({ via: 'ui', ...sessions.get(env)?.identity }),
     readState: (path) => readState(env, path),
     async readValue(path, wanted) {
-      const { version: newest, marks } = await readState(env, path)
-      const version = wanted ?? newest
+      const metadata = await readMetadata(env, path)
+      const history = historyOf(metadata)
+      const version = wanted ?? history?.number ?? 0
+      const createdAt = history?.versions.find(({ number }) => number === version)?.at
       const data = await readValues(env, path, version).catch(expecting('absent'))
-      return { path, version, marks, isLive: data !== undefined, data: data && sensitive(data) }
+      const marks = metadata?.custom_metadata ?? {}
+      return { path, version, createdAt, marks, isLive: data !== undefined, data: data && sensitive(data) }
     },
     putData: (path, data, cas) => write('POST', path, data.reveal(), cas),
     patchData: (path, data, cas) => write('PATCH', path, data.reveal(), cas).catch(expecting('absent')),
@@ -95,9 +118,10 @@ export function kvMount(env: string): KvMount {
 }
 
 async function readState(env: string, path: string): Promise<KvState> {
-  const metadata = await ask<Metadata>(env, 'GET', kv('metadata', path)).catch(expecting('absent'))
+  const metadata = await readMetadata(env, path)
   const history = historyOf(metadata)
   const all = history?.versions.toReversed() ?? []
+  const deletion = Object.values(metadata?.versions ?? {}).at(-1)?.deletion_time
   return {
     path,
     version: history?.number ?? 0,
@@ -106,6 +130,7 @@ async function readState(env: string, path: string): Promise<KvState> {
     versions: all.map(({ number }) => number),
     liveVersions: all.filter(({ state }) => state === 'there').map(({ number }) => number),
     settings: decodeSettings(metadata ?? {}),
-    isUntimed: !Object.values(metadata?.versions ?? {}).at(-1)?.deletion_time,
+    isUntimed: !deletion,
+    deletedAt: deletion ? Date.parse(deletion) : undefined,
   }
 }

@@ -2,12 +2,15 @@
  * The person's token for each environment. Tokens are kept in memory alone, and open tabs give them to each other. Every
  * change is announced by the event `session`.
  */
+import type { Author } from '../../src/hub/change-records.ts'
 import { expecting, isRefusal, type Method, Refusal, send, type Sending } from './request.ts'
 import { ENVIRONMENTS, site } from './site.ts'
 
 interface Session {
   readonly token: string
   readonly name: string
+  /** For change records. */
+  readonly identity?: Author
   readonly endsAt: number
   /** Half of its time has passed by then. Infinite for a token that cannot be renewed. */
   readonly renewAt: number
@@ -64,7 +67,9 @@ export function defaultEnvironment(): string {
 export async function beginSession(env: string, token: string): Promise<void> {
   const { data } = await send<TokenFacts>(env, 'GET', 'auth/token/lookup-self', { token })
   const name = data.meta?.username ?? data.meta?.role_name ?? data.display_name
-  share(env, { token, name, ...lifeOf(data.expire_time ? data.ttl : Infinity, data.renewable === true) })
+  const { username: person, role_name: role } = data.meta ?? {}
+  const identity = (person ?? role) === undefined ? { token: name } : { person, role }
+  share(env, { token, name, identity, ...lifeOf(data.expire_time ? data.ttl : Infinity, data.renewable === true) })
 }
 
 function lifeOf(seconds: number, isRenewable: boolean) {

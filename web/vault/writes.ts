@@ -4,7 +4,17 @@
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
-import { type CopyChange, copyUpdate, remove, undelete, writeMarks, writeVersion } from '../../src/core/store/index.ts'
+import {
+  changedFields,
+  type CopyChange,
+  copyUpdate,
+  type KvVersion,
+  remove,
+  saveRecords,
+  undelete,
+  writeMarks,
+  writeVersion,
+} from '../../src/core/store/index.ts'
 import { copyMarks, type CustomMetadata, isMarkedFor, marksOf, SOURCE, WRITTEN_VERSION } from '../../src/hub/marks.ts'
 import { editedIn, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
@@ -66,11 +76,13 @@ export function patching(seen: Seen, patch: Fields): Write {
   }
 }
 
-export function replacing(seen: Seen, data: JsonObject): Write {
+/** Without the `current` values, every field that is written counts as changed. */
+export function replacing(seen: Seen, data: JsonObject, current?: JsonObject): Write {
   const { env, entry, names } = seen
   if (isDecided(entry)) return leftOut(seen, `plenum.yaml decides it. ${applyCommand(env)} writes it.`)
-  const changes = changesBetween(new Map(names.map((name) => [name, null])), fieldsOf(data))
-  return { ...newVersion(seen, 'put', data), changes, loss: lossOf(entry, data) }
+  const unread = new Map(names.map((name) => [name, null]))
+  const changes = changesBetween(unread, fieldsOf(data))
+  return { ...newVersion(seen, 'put', data, current ?? dataOf(unread)), changes, loss: lossOf(entry, data) }
 }
 
 /** Fields that plenum.yaml decides stay as they are, because their old values would be drift. */
@@ -79,9 +91,10 @@ export async function restoring(seen: Seen, version: number): Promise<Write> {
   const data = await readValues(env, entry.path, version)
   if (history?.state !== 'there') return replacing(seen, data)
   const old = fieldsOf(data)
-  const changes = changesBetween(fieldsOf(await readValues(env, entry.path, history.number)), old)
+  const current = await readValues(env, entry.path, history.number)
+  const changes = changesBetween(fieldsOf(current), old)
   if (changes.size === 0) return leftOut(seen, `Version ${version} has the same values as the current one.`)
-  if (!isDecided(entry)) return { ...replacing(seen, data), changes }
+  if (!isDecided(entry)) return { ...replacing(seen, data, current), changes }
   const patch = new Map([...old].filter(([name]) => changes.has(name) && isEditable(entry, name)))
   const kept = [...changes.keys()].filter((name) => !patch.has(name))
   const note = `What plenum.yaml decides stays as it is: ${kept.join(', ')}.`
@@ -142,16 +155,20 @@ function copySteps({ env, entry, copies }: Seen, change: CopyChange): Step[] {
   })
 }
 
-function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject): Write {
+function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current?: JsonObject): Write {
   const { env, entry, history } = seen
   const kv = kvMount(env)
   const cas = history?.number ?? 0
   const before = { path: entry.path, version: cas, marks: history?.marks ?? {} }
-  const change = { kind, data: sensitive(data) }
+  const change = { kind, data: sensitive(data), fields: changedFields(current && sensitive(current), sensitive(data)) }
   const marks = marksAfter(seen)
   const copies = copySteps(seen, change)
-  const write = () => writeVersion(kv, before, change).then(() => cas === 0 && added.push({ env, entry }))
-  const written = { ...before, version: cas + 1, isLive: true }
+  let written: KvVersion
+  const write = async () => {
+    written = await writeVersion(kv, before, change)
+    if (cas === 0) added.push({ env, entry })
+    if (marks === undefined) await saveRecords(kv, written)
+  }
   const steps: Step[] = [
     { name: 'the entry', run: write },
     ...(marks ? [{ name: 'its mark', run: () => writeMarks(kv, written, () => marks) }] : []),

@@ -15,8 +15,15 @@ import {
 } from '../../hub/index.ts'
 import { type Change, entryMarks } from '../plan/index.ts'
 import { canonicalJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
-import { isLostAnswer, readSecret } from '../../vault/index.ts'
-import { type KvMount, type KvVersion, requireUnchanged, writeMarks, writeVersion } from '../store/index.ts'
+import { isLostAnswer, readSecret, type SecretData } from '../../vault/index.ts'
+import {
+  changedFields,
+  type KvMount,
+  type KvVersion,
+  requireUnchanged,
+  writeMarks,
+  writeVersion,
+} from '../store/index.ts'
 import type { Answers } from './prompts.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
 import { entryData, type ValueSources } from './values.ts'
@@ -39,10 +46,10 @@ export async function writeEntry(
     if (before === 'drifted') return DRIFTED_MEANWHILE
     const data = await entryData(resolved, { present: before.present, answers: answers.byField }, writer)
     const seen = { path: resolved.entry.path, version: change.cas, marks: before.metadata }
-    const written = await writeVersion(writer.kv, seen, { kind: 'put', data })
+    const written = await writeVersion(writer.kv, seen, { kind: 'put', data, fields: changedFields(before.data, data) })
     const { version } = written
     const reason = `version ${version} was written, but not its mark: the next apply adds it`
-    const changed = changedFields(before.present, flattenData(resolved.entry.kind, data))
+    const changed = differingFields(before.present, flattenData(resolved.entry.kind, data))
     return await mark(written, resolved, writer, changed).catch((error: unknown) => failed(error, { version, reason }))
   } catch (error) {
     return failed(error, isLostAnswer(error) ? { reason: 'whether it was written is not known: plan again' } : {})
@@ -71,12 +78,13 @@ async function mark(
   return { status: 'applied', version }
 }
 
-function changedFields(before: Before['present'], after: Before['present']): string[] {
+function differingFields(before: Before['present'], after: Before['present']): string[] {
   const text = (value: Sensitive<Json> | undefined) => value && canonicalJson(value.reveal())
   return [...before.keys(), ...after.keys()].filter((name) => text(before.get(name)) !== text(after.get(name)))
 }
 
 interface Before {
+  readonly data?: SecretData | undefined
   readonly present: ReadonlyMap<string, Sensitive<Json>>
   readonly metadata: CustomMetadata
 }
@@ -96,6 +104,7 @@ async function readBefore(
   // A copy whose original is gone becomes the original. It keeps its generated values, and none of its marks.
   const wasCopy = isCopy(read.customMetadata)
   if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
-  const present = read.kind === 'found' ? flattenData(entry.kind, read.data) : new Map<string, Sensitive<Json>>()
-  return { present, metadata: wasCopy ? {} : read.customMetadata }
+  const data = read.kind === 'found' ? read.data : undefined
+  const present = data === undefined ? new Map<string, Sensitive<Json>>() : flattenData(entry.kind, data)
+  return { data, present, metadata: wasCopy ? {} : read.customMetadata }
 }

@@ -45,11 +45,11 @@ import {
   copySteps,
   finishCopies,
   firstMarks,
-  mark,
   outdatedCopies,
+  withFieldNames,
   withStoredCopies,
-  write,
   type Write,
+  writeSteps,
 } from './write.ts'
 
 interface FieldChanges {
@@ -91,7 +91,7 @@ export async function changeFields(
     ...unansweredWarnings(entry, nameOf(session, entry), after),
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
-  const how = writeOf(asked, after)
+  const how = withFieldNames(writeOf(asked, after), content?.data)
 
   // A mark on top of somebody else's change would let the next apply overwrite that without a word. On an entry that
   // plenum.yaml does not decide, it would let the next import or sync bring the old value back.
@@ -111,6 +111,7 @@ export async function changeFields(
           checkoutId(session.hub),
         )
   const outdated = how.kind === 'none' ? await outdatedCopies(session, entry, content?.data) : []
+  const { save, mark } = writeSteps(session, entry, how)
   return propose(
     session,
     {
@@ -142,9 +143,9 @@ export async function changeFields(
         content === undefined || how.kind === 'none'
           ? null
           : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
-      save: changed.length + outdated.length === 0 ? undefined : () => write(session, entry, how),
+      save: changed.length + outdated.length === 0 ? undefined : save,
       finish: (version) => [
-        ...(isOurs && changed.length > 0 ? [() => mark(session, entry, version, marks(version))] : []),
+        () => mark(isOurs && changed.length > 0 ? marks(version) : undefined),
         ...(outdated.length > 0 ? [() => finishCopies(session, entry)] : copySteps(session, entry, how)),
       ],
     },

@@ -12,8 +12,9 @@ import {
 } from '../../hub/index.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import { type Entry, expiresAt, isInSync, isLive, type Kind } from './entry.ts'
+import { type Trace, traceOfNewest, type Writer, writerOf } from './writers.ts'
 
-export interface EntrySummary {
+export interface EntrySummary extends Writer {
   readonly kind: Kind
   readonly id: string
   readonly project: string | null
@@ -24,14 +25,17 @@ export interface EntrySummary {
   readonly version: number | null
   /** ISO 8601. */
   readonly writtenAt: string | null
-  /** Null where the server does not record it. */
-  readonly writtenBy: string | null
   /** What needs somebody. */
   readonly problem: string | null
 }
 
 /** `loss` is why Airflow would not get it. */
-export function summaryOf(hub: Hub, entry: Entry, loss: string | undefined): EntrySummary {
+export function summaryOf(
+  hub: Hub,
+  entry: Entry,
+  loss: string | undefined,
+  identify: (trace: Trace) => Writer = writerOf,
+): EntrySummary {
   const { kind, id, project = null, path, declared, stored } = entry
   const newest = stored?.versions.at(-1)
   const fields = declared?.external === false ? [...declared.fields.keys()] : ['']
@@ -44,7 +48,7 @@ export function summaryOf(hub: Hub, entry: Entry, loss: string | undefined): Ent
     sources: [...new Set(fields.map((field) => sourceOf(hub, entry, field)))],
     version: newest?.version ?? null,
     writtenAt: newest === undefined ? null : new Date(newest.createdAt).toISOString(),
-    writtenBy: newest?.createdBy ?? null,
+    ...identify(traceOfNewest(stored)),
     problem: loss === undefined ? problemOf(hub, entry) : `Airflow does not get it: ${loss}`,
   }
 }

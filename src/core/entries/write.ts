@@ -8,14 +8,18 @@ import { type CustomMetadata, interruptedHistory, marksOf, SOURCE, writtenVersio
 import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type SecretData } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
-import { kvMount, kvState } from '../../vault/kv2-mount.ts'
+import { kvState } from '../../vault/kv2-mount.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { authoredMount } from '../runtime/author.ts'
 import {
+  changedFields,
   type CopyChange,
   copyUpdate,
   type KvMount,
   type KvState,
+  type KvVersion,
   remove,
+  saveRecords,
   syncCopies,
   undelete,
   writeMarks,
@@ -23,16 +27,37 @@ import {
 } from '../store/index.ts'
 import { type Entry, isLive, titleOf, versionOf } from './entry.ts'
 import { nameOf, type Session } from './find.ts'
+import { traceOfNewest, writerOf } from './writers.ts'
 
 export type Write = CopyChange | { readonly kind: 'none' }
 
-/** Returns the version that is the newest afterwards. @throws {CommandError | VaultError} */
-export function write(session: Session, entry: Entry, how: Write): Promise<number> {
-  return withStore(session, entry, async (kv, seen) => {
-    if ('data' in how) return (await writeVersion(kv, seen, how)).version
-    if (how.kind !== 'none') await (how.kind === 'delete' ? remove : undelete)(kv, seen)
-    return seen.version
-  })
+/** A write and its marks, as the two steps of a reviewed change. */
+interface WriteSteps {
+  /** Returns the version that is the newest afterwards. @throws {CommandError | VaultError} */
+  readonly save: () => Promise<number>
+  /** Call it after `save`. Stores the change record, and makes `marks` the rest of the custom metadata if given. */
+  readonly mark: (marks?: CustomMetadata) => Promise<void>
+}
+
+export function writeSteps(session: Session, entry: Entry, how: Write): WriteSteps {
+  let written: KvVersion = kvState(entry.path, entry.stored)
+  return {
+    save: () =>
+      withStore(session, entry, async (kv, seen) => {
+        if ('data' in how) written = await writeVersion(kv, seen, how)
+        else if (how.kind !== 'none') await (how.kind === 'delete' ? remove : undelete)(kv, seen)
+        return written.version
+      }),
+    mark: (marks) =>
+      withStore(session, entry, async (kv) => {
+        await (marks === undefined ? saveRecords(kv, written) : writeMarks(kv, written, () => marks))
+      }),
+  }
+}
+
+/** Adds the names of the fields that differ from `before`, for the change record. */
+export function withFieldNames(how: Write, before?: SecretData): Write {
+  return 'data' in how ? { ...how, fields: changedFields(before, how.data) } : how
 }
 
 /** Runs `work` on the entry as it was reviewed. @throws {CommandError} 'entry-race' for a conflict */
@@ -42,7 +67,7 @@ export async function withStore<T>(
   work: (kv: KvMount, seen: KvState) => Promise<T>,
 ): Promise<T> {
   const { client, mount } = session
-  const kv = kvMount(client, mount, { patchesMarks: true })
+  const kv = authoredMount(session, client, { patchesMarks: true })
   try {
     return await work(kv, kvState(entry.path, entry.stored))
   } catch (error) {
@@ -53,7 +78,7 @@ export async function withStore<T>(
 
 export function raceLost(session: Session, now: Entry): CommandError {
   const what = isLive(now.stored)
-    ? `${visible(now.stored?.versions.at(-1)?.createdBy ?? 'somebody')} wrote version ${versionOf(now)} of`
+    ? `${visible(writerOf(traceOfNewest(now.stored)).writtenBy ?? 'somebody')} wrote version ${versionOf(now)} of`
     : 'somebody deleted'
   return new CommandError('entry-race', `${what} ${titleOf(now)} meanwhile, so nothing was saved`, {
     hint: `\`plenum show ${nameOf(session, now)}\` shows it; another try puts your change on top`,

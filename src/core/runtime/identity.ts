@@ -51,7 +51,10 @@ export function identityOf(hub: Hub, token: TokenInfo, source: LoginSource): Ide
   }
 }
 
-function holderOf(hub: Hub, { path, displayName, metadata }: TokenInfo): Pick<Identity, 'kind' | 'name' | 'method'> {
+export function holderOf(
+  hub: Hub,
+  { path, displayName, metadata }: TokenInfo,
+): Pick<Identity, 'kind' | 'name' | 'method'> {
   const { username, role_name: appRole, role } = metadata
   const oidcMount = /^auth\/(.+)\/oidc\/callback$/.exec(path)?.[1]
   // Vault puts the mount before the user's claim.

@@ -34,13 +34,15 @@ export interface HubOptions extends ProcessEnvOptions, ConsentOptions {
   /** The folder of plenum.yaml, or the file. Default: the nearest one upwards. */
   readonly hub?: string | undefined
   readonly environment: string
+  /** The command that `plenum history` shows for the changes, such as `import vault`. Default: `library`. */
+  readonly commandName?: string | undefined
 }
 
 /** `HubOptions` for work that does not depend on where plenum.yaml is. */
 export type EnvironmentOptions = Omit<HubOptions, 'hub'>
 
 /** A hub with the environment that the command asked for, and the folders that go with it. */
-export interface OpenHub extends ConsentOptions {
+export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'> {
   readonly hub: Hub
   readonly environment: string
   readonly target: VaultTarget
@@ -72,8 +74,9 @@ export function openHub(options: HubOptions, observer: Observer, references: Ref
 }
 
 /** Reads the hub's files again, for the same environment and with the same variables. @throws {ProblemsError} */
-export function reopenHub({ hub, environment, env, consent }: OpenHub, references: ReferenceCheck): OpenHub {
-  return openHub({ hub: hub.file, environment, processEnv: env.all(), consent }, silent, references)
+export function reopenHub(open: OpenHub, references: ReferenceCheck): OpenHub {
+  const { hub, environment, env, consent, commandName } = open
+  return openHub({ hub: hub.file, environment, processEnv: env.all(), consent, commandName }, silent, references)
 }
 
 /** The references that a plan of this project needs, or of the whole hub when there is none. */
@@ -117,6 +120,7 @@ export function openHubText(
     hasMixedHistory,
     config,
     consent: options.consent,
+    commandName: options.commandName,
   }
 }
 

@@ -16,6 +16,7 @@ import {
   isUnchangedCopy,
 } from '../../hub/marks.ts'
 import { isSameData, type KvMount, type KvValue, type KvVersion } from '../../vault/kv-mount.ts'
+import { changedFields } from './changed-fields.ts'
 import { type DataChange, remove, undelete, writeMarks, writeVersion } from './versions.ts'
 
 export interface Original {
@@ -52,9 +53,10 @@ export async function syncCopies(
         !(isEqual ? isOfHub(copy, hub) : isAsWritten(copy, hub) || (await isUnclosed(kv, copy, source, hub)))
       )
         left.push(copy.path)
-      else if (data !== undefined)
-        await closeCopy(kv, original, isEqual ? copy : await writeCopy(kv, original, copy, { kind: 'put', data }))
-      else if (copy.isLive) await remove(kv, copy, 'all')
+      else if (data !== undefined) {
+        const change = { kind: 'put', data, fields: changedFields(copy.data, data) } as const
+        await closeCopy(kv, original, isEqual ? copy : await writeCopy(kv, original, copy, change))
+      } else if (copy.isLive) await remove(kv, copy, 'all')
     } catch (error) {
       if (kv.failureOf(error) !== 'conflict') throw error
       left.push(copy.path)

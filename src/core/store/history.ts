@@ -10,6 +10,7 @@ import { plural } from '../../base/text/plural.ts'
 import { type CustomMetadata, HISTORY_OPEN, TIMER_DUE } from '../../hub/marks.ts'
 import type { KvMount, KvState, KvVersion, SecretData } from '../../vault/kv-mount.ts'
 import type { SecretSettings } from '../../vault/kv2-settings.ts'
+import { changedFields } from './changed-fields.ts'
 import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
 
 /** How many versions Vault keeps unless the entry or its mount sets a number. If both do, the larger one counts. */
@@ -49,6 +50,8 @@ interface HistoryWrite extends History {
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
   /** Set where readers may use the target meanwhile. A mark then tells `verify` and `plan` of an interruption. */
   readonly announce?: { readonly command: 'rename' | 'restore'; readonly marks?: CustomMetadata }
+  /** The target's current value, which the first version is compared with for its change record. */
+  readonly current?: SecretData | undefined
   readonly onWritten?: (version: number) => void
 }
 
@@ -80,7 +83,7 @@ export function expiryWarning(target: KvState, source: KvState): string | undefi
   return `the new value of ${target.path} will expire after ${after} (delete_version_after), although its source never does`
 }
 
-/** Appends the versions to what was seen. `loss` is as in `historyLoss`. */
+/** Appends the versions to what was seen. Pass `written` to `writeMarks` or `saveRecords`. `loss` is as in `historyLoss`. */
 export async function writeHistory(
   kv: KvMount,
   seen: KvVersion,
@@ -95,8 +98,11 @@ export async function writeHistory(
   let written: KvVersion = before
   if (openingMarks !== undefined) written = await writeMarks(kv, before, (now) => ({ ...openingMarks(now), ...due }))
   written = await markOpen(kv, written, versions.length - done, history.announce)
+  let previous = versions[done - 1] ?? history.current
   for (const data of versions.slice(done)) {
-    written = await writeVersion(kv, written, { kind: 'put', data })
+    const fields = previous === undefined && written.isLive ? undefined : changedFields(previous, data)
+    written = await writeVersion(kv, written, { kind: 'put', data, fields })
+    previous = data
     onWritten?.(written.version)
   }
   if (history.isPartial === true) return { written, loss: undefined }

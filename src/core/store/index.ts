@@ -3,7 +3,18 @@
  * Node. Callers decide what to write and which marks it gets. test/single-writers.test.ts lists the exceptions.
  */
 export type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
+export { changedFields } from './changed-fields.ts'
 export { type CopyChange, copyUpdate, syncCopies } from './copies.ts'
 export * from './history.ts'
 export { relocate } from './relocate.ts'
-export { remove, removeVersions, requireUnchanged, undelete, writeMarks, writeVersion } from './versions.ts'
+export {
+  recordsPatch,
+  remove,
+  removeVersions,
+  requireUnchanged,
+  saveRecords,
+  undelete,
+  withDeletionRecord,
+  writeMarks,
+  writeVersion,
+} from './versions.ts'

@@ -6,6 +6,7 @@
  */
 import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'
 import { isSameData, type KvMount, type KvValue, type KvVersion, type SecretData } from '../../vault/kv-mount.ts'
+import { changedFields } from './changed-fields.ts'
 import { closeCopy, isUnfinished, openCopyMarks, type Original, writeCopy } from './copies.ts'
 import { historyLoss, readHistory, writeHistory } from './history.ts'
 import { writeMarks } from './versions.ts'
@@ -36,7 +37,8 @@ export async function relocate(
   if (how.withHistory && (!target.isLive || isUnfinished(target.marks))) {
     ;({ written, loss } = await copyHistory(kv, original, { ...source, data }, target))
   } else {
-    if (!isSameData(data, target.data)) written = await writeCopy(kv, original, target, { kind: 'put', data })
+    const change = { kind: 'put', data, fields: changedFields(target.data, data) } as const
+    if (!isSameData(data, target.data)) written = await writeCopy(kv, original, target, change)
     if (how.kind === 'move') loss = await copySettings(kv, from, written)
   }
   if (how.kind === 'copy') {

@@ -4,8 +4,12 @@
  * Invariant: each function takes the version that the caller saw, and throws `kv.conflict` rather than write over
  * another. Marks are written for a version that exists: pass the result of `writeVersion` to `writeMarks`. In the other
  * order, a crash in between would leave a mark that claims the next version, whoever writes it.
+ *
+ * A version's change record is stored with its marks, so that it costs no request. A caller that writes no marks calls
+ * `saveRecords`.
  */
-import type { CustomMetadata } from '../../hub/marks.ts'
+import { changeRecord, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
+import { type CustomMetadata, isChangeRecord, isCopy } from '../../hub/marks.ts'
 import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
 import { MAX_ATTEMPTS } from '../../vault/lost-answer.ts'
 
@@ -13,6 +17,8 @@ import { MAX_ATTEMPTS } from '../../vault/lost-answer.ts'
 export interface DataChange {
   readonly kind: 'put' | 'patch'
   readonly data: SecretData
+  /** The names of the fields that change, if they are known. */
+  readonly fields?: readonly string[] | undefined
 }
 
 /** `isLive` is compared only if it is given. */
@@ -20,41 +26,98 @@ type Expected = Pick<KvVersion, 'path' | 'version'> & { readonly isLive?: boolea
 
 export async function writeVersion(
   kv: KvMount,
-  { path, version: cas, marks }: Omit<KvVersion, 'isLive'>,
-  { kind, data }: DataChange,
+  { path, version: cas, marks, unsaved }: Omit<KvVersion, 'isLive'>,
+  { kind, data, fields }: DataChange,
 ): Promise<KvVersion> {
-  const version = await (kind === 'put' ? writeChecked(kv, path, data, cas) : kv.patchData(path, data, cas))
-  if (version === undefined) throw kv.conflict(path)
-  return { path, version, isLive: true, marks }
+  const author = await kv.author?.()
+  const written = await (kind === 'put' ? writeChecked(kv, path, data, cas) : kv.patchData(path, data, cas))
+  if (written === undefined) throw kv.conflict(path)
+  const { version, createdAt: at } = written
+  const record = author && at !== undefined ? changeRecord({ action: 'write', version, at }, author, fields) : {}
+  return { path, version, isLive: true, marks, unsaved: { ...unsaved, ...record } }
 }
 
-/** `choose` gets the present custom metadata, and returns all that the path is to have. */
+/**
+ * `choose` gets the present custom metadata, and returns all that the path is to have. It neither sees nor chooses the
+ * change records, which stay with their path.
+ */
 export function writeMarks(
   kv: KvMount,
-  seen: KvVersion,
+  { unsaved, ...seen }: KvVersion,
   choose: (present: CustomMetadata) => CustomMetadata,
 ): Promise<KvVersion> {
   const { path, version } = seen
   return resending(kv, async (isRetry) => {
     const present = isRetry ? (await requireUnchanged(kv, { path, version })).marks : seen.marks
-    const marks = choose(present)
-    const changed = Object.keys({ ...present, ...marks }).filter((key) => present[key] !== marks[key])
-    const patch = Object.fromEntries(changed.map((key) => [key, marks[key] ?? null]))
+    const marks = withRecordsOf(choose(withoutRecords(present)), { ...present, ...unsaved })
+    const patch = patchBetween(present, marks)
+    if (Object.keys(patch).every(isChangeRecord)) await saveRecords(kv, { ...seen, marks: present, unsaved })
     // People may only patch custom metadata, and pipelines may only replace it.
-    if (changed.length > 0 && !(kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch)))))
-      await kv.putMarks(path, marks)
+    else if (!(kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch))))) await kv.putMarks(path, marks)
     return { ...seen, marks }
   })
 }
 
-/** Soft-deletes the version that was seen, or all versions. Does nothing where nothing is stored. */
-export function remove(kv: KvMount, seen: Expected, versions: 'newest' | 'all' = 'newest'): Promise<void> {
-  return resending(kv, async (isRetry) => {
-    const now = await kv.readState(seen.path)
-    if (now.version === 0 && seen.isLive !== true) return
-    if (isRetry ? now.version !== seen.version : !isUnchanged(seen, now)) throw kv.conflict(seen.path)
-    await kv.deleteVersions(seen.path, versions === 'all' ? now.versions : [seen.version])
+/** Stores the change records of what was written, and changes no other key. `isFresh`: the marks were just read. */
+export async function saveRecords(
+  kv: KvMount,
+  { path, version, marks, unsaved = {} }: KvVersion,
+  isFresh = false,
+): Promise<void> {
+  const patch = recordsPatch(marks, unsaved)
+  if (Object.keys(patch).length === 0) return
+  await unlessFailed(kv, async () => {
+    if (kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch)))) return
+    // The caller's marks may be minutes old, and this replaces them all.
+    const present = isFresh ? marks : (await requireUnchanged(kv, { path, version })).marks
+    await kv.putMarks(path, withRecordsOf(present, { ...present, ...unsaved }))
   })
+}
+
+/** The merge patch that adds these change records, as far as there is room. */
+export function recordsPatch(present: CustomMetadata, records: CustomMetadata): Record<string, string | null> {
+  if (Object.keys(records).length === 0) return {}
+  return patchBetween(present, withRecordsOf(present, { ...present, ...records }))
+}
+
+function patchBetween(present: CustomMetadata, wanted: CustomMetadata): Record<string, string | null> {
+  const changed = Object.keys({ ...present, ...wanted }).filter((key) => present[key] !== wanted[key])
+  return Object.fromEntries(changed.map((key) => [key, wanted[key] ?? null]))
+}
+
+/** Soft-deletes the version that was seen, or all versions. Does nothing where nothing is stored. */
+export async function remove(kv: KvMount, seen: Expected, versions: 'newest' | 'all' = 'newest'): Promise<void> {
+  const { path, version } = seen
+  const before = await resending(kv, async (isRetry) => {
+    const now = await kv.readState(path)
+    if (now.version === 0 && seen.isLive !== true) return now
+    if (isRetry ? now.version !== version : !isUnchanged(seen, now)) throw kv.conflict(path)
+    await kv.deleteVersions(path, versions === 'all' ? now.versions : [version])
+    return now
+  })
+  // No history lists a copy.
+  if (!before.isLive || isCopy(before.marks)) return
+  const deleted = await withDeletionRecord(kv, path, version)
+  if (deleted !== undefined) await saveRecords(kv, deleted, true)
+}
+
+/** Reads a version that the caller has just deleted, because Vault's response lacks the time that its record needs. */
+export async function withDeletionRecord(kv: KvMount, path: string, version: number): Promise<KvVersion | undefined> {
+  const author = await kv.author?.()
+  if (author === undefined) return undefined
+  const now = await unlessFailed(kv, () => requireUnchanged(kv, { path, version, isLive: false }))
+  if (now?.deletedAt === undefined) return undefined
+  return { ...now, unsaved: changeRecord({ action: 'delete', version, at: now.deletedAt }, author) }
+}
+
+/** A change has succeeded even if its record cannot be stored. `plenum history` then says that it has none. */
+async function unlessFailed<T>(kv: KvMount, work: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await work()
+  } catch (error) {
+    if (kv.failureOf(error) === undefined) throw error
+    return undefined
+  }
 }
 
 /** Soft-deletes versions that the caller has written itself, whatever has followed them. */

@@ -4,8 +4,9 @@
  * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
  * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
  */
-import { expiryWarning, inheritedSettings, syncCopies, writeHistory } from '../../core/store/index.ts'
-import { kvMount, kvState } from '../../vault/kv2-mount.ts'
+import { expiryWarning, inheritedSettings, saveRecords, syncCopies, writeHistory } from '../../core/store/index.ts'
+import { authoredMount } from '../../core/runtime/author.ts'
+import { kvState } from '../../vault/kv2-mount.ts'
 import { movedMarks, TIMER_DUE } from '../../hub/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, readVersions, type SecretData } from '../../vault/index.ts'
@@ -84,7 +85,8 @@ async function restore(
   const head = `restore ${titleOf(entry)} from ${name}, and keep all its present versions`
   if (!(await options.approve([head, ...steps], session.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
-  await writeVersions(session, entry, old, wanted, await begin())
+  const current = isLive(entry.stored) ? present.at(-1)?.data : undefined
+  await writeVersions(session, { entry, current }, old, wanted, await begin())
   await warnOfWrittenExpiry(session.hub, [entry.path], session)
   const versions = wanted.map(({ version }, at) => ({ was: version, is: first + at }))
   const notes = [...notesOn(session, entry, old, saved), ...(await finishCopies(session, entry))]
@@ -104,7 +106,7 @@ async function digestedVersions(
 /** Ctrl-C does not stop this halfway, where an old value is the newest. */
 async function writeVersions(
   session: Session,
-  entry: Entry,
+  { entry, current }: { readonly entry: Entry; readonly current: Version['data'] | undefined },
   old: Entry,
   wanted: readonly Version[],
   onUntouched: () => void,
@@ -112,10 +114,11 @@ async function writeVersions(
   const marks = movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old))
   let isBegun = false
   try {
-    const { loss } = await withStore(session, entry, (_, seen) =>
-      writeHistory(kvMount(session.client, session.mount), seen, {
+    const { written, loss } = await withStore(session, entry, (_, seen) =>
+      writeHistory(authoredMount(session, session.client), seen, {
         versions: wanted.map(({ data }) => data),
         ...inheritedSettings(seen, kvState(old.path, old.stored)),
+        current,
         room: seen.versions.length + wanted.length,
         announce: { command: 'restore' },
         openingMarks: seen.version === 0 ? () => marks : undefined,
@@ -125,6 +128,7 @@ async function writeVersions(
         onWritten: () => (isBegun = true),
       }),
     )
+    await withStore(session, entry, (kv) => saveRecords(kv, written))
     if (loss !== undefined) warn(session.observer, loss, undefined, 'entry-history-lost')
   } catch (error) {
     if (isBegun || isLostAnswer(error))
@@ -139,8 +143,8 @@ async function writeVersions(
 }
 
 async function finishCopies(session: Session, entry: Entry): Promise<string[]> {
-  const { client, mount, hub } = session
-  const left = await syncCopies(kvMount(client, mount), hub.name, await withStoredCopies(session, entry))
+  const { client, hub } = session
+  const left = await syncCopies(authoredMount(session, client), hub.name, await withStoredCopies(session, entry))
   return left.map((path) => `the copy at ${visible(path)} stays as it is, because somebody else wrote it`)
 }
 

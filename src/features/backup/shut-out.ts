@@ -4,7 +4,7 @@ import { endTokensOf } from '../../core/credentials/secret-ids.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { entryNamed, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireChangeable } from '../../core/entries/review.ts'
-import { copySteps, write } from '../../core/entries/write.ts'
+import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -50,7 +50,7 @@ async function entryRemoval(session: Session, name: string): Promise<AccessStep[
   const undo = `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`
   const take = async (): Promise<void> => {
     for (const step of copySteps(session, { ...entry, copies }, { kind: 'delete' })) await step()
-    await write(session, entry, { kind: 'delete' })
+    await writeSteps(session, entry, { kind: 'delete' }).save()
   }
   return [{ says: [`delete ${titleOf(entry)}; \`${undo}\` brings it back`], take }]
 }

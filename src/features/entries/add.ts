@@ -43,7 +43,7 @@ import {
 import { typeOf } from '../../core/entries/secrecy.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { fieldsOfUri } from './set.ts'
-import { copySteps, firstMarks, mark, write } from '../../core/entries/write.ts'
+import { copySteps, firstMarks, withFieldNames, writeSteps } from '../../core/entries/write.ts'
 
 export interface NewEntry {
   readonly kind: Kind
@@ -88,7 +88,8 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     edits.result()
     const text = typeof value === 'function' ? await value() : value
     const fields = withChanges(new Map(), inStoredForm(entry, FIELDS_OF[kind](id, text)))
-    const how = { kind: 'put', data: assembleData(kind, fields) } as const
+    const how = withFieldNames({ kind: 'put', data: assembleData(kind, fields) })
+    const { save, mark } = writeSteps(session, entry, how)
     return propose(
       session,
       {
@@ -106,11 +107,8 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
           ),
         ],
         undo: `plenum remove ${nameOf(session, entry)}`,
-        save: () => write(session, entry, how),
-        finish: (version) => [
-          () => mark(session, entry, version, firstMarks(session, entry)),
-          ...copySteps(session, entry, how),
-        ],
+        save,
+        finish: () => [() => mark(firstMarks(session, entry)), ...copySteps(session, entry, how)],
       },
       options,
     )

@@ -29,7 +29,7 @@ import {
 } from '../../core/entries/review.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
-import { copySteps, write } from '../../core/entries/write.ts'
+import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
@@ -75,7 +75,7 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
             makePrivateFolder(dirname(keptFile(hub, entry)))
             writePrivateFile(keptFile(hub, entry, place), place.before)
           }
-          return write(session, entry, { kind: isLive(stored) ? 'delete' : 'none' })
+          return writeSteps(session, entry, { kind: isLive(stored) ? 'delete' : 'none' }).save()
         },
         finish: () => [
           () => logRevocation(hub, session, { kind: 'removed-entry', name: `${entry.kind}:${entry.id}` }),
@@ -102,7 +102,7 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
       fields: [],
       notes,
       undo: `plenum remove ${nameOf(session, entry)}`,
-      save: () => write(session, entry, { kind: 'undelete' }),
+      save: writeSteps(session, entry, { kind: 'undelete' }).save,
       finish: () => [...copySteps(session, entry, { kind: 'undelete' }), async () => forget(session, declared)],
     },
     options,

@@ -11,6 +11,7 @@ import {
   remove,
   removeVersions,
   requireUnchanged,
+  saveRecords,
   writeHistory,
 } from '../../core/store/index.ts'
 import {
@@ -257,7 +258,7 @@ async function copyHistory(
   const written: number[] = []
   const newest = versionOf(target) + history.versions.length - present.length
   try {
-    const { loss } = await withStore(session, target, (kv, seen) =>
+    const { written: last, loss } = await withStore(session, target, (kv, seen) =>
       writeHistory(kv, seen, {
         ...history,
         announce: { command: 'rename', marks: { [RENAMED_FROM]: entry.id } },
@@ -266,6 +267,7 @@ async function copyHistory(
         onWritten: (version) => written.push(version),
       }),
     )
+    await withStore(session, target, (kv) => saveRecords(kv, last))
     await withStore(session, entry, requireUnchanged)
     if (loss !== undefined) losses.push(loss)
     return newest

@@ -1,4 +1,4 @@
-/** Shows one entry: its fields with secrets masked, one value on request, and its versions. */
+/** Shows one entry: its fields with secrets masked, or one value on request. */
 import { CONNECTION_FIELDS, fieldLabelled, nearestWord } from '../../airflow/index.ts'
 import { joinFieldPath, splitFieldPath, textOf } from '../../hub/index.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
@@ -6,11 +6,10 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
 import { denied, type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
-import { stateOf } from '../../vault/kv2-history.ts'
 import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
 import { mayShow, typeOf } from '../../core/entries/secrecy.ts'
 import { type EntrySummary, sourceOf, summaryOf } from '../../core/entries/summary.ts'
-import { readWriters, type Writer } from '../../core/entries/writers.ts'
+import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
 
 export interface ShownEntry extends EntrySummary {
   /** A masked value is null. */
@@ -34,9 +33,8 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
         source: sourceOf(hub.hub, entry, field),
       }
     })
-    const newest = entry.stored?.versions.at(-1)
-    const writer = newest && (await readWriters(session, [newest]))(newest)
-    return { ...summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content)), ...writer, fields }
+    const writerOf = await readWriters(session, [traceOfNewest(entry.stored)])
+    return { ...summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), writerOf), fields }
   })
 }
 
@@ -61,26 +59,6 @@ export function revealField(
     const value = content.fields.get(meant) ?? (whole === undefined ? undefined : sensitive(whole))
     if (value === undefined) throw noField(entry, field, known)
     return textOf(value)
-  })
-}
-
-export interface EntryVersion extends Pick<EntrySummary, 'writtenAt'>, Writer {
-  readonly version: number
-  readonly state: 'current' | 'kept' | 'deleted' | 'destroyed'
-}
-
-/** The newest first. No value is read. @throws {CommandError | VaultError} */
-export function entryHistory(hub: OpenHub, name: string, options: EntryOptions): Promise<EntryVersion[]> {
-  return inSession(hub, options, 'look', async (session) => {
-    const entry = await findEntry(session, name)
-    if (entry.stored === undefined) throw missing(session, entry)
-    const writerOf = await readWriters(session, entry.stored.versions)
-    return entry.stored.versions.toReversed().map((one, index) => ({
-      version: one.version,
-      writtenAt: new Date(one.createdAt).toISOString(),
-      ...writerOf(one),
-      state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
-    }))
   })
 }
 

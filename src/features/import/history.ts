@@ -18,6 +18,8 @@ import {
   writeHistory,
   writeMarks,
 } from '../../core/store/index.ts'
+import { authoredMount } from '../../core/runtime/author.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { VaultReading } from '../../sources/read/vault/index.ts'
 import { readMetadata, type VaultClient, VaultError } from '../../vault/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
@@ -38,12 +40,13 @@ export interface HistoryOptions extends OperationOptions {
 }
 
 export async function importHistory(
-  hub: Hub,
+  open: OpenHub,
   entries: readonly ImportedEntry[],
   { client, history, signal }: HistoryOptions,
 ): Promise<void> {
+  const { hub } = open
   const wanted = withHistory(hub, entries, history)
-  const kv = kvMount(client, hub.vault.mount, { signal })
+  const kv = authoredMount(open, client, { signal })
   await mapBounded(wanted, client.pace, (one) => writeVersions(kv, hub, one))
 }
 

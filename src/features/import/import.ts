@@ -121,7 +121,7 @@ async function afterHistory(
   if (settings.length > 0) await apply(hub, { ...planned, plan: { ...planned.plan, changes: settings } }, options)
   const creates = new Set(planned.plan.changes.flatMap(({ kind, address }) => (kind === 'mount' ? [] : [address])))
   const entries = selection.entries.filter(({ kind, id }) => creates.has(`${kind}:${id}`))
-  await importHistory(hub.hub, entries, options)
+  await importHistory(hub, entries, options)
   return planImport(hub, selection.entries, options)
 }
 

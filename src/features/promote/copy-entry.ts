@@ -3,7 +3,9 @@
  *
  * Invariant: the record stays open until every version was read back, so a second run finishes whatever is cut off.
  */
+import { authoredMount } from '../../core/runtime/author.ts'
 import {
+  changedFields,
   inheritedSettings,
   type KvMount,
   type KvVersion,
@@ -12,7 +14,7 @@ import {
   writeMarks,
   writeVersion,
 } from '../../core/store/index.ts'
-import { kvMount, kvState } from '../../vault/kv2-mount.ts'
+import { kvState } from '../../vault/kv2-mount.ts'
 import { isSame } from '../../core/entries/content.ts'
 import { versionOf } from '../../core/entries/entry.ts'
 import { withStoredCopies } from '../../core/entries/write.ts'
@@ -20,38 +22,46 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { promotedMarks } from './marks.ts'
 import type { PlannedEntry } from './plan-entry.ts'
 import { recordMark } from './record.ts'
-import type { Side } from './side.ts'
+import { newestData, type Side } from './side.ts'
 
 /** It does not stop for an interruption, which would leave an old value as the newest. @throws {CommandError | VaultError} */
 export async function copyEntry(planned: PlannedEntry, from: string, to: Side): Promise<void> {
   const { source, target } = planned
-  const { hub, client, mount } = to
-  const kv = kvMount(client, mount)
-  await writeDue(kv, planned, from, to)
+  const { hub, client } = to
+  const kv = authoredMount(to, client)
+  const { unsaved } = await writeDue(kv, planned, from, to)
   const left = await syncCopies(kv, hub.name, await withStoredCopies(to, target))
   if (left.length > 0)
     throw new CommandError('promotion-unfinished', `somebody else wrote its copy at ${left.join(', ')}`, {
       hint: `\`plenum plan -e ${to.environment}\` shows it`,
     })
   const newest = await readBack(kv, planned, to)
-  await writeMarks(kv, newest, (present) => promotedMarks({ hub, from, source, target }, present, newest.version))
+  await writeMarks(kv, { ...newest, unsaved }, (present) =>
+    promotedMarks({ hub, from, source, target }, present, newest.version),
+  )
 }
 
 /** A new entry gets the settings of its source. One that exists keeps its own, and its newest version as the way back. */
-async function writeDue(kv: KvMount, { source, target, due }: PlannedEntry, from: string, to: Side): Promise<void> {
+async function writeDue(
+  kv: KvMount,
+  { source, target, due }: PlannedEntry,
+  from: string,
+  to: Side,
+): Promise<KvVersion> {
   const [first] = due
   const seen = kvState(target.path, target.stored)
   const inherited = inheritedSettings(seen, kvState(target.path, source?.stored))
   if (inherited.settings === undefined) {
-    if (first === undefined) return
+    if (first === undefined) return seen
     if (target.stored === undefined && due.length === 1 && (target.copies ?? []).length === 0)
-      return void (await writeVersion(kv, seen, { kind: 'put', data: first.data }))
+      return writeVersion(kv, seen, { kind: 'put', data: first.data, fields: changedFields(undefined, first.data) })
   }
   const record =
     first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
   const kept = Math.min(1, seen.version)
   // The loss is not used: `readBack` compares every version, and `onDenied` refuses to go on without the settings.
-  await writeHistory(kv, seen, {
+  const { written } = await writeHistory(kv, seen, {
+    current: first && (await newestData(to, target)),
     versions: due.map(({ data }) => data),
     ...inherited,
     room: kept + due.length,
@@ -65,6 +75,7 @@ async function writeDue(kv: KvMount, { source, target, due }: PlannedEntry, from
   }).catch((error: unknown) => {
     throw kv.failureOf(error) === 'conflict' ? changedMeanwhile(to) : error
   })
+  return written
 }
 
 /** Compares each version that was written with the plan. Returns the newest. */

@@ -8,6 +8,7 @@ import {
   TIMER_DUE,
   WRITTEN_VERSION,
 } from '../../hub/index.ts'
+import { withoutRecords } from '../../hub/change-records.ts'
 import { entryMarks } from '../../core/plan/index.ts'
 import { PENDING_SET } from '../../core/replaced/index.ts'
 import { type Entry, isInSync, versionOf } from '../../core/entries/entry.ts'
@@ -28,8 +29,8 @@ export function promotedMarks(
   present: CustomMetadata,
   version: number,
 ): CustomMetadata {
-  // The record of sync is about another database, under the key of another Vault.
-  const carried = Object.entries(source?.stored?.customMetadata ?? {}).filter(
+  // Change records and the record of sync describe the source's own Vault.
+  const carried = Object.entries(withoutRecords(source?.stored?.customMetadata ?? {})).filter(
     ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN, PENDING_SET].includes(key),
   )
   const { [PROMOTED]: _, ...own } = present

@@ -1,6 +1,6 @@
 /** The entry that is rotated, as Vault has it now: its credential, its provider, and how it gets a new value. */
 import { syncCopies } from '../../core/store/index.ts'
-import { kvMount } from '../../vault/kv2-mount.ts'
+import { authoredMount } from '../../core/runtime/author.ts'
 import { fieldsOf, mergeMarks, type RotationRule, textOf, writtenVersion } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
@@ -95,7 +95,7 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
     const changed = await changeFields(session, { entry, content, changes }, { ...session, approve: async () => true })
     if (changed.unfinished.length > 0) throw unfinished(changed.unfinished.join('; '))
   }
-  const left = await syncCopies(kvMount(client, mount), hub.name, entry)
+  const left = await syncCopies(authoredMount(session, client), hub.name, entry)
   if (left.length > 0) throw unfinished(`somebody else wrote ${left.join(', ')}`)
   return Promise.all(
     [entry.path, ...(entry.copies ?? [])].map(async (path) => {

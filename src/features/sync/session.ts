@@ -7,6 +7,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { Fernet } from '../../airflow/index.ts'
+import { authorOf } from '../../core/runtime/author.ts'
 import { syncCopies } from '../../core/store/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { classifyName } from '../../airflow/detect/index.ts'
@@ -126,7 +127,7 @@ export class Session {
     const key = (await syncKey({ client, mount, path, randomBytes, signal }, isDryRun)) ?? fingerprintKey()
     return new Passes({
       following: {
-        vault: vaultOf(client, mount, Date.now, signal),
+        vault: vaultOf(client, mount, Date.now, signal, authorOf(this.#options.hub, client)),
         hub: this.#hub.name,
         rule: options.onConflict,
         key,
@@ -165,7 +166,10 @@ export class Session {
       pathOf: (address) => this.#objects.pathOf(address),
       refreshCopies: async (address) => {
         const object = this.#objects.placeOf(address)
-        return object === undefined ? [] : syncCopies(kvMount(client, this.#hub.vault.mount), this.#hub.name, object)
+        const author = authorOf(this.#options.hub, client)
+        return object === undefined
+          ? []
+          : syncCopies(kvMount(client, this.#hub.vault.mount, { author }), this.#hub.name, object)
       },
       isDeclaredElsewhere: (address) => this.#objects.declared.get(address)?.external === false,
     }

@@ -3,7 +3,7 @@
  * time. Needs no connection to Airflow's database. Sync does not touch these objects again until their rows are back.
  */
 import { syncCopies } from '../../core/store/index.ts'
-import { kvMount } from '../../vault/kv2-mount.ts'
+import { authoredMount } from '../../core/runtime/author.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { bringBack, type DeletedTogether, findDeleted, inPasses, lastBulkDeletion, vaultOf } from './model/index.ts'
 import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
@@ -54,7 +54,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       if (!(await approve(found))) return { ...found, isDone: false }
       await undeleteAll(hub, endpoint, client, found.chosen, signal)
       const restored = found.chosen.flat().flatMap(({ address }) => objects.placeOf(address) ?? [])
-      const kv = kvMount(client, hub.hub.vault.mount)
+      const kv = authoredMount(hub, client)
       const left = await mapBounded(restored, client.pace, (one) => syncCopies(kv, hub.hub.name, one))
       for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')
       return { ...found, isDone: true }

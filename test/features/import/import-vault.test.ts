@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { mapBounded } from '../../../src/base/concurrency/index.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
+import { withoutRecords } from '../../../src/hub/change-records.ts'
 import {
   deleteSecretVersion,
   readMetadata,
@@ -101,7 +102,7 @@ async function arrived(mount: string): Promise<object> {
     const read = await readSecret(fresh.client, mount, path, { version })
     return read.kind === 'found' ? read.data.reveal()['value'] : read.kind
   })
-  return { versions, customMetadata: metadata?.customMetadata }
+  return { versions, customMetadata: withoutRecords(metadata?.customMetadata ?? {}) }
 }
 
 const WHOLE = (hub: string): object => ({

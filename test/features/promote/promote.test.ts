@@ -1,4 +1,5 @@
 /** `promote` and `compare` between two servers. The helper searches all that they tell for the canary. */
+import { readChangeRecord, withoutRecords } from '../../../src/hub/change-records.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Promotion } from '../../../src/index.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
@@ -63,7 +64,12 @@ describe('promote', () => {
     expect(await hub.texts('prod', 'v')).toBe('adefghijklmn')
     const stored = await hub.stored('prod', 'variables/v')
     expect(stored?.settings).toEqual({ maxVersions: 30, deleteVersionAfter: '720h0m0s' })
-    expect(stored?.customMetadata).toEqual({ ticket: 'A-1', 'plenum-promoted': '1 dev 14 12' })
+    const marks = stored?.customMetadata ?? {}
+    expect(withoutRecords(marks)).toEqual({ ticket: 'A-1', 'plenum-promoted': '1 dev 14 12' })
+    const recorded = stored?.versions.map(
+      ({ version, createdAt: at }) => readChangeRecord(marks, { action: 'write', version, at })?.fields,
+    )
+    expect(recorded).toEqual([undefined, undefined, ...Array.from({ length: 10 }, () => ['value'])])
     expect(await hub.pending('prod')).toEqual([])
     expect((await hub.promote()).status).toBe('unchanged')
 
@@ -72,6 +78,10 @@ describe('promote', () => {
     await hub.write('dev', 'v', 'pq')
     await hub.promote({ newest: true })
     expect(await hub.texts('prod', 'v')).toBe('adefghijklmnonq')
+
+    // The source's change records are no metadata that the target lacks.
+    await hub.post('dev', 'metadata', 'variables/v', { custom_metadata: { ticket: 'A-1', 'plenum-change-4': '{}' } })
+    expect((await hub.promote()).status).toBe('unchanged')
   })
 
   it('goes from cluster to cluster with the session of each', async () => {

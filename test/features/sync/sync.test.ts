@@ -85,6 +85,13 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
     expect(await hub.values(X)).toEqual(['planted-1', undefined, 'planted-2'])
     expect(await hub.values('variable:before')).toEqual(['planted-before'])
     expect(await sync.end()).toBe(0)
+    const history = await hub.plenum(['history', X, '--json'], { VAULT_TOKEN: target.token })
+    const bySync = { writtenBy: `role plenum-${hub.name}-sync`, reported: { via: 'sync', fields: ['value'] } }
+    expect(JSON.parse(history.out).versions).toMatchObject([
+      bySync,
+      { ...bySync, deletion: { action: 'deleted', reported: { via: 'sync' } } },
+      bySync,
+    ])
     expect(sync.errors()).not.toContain('denied')
     expect(`${sync.errors()}${JSON.stringify(sync.events)}`).not.toContain('planted')
   })

@@ -81,7 +81,7 @@ function results({ status, files, compared: { lookups, services }, proof }: Adop
 
 async function undo(
   path: string,
-  { environment, processEnv, consent, dryRun, yes }: AdoptFlags,
+  { environment, processEnv, consent, commandName, dryRun, yes }: AdoptFlags,
   screen: Screen,
 ): Promise<number> {
   const approve = async (files: readonly string[]): Promise<boolean> => {
@@ -89,7 +89,7 @@ async function undo(
     return dryRun !== true && ask('Put these files back as they were before adopt?', yes, screen)
   }
   const undone = await interruptible((signal) =>
-    undoAdoption(path, { environment, processEnv, consent, approve, observer: screen, signal }),
+    undoAdoption(path, { environment, processEnv, consent, commandName, approve, observer: screen, signal }),
   )
   screen.document(undone)
   if (!undone.isApproved) {

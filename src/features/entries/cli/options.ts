@@ -1,4 +1,5 @@
 /** The options of the commands that see and change entries. */
+import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { YES } from '../../../terminal/shared-options.ts'
@@ -25,6 +26,18 @@ export const SHOW_OPTIONS = {
   '--reveal <field>': 'print the value of this field IN PLAINTEXT, and nothing else',
 } as const
 export type ShowFlags = Flags<typeof SHOW_OPTIONS>
+
+function parseLimit(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
+  throw new InvalidArgumentError('Expected a whole number from 1.')
+}
+
+export const HISTORY_OPTIONS = {
+  '--project <name>': 'only changes in this project',
+  '--since <time>': { help: 'only changes since this time: 2h, 7d, or a date', parse: parseMoment },
+  '--limit <count>': { help: 'maximum number of changes to list (default: 20)', parse: parseLimit },
+} as const
+export type HistoryFlags = Flags<typeof HISTORY_OPTIONS>
 
 export const WHY_OPTIONS = {
   '--project <name>': 'with teams apart: the project whose task asks (default: the owner)',

@@ -1,10 +1,11 @@
-/** Entries, versions, look-ups and reviews as text. Whatever others may have written is made harmless for a terminal. Pure. */
+/** Entries, look-ups and reviews as text. Whatever others may have written is made harmless for a terminal. Pure. */
 import type { EntryReview } from '../../../core/entries/review.ts'
 import type { EntrySummary } from '../../../core/entries/summary.ts'
-import type { EntryVersion, ShownEntry } from '../show.ts'
+import type { ShownEntry } from '../show.ts'
 import type { ExplainedLookUp } from '../why.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { shellQuote } from '../../../airflow/index.ts'
+import { describeAuthor, describeFields, describeVia } from '../../../hub/change-authors.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
@@ -27,30 +28,23 @@ export function listText(entries: readonly EntrySummary[], now: number, paint: P
   return [paint.dim(head), ...lines].join('\n')
 }
 
-export function entryText(entry: ShownEntry, now: number, paint: Paint): string {
-  const { kind, id, project, version, writtenAt, writtenBy, fields, problem } = entry
+/** `prefix` is what the hub's role names begin with. */
+export function entryText(entry: ShownEntry, prefix: string, now: number, paint: Paint): string {
+  const { kind, id, project, version, writtenAt, writtenBy, reported, fields, problem } = entry
+  const by = describeAuthor(prefix, writtenBy, reported)
+  const changed = reported && describeFields(reported)
+  const written = [
+    `version ${version}, written ${ageOf(writtenAt, now)} ago`,
+    by && ` by ${by}`,
+    reported ? ` via ${describeVia(reported)}` : ' (no record in Plenum)',
+    changed && `; changed: ${changed}`,
+  ]
   return [
     `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` of project ${project}`}`,
-    paint.dim(
-      `version ${version}, written ${ageOf(writtenAt, now)} ago${writtenBy === null ? '' : ` by ${visible(writtenBy)}`}`,
-    ),
+    paint.dim(visible(written.join(''))),
     ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
     ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
   ].join('\n')
-}
-
-export function historyText(versions: readonly EntryVersion[], now: number, paint: Paint): string {
-  const [head = '', ...rows] = table([
-    ['VERSION', 'WRITTEN', 'AGE', 'BY'],
-    ...versions.map(({ version, writtenAt, writtenBy, writtenByEntity, state }) => [
-      String(version),
-      writtenAt?.replace(/\.\d+/, '') ?? '-',
-      ageOf(writtenAt, now),
-      `${writtenBy ?? '-'}${writtenByEntity === undefined ? '' : ` (entity ${writtenByEntity})`}`,
-      state === 'kept' ? '' : state,
-    ]),
-  ])
-  return [paint.dim(head), ...rows].join('\n')
 }
 
 export function lookupText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {

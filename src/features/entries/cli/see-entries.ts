@@ -1,10 +1,11 @@
-/** `plenum list`, `show`, `history` and `why`: they change nothing. */
+/** `plenum list`, `show` and `why`: they change nothing. */
 import type { EntryOptions } from '../../../core/entries/find.ts'
 import { listEntries } from '../list.ts'
-import { entryHistory, revealField, showEntry } from '../show.ts'
+import { revealField, showEntry } from '../show.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { namePrefix } from '../../../hub/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { entryText, historyText, listText, lookupText } from './output.ts'
+import { entryText, listText, lookupText } from './output.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -21,29 +22,17 @@ export async function list(options: ListFlags, screen: Screen, find: string | un
 export async function show(options: ShowFlags, screen: Screen, name: string): Promise<number> {
   const { reveal: field } = options
   if (field === undefined) {
-    const entry = await look(options, screen, (hub, how) => showEntry(hub, name, how))
-    screen.print(entryText(entry, Date.now(), screen.paint))
+    const { entry, prefix } = await look(options, screen, async (hub, how) => ({
+      entry: await showEntry(hub, name, how),
+      prefix: namePrefix(hub.hub),
+    }))
+    screen.print(entryText(entry, prefix, Date.now(), screen.paint))
     screen.document(entry)
     return 0
   }
   const value = (await look(options, screen, (hub, how) => revealField(hub, name, field, how))).reveal()
   screen.verbatim(screen.io.stdout.isTTY === true ? value.split('\n').map(visible).join('\n') : value)
   screen.document({ field, value })
-  return 0
-}
-
-export async function history(options: GlobalOptions, screen: Screen, name: string): Promise<number> {
-  const versions = await look(options, screen, (hub, how) => entryHistory(hub, name, how))
-  screen.print(historyText(versions, Date.now(), screen.paint))
-  if (versions.every(({ writtenBy }) => writtenBy === null))
-    screen.say('this server has not recorded who wrote them: see its audit log')
-  else if (versions.some(({ writtenBy }) => writtenBy === null))
-    screen.say('this server has not recorded who wrote the versions with "-": see its audit log')
-  if (versions.some(({ writtenByEntity }) => writtenByEntity !== undefined))
-    screen.say(
-      'the role of an entity is in the audit log; on HashiCorp Vault, also for a token that may read identity/entity/id/*',
-    )
-  screen.document({ versions })
   return 0
 }
 

@@ -6,6 +6,7 @@ import {
   ADD_SECRET_OPTIONS,
   ADD_VARIABLE_OPTIONS,
   CHANGE_OPTIONS,
+  HISTORY_OPTIONS,
   LIST_OPTIONS,
   SET_OPTIONS,
   SHOW_OPTIONS,
@@ -140,10 +141,12 @@ export const EDIT_COMMAND = defineCommand({
 export const HISTORY_COMMAND = defineCommand({
   name: 'history',
   summary: 'Show who changed what',
-  description: 'Lists the versions that Vault keeps, and who wrote each where the server records that. Reads no value.',
-  arguments: ID,
-  examples: ['plenum history warehouse'],
-  run: async (options, screen, { id }) => (await see()).history(options, screen, id),
+  description:
+    'Lists the recent changes of the hub, or the versions of one entry: who made each, with which command, and which fields changed. Reads no value.',
+  arguments: { '[id]': ID['<id>'] },
+  options: HISTORY_OPTIONS,
+  examples: ['plenum history', 'plenum history warehouse', 'plenum history --since 7d --project analytics -e prod'],
+  run: async (options, screen, { id }) => (await import('./history.ts')).history(options, screen, id),
 })
 
 export const RESTORE_COMMAND = defineCommand({

@@ -6,6 +6,7 @@
  * (which row is about to become which version), the data, and the record that both sides are in step. If the process is
  * killed in between, the next pass understands from the claim what it finds.
  */
+import { recordsPatch } from '../../../core/store/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { type CustomMetadata, isMarkedFor, marksOf, WRITTEN_VERSION } from '../../../hub/index.ts'
 import type { FingerprintKey, Sensitive } from '../../../base/sensitive/index.ts'
@@ -118,8 +119,13 @@ export async function executeDecision(
       if (object.kind === 'absent') await vault.createMetadata(path)
       const claims = claimChanges(custom, 0, { version: 1, digest: row.digest })
       if (!(await vault.patchMetadata(path, { ...marks, ...claims }))) return RACED
-      if (!(await vault.write(path, row.data, 0))) return RACED
-      await vault.patchMetadata(path, { ...settled(1, row.digest), [WRITTEN_VERSION]: '1' })
+      const record = await vault.write(path, row.data, 0)
+      if (record === false) return RACED
+      await vault.patchMetadata(path, {
+        ...recordsPatch(custom, record),
+        ...settled(1, row.digest),
+        [WRITTEN_VERSION]: '1',
+      })
       return { kind: 'created', version: 1, project }
     }
     case 'write': {
@@ -127,16 +133,17 @@ export async function executeDecision(
       const { over, conflict } = decision
       const version = over + 1
       if (!(await vault.patchMetadata(path, claimChanges(custom, over, { version, digest: row.digest })))) return RACED
-      if (!(await vault.write(path, row.data, over))) return RACED
+      const record = await vault.write(path, row.data, over)
+      if (record === false) return RACED
       const changes = { ...settled(version, row.digest), ...describing(row.metadata, custom, hub) }
-      await vault.patchMetadata(path, { ...changes, ...written(version, custom, hub) })
+      await vault.patchMetadata(path, { ...recordsPatch(custom, record), ...changes, ...written(version, custom, hub) })
       return { kind: 'updated', version, conflict }
     }
     case 'delete': {
       const { version, conflict } = decision
       if (!(await vault.patchMetadata(path, claimChanges(custom, version, { version, digest: GONE })))) return RACED
-      await vault.deleteVersion(path, version)
-      await vault.patchMetadata(path, settled(version, GONE))
+      const record = await vault.deleteVersion(path, version)
+      await vault.patchMetadata(path, { ...recordsPatch(custom, record), ...settled(version, GONE) })
       return { kind: 'deleted', version, conflict }
     }
     case 'record': {

@@ -74,19 +74,20 @@ export class MemoryVault implements SyncVault {
     })
   }
 
-  write(path: string, data: Parameters<SyncVault['write']>[1], over: number): Promise<boolean> {
+  write(path: string, data: Parameters<SyncVault['write']>[1], over: number): ReturnType<SyncVault['write']> {
     return this.#ask(`write ${path} over ${over}`, () => {
       const { versions } = this.#secret(path)
       if (versions.length !== over) return false
       versions.push({ data: data.reveal(), isDeleted: false })
-      return true
+      return {}
     })
   }
 
-  deleteVersion(path: string, version: number): Promise<void> {
+  deleteVersion(path: string, version: number): ReturnType<SyncVault['deleteVersion']> {
     return this.#ask(`delete ${path} ${version}`, () => {
       const found = this.secrets.get(path)?.versions[version - 1]
       if (found !== undefined) Object.assign(found, { isDeleted: true, deletedAt: this.now })
+      return {}
     })
   }
 

@@ -2,6 +2,7 @@
  * An object as Vault has it, and the few requests that sync makes about it. The rest of the folder uses Vault only
  * through this interface, so that tests can interrupt sync between any two requests.
  */
+import { changedFields, withDeletionRecord, writeVersion } from '../../../core/store/index.ts'
 import type { CustomMetadata } from '../../../hub/index.ts'
 import {
   createMetadata,
@@ -12,8 +13,8 @@ import {
   type SecretData,
   VaultError,
   type VaultClient,
-  writeSecret,
 } from '../../../vault/index.ts'
+import { kvMount, type KvMountOptions } from '../../../vault/kv2-mount.ts'
 import { type MetadataChanges, recordOf, type SyncRecord } from './record.ts'
 import type { SecretVersion } from '../../../vault/kv2.ts'
 
@@ -43,12 +44,20 @@ export interface SyncVault {
   createMetadata(path: string): Promise<void>
   /** False when the object is gone. */
   patchMetadata(path: string, changes: MetadataChanges): Promise<boolean>
-  /** False when `over` is no longer the newest version. @throws {VaultError} */
-  write(path: string, data: SecretData, over: number): Promise<boolean>
-  deleteVersion(path: string, version: number): Promise<void>
+  /** Returns the change record to store. False when `over` is no longer the newest version. @throws {VaultError} */
+  write(path: string, data: SecretData, over: number): Promise<CustomMetadata | false>
+  /** Returns the change record to store. */
+  deleteVersion(path: string, version: number): Promise<CustomMetadata>
 }
 
-export function vaultOf(client: VaultClient, mount: string, now: () => number, signal?: AbortSignal): SyncVault {
+export function vaultOf(
+  client: VaultClient,
+  mount: string,
+  now: () => number,
+  signal?: AbortSignal,
+  author?: KvMountOptions['author'],
+): SyncVault {
+  const kv = kvMount(client, mount, { signal, author })
   return {
     async look(path) {
       const read = await readSecretVersions(client, mount, path, signal)
@@ -66,15 +75,18 @@ export function vaultOf(client: VaultClient, mount: string, now: () => number, s
     createMetadata: (path) => createMetadata(client, mount, path, signal),
     patchMetadata: (path, changes) => patchCustomMetadata(client, mount, path, changes, signal),
     async write(path, data, over) {
+      const fields = changedFields(over === 0 ? undefined : (await kv.readValue(path, over)).data, data)
       try {
-        await writeSecret(client, mount, path, data, over, signal)
-        return true
+        return (await writeVersion(kv, { path, version: over, marks: {} }, { kind: 'put', data, fields })).unsaved ?? {}
       } catch (error) {
         if (error instanceof VaultError && error.code === 'vault-cas-mismatch') return false
         throw error
       }
     },
-    deleteVersion: (path, version) => deleteSecretVersion(client, mount, path, version, signal),
+    async deleteVersion(path, version) {
+      await deleteSecretVersion(client, mount, path, version, signal)
+      return (await withDeletionRecord(kv, path, version))?.unsaved ?? {}
+    },
   }
 }
 

@@ -193,14 +193,15 @@ export class World {
         }),
       createMetadata: (id) => ask(() => void this.#secret(id)),
       patchMetadata: (id, changes) => ask(() => this.#patch(id, changes)),
-      write: (id, data, over) => ask(() => this.#write(id, data, over)),
+      write: (id, data, over) => ask(() => this.#write(id, data, over) && {}),
       deleteVersion: (id, version) =>
         ask(() => {
           const found = this.secrets.get(id)?.versions[version - 1]
-          if (found === undefined || found.isDeleted) return
+          if (found === undefined || found.isDeleted) return {}
           if (found.by === 'person' && !found.isAgreed) this.violations.push(`${id}: deleted what a person wrote`)
           this.#judgeDeletion(instance, id, version)
           found.isDeleted = true
+          return {}
         }),
     }
   }

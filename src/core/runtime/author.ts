@@ -1,0 +1,72 @@
+/** Finds out who is making a change, for its change record: the token's identity, the command, and where it runs. */
+import { hostname, userInfo } from 'node:os'
+import type { Author } from '../../hub/change-records.ts'
+import type { EnvSource } from '../../hub/index.ts'
+import { operatorName } from '../../hub/confinement.ts'
+import { lookupSelf, type TokenInfo, type VaultClient, VaultError } from '../../vault/index.ts'
+import type { KvMount } from '../../vault/kv-mount.ts'
+import { kvMount, type KvMountOptions } from '../../vault/kv2-mount.ts'
+import { holderOf } from './identity.ts'
+import type { OpenHub } from './open-hub.ts'
+
+const tokens = new WeakMap<VaultClient, Promise<TokenInfo | undefined>>()
+
+/** The hub's KV mount, for writes that are to have change records. */
+export function authoredMount(hub: OpenHub, client: VaultClient, options: KvMountOptions = {}): KvMount {
+  return kvMount(client, hub.hub.vault.mount, { ...options, author: authorOf(hub, client) })
+}
+
+/** Looks the token up on the first call, and once for each client. */
+export function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
+  let author: Author | undefined
+  return async () => {
+    if (author !== undefined) return author
+    const token = await tokenOf(client)
+    const identity = token === undefined ? {} : identityOf(hub, token)
+    const place = pipelineOf(hub.env) ?? (identity.person === undefined ? localUser() : {})
+    const found = { via: hub.commandName ?? 'library', ...identity, ...place }
+    if (token !== undefined) author = found
+    return found
+  }
+}
+
+/** Undefined if the lookup fails, which must not stop a write. Only a denial is remembered. */
+function tokenOf(client: VaultClient): Promise<TokenInfo | undefined> {
+  const token =
+    tokens.get(client) ??
+    lookupSelf(client).catch((error: unknown) => {
+      if (!(error instanceof VaultError)) throw error
+      if (error.code !== 'vault-denied') tokens.delete(client)
+      return undefined
+    })
+  tokens.set(client, token)
+  return token
+}
+
+function identityOf({ hub, target, env }: OpenHub, token: TokenInfo): Author {
+  const { kind, name } = holderOf(hub, token)
+  if (kind === 'person') return { person: name }
+  if (kind === 'role') return { role: token.metadata['role_name'] ?? token.metadata['role'] }
+  // A command that starts the embedded server acts for the operator with the root token.
+  const isOperator = name === 'root' && target.kind === 'embedded' && !env.get('VAULT_TOKEN')
+  return isOperator ? { role: operatorName(hub) } : { token: name }
+}
+
+function pipelineOf(env: EnvSource): Author | undefined {
+  if (env.get('GITHUB_ACTIONS') === 'true') {
+    const actor = env.get('GITHUB_TRIGGERING_ACTOR') || env.get('GITHUB_ACTOR')
+    return { pipeline: 'GitHub Actions', actor, run: env.get('GITHUB_RUN_ID') }
+  }
+  if (env.get('GITLAB_CI') !== 'true') return undefined
+  return { pipeline: 'GitLab CI', actor: env.get('GITLAB_USER_LOGIN'), run: env.get('CI_PIPELINE_ID') }
+}
+
+function localUser(): Author {
+  const machine = hostname()
+  try {
+    return { user: userInfo().username, machine }
+  } catch {
+    // A container may run with a user ID that has no name.
+    return { user: process.getuid?.().toString(), machine }
+  }
+}

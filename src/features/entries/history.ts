@@ -1,0 +1,138 @@
+/** Lists who changed what: the versions of one entry, or the recent changes of a hub. No value is read. */
+import { placesOf } from '../../core/apply/index.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
+import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
+import type { EntrySummary } from '../../core/entries/summary.ts'
+import { readWriters, type Trace, traceOfDeletion, traceOfWrite, type Writer } from '../../core/entries/writers.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { foldersOfProject, type Hub } from '../../hub/index.ts'
+import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
+import { stateOf } from '../../vault/kv2-history.ts'
+
+const DEFAULT_CHANGES = 20
+
+export interface EntryVersion extends Pick<EntrySummary, 'writtenAt'>, Writer {
+  readonly version: number
+  readonly state: 'current' | 'kept' | 'deleted' | 'destroyed'
+  /** Set if it was deleted, or expired, while it was the newest version. */
+  readonly deletion?: VersionChange
+}
+
+export interface VersionChange extends Writer {
+  /** `expired`: `delete_version_after` deleted it. */
+  readonly action: 'created' | 'updated' | 'deleted' | 'expired'
+  /** ISO 8601. */
+  readonly at: string
+}
+
+export interface HubChange extends Pick<EntrySummary, 'kind' | 'id' | 'project' | 'path'>, VersionChange {
+  readonly version: number
+}
+
+export interface HubHistory {
+  /** The newest first. */
+  readonly changes: readonly HubChange[]
+  /** How many changes match, including those beyond the limit. */
+  readonly total: number
+  /** The folders (ending in `/`) and entries that the token may not read. Their changes may be missing. */
+  readonly unreadable: readonly string[]
+}
+
+export interface HistoryFilter {
+  readonly project?: string | undefined
+  /** Unix ms. */
+  readonly since?: number | undefined
+  /** Default 20. */
+  readonly limit?: number | undefined
+}
+
+interface StoredChange {
+  readonly action: VersionChange['action']
+  readonly version: number
+  readonly at: number
+  readonly trace: Trace
+}
+
+/** The newest first. @throws {CommandError | VaultError} */
+export function entryHistory(hub: OpenHub, name: string, options: EntryOptions): Promise<EntryVersion[]> {
+  return inSession(hub, options, 'look', async (session) => {
+    const entry = await findEntry(session, name)
+    const { stored } = entry
+    if (stored === undefined) throw missing(session, entry)
+    const traces = changesOf(entry).map(({ trace }) => trace)
+    const writerOf = await readWriters(session, traces)
+    return stored.versions.toReversed().map((one, index) => {
+      const deletion = deletionOf(stored, one)
+      return {
+        version: one.version,
+        writtenAt: new Date(one.createdAt).toISOString(),
+        ...writerOf(traceOfWrite(stored, one)),
+        state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
+        ...(deletion && { deletion: described(deletion, writerOf) }),
+      }
+    })
+  })
+}
+
+/** @throws {CommandError | VaultError} */
+export async function hubHistory(hub: OpenHub, options: EntryOptions & HistoryFilter): Promise<HubHistory> {
+  const { project, since = 0, limit = DEFAULT_CHANGES } = options
+  if (project !== undefined) requireProject(hub.hub, project)
+  return inSession(hub, options, 'look', async (session) => {
+    const survey = await surveyEntries(session)
+    const all = survey.entries
+      .filter((entry) => project === undefined || entry.project === project)
+      .flatMap((entry) => changesOf(entry).map((change) => ({ entry, ...change })))
+      .filter(({ at }) => at >= since)
+      .sort((a, b) => a.at - b.at)
+      .reverse()
+    const recent = all.slice(0, limit)
+    const traces = recent.map(({ trace }) => trace)
+    const writerOf = await readWriters(session, traces)
+    const changes = recent.map((change) => {
+      const { kind, id, project: owner = null, path } = change.entry
+      return { kind, id, project: owner, path, version: change.version, ...described(change, writerOf) }
+    })
+    return { changes, total: all.length, unreadable: unreadableOf(hub.hub, survey, project) }
+  })
+}
+
+/** The oldest first. */
+function changesOf({ stored }: Entry): StoredChange[] {
+  if (stored === undefined) return []
+  return stored.versions.flatMap((one, index) => {
+    const { version, createdAt: at } = one
+    const before = stored.versions[index - 1]
+    const isNew = version === 1 || (before !== undefined && deletionOf(stored, before) !== undefined)
+    const written = { action: isNew ? 'created' : 'updated', version, at, trace: traceOfWrite(stored, one) } as const
+    return [written, deletionOf(stored, one) ?? []].flat()
+  })
+}
+
+/** Only the deletion of a version that was the newest one changed what the entry's readers get. */
+function deletionOf(stored: SecretVersions, one: SecretVersion): StoredChange | undefined {
+  const { version, deletedAt: at } = one
+  if (at === undefined || stateOf({ ...one, destroyed: false }) !== 'deleted') return undefined
+  if (stored.versions.some((next) => next.version > version && next.createdAt < at)) return undefined
+  const trace = traceOfDeletion(stored, one, at)
+  // The embedded server has only milliseconds, so a request can look like a timer of whole seconds.
+  const hasTimer = stored.settings?.deleteVersionAfter !== undefined || (at - one.createdAt) % 60_000 === 0
+  const isExpired = one.isScheduled === true && (hasTimer || one.isDeletedByRequest === false)
+  return { action: isExpired && trace.record === undefined ? 'expired' : 'deleted', version, at, trace }
+}
+
+function described({ action, at, trace }: StoredChange, writerOf: (trace: Trace) => Writer): VersionChange {
+  return { action, at: new Date(at).toISOString(), ...writerOf(trace) }
+}
+
+function unreadableOf(hub: Hub, survey: Survey, project: string | undefined): string[] {
+  const common = project === undefined ? placesOf(hub).map(({ folder }) => folder) : []
+  const projects = project === undefined ? hub.projects.map(({ name }) => name) : [project]
+  const folders = new Set([...common, ...projects.flatMap((name) => foldersOfProject(hub, name))])
+  const others = new Set(hub.entries.flatMap((one) => (projects.includes(one.project) ? [] : one.path)))
+  return [
+    ...[...folders].flatMap((folder) => (survey.isListed(folder) ? [] : `${folder}/`)),
+    ...survey.hidden.filter((path) => !others.has(path)),
+  ]
+}

@@ -1,0 +1,183 @@
+/** `plenum history` names who changed what. Runs against the embedded server, HashiCorp Vault and OpenBao. */
+import { hostname, userInfo } from 'node:os'
+import { join } from 'node:path'
+import { beforeAll, expect, it } from 'vitest'
+import { entryHistory, hubHistory } from '../../../src/index.ts'
+import { CANARY, clean, EntriesHub } from '../../support/entries.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
+import { field } from '../../support/target.helper.ts'
+import { useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const PROJECTS = `
+trading:
+  connections:
+    broker: { conn_type: http, host: broker, password: { generate: {} } }
+  variables:
+    symbols: AAPL
+analytics:
+  variables:
+    day: monday
+`
+const HERE = `${userInfo().username}@${hostname()}`
+const SAVED = { status: 'saved', unfinished: [] }
+
+let hub: EntriesHub
+beforeAll(async () => {
+  hub = await new EntriesHub().declare({ teams: 'apart', projects: PROJECTS }).up()
+})
+
+async function plenum(line: string, env: Record<string, string> = {}) {
+  const own = { VAULT_TOKEN: hub.target.token, XDG_CONFIG_HOME: join(hub.folder, 'config') }
+  return clean(await runPlenum(line.split(' '), { cwd: hub.folder, env: { ...own, ...env } }))
+}
+
+const versionsOf = (id: string) => hub.run((open, how) => entryHistory(open, id, how))
+const fieldsOf = async (id: string) => (await versionsOf(id)).map(({ reported }) => reported && reported.fields)
+const api = (part: string, id: string): string => `${hub.name}/${part}/airflow/connections/trading/${id}`
+
+async function request(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object) {
+  const answer = await hub.target.request(method, path, body && { body: JSON.parse(JSON.stringify(body)) })
+  expect(answer.status).toBeLessThan(300)
+  return answer
+}
+
+async function marksOf(id: string): Promise<Record<string, string>> {
+  return clean(field(await request('GET', api('metadata', id)), 'data', 'custom_metadata')) as Record<string, string>
+}
+
+/** A token of a person who may change the entries of trading without reading them. */
+async function personToken(name: string): Promise<string> {
+  const mount = `plenum-${hub.name}`
+  await request('POST', `sys/auth/${mount}`, { type: 'userpass' })
+  const password = 'correct horse'
+  await request('POST', `auth/${mount}/users/${name}`, { password, token_policies: [`${mount}-replace-trading`] })
+  return String(field(await request('POST', `auth/${mount}/login/${name}`, { password }), 'auth', 'client_token'))
+}
+
+it('names a pipeline with its actor and run, a person, and the user and machine of a token', async () => {
+  hub.edit('host: broker', 'host: other, extra: { region: north }')
+  const ci = { VAULT_TOKEN: await hub.tokenOf('ci') }
+  const github = { GITHUB_ACTIONS: 'true', GITHUB_ACTOR: 'octo\u001b[2J', GITHUB_RUN_ID: '42' }
+  expect((await plenum('apply --yes', { ...ci, ...github })).status).toBe(0)
+  await hub.withToken(await personToken('grace'), () => hub.set('broker', 'password', CANARY))
+
+  const { stdout, stderr } = await plenum('history broker')
+  expect(stdout.split('\n').map((line) => line.split(/ {2,}/).slice(-3))).toEqual([
+    ['BY', 'VIA', 'FIELDS'],
+    ['grace', 'library', 'password'],
+    ['role ci (octo?[2J, run 42)', 'apply in GitHub Actions', 'host, extra.region'],
+    [expect.stringContaining(`(${HERE})`), 'library', 'conn_type, host, password'],
+    [''],
+  ])
+  expect(stderr).not.toContain('no record')
+  expect((await plenum('show broker')).stdout).toContain('by grace via library; changed: password')
+
+  const isRecorded = (await request('GET', api('metadata', 'broker'))).text.includes('created_by')
+  const [person, pipeline] = await versionsOf('broker')
+  expect(person).toMatchObject({ writtenBySource: isRecorded ? 'server' : 'reported' })
+  expect(person?.reported).toEqual({ via: 'library', person: 'grace', fields: ['password'] })
+  expect(pipeline).toMatchObject({
+    writtenBy: `role plenum-${hub.name}-ci`,
+    writtenBySource: isRecorded && !hub.target.embedded ? 'server' : 'reported',
+  })
+  expect(await hub.pending()).toEqual([])
+})
+
+it('attributes nothing that was written, deleted or created again outside Plenum', async () => {
+  await hub.add('orders', 'http://orders')
+  await hub.write('connections/trading/orders', { conn_uri: `http://orders?${CANARY}=1` })
+  expect(await fieldsOf('orders')).toEqual([null, ['conn_type', 'host']])
+  const { stdout, stderr } = await plenum('history orders')
+  expect([stdout, stderr]).toEqual([expect.stringMatching(/^2 .* no record$/m), expect.stringContaining('outside')])
+
+  await hub.remove('orders')
+  expect((await versionsOf('orders'))[0]?.deletion).toMatchObject({ action: 'deleted', reported: { via: 'library' } })
+  await request('POST', api('undelete', 'orders'), { versions: [2] })
+  await request('POST', api('delete', 'orders'), { versions: [2] })
+  expect((await versionsOf('orders'))[0]?.deletion).toMatchObject({ action: 'deleted', reported: null })
+
+  const marks = await marksOf('orders')
+  await request('DELETE', api('metadata', 'orders'))
+  await hub.write('connections/trading/orders', { conn_type: 'http' })
+  await request('POST', api('metadata', 'orders'), { custom_metadata: marks })
+  expect(await fieldsOf('orders')).toEqual([null])
+})
+
+it('names no key that only the value has', async () => {
+  await hub.write('connections/trading/text', { conn_type: 'http', extra: `{"${CANARY}": 1}` })
+  await hub.set('text', 'extra.inner', 'x')
+  expect(await fieldsOf('text')).toEqual([['extra'], null])
+})
+
+it('gives the versions of a renamed entry new records, and leaves the old ones with the old id', async () => {
+  await hub.add('before', 'http://one')
+  await hub.set('before', 'host', 'two')
+  expect((await plenum('rename before after --yes')).status).toBe(0)
+  const summary = async (id: string) =>
+    (await versionsOf(id)).map(({ reported, deletion }) => [reported?.via, reported?.fields, deletion?.reported?.via])
+  expect(await summary('after')).toEqual([
+    ['rename', ['host'], undefined],
+    ['rename', ['conn_type', 'host'], undefined],
+  ])
+  expect(await summary('before')).toEqual([
+    ['library', ['host'], 'rename'],
+    ['library', ['conn_type', 'host'], undefined],
+  ])
+})
+
+it("drops records to make room for users' metadata", async () => {
+  await hub.add('crowded', 'http://one')
+  await hub.set('crowded', 'host', 'two')
+  const marks = await marksOf('crowded')
+  const count = 64 - Object.keys(marks).length
+  const own = Object.fromEntries(Array.from({ length: count }, (_, at) => [`key-${at}`, 'v']))
+  await request('POST', api('metadata', 'crowded'), { custom_metadata: { ...marks, ...own } })
+  expect(await hub.set('crowded', 'host', 'three')).toMatchObject(SAVED)
+  expect(await marksOf('crowded')).toMatchObject(own)
+  expect(await fieldsOf('crowded')).toEqual([null, null, null])
+})
+
+it('lets a token that may not write metadata or look itself up change and delete an entry', async () => {
+  await hub.add('plain', 'http://one')
+  const rules = Object.entries({ data: '"read", "update"', metadata: '"read", "list"', delete: '"update"' })
+  const policy = rules.map(([part, may]) => `path "${hub.name}/${part}/*" { capabilities = [${may}] }`).join('\n')
+  await request('POST', `sys/policies/acl/${hub.name}-data`, { policy })
+  const made = await request('POST', 'auth/token/create', { policies: [`${hub.name}-data`], no_default_policy: true })
+  await hub.withToken(String(field(made, 'auth', 'client_token')), async () => {
+    expect(await hub.set('plain', 'host', 'two')).toMatchObject(SAVED)
+    expect((await hub.remove('plain')).status).toBe('saved')
+  })
+  expect((await versionsOf('plain'))[0]).toMatchObject({ state: 'deleted', reported: null })
+})
+
+it("lists the hub's changes, the newest first, and says what it may not read", async () => {
+  hub.edit('monday', 'friday').edit('  variables:\n    symbols: AAPL\n', '')
+  const since = Date.parse((await hub.run(hubHistory)).changes[0]?.at ?? '') + 1
+  const gitlab = { GITLAB_CI: 'true', GITLAB_USER_LOGIN: 'ada', CI_PIPELINE_ID: '7' }
+  const applied = await plenum('apply --yes', { VAULT_TOKEN: await hub.tokenOf('ci'), ...gitlab })
+  expect(applied).toMatchObject({ status: 0 })
+  const recent = await hub.run((open, how) => hubHistory(open, { ...how, since }))
+  expect(recent).toMatchObject({
+    changes: [
+      { action: 'deleted', id: 'symbols', project: 'trading', reported: { actor: 'ada', run: '7' } },
+      { action: 'updated', id: 'day', version: 2, reported: { pipeline: 'GitLab CI', fields: ['value'] } },
+    ],
+    unreadable: [],
+  })
+
+  const limited = await plenum('history --project analytics --limit 1')
+  expect(limited.stdout).toMatch(
+    /\n\S.* updated +variable +day +2 +role ci \(ada, run 7\) +apply in GitLab CI +value\n$/,
+  )
+  expect(limited.stderr).toContain('Showing 1 of 2 changes')
+  expect([(await plenum('history day --limit 1')).status, (await plenum('history --limit 0')).status]).toEqual([2, 2])
+
+  await hub.as('review-analytics', async (token) => {
+    const { stdout, stderr, status } = await plenum('history', { VAULT_TOKEN: token })
+    expect([status, stdout.includes('day'), stdout.includes('broker')]).toEqual([0, true, false])
+    expect(stderr).toContain('changes may be missing: no permission to read')
+    expect((await hub.run(hubHistory)).unreadable).toContain('airflow/connections/trading/broker')
+  })
+})
