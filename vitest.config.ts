@@ -56,6 +56,7 @@ const ALSO_ON_VAULT = [
   'people-policies',
   'projects',
   'team-references',
+  'test-as-person',
   'promote',
   'replaced',
   'revoke',

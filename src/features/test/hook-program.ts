@@ -84,7 +84,7 @@ def drop_identity(scratch):
     for name in [name for name in os.environ if IDENTITY.fullmatch(name)]:
         del os.environ[name]
     absent = os.path.join(scratch, "absent")
-    os.environ.update(HOME=scratch, PGPASSFILE=absent, PGSSLCERT=absent, AWS_EC2_METADATA_DISABLED="true")
+    os.environ.update(HOME=scratch, PGPASSFILE=absent, PGSSLCERT=absent, KRB5CCNAME=absent, AWS_EC2_METADATA_DISABLED="true")
 
 def serve_only(connection, asked):
     def get(cls, conn_id, *args, **kwargs):

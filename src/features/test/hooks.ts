@@ -1,5 +1,6 @@
 /** Runs `hook-program.ts` in a Python that has Airflow, and turns its answers into test results. */
 import { delimiter, dirname, isAbsolute } from 'node:path'
+import { shellQuote } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
@@ -122,14 +123,17 @@ export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: 
       const known = classifyMessage(answer.message)
       if (known === 'no-driver')
         return `the driver of ${answer.hook} is not installed, so tasks in this Python would fail`
-      return by(known ?? (await orNetwork(UNKNOWN_FAILURE)), answer.hook)
+      return by(known ?? (await orNetwork(unknownFailure(subject))), answer.hook)
     }
   }
 }
 
 const HOOK_TIMEOUT = failed('hook', 'timed out', '--timeout waits longer')
-const UNKNOWN_FAILURE = failed(
-  'hook',
-  "the hook's test failed; its message is hidden because it may contain a secret",
-  'to see it: AIRFLOW__CORE__TEST_CONNECTION=Enabled plenum run -- airflow connections test ID',
-)
+
+function unknownFailure({ id }: Subject): Verdict {
+  return failed(
+    'hook',
+    "the hook's test failed; its message is hidden because it may contain a secret",
+    `to see it, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,
+  )
+}

@@ -7,12 +7,11 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import type { Session } from '../../core/entries/find.ts'
+import { inSession } from '../../core/entries/find.ts'
 import { TRUST_HINT } from '../../core/runtime/consent.ts'
 import { findAirflowPython, PROVIDER_PACKAGE, probeAirflow } from '../../core/runtime/find-python.ts'
 import { type OperationOptions, warn, withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
-import { withVault } from '../../core/runtime/with-vault.ts'
 import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
 import { callHooks, isInRepository, judgeAnswer, type LocalAirflow, pythonEnv } from './hooks.ts'
 import { type Found, type Lookup, lookUp, type Selection } from './lookup.ts'
@@ -37,27 +36,19 @@ export interface TestedConnections {
 }
 
 const CONCURRENCY = 8
-const NO_CONSENT = 'its extra can run a program or use a file of this machine; --trust allows that'
+const NO_CONSENT = 'its extra can run a program or use credentials of this machine; --trust allows that'
 
 /** @throws {CommandError | VaultError} if the tests cannot start. A connection that fails is a result. */
 export async function testConnections(hub: OpenHub, options: TestConnectionsOptions): Promise<TestedConnections> {
   const { project, observer, signal, python: named } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  const python = named === false ? undefined : (named ?? findAirflowPython(hub.env.all()))
-  const { lookups, airflow, answers } = await withVault({
-    hub,
-    observer,
-    // Airflow's backend needs a server that listens.
-    isLook: python === undefined,
-    async work(endpoint, client) {
-      const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
-      const all = await lookUp(session, options)
-      const forHooks = all.filter((one) => 'subject' in one).filter(({ subject }) => isForHook(subject))
-      const usable = python === undefined || forHooks.length === 0 ? null : await usableAirflow(hub, python, options)
-      const asked = usable === null ? undefined : await askHooks(session, usable, forHooks, options)
-      return { lookups: all, airflow: usable, answers: asked }
-    },
-  })
+  const lookups = await inSession(hub, { observer, signal, ifStopped: 'copy' }, 'look', (session) =>
+    lookUp(session, options),
+  )
+  const forHooks = lookups.filter((one) => 'subject' in one).filter(({ subject }) => isForHook(subject))
+  const python = named === false || forHooks.length === 0 ? undefined : (named ?? findAirflowPython(hub.env.all()))
+  const airflow = python === undefined ? null : await usableAirflow(hub, python, options)
+  const answers = airflow === null ? undefined : await askHooks(hub, airflow, forHooks, options)
   // All questions come before the progress line.
   const refused = new Set<Lookup>()
   for (const one of lookups) {
@@ -140,31 +131,28 @@ async function usableAirflow(
 
 /** Starts Python once for each of Airflow's roles, because one process has one secrets backend. */
 async function askHooks(
-  session: Session,
+  hub: OpenHub,
   airflow: LocalAirflow,
   found: readonly Found[],
-  { timeoutMs, signal }: TestConnectionsOptions,
+  { timeoutMs, observer, signal }: TestConnectionsOptions,
 ): Promise<Map<Lookup, HookAnswer | 'no-consent'>> {
   const answers = new Map<Lookup, HookAnswer | 'no-consent'>()
-  for (const one of found) if (!(await mayUseMachine(session, one.subject, 'hook'))) answers.set(one, 'no-consent')
+  for (const one of found) if (!(await mayUseMachine(hub, one.subject, 'hook'))) answers.set(one, 'no-consent')
   const allowed = found.filter((one) => !answers.has(one))
-  const teamOf = ({ entry }: Found): string | undefined => (session.hub.teams === 'apart' ? entry.project : undefined)
-  await withStep(session.observer, "Airflow's hooks", async (onProgress) => {
-    for (const project of new Set(allowed.map(teamOf))) {
-      onProgress(answers.size, found.length)
-      const group = allowed.filter((one) => teamOf(one) === project)
-      const entries = group.map(({ entry }) => entry)
-      const byId = await callHooks(session, {
-        ...airflow,
-        project,
-        entries,
-        concurrency: CONCURRENCY,
-        timeoutMs,
-        signal,
-      })
-      for (const one of group) answers.set(one, byId.get(one.entry.id) ?? { kind: 'not-found' })
-    }
-  })
+  const teamOf = ({ entry }: Found): string | undefined => (hub.hub.teams === 'apart' ? entry.project : undefined)
+  // Airflow's backend needs a server that listens, which a copy of the store in memory does not.
+  await inSession(hub, { observer, signal, ifStopped: 'start' }, 'change', (session) =>
+    withStep(observer, "Airflow's hooks", async (onProgress) => {
+      for (const project of new Set(allowed.map(teamOf))) {
+        onProgress(answers.size, found.length)
+        const group = allowed.filter((one) => teamOf(one) === project)
+        const entries = group.map(({ entry }) => entry)
+        const order = { ...airflow, project, entries, concurrency: CONCURRENCY, timeoutMs, signal }
+        const byId = await callHooks(session, order)
+        for (const one of group) answers.set(one, byId.get(one.entry.id) ?? { kind: 'not-found' })
+      }
+    }),
+  )
   return answers
 }
 
@@ -176,7 +164,7 @@ async function mayUseMachine({ hub, consent }: OpenHub, subject: Subject, by: 'h
   return consent.obtain({
     folder: hub.folder,
     kind: 'command',
-    target: visible(`the test of ${subject.id}, whose ${names} may run a program or use a file of this machine`),
+    target: visible(`the test of ${subject.id}, whose ${names} may run a program or use credentials of this machine`),
     sends: [],
     detail: JSON.stringify([
       subject.type,

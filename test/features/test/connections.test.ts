@@ -1,5 +1,5 @@
 /** `plenum test` without Airflow, against real databases and local HTTP servers. */
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { freePort } from '../../ports.helper.ts'
 import { searchFolder, searchFor } from '../../support/canary.helper.ts'
 import { certify, type TestCertificate } from '../../support/certificate.helper.ts'
-import { usePlaces, work } from '../../support/hub-place.helper.ts'
+import { plenum, usePlaces, work } from '../../support/hub-place.helper.ts'
 import { startMariadb } from '../../support/mariadb.helper.ts'
 import { type RunningDatabase, startPostgres, trustUser } from '../../support/postgres.helper.ts'
 import {
@@ -238,6 +238,16 @@ describe('plenum test', () => {
     expect(added).toMatchObject({ status: 'failed', step: 'lookup', hint: expect.stringContaining('plenum apply') })
     expect(await test('warehouse')).toMatchObject({ status: 3, stdout: expect.stringContaining('(host, password)') })
     hub.declare(connections())
+  })
+
+  it('works on a hub that was never up: before the first connection, and right after add', async () => {
+    const fresh = new TestedHub().declare({ declared: pg() })
+    expect(await fresh.outcomes(['--all'])).toEqual({ declared: 'failed none lookup' })
+    expect((await fresh.run(['test', 'added'])).stderr).toContain('[entry-unknown]')
+    expect(existsSync(fresh.place.vault)).toBe(false)
+    const input = `postgres://etl:${PASSWORD}@${host}:${postgres.port}/postgres`
+    expect(await plenum(fresh.place, ['add', 'connection', 'added', '--yes'], { input })).toMatchObject({ status: 0 })
+    expect(await fresh.outcomes(['added', '--no-airflow'])).toEqual({ added: 'ok builtin' })
   })
 
   it('presents a client certificate of this machine only with consent', async () => {

@@ -140,6 +140,11 @@ export function databaseFailure({ failure, code, cause }: AirflowDatabaseError):
   if (failure === undefined && code === 'import-database-tls')
     return cause === undefined ? FAILURES.tls : UNREADABLE_TLS_FILE
   return (
-    (failure && VERDICTS[failure]) ?? failed('login', 'the server refused the connection', 'its log has the reason')
+    (failure && VERDICTS[failure]) ??
+    failed(
+      'login',
+      'the server responded with an unexpected error',
+      "check the type and the port, and the server's log",
+    )
   )
 }

@@ -33,6 +33,8 @@ it.each([
   ['aws', { extra: { region_name: 'north' } }, false],
   ['google_cloud_platform', { extra: { is_anonymous: true } }, false],
   ['aws', { login: 'id', password: 'key' }, true],
+  ['wasb', { host: 'https://blobs.invalid' }, false],
+  ['ssh', { host: 'server.invalid', extra: { key_file: '/key' } }, true],
   ['http', { host: 'api.invalid' }, false],
   ['sqlite', { host: 'data.db' }, false],
   ['fs', { extra: { path: '/data' } }, true],
@@ -52,6 +54,8 @@ it.each([
   ['postgres', { sslmode: 'require', sslrootcert: '/ca.pem', connect_timeout: 5, passfile: '/f' }, ['passfile']],
   ['ssh', { key_file: '/k', host_proxy_cmd: 'x', private_key: 'k' }, ['host_proxy_cmd', 'key_file']],
   ['kubernetes', { namespace: 'n', kube_config: '{}' }, ['kube_config']],
+  ['databricks', { http_path: '/sql', use_azure_managed_identity: true }, ['use_azure_managed_identity']],
+  ['vault', { auth_type: 'kubernetes', use_tls: true }, ['auth_type']],
   ['odbc', { driver: '/lib.so' }, ['driver']],
 ])('asks before the hook of %s gets %j', (type, extra, keys) => {
   expect(localKeysOf(subject(type, { extra }), 'hook')).toEqual(keys)

@@ -1,4 +1,5 @@
 /** Decides which hooks are worth calling and what their answers mean. Pure. */
+import { isFalsy } from '../../../airflow/connection.ts'
 import { formOf } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { FAILURES, failed, PASSWORD_NOT_USED, passed, unverified, type Verdict } from './result.ts'
@@ -29,23 +30,27 @@ const WITHOUT_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHo
 /** These ignore a password that has no login. */
 const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 
-/**
- * False for HTTP, whose built-in test is stronger, and for SQLite, whose hook creates the file that it should find. A
- * connection with neither a host nor a secret would only test this machine's own identity.
- */
+/** Without a secret, these hooks connect anonymously. Others would fall back on this machine's cloud identity. */
+const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
+
+/** False for HTTP, whose built-in test is stronger, and for SQLite, whose hook creates the file that it should find. */
 export function isForHook(subject: Subject): boolean {
-  const { type } = subject
+  const { type, fields } = subject
   if (type === 'http' || type === 'sqlite') return false
-  return type === 'fs' || type === 'kafka' || hasSecret(subject) || fieldOf(subject, 'host') !== ''
+  return (
+    ANONYMOUS_TYPES.has(type) ||
+    hasSecret(subject) ||
+    [...fields.keys()].some((name) => /key_(?:file|path)$/.test(name))
+  )
 }
 
 const PLAIN_KEY =
   /^(?:application_name|client_encoding|connect_timeout|cursor|client|dbname|keepalives\w*|options|ssl_mode|sslrootcert|ssl_ca)$/
 const LOCAL_KEY =
-  /^(?:driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
+  /^(?:auth|auth_type|iam|in_cluster|driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
 
 /**
- * The keys of `extra` by which a test could run a program or present a file of this machine as a credential. Hooks pass
+ * The keys of `extra` by which a test could run a program or present a file or the identity of this machine. Hooks pass
  * `extra` on to their libraries, so for a hook every unknown key counts.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
@@ -55,9 +60,7 @@ export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): s
       ? /^(?:ssl_?)?(?:cert|key)$/.test(key) || (key === 'ssl' && /cert|key/.test(text))
       : key !== 'http_path' && !PLAIN_KEY.test(key) && (!known.has(key) || LOCAL_KEY.test(key))
   return Object.entries(extra.reveal())
-    .filter(
-      ([key, value]) => typeof value !== 'boolean' && typeof value !== 'number' && isLocal(key, JSON.stringify(value)),
-    )
+    .filter(([key, value]) => !isFalsy(value) && typeof value !== 'number' && isLocal(key, JSON.stringify(value)))
     .map(([key]) => key)
     .sort()
 }
