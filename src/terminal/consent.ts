@@ -5,7 +5,7 @@ import { configFolder } from '../core/runtime/config-folder.ts'
 import { isRecorded, recordConsent } from '../core/runtime/consent-records.ts'
 import { type Consent, type ConsentRequest, describeRequest } from '../core/runtime/consent.ts'
 import { type ConsentSituation, consentRule } from './consent-rule.ts'
-import { confirmed } from './question.ts'
+import { askYesNo } from './question.ts'
 import type { Screen } from './screen.ts'
 
 /** Each request is decided once per command, however often a long-running command reconnects. */
@@ -19,7 +19,7 @@ export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, 
   const decide = async (request: ConsentRequest): Promise<boolean> => {
     if (isRecorded(config(), request)) return true
     if (action === 'refuse') return false
-    if (action === 'ask' && !(await confirmed(questionOf(request), screen.io))) return false
+    if (action === 'ask' && !(await askYesNo(questionOf(request), false, screen.io))) return false
     const what = visible(describeRequest(request))
     if (action === 'announce') {
       screen.say(`${request.kind === 'server' ? 'using' : 'running'} ${visible(request.target)}`)

@@ -66,7 +66,7 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
     unknown_host: ['failed airflow dns', pg({ host: 'db.invalid' })],
     echoed: ['failed airflow hook', pg({ conn_type: 'ftp', port: echoing.port })],
     no_hook: ['unverified reachability', pg({ conn_type: 'generic' })],
-    proxied: ['unverified reachability', pg({ conn_type: 'ssh', extra: { host_proxy_cmd: `touch ${ran}` } })],
+    no_consent: ['unverified builtin', pg({ extra: { passfile: '/absent' } })],
   }
   const part = (index: number) => Object.fromEntries(Object.entries(cases).map(([id, one]) => [id, one[index]]))
   await hub.declare(part(1)).applied()
