@@ -13,6 +13,7 @@ import { labelsText } from '../../src/base/text/exposition.ts'
 import { removeUnfinishedRestore, writeUnfinishedRestore } from '../../src/core/backups/unfinished-restore.ts'
 import * as plenum from '../../src/features/index.ts'
 import { Monitor, type MonitorOptions } from '../../src/features/monitor/monitor.ts'
+import { readStatus } from '../../src/features/monitor/status.ts'
 import { writeMonitoringFiles } from '../../src/features/monitor/setup.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { startTestServer } from '../../src/testing/index.ts'
@@ -104,7 +105,11 @@ afterAll(async () => {
 
 it('misses the first backup and review, and is silent after them', async () => {
   expect(await look(watch())).toEqual(['BackupOld', 'BackupUnproven', 'AccessReviewDue'])
+  const notOk = async () =>
+    (await readStatus(hub, c.how())).flatMap(({ name, state }) => (state === 'ok' ? [] : `${name} ${state}`))
+  expect(await notOk()).toEqual(['backup problem'])
   await plenum.takeBackup(hub, { ...backups(), prove: true })
+  expect(await notOk()).toEqual([])
   await plenum.reviewAccess(hub, c.how())
   await lookUp(KEY)
   await plenum.verifyOpenHub(hub, c.how())

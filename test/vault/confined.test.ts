@@ -238,8 +238,10 @@ describe('a change of policies or roles', () => {
     await expectBlocked(/role +plenum-quay-project-risk +is missing/)
     await expectBlocked(/role +plenum-quay-project-risk +is missing/, vault.token)
     expect(await hub.run('up --yes')).toMatchObject({ status: 1, stderr: expect.stringContaining('`plenum admin`') })
+    expect(await hub.run('status')).toMatchObject({ status: 1, stdout: expect.stringContaining('`plenum admin`') })
     hub.execute(await hub.ok('admin --with-people'))
     await hub.ok('up --yes')
+    expect(await hub.ok('status')).toContain('quay (dev): no problems\n')
 
     hub.declare({ trading: TRADING })
     await expectBlocked(/policy +plenum-quay-edit-risk +is no longer declared/)
@@ -348,6 +350,7 @@ describe('taking access away', () => {
     ] as const)
       expect(await hub.run(line, { env }), line).toMatchObject({ status, stderr: expect.stringContaining(unfinished) })
     expect(await statusOf(vault.token, 'LIST auth/approle/role/plenum-quay-airflow/secret-id')).toBe(404)
+    expect(await hub.run('status')).toMatchObject({ status: 1, stdout: expect.stringContaining(unfinished) })
     const watched = await hub.run('monitor --once', { env: { VAULT_TOKEN: '' } })
     expect(watched.stdout).toMatch(new RegExp(`PlenumVerifyFailing[^]*${unfinished}`))
     for (const call of ['POST hubs/data', 'DELETE hubs/data', 'POST hubs/delete', 'POST hubs/metadata'])

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { removeUnfinishedRestore, writeUnfinishedRestore } from '../../src/core/backups/unfinished-restore.ts'
 import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/features/index.ts'
 import { failureOf, type KeyedCluster, keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
+import { readStatus } from '../../src/features/monitor/status.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
 import { firstRootToken } from '../../src/features/cluster/keys/root-token.ts'
@@ -97,6 +98,10 @@ it('serves the hub, warns of no standby, and reviews access across a failover', 
   expect((await plenum('cluster status --wait 100s')).match(/^warning.*/gm)).toEqual([
     expect.stringContaining('no backup'),
   ])
+  expect((await readStatus(c.hub, c.how()))[0]).toMatchObject({
+    state: 'ok',
+    summary: expect.stringMatching(/^3 nodes/),
+  })
   const logs = NODES.map((name) => `--audit-log cluster/prod/${name}/logs`).join(' ')
   const review = await plenum(`access review --since ${since} ${logs}`)
   expect(review).toContain('0 unproven')

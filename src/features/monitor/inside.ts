@@ -1,15 +1,11 @@
 /** The checks that the monitor makes with its own login. They read metadata and Plenum's records, and no secret. */
 import { type Dated, isInFuture } from '../../core/backups/order.ts'
 import { readBackupStatus } from '../../core/backups/status.ts'
-import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, type Hub, TIMER, writtenVersion } from '../../hub/index.ts'
+import { type Hub, TIMER } from '../../hub/index.ts'
 import { type MetricName, type Sample, sample, type Checked } from './model/metrics.ts'
-import { readRaftMembers, readSecretVersions } from '../../vault/index.ts'
+import { readRaftMembers } from '../../vault/index.ts'
 import { readLastReview } from '../access/index.ts'
 import { memberProblems } from '../cluster/index.ts'
-import { compareWithVault } from '../../core/reconcile/compare.ts'
-import { expiryDate } from '../../core/reconcile/expiry.ts'
-import { expiresAt, isLive } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { credentialsIn, type ListedCredential } from '../credentials/index.ts'
 import { isRaft, nodesOf } from './outside.ts'
@@ -59,34 +55,6 @@ export async function checkCredentials(session: Session): Promise<Checked> {
 
 function leftOf({ state, expiresAt = Infinity }: ListedCredential): number {
   return state === 'ended' ? 0 : secondsUntil(expiresAt)
-}
-
-/** Policies and roles are compared as a plan does it. An entry has drifted if Plenum did not write its newest version. */
-export async function checkDrift(session: Session): Promise<Checked> {
-  const { hub, target, client, mount, signal } = session
-  const plan = await compareWithVault(session, {
-    ...session,
-    access: accessOf(hub, target),
-    resolved: [],
-    overwrite: false,
-    partial: true,
-  })
-  const own = hub.entries.filter(({ external }) => !external)
-  const expiring: { project: string; note: string }[] = []
-  const entries = await mapBounded(own, client.pace, async ({ kind, id, path, project }) => {
-    const stored = await readSecretVersions(client, mount, path, signal)
-    const at = expiresAt(stored)
-    if (at !== undefined) expiring.push({ project, note: `${kind}:${id} on ${expiryDate(at)}` })
-    const isSame =
-      stored !== undefined && isLive(stored) && writtenVersion(stored.customMetadata) === stored.currentVersion
-    return isSame ? [] : [{ project, note: `${kind}:${id}` }]
-  })
-  const settings = [...plan.changes, ...plan.drifted, ...plan.blocked].map(({ address }) => ({ note: address }))
-  const samples = [
-    ...byProject('plenum_drift', hub, [...settings, ...entries.flat()]),
-    ...byProject('plenum_entries_expiring', hub, expiring),
-  ]
-  return { samples, gaps: plan.hidden.map(unseen) }
 }
 
 export async function checkBackup(session: Session): Promise<Checked> {

@@ -1,4 +1,5 @@
 /** The checks that need no login: the seal of each node, and the state of a running sync. */
+import type { Problem } from '../../base/findings/failure.ts'
 import { sample, type Checked } from './model/metrics.ts'
 import { findCluster, readNodeStates, type NodeState, problemsOfNodes } from '../cluster/index.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
@@ -7,23 +8,28 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { askSync } from '../sync/index.ts'
 
-/** Empty if the embedded server does not run. */
+/** Empty if the embedded server does not run, and VAULT_ADDR names no other. */
 export async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeState[]> {
   if (hub.target.kind !== 'embedded') return readNodeStates(await findCluster(hub, { observer: silent, signal }))
-  if ((await findRunning(hub.run)) === undefined) return []
+  if (!hub.env.get('VAULT_ADDR') && (await findRunning(hub.run)) === undefined) return []
   const endpoint = await endpointOf(hub)
   return readNodeStates({ endpoint, addresses: [endpoint.address], signal })
 }
 
 export const isRaft = (nodes: readonly NodeState[]): boolean => nodes.some(({ seal }) => seal?.storageType === 'raft')
 
-export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Checked> {
-  const nodes = await nodesOf(hub, signal)
+export function judgeNodes(nodes: readonly NodeState[]): { problems: Problem[]; isServing: boolean } {
   // A single server has no leader.
   const problems = problemsOfNodes(nodes).filter(({ code }) => code !== 'cluster-leader' || isRaft(nodes))
-  const notes = nodes.length === 0 ? ['the embedded server does not run'] : problems.map(({ message }) => message)
   const isServing =
     nodes.some(({ seal }) => seal?.sealed === false) && problems.every(({ code }) => code !== 'cluster-leader')
+  return { problems, isServing }
+}
+
+export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Checked> {
+  const nodes = await nodesOf(hub, signal)
+  const { problems, isServing } = judgeNodes(nodes)
+  const notes = nodes.length === 0 ? ['the embedded server does not run'] : problems.map(({ message }) => message)
   return {
     samples: [
       sample('plenum_vault_serving', isServing, {}, notes),

@@ -1,8 +1,17 @@
-/** Defines `plenum monitor`. */
+/** Defines `plenum status` and `plenum monitor`. */
 import { defineCommand } from '../../../terminal/command.ts'
 import { CONFIG_OPTIONS, MONITOR_OPTIONS } from './options.ts'
 
 const commands = () => import('./monitor.ts')
+
+export const STATUS_COMMAND = defineCommand({
+  name: 'status',
+  summary: 'Show the state of the hub, and what to fix',
+  description:
+    'Shows the server, your login, missing entries, drift, expiring credentials, rotations and the last backup on one screen, with a command for each problem. Changes nothing. Exits with status 1 if there is a problem. `plenum verify` also tests what Airflow can read, and `plenum monitor` adds the audit logs.',
+  examples: ['plenum status', 'plenum status -e prod --json'],
+  run: async (options, screen) => (await import('./status.ts')).status(options, screen),
+})
 
 export const MONITOR_COMMAND = defineCommand({
   name: 'monitor',

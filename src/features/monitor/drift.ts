@@ -1,0 +1,65 @@
+/** Compares Vault with plenum.yaml, for the monitor and `plenum status`. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { declaredEntry, type Entry, expiresAt, isInSync, isLive } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import type { Plan } from '../../core/plan/index.ts'
+import { compareWithVault } from '../../core/reconcile/compare.ts'
+import { expiryDate } from '../../core/reconcile/expiry.ts'
+import { accessOf } from '../../hub/index.ts'
+import { readSecretVersions } from '../../vault/index.ts'
+import { byProject, unseen } from './inside.ts'
+import type { Checked } from './model/metrics.ts'
+
+/** The declared entries, judged by their versions. No value is read. */
+export interface EntryStates {
+  readonly missing: readonly Entry[]
+  /** Plenum did not write the newest version. */
+  readonly changed: readonly Entry[]
+  /** `delete_version_after` will delete these. */
+  readonly expiring: readonly (Entry & { readonly expiresAt: number })[]
+  /** The login may not see these. */
+  readonly hidden: readonly Entry[]
+}
+
+export async function readEntryStates({ hub, client, mount, signal }: Session): Promise<EntryStates> {
+  const hidden: Entry[] = []
+  const read = await mapBounded(hub.entries, client.pace, async (declared) => {
+    const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
+    if (stored !== 'hidden') return [declaredEntry(declared, stored)]
+    hidden.push(declaredEntry(declared, undefined))
+    return []
+  })
+  const entries = read.flat()
+  const own = entries.filter(({ declared, stored }) => declared?.external === false && isLive(stored))
+  return {
+    missing: entries.filter(({ stored }) => !isLive(stored)),
+    changed: own.filter(({ stored }) => !isInSync(stored)),
+    expiring: own.flatMap((entry) => {
+      const at = expiresAt(entry.stored)
+      return at === undefined ? [] : { ...entry, expiresAt: at }
+    }),
+    hidden,
+  }
+}
+
+/** A plan of the mounts, policies and roles alone. It needs no values. */
+export function planSettings(session: Session): Promise<Plan> {
+  const access = accessOf(session.hub, session.target)
+  return compareWithVault(session, { ...session, access, resolved: [], overwrite: false, partial: true })
+}
+
+export async function checkDrift(session: Session): Promise<Checked> {
+  const plan = await planSettings(session)
+  const { missing, changed, expiring, hidden } = await readEntryStates(session)
+  const settings = [...plan.changes, ...plan.drifted, ...plan.blocked].map(({ address }) => ({ note: address }))
+  const noted = ({ kind, id, project }: Entry, more = '') => ({ project, note: `${kind}:${id}${more}` })
+  const dated = expiring.map((one) => noted(one, ` on ${expiryDate(one.expiresAt)}`))
+  return {
+    samples: [
+      ...byProject('plenum_drift', session.hub, [...settings, ...[...missing, ...changed].map((one) => noted(one))]),
+      ...byProject('plenum_entries_expiring', session.hub, dated),
+    ],
+    gaps: [...plan.hidden, ...hidden.map((one) => noted(one).note)].map(unseen),
+  }
+}

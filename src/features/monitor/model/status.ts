@@ -1,0 +1,102 @@
+/**
+ * The report of `plenum status`, and the wording of the monitor's alerts in it. Pure.
+ *
+ * Invariant: a section is `ok` only if all of it was checked.
+ */
+import { plural } from '../../../base/text/plural.ts'
+import type { Firing } from './alerts.ts'
+
+export const SECTIONS = ['server', 'login', 'entries', 'drift', 'credentials', 'rotations', 'backup'] as const
+export type SectionName = (typeof SECTIONS)[number]
+
+/** The most serious comes first. A `note` needs no action. */
+const STATES = ['problem', 'not-checked', 'note'] as const
+
+export interface StatusFinding {
+  readonly state: (typeof STATES)[number]
+  readonly message: string
+  /** Names the command that fixes it. */
+  readonly hint: string | null
+}
+
+export interface StatusSection {
+  readonly name: SectionName
+  readonly state: StatusFinding['state'] | 'ok'
+  /** What was found to be in order. */
+  readonly summary: string | null
+  readonly findings: readonly StatusFinding[]
+}
+
+export const problem = (message: string, hint?: string): StatusFinding => ({
+  state: 'problem',
+  message,
+  hint: hint ?? null,
+})
+export const note = (message: string, hint?: string): StatusFinding => ({ state: 'note', message, hint: hint ?? null })
+export const notChecked = (message: string): StatusFinding => ({ state: 'not-checked', message, hint: null })
+
+export function section(
+  name: SectionName,
+  summary: string | null,
+  found: readonly StatusFinding[] = [],
+): StatusSection {
+  const findings = STATES.flatMap((state) => found.filter((one) => one.state === state))
+  return { name, state: findings[0]?.state ?? 'ok', summary, findings }
+}
+
+/** `subject` is the alert's entry, role or certificate as a command takes it. */
+type Wording = (subject: string, detail: string) => readonly [message: string, hint: string]
+
+const RENEW = 'run `plenum credentials renew`'
+export const BACK_UP = '`plenum backup --to DIR --recipient KEY --prove`'
+
+const WORDING: Readonly<Record<string, Wording>> = {
+  PlenumCredentialEnded: (role) => [`the secret ID of ${role} no longer works`, RENEW],
+  PlenumCredentialEnding: (role, left) => [
+    `the secret ID of ${role} expires soon (${left})`,
+    `${RENEW}; once its users have the new one, \`plenum credentials retire ${role}\``,
+  ],
+  PlenumCertificateEnding: (name, left) => [
+    `the certificate ${name} must be replaced (${left})`,
+    '`plenum cluster renew` replaces those that Plenum issued; `plenum credentials` lists all',
+  ],
+  PlenumRotationOverdue: (entry, over) => [`${entry} is due (${over})`, `run \`plenum rotate ${entry}\``],
+  PlenumRotationStopped: (entry, fix) => [`the rotation of ${entry} stopped halfway`, fix],
+  PlenumRotationUnfinished: (entry, fix) => [`the old value of ${entry} may still work`, fix],
+  PlenumLoginStale: (entry, fix) => [`the provider rejects the value of ${entry}`, fix],
+  PlenumLoginExpiring: (entry, fix) => [`the password of ${entry} expires before its next rotation`, fix],
+  PlenumLoginUntested: (entry, fix) => [`${entry} was changed, and not tested since`, fix],
+  PlenumBackupOld: (_, detail) => [`no recent backup: ${detail}`, BACK_UP],
+  PlenumBackupUnproven: (_, detail) => [`no recent restore test: ${detail}`, BACK_UP],
+  PlenumBackupProofFailed: (_, detail) => [`the restore test failed: ${detail}`, BACK_UP],
+  PlenumRestoreUnfinished: () => [
+    'a restore is unfinished, so revoked access may work again',
+    'repeat the same `plenum backup restore` on the machine that began it',
+  ],
+}
+
+/** An expired secret ID also expires soon, which is not reported again. */
+export function alertFindings(alerts: readonly Firing[], nameOfEntry: (address: string) => string): StatusFinding[] {
+  const ended = new Set(
+    alerts.flatMap(({ name, labels }) => (name === 'PlenumCredentialEnded' ? [labels['role']] : [])),
+  )
+  return alerts
+    .filter(({ name, labels }) => name !== 'PlenumCredentialEnding' || !ended.has(labels['role']))
+    .map(({ name, summary, labels: { entry, role, certificate }, notes }) => {
+      const subject = entry === undefined ? (role ?? certificate ?? '') : nameOfEntry(entry)
+      const [message, hint] = WORDING[name]?.(subject, notes.join('; ')) ?? [summary, 'run `plenum monitor --once`']
+      return problem(message, hint)
+    })
+}
+
+const UNITS = [
+  ['day', 86_400],
+  ['hour', 3600],
+  ['minute', 60],
+] as const
+
+/** `3 days`, rounded down. */
+export function spanText(seconds: number): string {
+  const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? []
+  return unit === undefined ? 'less than a minute' : plural(Math.floor(seconds / size), unit)
+}

@@ -1,0 +1,118 @@
+/** The sections `entries` and `drift` of `plenum status`. */
+import { groupBy } from '../../base/collections/groups.ts'
+import { ProblemsError } from '../../base/findings/failure.ts'
+import { abridged, plural } from '../../base/text/plural.ts'
+import { isOfAdministrator } from '../../core/admin/state.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import { missing as missingError, type Session } from '../../core/entries/find.ts'
+import { type Address, addressOf, idOf, type Plan } from '../../core/plan/index.ts'
+import { compareWithVault } from '../../core/reconcile/compare.ts'
+import { expiryDate } from '../../core/reconcile/expiry.ts'
+import { resolveIncluded } from '../../core/reconcile/left-out.ts'
+import { wantedOf } from '../../core/reconcile/plan-and-apply.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
+import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
+import { type EntryStates, planSettings } from './drift.ts'
+import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
+
+const OVERWRITE = '`plenum plan` shows the difference, and `plenum apply --overwrite` undoes it'
+
+export function entriesSection(session: Session, { missing, expiring, hidden }: EntryStates): StatusSection {
+  const { length: all } = session.hub.entries
+  const unwritten = missing.filter(({ declared, stored }) => declared?.external === false && stored === undefined)
+  const others = missing.filter((one) => !unwritten.includes(one))
+  return section(
+    'entries',
+    all === 0 ? 'none declared' : `${all - missing.length - hidden.length} of ${all} in Vault`,
+    [
+      ...listed(unwritten.map(addressOfEntry), 'missing', 'run `plenum apply`'),
+      ...others.map((entry) => {
+        const { message, hint } = missingError(session, entry)
+        return problem(message, hint)
+      }),
+      ...expiring.map(({ kind, id, expiresAt }) =>
+        problem(
+          `Vault will delete ${kind} ${id} on ${expiryDate(expiresAt)} (delete_version_after)`,
+          '`plenum plan` prints the commands that prevent it',
+        ),
+      ),
+      ...(hidden.length === 0 ? [] : [notChecked(`${entryCount(hidden)} that this login may not see`)]),
+    ],
+  )
+}
+
+/** For somebody who may not apply, and whose `.env` is not the one that counts: only the versions of entries. */
+export function driftOfVersions({ changed }: EntryStates): StatusSection {
+  return section('drift', null, [
+    ...listed(changed.map(addressOfEntry), 'changed in Vault', "the hub's operator resolves it with `plenum plan`"),
+    notChecked("values, policies and roles, which need the operator's login"),
+  ])
+}
+
+/** Makes the plan of `plenum plan`. Without the values that plenum.yaml refers to, it judges entries as the monitor does. */
+export async function driftSection(session: Session, states: EntryStates, isStopped: boolean): Promise<StatusSection> {
+  const warnings: StatusFinding[] = []
+  const observer: Observer = {
+    tell(event) {
+      if (event.kind !== 'warning') return
+      if (event.code === 'apply-left-to-operator') warnings.push(note(event.text, event.hint))
+      if (event.code === 'revocation-in-force') warnings.push(problem(event.text, event.hint))
+    },
+  }
+  const open = withValues(session)
+  const hasValues = typeof open !== 'string'
+  const plan = await (hasValues ? planAll(open, { ...session, observer }) : planSettings({ ...session, observer }))
+  const missing = new Set(states.missing.map(addressOfEntry))
+  const present = (all: readonly { readonly address: Address }[]) =>
+    all.map(({ address }) => address).filter((address) => !missing.has(address))
+  const changed = [...present(plan.drifted), ...(hasValues ? [] : states.changed.map(addressOfEntry))]
+  const atStart = isStopped ? plan.changes.filter(isOfAdministrator) : []
+  const blocked = groupBy(plan.blocked, ({ hint }) => hint)
+  const pending = await unlessDenied(() => readPending(session))
+  const findings = [
+    ...(pending === 'hidden'
+      ? [notChecked('pending revocations, which this login may not see')]
+      : pending.map(pendingProblem).map(({ message, hint }) => problem(message, hint))),
+    ...warnings,
+    ...listed(changed, 'changed in Vault', OVERWRITE),
+    ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
+    ...listed(present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied', 'run `plenum apply`'),
+    ...[...blocked].flatMap(([hint, all]) =>
+      listed(
+        all.map(({ address }) => address),
+        'blocked',
+        hint,
+      ),
+    ),
+    ...(hasValues ? [] : [notChecked(`values, because ${open}`)]),
+    ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)}: this login may not see that`)]),
+  ]
+  const isEqual = findings.length === 0 && missing.size === 0
+  return section('drift', isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : null, findings)
+}
+
+/** Returns the reason if a value is not available here. */
+function withValues(hub: OpenHub): OpenHub | string {
+  try {
+    return reopenHub(hub, 'required')
+  } catch (error) {
+    if (!(error instanceof ProblemsError)) throw error
+    return `${plural(error.problems.length, 'reference')} cannot be resolved here; see \`plenum plan\``
+  }
+}
+
+async function planAll(open: OpenHub, { client, observer, signal }: Session): Promise<Plan> {
+  const { hub, ...wanted } = await wantedOf(open, { resolved: resolveIncluded(open), client, observer, signal })
+  return compareWithVault(hub, { ...wanted, overwrite: false, atOnce: true })
+}
+
+const addressOfEntry = ({ kind, id }: Entry): Address => addressOf(kind, id)
+
+const entryCount = ({ length }: readonly Entry[]): string => plural(length, 'entry', 'entries')
+
+function listed(addresses: readonly Address[], what: string, hint: string): StatusFinding[] {
+  const names = [...new Set(addresses)].map((one) => (/^(?:connection|variable|secret):/.test(one) ? idOf(one) : one))
+  return names.length === 0 ? [] : [problem(`${names.length} ${what}: ${abridged(names, 3)}`, hint)]
+}

@@ -1,0 +1,236 @@
+/**
+ * `plenum status`: runs the monitor's checks once with the user's own login, and sorts the results into sections. It leaves
+ * out the checks that log in as other roles or read audit logs, and changes nothing.
+ */
+import { describeFailure, type Problem } from '../../base/findings/failure.ts'
+import { plural } from '../../base/text/plural.ts'
+import { rightsOn, unlessDenied } from '../../core/apply/index.ts'
+import { readClusterFolder } from '../../core/cluster/folder.ts'
+import { nameOf, parseName, type Session } from '../../core/entries/find.ts'
+import { describeHolder, identify, type Identity } from '../../core/runtime/identity.ts'
+import { type OperationOptions, silent } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { findMissingStore } from '../../core/runtime/missing-store.ts'
+import { hasStore, requireStoreConsent } from '../../core/runtime/store-location.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { isConfined, ownFolder } from '../../hub/index.ts'
+import { readMounts } from '../../vault/index.ts'
+import type { NodeState } from '../cluster/index.ts'
+import { readEntryStates } from './drift.ts'
+import { checkBackup, checkCredentials, checkMembers, secondsUntil } from './inside.ts'
+import { firingOf } from './model/alerts.ts'
+import type { MetricName, Sample } from './model/metrics.ts'
+import {
+  alertFindings,
+  BACK_UP,
+  note,
+  notChecked,
+  problem,
+  section,
+  type SectionName,
+  SECTIONS,
+  spanText,
+  type StatusFinding,
+  type StatusSection,
+} from './model/status.ts'
+import { judgeNodes, nodesOf } from './outside.ts'
+import { checkRotations } from './rotations.ts'
+import { driftOfVersions, driftSection, entriesSection } from './status-entries.ts'
+
+/** Why the later sections are not checked, by the section that failed. */
+const AFTER_FAILURE = {
+  server: 'Vault is unavailable',
+  login: 'not logged in',
+  entries: 'fix the entries first',
+} as const
+const DENIED = "needs the operator's login"
+
+/** Returns every section, in the order of `SECTIONS`. A check that fails is a problem in its section. */
+export async function readStatus(hub: OpenHub, { signal }: Pick<OperationOptions, 'signal'>): Promise<StatusSection[]> {
+  const done = new Map<SectionName, StatusSection>()
+  const finish = (reason: string) => SECTIONS.map((name) => done.get(name) ?? section(name, null, [notChecked(reason)]))
+  let step: keyof typeof AFTER_FAILURE = 'server'
+  try {
+    const nodes = await nodesOf(hub, signal)
+    const isStopped = nodes.length === 0
+    if (isStopped) requireStoreConsent(hub)
+    const missing = isStopped ? findMissingStore(hub) : undefined
+    if (missing !== undefined) {
+      done.set('server', section('server', null, [problem(missing.message, missing.hint)]))
+      return finish('there is no store')
+    }
+    if (isStopped && !hasStore(hub.run.home) && !hub.stores.copies.includes(hub.environment)) {
+      const hint = '`plenum run -- COMMAND` or `plenum up` starts it'
+      done.set('server', section('server', null, [note('embedded, never started', hint)]))
+      return finish('nothing is stored yet')
+    }
+    const { problems, isServing } = judgeNodes(nodes)
+    const server = serverSection(hub, nodes, problems)
+    done.set('server', server)
+    if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
+    // A stopped server needs no login, so a failure is one of its store.
+    if (!isStopped) step = 'login'
+    await withVault({
+      hub,
+      observer: silent,
+      isLook: true,
+      async work(endpoint, client) {
+        const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
+        const identity = isStopped ? undefined : await identify(hub, endpoint, client, signal)
+        done.set(
+          'login',
+          section('login', identity === undefined ? 'the operator, on this machine' : describeLogin(identity)),
+        )
+        if (nodes.length > 1 && problems.length === 0)
+          done.set(
+            'server',
+            await guarded('server', signal, () => membersSection(session, server.summary), server.summary),
+          )
+        step = 'entries'
+        for (const one of await checkInside(session, identity)) done.set(one.name, one)
+      },
+    })
+  } catch (error) {
+    signal.throwIfAborted()
+    done.set(step, section(step, null, problemsOf(error)))
+  }
+  return finish(AFTER_FAILURE[step])
+}
+
+async function checkInside(session: Session, identity: Identity | undefined): Promise<StatusSection[]> {
+  const mounts = await unlessDenied(() => readMounts(session.client, session.signal))
+  if (mounts !== 'hidden' && !mounts.has(`${session.mount}/`)) {
+    const hint = isConfined(session.target) ? 'give the administrator `plenum admin --offline`' : 'run `plenum up`'
+    return [section('entries', null, [problem(`the hub is not set up: Vault has no mount ${session.mount}`, hint)])]
+  }
+  const isTeammate = identity !== undefined && identity.privilege === undefined && identity.grants.length > 0
+  const states = readEntryStates(session)
+  const run = (name: SectionName, check: () => Promise<StatusSection>) => guarded(name, session.signal, check)
+  const runForOperator: typeof run = async (name, check) =>
+    isTeammate ? section(name, null, [notChecked(DENIED)]) : run(name, check)
+  return Promise.all([
+    run('entries', async () => entriesSection(session, await states)),
+    run('drift', async () =>
+      isTeammate ? driftOfVersions(await states) : driftSection(session, await states, identity === undefined),
+    ),
+    runForOperator('credentials', () => credentialsSection(session, identity === undefined)),
+    runForOperator('rotations', () => rotationsSection(session)),
+    runForOperator('backup', () => backupSection(session)),
+  ])
+}
+
+/** `known` is what the section shows if the login may not make the check. */
+async function guarded(
+  name: SectionName,
+  signal: AbortSignal,
+  check: () => Promise<StatusSection>,
+  known: string | null = null,
+): Promise<StatusSection> {
+  try {
+    const result = await unlessDenied(check)
+    if (result !== 'hidden') return result
+    return section(name, known, [notChecked(name === 'server' ? `replication, which ${DENIED}` : DENIED)])
+  } catch (error) {
+    signal.throwIfAborted()
+    return section(name, null, problemsOf(error))
+  }
+}
+
+function problemsOf(error: unknown): StatusFinding[] {
+  return describeFailure(error).problems.map(({ message, hint }) => problem(message, hint))
+}
+
+function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: readonly Problem[]): StatusSection {
+  const [first] = nodes
+  if (first === undefined) {
+    // Only a hub with `store` has its server started by `plan`, `apply` and the commands for entries.
+    const hint = hub.hub.store === undefined ? 'most other commands need `plenum up --detach` first' : undefined
+    return section('server', null, [note('embedded, stopped; `plenum run` starts it when needed', hint)])
+  }
+  const isEmbedded = hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR')
+  if (problems.length > 0) {
+    const found = problems.map(({ code, message, hint }) => {
+      const text = message.replace(/^GET \S+: /, '')
+      if (isEmbedded) return problem(text, 'run `plenum down`, then `plenum up`')
+      // The error about a single address has its own advice.
+      return problem(text, nodes.length === 1 && code === 'cluster-node-unreachable' ? undefined : hint)
+    })
+    return section('server', null, found)
+  }
+  const { address } = nodes.find(({ state }) => state === 'active') ?? first
+  if (nodes.length > 1) return section('server', `${nodes.length} nodes, unsealed, led by ${address}`)
+  return section('server', isEmbedded ? `embedded, running at ${address}` : `${address}, unsealed`)
+}
+
+async function membersSection(session: Session, summary: string | null): Promise<StatusSection> {
+  const { samples = [] } = await checkMembers(session)
+  const found = samples.flatMap(({ notes }) => notes).map((text) => problem(text, 'run `plenum cluster status`'))
+  return section('server', summary, found)
+}
+
+function describeLogin(identity: Identity): string {
+  const { grants, source, expiresAt } = identity
+  const roles = grants.map(({ right, project = 'all projects' }) => `${right} in ${project}`)
+  // These logins are renewed by each command.
+  const isRepeated = source === 'embedded' || (identity.method === 'approle' && source === 'auth')
+  const expiry = expiresAt === undefined || isRepeated ? '' : `, expires in ${spanText(secondsUntil(expiresAt))}`
+  return `${describeHolder(identity)}${roles.length === 0 ? '' : ` (${roles.join(', ')})`}${expiry}`
+}
+
+function findingsOf(session: Session, samples: readonly Sample[]): StatusFinding[] {
+  return alertFindings(firingOf(samples), (address) => {
+    const { kind, id } = parseName(address)
+    return kind === undefined ? id : nameOf(session, { kind, id })
+  })
+}
+
+/** Infinity if there is no such sample. */
+function least(samples: readonly Sample[], ...metrics: MetricName[]): number {
+  return samples.reduce((low, { metric, value }) => (metrics.includes(metric) ? Math.min(low, value) : low), Infinity)
+}
+
+/** An embedded server replaces the operator's secret ID when it starts. */
+async function credentialsSection(session: Session, isStopped: boolean): Promise<StatusSection> {
+  const { samples: all = [], gaps = [] } = await checkCredentials(session)
+  const samples = all.filter(({ labels }) => !isStopped || labels['role'] !== 'operator')
+  const found = findingsOf(session, samples)
+  if (gaps.length > 0)
+    return section('credentials', null, [
+      ...found,
+      notChecked(`${plural(gaps.length, 'role')} that this login may not see`),
+    ])
+  const left = least(samples, 'plenum_credential_left_seconds', 'plenum_certificate_left_seconds')
+  const summary = left === Infinity ? 'none that expire' : `the next expires in ${spanText(left)}`
+  return section('credentials', found.length === 0 ? summary : null, found)
+}
+
+async function rotationsSection(session: Session): Promise<StatusSection> {
+  const { samples = [] } = await checkRotations(session)
+  const found = findingsOf(session, samples)
+  // The check passes over rotations without a rule if it may not list them.
+  const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
+  if ((await rightsOn(session.client, [records], session.signal))(records, 'list') === false)
+    found.push(notChecked(DENIED))
+  const left = least(samples, 'plenum_rotation_left_seconds')
+  if (found.length > 0) return section('rotations', null, found)
+  if (left <= 0) return section('rotations', null, [note('a rotation is due', 'run `plenum rotate --due`')])
+  return section('rotations', left === Infinity ? 'none due' : `the next is due in ${spanText(left)}`)
+}
+
+/** Only a cluster that Plenum set up must have backups: a laptop may need none, and a company backs up its own Vault. */
+async function backupSection(session: Session): Promise<StatusSection> {
+  const { samples = [] } = await checkBackup(session)
+  const isRequired = readClusterFolder({ hub: session.hub.file, environment: session.environment }) !== undefined
+  const [never, untested] = (['plenum_backup_age_seconds', 'plenum_proven_backup_age_seconds'] as const).map((name) =>
+    samples.find(({ metric, value, notes }) => metric === name && value === Infinity && notes.length === 0),
+  )
+  const counted = samples.filter((one) => one !== never && (one !== untested || (isRequired && never === undefined)))
+  const found = findingsOf(session, counted)
+  if (never !== undefined) {
+    const none = (isRequired ? problem : note)('none made with Plenum', BACK_UP)
+    return section('backup', null, [...found, none])
+  }
+  if (found.length > 0) return section('backup', null, found)
+  const age = spanText(least(samples, 'plenum_backup_age_seconds'))
+  return section('backup', `${age} ago${untested === undefined ? '' : ', restore not tested'}`)
+}

@@ -1,0 +1,90 @@
+/** `plenum status` on a laptop: each problem of an embedded hub, and the command that it advises. */
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { newPlace, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+const place = newPlace()
+const at = (name: string): string => join(place.hub, name)
+const run = (line: string) => plenum(place, line.split(' '))
+const edit = (old: string, now: string) =>
+  writeFileSync(at('plenum.yaml'), readFileSync(at('plenum.yaml'), 'utf8').replace(old, now))
+
+async function status(expected: number): Promise<string> {
+  const { stdout, stderr, status: exit } = await run('status')
+  expect({ exit, stderr }, stdout).toEqual({ exit: expected, stderr: '' })
+  expect(stdout).not.toContain('planted')
+  return stdout
+}
+
+afterAll(() => run('down'))
+
+it('says that a new hub was never started, and creates nothing', async () => {
+  expect(await status(0)).toMatch(/never started[^]*\?\? +The rest +not checked/)
+  expect([existsSync(place.run), existsSync(place.unseal)]).toEqual([false, false])
+})
+
+it('finds no problem after the first add, before the server has ever run', async () => {
+  const other = newPlace()
+  rmSync(join(other.hub, 'plenum.yaml'))
+  for (const line of ['init', 'add variable token --yes', 'status'])
+    expect(await plenum(other, line.split(' '), { input: 'planted' }), line).toMatchObject({ status: 0 })
+})
+
+it('finds nothing wrong with a hub that is up', async () => {
+  await plenum(place, [...UP, '--detach'])
+  expect((await status(0)).replace(/:\d+/, ':PORT')).toMatchInlineSnapshot(`
+    "demo (dev): no problems
+
+    ok  Server       embedded, running at http://127.0.0.1:PORT
+    ok  Login        the operator role
+    ok  Entries      2 of 2 in Vault
+    ok  Drift        none: Vault matches plenum.yaml
+    ok  Credentials  the next expires in 29 days
+    ok  Rotations    none due
+    --  Backup       none made with Plenum
+                     > \`plenum backup --to DIR --recipient KEY --prove\`
+    "
+  `)
+})
+
+it('reports what is missing or not applied, until apply', async () => {
+  edit('"AAPL,MSFT"', 'AAPL\n      fresh: one')
+  writeFileSync(at('.env'), 'TRADING_KEY=planted-second-key\n')
+  const shown = await status(1)
+  expect(shown).toMatch(/!! +Entries +1 missing: fresh\n +> run `plenum apply`/)
+  expect(shown).toMatch(
+    /!! +Drift +2 not applied: project_trading_key, project_trading_symbols\n +> run `plenum apply`/,
+  )
+  expect((await run('status --json')).stdout).not.toContain('planted')
+  await run('apply --yes')
+  await status(0)
+})
+
+it('says that it did not compare values when .env is absent', async () => {
+  renameSync(at('.env'), at('away'))
+  const shown = await status(0)
+  renameSync(at('away'), at('.env'))
+  expect(shown).toMatch(/no problems in what was checked[^]*\?\? +Drift +not checked: values/)
+})
+
+it('reports a revocation that is in force', async () => {
+  await run('revoke fresh --yes')
+  expect(await status(1)).toContain('`plenum revoke variable:fresh --lift`')
+  await run('revoke variable:fresh --lift --yes')
+  await status(0)
+})
+
+it('reads the store of a stopped server, and leaves it as it is', async () => {
+  await run('down')
+  const before = readFileSync(join(place.vault, 'data.mdb'))
+  expect(await status(0)).toMatch(/-- +Server +embedded, stopped[^]*ok +Entries +3 of 3 in Vault/)
+  expect(readFileSync(join(place.vault, 'data.mdb')).equals(before)).toBe(true)
+})
+
+it('reports a store that has vanished', async () => {
+  rmSync(place.run, { recursive: true })
+  expect(await status(1)).toMatch(/!! +Server +the store of dev has disappeared/)
+})
