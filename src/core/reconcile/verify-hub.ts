@@ -27,7 +27,7 @@ import { type OpenHub, requireProject, shown } from '../runtime/open-hub.ts'
 import { openClient } from '../runtime/endpoint.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
 import { type VerificationOptions, verifyWithCredentials } from './verify-roles.ts'
-import { withVault } from '../runtime/with-vault.ts'
+import { warnIfStopped, withVault } from '../runtime/with-vault.ts'
 import { requireNonePending } from './verify-revocations.ts'
 
 export interface VerifyHubOptions extends OperationOptions {
@@ -59,6 +59,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
   const access = accessOf(hub.hub, hub.target)
   const key = fingerprintKey()
+  await warnIfStopped(hub, observer)
   return withVault({
     hub,
     observer,

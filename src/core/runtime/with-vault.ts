@@ -8,7 +8,7 @@ import { addressAt, orFreePort, settlePort } from './ports.ts'
 import { findRunning } from './running.ts'
 import { type Endpoint, endpointOf } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
-import type { Observer } from './observer.ts'
+import { type Observer, warn } from './observer.ts'
 import { connect, type Job } from './connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 
@@ -55,6 +55,16 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
     await checkNamespace(hub, endpoint, client, options.observer)
     return work(endpoint, client)
   })
+}
+
+/** For checks of what Airflow gets. In a hub with `store` they pass on a server of their own, which Airflow cannot reach. */
+export async function warnIfStopped(hub: OpenHub, observer: Observer): Promise<void> {
+  if (hub.hub.store === undefined || !(await mustStart({ hub, observer }))) return
+  warn(
+    observer,
+    'the embedded server is not running, so this checks its store',
+    'Airflow can read it only under `plenum run` or after `plenum up`',
+  )
 }
 
 async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unknown>, 'work'>) {

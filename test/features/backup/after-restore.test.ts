@@ -265,7 +265,7 @@ teams: apart\n`,
 it('reads what version 1 has stored', async () => {
   const path = join(import.meta.dirname, '../../vectors/backup')
   const hub = (await backupsOf(goodPlace())).open()
-  const stored = { ...hub, run: { ...hub.run, path } }
+  const stored = { ...hub, run: { ...hub.run, path, data: path } }
   const { state, events } = await readStoredLog(folderPlace(path), OWNER)
   expect([state, new Set(events.map(({ kind }) => kind)).size]).toEqual(['ok', 6])
   expect(readLocalLog(stored)).toEqual(events)

@@ -264,7 +264,7 @@ it('reads what version 1 has stored', async () => {
   const { hub, how, inVault } = await laptop()
   const path = join(import.meta.dirname, '../../vectors/backup')
   expect(await listBackups(hub, { ...how, place: path })).toMatchObject([{ server: 'plenum', proof: { entries: 3 } }])
-  const restoring = { ...hub, run: { ...hub.run, path } }
+  const restoring = { ...hub, run: { ...hub.run, path, data: path } }
   expect(readFirstKeys(restoring, Buffer.from('a snapshot'))?.keys.map((key) => key.reveal())).toEqual(['share'])
   expect(() => readFirstKeys(restoring, Buffer.from('another'))).toThrow('another backup')
   const last = { name: 'demo-dev-20260131T020000.000Z', place: 's3://safe', takenAt: 1_769_824_800_000 }

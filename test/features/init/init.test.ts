@@ -39,7 +39,11 @@ describe('plenum init', () => {
     const after = read(place)
     expect(after).toBe(before.replace('connections: {}', 'connections:\n      db: { external: true }'))
     expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0, stderr: '' })
+    const whileUp = await plenum(place, ['verify'])
     await plenum(place, ['down'])
+    expect(whileUp.stderr).not.toContain('not running')
+    for (const check of [['verify'], ['why', 'db']])
+      expect(await plenum(place, check)).toMatchObject({ status: 0, stderr: expect.stringContaining('is not running') })
 
     expect(await init(place, '--yes', '--name', 'other')).toMatchObject({
       status: 0,
