@@ -197,7 +197,7 @@ it('a rotation that fails halfway says that the value may have changed', async (
 
 it('a mistyped token gets no advice about the embedded server', async () => {
   const { status, stderr } = await plenum(smallHub(), 'plan', { VAULT_TOKEN: 'hvs.mistyped' })
-  expect([status, stderr]).toEqual([1, expect.stringContaining('vault token lookup')])
+  expect([status, stderr]).toEqual([1, expect.stringContaining('plenum whoami')])
   expect(stderr).not.toMatch(/embedded|plenum down/)
 })
 

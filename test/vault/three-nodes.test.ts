@@ -119,7 +119,9 @@ it('reports an unfinished restore without a token, and does not depend on a sess
 
   await c.ask((client) => client.request('POST', 'auth/token/revoke-self'))
   expect((await clusterStatus(c.hub, c.how())).members).toHaveLength(3)
-  await plenum('cluster login --password-file -', PASSWORD)
+  expect(await plenum('cluster login --password-file - --json', PASSWORD)).toMatch(
+    /"expiresAt": \d+,[^]*"admin": "admin"/,
+  )
 })
 
 it('tests a backup, and restores it after all nodes are lost', async () => {

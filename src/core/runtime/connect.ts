@@ -207,7 +207,9 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
   const credentials = readCredentials(files)
   if (credentials === undefined) {
     throw new CommandError('operator-credentials-missing', `no operator credentials in ${files.folder}`, {
-      hint: "if this is your server, `plenum down`, then `plenum up` issues new ones; on somebody else's, run `plenum login`",
+      hint: existsSync(hub.config.unsealKey(storeId))
+        ? '`plenum down`, then `plenum up` issues new ones; or give a token with VAULT_TOKEN'
+        : "this is somebody else's server: run `plenum login`",
     })
   }
   return appRoleTokens(credentials)
