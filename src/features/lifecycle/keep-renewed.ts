@@ -13,7 +13,9 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
   let renewing = Promise.resolve()
   let isFailing = false
   const after = (ms: number): void => {
-    timer = setTimeout(() => (renewing = renew()), ms)
+    timer = setTimeout(() => {
+      renewing = renew()
+    }, ms)
   }
   const renew = async (): Promise<void> => {
     try {

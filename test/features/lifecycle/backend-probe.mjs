@@ -20,4 +20,4 @@ async function read(key) {
 }
 
 const keys = process.argv.length > 2 ? process.argv.slice(2) : createInterface({ input: process.stdin })
-for await (const key of keys) console.log(await read(key).catch(() => 'unreachable'))
+for await (const key of keys) process.stdout.write(`${await read(key).catch(() => 'unreachable')}\n`)
