@@ -3,12 +3,19 @@
  * this machine has the role's credentials, and otherwise with the user's own login.
  *
  * Invariants: Vault has accepted the login before Airflow gets it, and a role that Vault refuses is never replaced by the
- * user's login. The environment has no credential: that is in a private folder, which is removed afterwards.
+ * user's login. The credential is in a private folder, which is removed afterwards.
  */
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type AirflowSettings, backendKwargs, environmentName, secretsSettings } from '../../airflow/index.ts'
-import { platformKwargsText, type SettingsOptions, tokenKwargsText } from '../../airflow/settings.ts'
+import {
+  platformKwargsText,
+  readsKwargsCommand,
+  type SettingsOptions,
+  tokenKwargsText,
+  withInlineKwargs,
+} from '../../airflow/settings.ts'
+import type { Json } from '../../base/sensitive/index.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { accessOf, centralReader, type HubRole, readerOfProject, roleOf } from '../../hub/index.ts'
 import { lookupSelf, type TokenProvider } from '../../vault/index.ts'
@@ -115,8 +122,7 @@ async function asRole(
     local.platform === undefined
       ? backendKwargs({ ...local, ...requireCredentials(hub, role, endpoint.storeId) }).reveal()
       : platformKwargsText(local, local.platform)
-  writePrivateFile(local.kwargsFile, kwargs)
-  return { settings: secretsSettings(local), own: undefined }
+  return { settings: settingsWith(kwargs, local), own: undefined }
 }
 
 async function asUser(
@@ -137,8 +143,16 @@ async function asUser(
   const identity = await refresh()
   // A person's Airflow has its own database and keys, and could not read those of the hub's Airflow.
   const personal = { ...local, platform: undefined, options: [], configPath: undefined }
-  writePrivateFile(local.kwargsFile, tokenKwargsText(personal, tokenFile))
-  return { settings: secretsSettings(personal), own: { identity, refresh } }
+  return { settings: settingsWith(tokenKwargsText(personal, tokenFile), personal), own: { identity, refresh } }
+}
+
+/** An Airflow that cannot read its keyword arguments from a file gets them in its environment. */
+function settingsWith(kwargs: string, options: SettingsOptions): AirflowSettings {
+  const settings = secretsSettings(options)
+  if (!readsKwargsCommand(options.airflowVersion))
+    return withInlineKwargs({ ...settings, warnings: [] }, JSON.parse(kwargs) as Record<string, Json>)
+  writePrivateFile(options.kwargsFile, kwargs)
+  return settings
 }
 
 /** Also removes the folders of commands that were killed. */

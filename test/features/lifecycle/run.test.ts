@@ -177,6 +177,13 @@ describe('the Python of the command', () => {
     expect(Object.keys(JSON.parse(stdout))).not.toContain('use_team_secrets_path')
   })
 
+  it('gets the keyword arguments in a variable if its Airflow cannot read them from a file', async () => {
+    const place = await newHub()
+    edit(place, 'version: "3.3", provider: "4.8"', 'version: "2.5", provider: "3.3"')
+    const { stdout } = await plenum(place, ['run', '--', 'printenv', 'AIRFLOW__SECRETS__BACKEND_KWARGS'])
+    expect(JSON.parse(stdout)).toMatchObject({ auth_type: 'approle', secret_id: expect.any(String) })
+  })
+
   it('is missing', async () => {
     const place = newPlace()
     const ran = await plenum(place, ['run', '--', 'airflow', 'standalone'], { env: { PATH: place.home } })
