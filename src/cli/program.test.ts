@@ -1,9 +1,22 @@
 import type { Command } from 'commander'
 import { expect, it } from 'vitest'
 import { describeFailure } from '../base/findings/failure.ts'
+import { HELP_GROUPS } from './help.ts'
+import * as COMMANDS from './commands.ts'
 import { buildProgram } from './program.ts'
+import { COMMAND_SYNONYMS } from './suggestions.ts'
 
 const newProgram = (): Promise<Command> => buildProgram([], process, () => undefined)
+const names = [...Object.values(COMMANDS).map(({ name }) => name), 'completion']
+
+it('the help has each command in one group', () => {
+  expect(HELP_GROUPS.flatMap(({ commands }) => commands).toSorted()).toEqual(names.toSorted())
+})
+
+it('synonyms lead to commands, and hide none', () => {
+  expect(COMMAND_SYNONYMS.filter(([ours]) => !names.includes(ours))).toEqual([])
+  expect(COMMAND_SYNONYMS.flatMap(([, theirs]) => theirs.split(' ')).filter((word) => names.includes(word))).toEqual([])
+})
 
 it.each([
   ['get warehouse', '`plenum show`'],

@@ -80,7 +80,10 @@ export function readDocument(file: string, { text, document, lines }: ParsedText
   const findings = new Findings(locate)
   const broken = [...document.errors, ...document.warnings]
   const odd = broken.length === 0 ? undefined : noBreakSpace(text)
+  // After a value, the parser takes a line that begins with a tab for more of that value, and blames the line above.
+  const tab = broken.some(({ code }) => code === 'MULTILINE_IMPLICIT_KEY') ? text.search(/^\t+[^\s#]/m) : -1
   if (odd !== undefined) findings.errorAt(positionOf(odd), [], NO_BREAK_SPACE)
+  else if (tab !== -1) findings.errorAt(positionOf(tab), [], describeSyntaxError('TAB_AS_INDENT'))
   else for (const { code, pos } of broken) findings.errorAt(positionOf(pos[0]), [], describeSyntaxError(code))
   if (broken.length > 0) return { plain: undefined, findings, locate, has: () => false, projectFiles: NO_FILES }
   const reader = new NodeReader(index, findings, positionOf, above)

@@ -75,6 +75,8 @@ const EXPLAIN_VALUE: Readonly<Record<FieldKind, (raw: Json, path: DocPath, findi
 
 function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   const key = path.at(-1)
+  if (path.length === 0 && raw === null)
+    return { code: 'hub-type', text: 'the file is empty', hint: 'delete it and run `plenum init`' }
   if (path.length === 1 && key === 'version')
     return { code: 'hub-version', text: 'this version of the file format is not known', hint: 'write  version: 1' }
   if (path.length === 1 && key === 'teams')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { project } from './hub-text.helper.ts'
+import { load, project, shownMessages } from './hub-text.helper.ts'
 import { readHubText } from './hub-text.ts'
 
 const TEXT = project('variables: { a: b }')
@@ -9,4 +9,11 @@ it.each([
   ['Markdown', ['```yaml', TEXT, '```'].join('\n')],
 ])('names the cause when plenum.yaml has %s', (cause, text) => {
   expect(readHubText('/hub/plenum.yaml', text)).toMatchObject({ error: { text: expect.stringContaining(cause) } })
+})
+
+it.each([
+  ['', 'plenum.yaml:1:1: the file is empty'],
+  ['airflow:\n  version: 2.10\n\tprovider: 4.8\n', 'plenum.yaml:3:1: a tab cannot indent'],
+])('names the cause for %j', (text, message) => {
+  expect(shownMessages(load(text))).toEqual([expect.stringContaining(message)])
 })
