@@ -131,6 +131,16 @@ it('rotates what a role could read through a copy, and goes on after a rotation 
   expect(await hub.read('connections/analytics/prices')).not.toEqual(before)
 })
 
+it('shuts out a person with the role read, also from what is shared with their project', async () => {
+  await changePerson(hub.open(), 'viewer', { kind: 'add', right: 'read', projects: ['analytics'] }, agreeing())
+  const token = await tokenOf(hub, `${own}-read-analytics`, `${own}-person-viewer`)
+  const path = `${hub.name}/data/airflow/connections/shared/logs`
+  expect((await hub.target.request('GET', path, { token })).status).toBe(200)
+  await revoking('viewer')
+  expect([(await hub.target.request('GET', path, { token })).status, await readable(hub, token)]).toEqual([403, []])
+  await lifting('viewer')
+})
+
 it('shuts out one person, against the more specific rules of a policy that others keep', async () => {
   await changePerson(hub.open(), 'analyst', { kind: 'add', right: 'edit', projects: ['trading'] }, agreeing())
   const body = { password: 'chosen by the person' }
