@@ -112,9 +112,11 @@ const TABLE = parseTable({
   'features/revoke': 'features/people features/rotate',
   'features/rotate/model': 'airflow/db base/system core/audit-log node:crypto zod',
   'features/server/cli': 'testing',
+  'features/services/cli': 'features/lifecycle/cli',
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db core/store hub sources/read sources/read/airflow-db vault node:crypto',
   'features/test/model': 'airflow airflow/db airflow/detect hub',
+  'features/ui/cli': 'features/lifecycle/cli',
   'features/uses': 'features/doctor',
   // The build of the web UI fails if the code that it takes from these parts needs Node.
   web: 'airflow core/access core/apply core/store hub server/policy vault preact',

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { sensitive } from '../../base/sensitive/index.ts'
+import { ADMINISTRATORS } from '../../hub/index.ts'
 import { configFolder } from './config-folder.ts'
 import { readSession, saveSession } from './saved-session.ts'
 
@@ -39,4 +40,10 @@ it('opens an expired session that records its method', () => {
   const method = '{"kind":"password","mount":"plenum-quay","name":"pat"}'
   writeFileSync(FILE, `{"version":1,"token":"canary","method":${method},"expiresAt":2,"renewAt":1,"isPrinted":true}`)
   expect(readSession(user, PLACE)).toMatchObject({ method: JSON.parse(method), renewAt: 1, isPrinted: true })
+})
+
+it("ignores an administrator's expired session, so that scripts on that machine go on with `auth`", () => {
+  const method = { kind: 'password', mount: ADMINISTRATORS.mount, name: 'admin' } as const
+  saveSession(user, PLACE, { token: sensitive('canary'), method, expiresAt: 1 })
+  expect(readSession(user, PLACE)).toBeUndefined()
 })

@@ -9,6 +9,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { ADMINISTRATORS } from '../../hub/index.ts'
 import type { VaultClientOptions } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from './open-hub.ts'
@@ -48,8 +49,8 @@ export interface SavedSession {
 export const NEVER: number = Number.MAX_SAFE_INTEGER
 
 /**
- * Also returns an expired session, so that commands report it instead of using another login. Older releases left theirs
- * behind on machines that rely on another login, so those count as absent once they have expired.
+ * Also returns an expired session, so that commands report it instead of using another login. An administrator's counts
+ * as absent then, because `cluster harden` and `cluster login` leave one on machines whose scripts rely on `auth`.
  * @throws {CommandError}
  */
 export function readSession(user: User, place: SessionLocation): SavedSession | undefined {
@@ -63,7 +64,8 @@ export function readSession(user: User, place: SessionLocation): SavedSession | 
       hint: '`plenum login` replaces it, and `plenum logout` removes it',
     })
   const method = parseMethod(stored['method'])
-  if (method === undefined && expiresAt <= Date.now()) return undefined
+  const isAdministrators = method === undefined || (method.kind === 'password' && method.mount === ADMINISTRATORS.mount)
+  if (isAdministrators && expiresAt <= Date.now()) return undefined
   return {
     token: sensitive(token),
     expiresAt,

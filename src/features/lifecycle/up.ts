@@ -20,9 +20,13 @@ import { connect } from '../../core/runtime/connect.ts'
 import { isLocked } from '../../server/storage/lock.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** Held by a `plenum run` while the embedded server runs in its process. */
+/** Held by a command such as `plenum run` while the embedded server runs in its process. */
 export function temporaryLock({ run }: OpenHub): string {
   return join(run.home, 'temporary.lock')
+}
+
+export function isTemporary(hub: OpenHub): boolean {
+  return isLocked(temporaryLock(hub))
 }
 
 /** Where a hub is brought up. */
@@ -47,10 +51,10 @@ export async function placeToBringUp(
       'unset VAULT_ADDR to use the embedded server everywhere',
     )
   const running = await findRunning(hub.run)
-  if (running !== undefined && isLocked(temporaryLock(hub)))
+  if (running !== undefined && isTemporary(hub))
     warn(
       observer,
-      `this server belongs to a \`plenum run\` (process ${running.pid}), and stops when that command ends`,
+      `this server was started for one command (process ${running.pid}), and stops when that ends`,
       `run \`${callFor('up', hub)}\` again afterwards to keep a server running`,
     )
   if (running !== undefined) rememberStore(hub, running.storeId, observer)

@@ -14,6 +14,8 @@ export interface ServiceChoice extends HubOptions {
   readonly project?: string | undefined
   /** A credential folder, in place of hub, environment and project. */
   readonly credentials?: string | undefined
+  /** Where the embedded server listens, if that may not be the address in the credential folder. */
+  readonly address?: string | undefined
   /** Default: all of the project. */
   readonly secret?: readonly string[] | undefined
   /** Stands before the name of each variable. */
@@ -23,7 +25,7 @@ export interface ServiceChoice extends HubOptions {
 export async function findService(choice: ServiceChoice, observer: Observer): Promise<FoundService> {
   if (choice.credentials) return inFolder(choice.credentials, processEnvOf(choice))
   // An operator's shell may point at another Vault, which must not get this environment's credentials.
-  const env = { ...processEnvOf(choice), VAULT_ADDR: undefined, VAULT_NAMESPACE: undefined }
+  const env = { ...processEnvOf(choice), VAULT_ADDR: choice.address, VAULT_NAMESPACE: undefined }
   const current = currentFolder(choice)
   if (current !== undefined) return inFolder(current, env)
   const { openHub } = await import('../../core/runtime/open-hub.ts')

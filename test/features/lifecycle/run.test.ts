@@ -111,7 +111,7 @@ describe('plenum run on the embedded server', () => {
     const runs = [start(place, PROBE), start(place, PROBE)]
     for (const one of runs) expect(await one.ask(KEY)).toBe(VALUE)
     const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
-    expect((await plenum(place, ['up', '--detach'])).stderr).toContain(`belongs to a \`plenum run\` (process ${pid})`)
+    expect((await plenum(place, ['up', '--detach'])).stderr).toContain(`for one command (process ${pid})`)
     const [owner, other] = runs[0].child.pid === pid ? runs : runs.toReversed()
     expect((await owner.end()).status).toBe(0)
     await vi.waitFor(async () => expect(await other.ask(KEY)).toBe(VALUE), WAIT)
@@ -154,6 +154,28 @@ describe('plenum run on the embedded server', () => {
     const refused = await plenum(place, ['run', '--', 'true'])
     expect(refused).toMatchObject({ status: 2, stderr: expect.stringContaining('projects: sales, trading') })
     expect((await plenum(place, ['run', '--project', 'sales', '--', ...PROBE, 'quota', KEY])).stdout).toBe('5\n404\n')
+  })
+})
+
+describe('a hub with `store`', () => {
+  it('starts its server for exec and env too, also when another program has its port', async () => {
+    const place = newPlace()
+    edit(
+      place,
+      'projects:\n  trading:\n',
+      'store: demo-1\nprojects:\n  trading:\n    secrets: { api: { key: { env: TRADING_KEY } } }\n',
+    )
+    expect(await plenum(place, ['exec', '--', 'printenv', 'API_KEY'])).toMatchObject({
+      status: 0,
+      stdout: `${VALUE}\n`,
+    })
+    const store = join(place.home, '.local/share/plenum/stores/demo-1')
+    const port = await lastingPorts(1)
+    writeFileSync(join(store, 'port'), `${port}\n`)
+    const other = createServer().listen(port, '127.0.0.1')
+    onTestFinished(() => void other.close())
+    expect((await plenum(place, ['env', '--reveal'])).stdout).toContain(VALUE)
+    expect(existsSync(join(store, 'server.json'))).toBe(false)
   })
 })
 

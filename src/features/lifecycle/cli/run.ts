@@ -3,13 +3,12 @@ import { shortRoleName } from '../../../hub/index.ts'
 import { openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { describeIdentity } from '../../../core/runtime/identity.ts'
 import { warn } from '../../../core/runtime/observer.ts'
-import { applySummary } from '../../../terminal/apply-output.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { exitAsProgram } from '../../../terminal/program.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type Ready, runWithAirflow, usesEmbedded } from '../run.ts'
 import type { RunFlags } from './options.ts'
-import { upProblems } from './up-output.ts'
+import { tellApplied } from './hold.ts'
 
 export function run(options: RunFlags, screen: Screen, command: readonly string[]): Promise<number> {
   return exitAsProgram('run', command, screen, async (given) => {
@@ -35,10 +34,7 @@ export function run(options: RunFlags, screen: Screen, command: readonly string[
 
 function tell(hub: string, { endpoint, login, report }: Ready, screen: Screen): void {
   if (report === undefined) for (const warning of login.settings.warnings) warn(screen, warning)
-  else {
-    if (report.apply.done.length > 0) screen.say(`plenum: ${applySummary(report.apply)}`)
-    for (const line of upProblems(report, screen.newsPaint)) screen.insist(line)
-  }
+  else tellApplied(report, screen)
   const who =
     login.own === undefined
       ? `role ${shortRoleName(login.role)}`

@@ -4,6 +4,7 @@ import { envText } from '../env-text.ts'
 import { readVariables, writeEnvFile } from '../env.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { EnvFlags } from './options.ts'
+import { withServer } from './with-server.ts'
 
 export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options
@@ -11,7 +12,7 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
     throw wrongCall('--out needs --format, because each reader has its own quoting', 'choose shell, compose or systemd')
   if (out === undefined && !reveal && options.format !== undefined)
     throw wrongCall('--format needs a place for the values', 'add --out FILE, or --reveal to print them')
-  const variables = await readVariables(options, screen)
+  const variables = await withServer(options, screen, (address) => readVariables({ ...options, address }, screen))
   if (out !== undefined) {
     writeEnvFile(out, envText(variables, format))
     screen.say(`Wrote ${out} for ${format}. It holds secrets: never commit it.`)

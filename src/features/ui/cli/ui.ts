@@ -1,13 +1,21 @@
 /** `plenum ui`: serves the page until Ctrl-C, and starts a browser or says what to open. */
 import { pathToFileURL } from 'node:url'
 import { openHub } from '../../../core/runtime/open-hub.ts'
+import { withServerOnDemand } from '../../lifecycle/cli/index.ts'
 import { type ServedUi, serveUi } from '../serve.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { openBrowser } from '../../../terminal/browser.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { UiFlags } from './options.ts'
 
-export async function ui(options: UiFlags, screen: Screen): Promise<number> {
+export function ui(options: UiFlags, screen: Screen): Promise<number> {
+  // With --url the web UI serves other people, and starts no server.
+  return options.url === undefined
+    ? withServerOnDemand(options, screen, () => serve(options, screen))
+    : serve(options, screen)
+}
+
+async function serve(options: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const interruption = watchInterruption()
   let served: ServedUi | undefined

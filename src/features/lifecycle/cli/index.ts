@@ -1,0 +1,2 @@
+/** What the command lines of other features use. */
+export { withServerOnDemand } from './on-demand.ts'
