@@ -242,9 +242,9 @@ describe('a terminal', () => {
 
   it('Enter neither overwrites a value despite a warning, nor discards the new one', async () => {
     declare(
-      'project_trading_day: monday\n      project_trading_same: { vault: { path: airflow/variables/project_trading_day, field: value } }',
+      'project_trading_eve: monday\n      project_trading_same: { vault: { path: airflow/variables/project_trading_eve, field: value } }',
     )
-    const terminal = new Terminal('plenum set project_trading_day')
+    const terminal = new Terminal('plenum set project_trading_eve')
     await terminal.answer('value of variable', 'friday')
     await terminal.shows(/takes this value too[^]*Change variable/)
     terminal.press('Enter')
@@ -253,6 +253,7 @@ describe('a terminal', () => {
     await terminal.shows(/Discard[^]*Change variable/)
     terminal.press('y')
     await terminal.shows(/saved as version[^]*status 0/)
+    expect((await plenum('show', 'project_trading_eve', '--reveal', 'value')).stdout).toContain('friday')
   })
 
   it('Ctrl-C at a yes-or-no field ends the form', async () => {

@@ -1,6 +1,6 @@
 /** `plenum add` from a script, on a hub whose embedded server is stopped and has never run. */
 import { generateKeyPairSync } from 'node:crypto'
-import { appendFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { expectRefusal, newPlace, plenum as plenumAt, UP, usePlaces } from '../../support/hub-place.helper.ts'
@@ -43,7 +43,10 @@ it('adds a connection without `up` or --project, and leaves no server running', 
 })
 
 it('`why` does not claim that Airflow can read from a stopped server', async () => {
-  expectRefusal(await plenum('why warehouse'), { message: /embedded-not-running/ })
+  expect(await plenum('why warehouse')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('embedded-not-running'),
+  })
 })
 
 it("`set` and `show --reveal` take a form's labels", async () => {
@@ -56,6 +59,10 @@ it("`set` and `show --reveal` take a form's labels", async () => {
 it('refuses a label that could mean two fields of the entry', async () => {
   await succeeds('set warehouse extra.database --yes', 'other')
   expectRefusal(await plenum('set warehouse database --yes', 'x'), { message: /no such field/, status: 2 })
+  expect([await reveal('warehouse', 'schema'), await reveal('warehouse', 'extra.database')]).toEqual([
+    'orders',
+    'other',
+  ])
 })
 
 it('stores a Snowflake key as base64, with its passphrase as the password', async () => {
@@ -87,6 +94,7 @@ it.each([
   ['secret trading/x --project other --field a', 'v', /different projects/, 2],
 ])('refuses add %s with input %j', async (line, input, message, status) => {
   expectRefusal(await plenum(`add ${line} --yes`, input), { message, status })
+  expect(readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')).not.toMatch(/\bx:/)
 })
 
 it('a service gets the secrets that were added, after the first `up`', async () => {

@@ -66,6 +66,12 @@ it.each([
   expect((await plenum('plan --exit-code')).status).toBe(0)
 })
 
+it('`add secret` stores a file as one field', async () => {
+  put('key.pem', PEM)
+  expect((await plenum('add secret signing --field key --from-file key.pem --yes')).status).toBe(0)
+  expect(await stored('platform/signing', 'key')).toBe(PEM)
+})
+
 it('`add` reads a file too', async () => {
   put('key.pem', PEM)
   put('box.json', JSON.stringify({ conn_type: 'ssh', extra: { private_key: PEM } }))
