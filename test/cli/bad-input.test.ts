@@ -223,7 +223,7 @@ describe('a server', () => {
       const copy = newPlace()
       cpSync(place.hub, copy.hub, { recursive: true })
       const theirs = { ...copy, home: place.home }
-      expectRefusal(await plenum(theirs, ['plan']), { message: /is not running/ })
+      expectRefusal(await plenum(theirs, ['verify']), { message: /is not running/ })
       expect((await plenum(theirs, ['down'])).stderr).toBe('not running\n')
       expect((await plenum(place, ['plan'])).stdout).toMatch(/^no changes/)
     } finally {
@@ -235,7 +235,7 @@ describe('a server', () => {
     const place = goodPlace()
     for (const text of ['', '{"pid":', JSON.stringify({ pid: process.pid, address: 'nowhere', storeId: 'x' })]) {
       writeFileSync(join(place.run, 'server.json'), text)
-      expectRefusal(await plenum(place, ['plan']), { message: /is not running/ })
+      expectRefusal(await plenum(place, ['verify']), { message: /is not running/ })
       expect((await plenum(place, ['down'])).stderr).toBe('not running\n')
     }
   })
@@ -269,7 +269,9 @@ describe('a server', () => {
     it('that it is sealed', async () => {
       expectRefusal(await ask('planted-token'), { message: /sealed|not initialized/i })
       const { keys } = await server.core.initialize({ shares: 1, threshold: 1 })
-      expectRefusal(await ask('planted-token'), { message: /Vault is sealed.*\n +unseal it first/ })
+      expectRefusal(await ask('planted-token'), {
+        message: /Vault is sealed.*\n +ask Vault.s administrator to unseal it/,
+      })
       for (const key of keys) await server.core.unsealWithKey(key)
       expect(server.core.initialized).toBe(true)
     })

@@ -112,7 +112,7 @@ describe('a terminal', () => {
     expect((await plenum('plan')).stdout).toMatch(/^no changes/)
     terminal.press('C-c')
     await terminal.shows(/stopping\nstatus 0/)
-    expect((await plenum('plan')).stderr).toContain('is not running')
+    expect((await plenum('verify')).stderr).toContain('is not running')
   })
 
   it('`plan` asks once before it uses the address in plenum.yaml', async () => {

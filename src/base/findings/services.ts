@@ -21,6 +21,11 @@ export const SERVICES = {
     happened: 'the Python of the command has Airflow, but not `apache-airflow-providers-hashicorp`',
     mend: 'install the provider with the command in the message',
   },
+  'airflow-provider-old': {
+    happened:
+      "with `teams: apart`, the installed provider is older than 4.8 and cannot read the hub's folder of shared entries",
+    mend: 'upgrade the provider, or declare the older version in plenum.yaml and apply: each team then gets copies',
+  },
   'exec-not-found': { happened: 'the program is not there (exit status 127)', mend: 'check its name and `PATH`' },
   'exec-not-stopped': {
     happened: 'a process of the program still runs after SIGKILL, or the processes cannot be listed',

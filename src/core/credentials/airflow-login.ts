@@ -7,7 +7,13 @@
  */
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type AirflowSettings, backendKwargs, environmentName, secretsSettings } from '../../airflow/index.ts'
+import {
+  type AirflowSettings,
+  backendKwargs,
+  environmentName,
+  secretsSettings,
+  takesPathLists,
+} from '../../airflow/index.ts'
 import {
   platformKwargsText,
   readsKwargsCommand,
@@ -15,6 +21,7 @@ import {
   tokenKwargsText,
   withInlineKwargs,
 } from '../../airflow/settings.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { accessOf, centralReader, type HubRole, readerOfProject, roleOf } from '../../hub/index.ts'
@@ -78,14 +85,14 @@ export async function withAirflowSettings<T>(
   try {
     writeCaCopy(files, endpoint.connection.caCert)
     writeClientCertificate(files, endpoint)
-    const local: SettingsOptions = {
+    const local = withReadableFolders(hub, {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
       caCert: endpoint.connection.caCert === undefined ? undefined : files.authority,
       airflowVersion: releaseOf(installed?.airflow) ?? hub.hub.airflow.version,
       providerVersion: releaseOf(installed?.provider) ?? hub.hub.airflow.provider,
       agentPort: undefined,
       isWorkerLocal: true,
-    }
+    })
     const login = hasRoleLogin(hub, role)
       ? await asRole(hub, role, local, options)
       : await asUser(hub, files, local, options)
@@ -101,6 +108,22 @@ export async function withAirflowSettings<T>(
 /** `2.11.0` for `2.11.0rc1` and `2.11.0+astro.3`. */
 function releaseOf(version = ''): string | undefined {
   return /^\d+\.\d+(?:\.\d+)?/.exec(version)?.[0]
+}
+
+/** A provider before 4.8 reads only the team's own folder, which lacks what a hub for 4.8 shares with all teams. */
+function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
+  const { connectionsPath, variablesPath, providerVersion } = options
+  const [[connections = '', shared], [variables = '']] = [[connectionsPath].flat(), [variablesPath].flat()]
+  if (shared === undefined || takesPathLists(providerVersion)) return options
+  if (hub.entries.every(({ sharedWith }) => sharedWith !== 'all'))
+    return { ...options, connectionsPath: connections, variablesPath: variables }
+  throw new CommandError(
+    'airflow-provider-old',
+    `provider ${providerVersion} cannot read the entries that are shared with all teams, which are stored for provider ${hub.airflow.provider}`,
+    {
+      hint: `use provider ${hub.airflow.provider} here, or have the operator set  airflow.provider: "${providerVersion}"  in plenum.yaml and apply it`,
+    },
+  )
 }
 
 function hasRoleLogin(hub: OpenHub, role: HubRole): boolean {

@@ -15,11 +15,8 @@ import { declaredEntry, denied, type Entry, isLive, type Kind, KINDS, titleOf, u
 import { readInventory } from './inventory.ts'
 
 export interface EntryOptions extends OperationOptions {
-  /**
-   * What to do if the embedded server of the hub's first environment is stopped: start it for this operation, or work on
-   * a copy in memory that is then discarded. Default: fail.
-   */
-  readonly ifStopped?: 'start' | 'copy' | undefined
+  /** Nothing will be written, so a stopped embedded server need not be started. Default false. */
+  readonly isDryRun?: boolean | undefined
 }
 
 /** A hub with its Vault at hand. */
@@ -31,7 +28,7 @@ export interface Session extends OpenHub, EntryOptions {
 
 export function inSession<T>(
   hub: OpenHub,
-  { observer, signal, ifStopped }: EntryOptions,
+  { observer, signal, isDryRun }: EntryOptions,
   purpose: 'look' | 'change',
   work: (session: Session) => Promise<T>,
   as?: Job,
@@ -40,10 +37,9 @@ export function inSession<T>(
     as,
     hub,
     observer,
-    isLook: purpose === 'look' || ifStopped === 'copy',
-    needsFirst: ifStopped === undefined,
-    // Airflow does not use this server, so it need not have the usual port, which another program may have taken.
-    ...(ifStopped !== undefined && { port: 0 }),
+    isLook: purpose === 'look' || isDryRun === true,
+    // Airflow does not use this server, so it leaves the usual port free.
+    port: 0,
     prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal),
     work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
   })

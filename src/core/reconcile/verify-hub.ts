@@ -27,7 +27,7 @@ import { type OpenHub, requireProject, shown } from '../runtime/open-hub.ts'
 import { openClient } from '../runtime/endpoint.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
 import { type VerificationOptions, verifyWithCredentials } from './verify-roles.ts'
-import { warnIfStopped, withVault } from '../runtime/with-vault.ts'
+import { checkServing, withVault } from '../runtime/with-vault.ts'
 import { requireNonePending } from './verify-revocations.ts'
 
 export interface VerifyHubOptions extends OperationOptions {
@@ -59,13 +59,12 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
   const access = accessOf(hub.hub, hub.target)
   const key = fingerprintKey()
-  await warnIfStopped(hub, observer)
+  await checkServing(hub, observer)
   return withVault({
     hub,
     observer,
     // The real backend asks over HTTP, which a server in memory does not serve.
     isLook: python === undefined,
-    needsFirst: true,
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),
     async work(endpoint) {

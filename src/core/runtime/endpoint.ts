@@ -195,7 +195,7 @@ function requireUrl(address: string, source: string): void {
   })
 }
 
-function notRunning(hub: OpenHub): CommandError {
+export function notRunning(hub: OpenHub): CommandError {
   const { name } = hub.hub
   const whose = hub.environment === hub.stores.first ? name : `${name} for ${hub.environment}`
   return new CommandError('embedded-not-running', `the embedded server of ${whose} is not running`, {

@@ -59,9 +59,14 @@ export async function portFor(hub: OpenHub, named?: number): Promise<number> {
   return 0
 }
 
-/** For a server that runs during one command only. Nobody else needs its address, so any port will do. */
-export async function orFreePort(port: number): Promise<number> {
-  return (await canListen(port)) ? port : lastingPorts(1)
+/** For a server that runs during one command only. It prefers `port`, but nobody depends on its address. */
+export async function atAnyPort<T>(port: number, start: (port: number) => Promise<T>): Promise<T> {
+  try {
+    return await start(port)
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error && error.code === 'listen-port-taken')) throw error
+    return start(await lastingPorts(1))
+  }
 }
 
 /** Saves the port of this address. Called when the address is written to Airflow's settings. */

@@ -6,7 +6,7 @@
  * theirs is named after the server's folder.
  */
 import { createHash } from 'node:crypto'
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS } from '../../hub/index.ts'
@@ -77,8 +77,20 @@ export function readSession(user: User, place: SessionLocation): SavedSession | 
 
 export function saveSession(user: User, place: SessionLocation, session: SavedSession): void {
   const file = fileOf(user, place)
+  const at = place.kind === 'embedded' ? `the embedded server in ${user.run.home}` : place.connection.address
   makePrivateFolder(dirname(file))
-  writePrivateFile(file, JSON.stringify({ version: 1, ...session, token: session.token.reveal() }))
+  writePrivateFile(file, JSON.stringify({ version: 1, ...session, token: session.token.reveal(), at }))
+}
+
+/** Where the user's unexpired sessions are valid, for all hubs. */
+export function listSessions({ config }: User): string[] {
+  const folder = join(config.path, 'sessions')
+  return (existsSync(folder) ? readdirSync(folder) : []).flatMap((name) => {
+    const { at, expiresAt } = parseRecord(readStoredFile(join(folder, name), MAX_RECORD_SIZE).toString()) ?? {}
+    return typeof expiresAt === 'number' && expiresAt > Date.now()
+      ? [typeof at === 'string' ? at : 'another Vault']
+      : []
+  })
 }
 
 export function forgetSession(user: User, place: SessionLocation): void {

@@ -41,7 +41,6 @@ export function atVault<T>(
   return withVault({
     hub: open,
     observer,
-    needsFirst: true,
     work: (_, client) => work({ hub: open.hub, client, observer, signal }),
   })
 }

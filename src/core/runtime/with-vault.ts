@@ -2,11 +2,12 @@
  * Runs work that needs a hub's Vault. If the environment's embedded server does not run, it is started for this work
  * and stopped afterwards. Work that only reads gets a copy of the store in memory instead, which needs no port.
  */
+import { existsSync } from 'node:fs'
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
-import { addressAt, orFreePort, settlePort } from './ports.ts'
+import { addressAt, atAnyPort, settlePort } from './ports.ts'
 import { findRunning } from './running.ts'
-import { type Endpoint, endpointOf } from './endpoint.ts'
+import { type Endpoint, endpointOf, notRunning } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
 import { type Observer, warn } from './observer.ts'
 import { connect, type Job } from './connect.ts'
@@ -19,12 +20,6 @@ export interface VaultWork<T> {
   readonly observer: Observer
   /** The work only reads, and writes nothing to Vault. Default false. */
   readonly isLook?: boolean | undefined
-  /**
-   * Fail if the server of the hub's first environment does not run, instead of starting it. The servers of other
-   * environments are started all the same: in older versions these environments used the first one's server, and needed
-   * none of their own. So is the server of a hub with `store`. Default false.
-   */
-  readonly needsFirst?: boolean | undefined
   /** Runs before the work, if the embedded server was started for it. */
   readonly prepare?: ((client: VaultClient) => Promise<void>) | undefined
   /** Who logs in to a server that runs already. Default: the operator. */
@@ -57,9 +52,23 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   })
 }
 
-/** For checks of what Airflow gets. In a hub with `store` they pass on a server of their own, which Airflow cannot reach. */
-export async function warnIfStopped(hub: OpenHub, observer: Observer): Promise<void> {
-  if (hub.hub.store === undefined || !(await mustStart({ hub, observer }))) return
+/** Whether a stopped server is normal. Otherwise `plenum up` is meant to keep it running. */
+function isOnDemand({ hub, environment, stores }: OpenHub): boolean {
+  return hub.store !== undefined || environment !== stores.first
+}
+
+/**
+ * For `plan` and `apply`. In a pipeline that forgets `-e`, they would succeed on a new store that nobody reads.
+ * @throws {CommandError}
+ */
+export async function requireStore(hub: OpenHub): Promise<void> {
+  if (!isOnDemand(hub) && !existsSync(hub.run.vault) && (await mustStart({ hub }))) throw notRunning(hub)
+}
+
+/** For checks of what Airflow gets, which would pass on a server that Airflow cannot reach. @throws {CommandError} */
+export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {
+  if (!(await mustStart({ hub }))) return
+  if (!isOnDemand(hub)) throw notRunning(hub)
   warn(
     observer,
     'the embedded server is not running, so this checks its store',
@@ -71,18 +80,14 @@ async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unk
   const { lookInto, startEmbedded } = await import('./embedded.ts')
   if (isLook) return lookInto(hub, observer)
   const usual = await settlePort(hub, undefined, observer)
-  const embedded = await startEmbedded(hub, port ?? (await orFreePort(usual)), observer)
+  const startAt = (at: number) => startEmbedded(hub, at, observer)
+  const embedded = await (port === undefined ? atAnyPort(usual, startAt) : startAt(port))
   return { ...embedded, endpoint: { ...embedded.endpoint, airflowAddress: addressAt(usual) } }
 }
 
 /** Not if VAULT_ADDR is set, because then every command but `up` uses that Vault. */
-async function mustStart({
-  hub,
-  needsFirst = false,
-  env = hub.env.all(),
-}: Omit<VaultWork<unknown>, 'work'>): Promise<boolean> {
+async function mustStart({ hub, env = hub.env.all() }: Pick<VaultWork<unknown>, 'hub' | 'env'>): Promise<boolean> {
   const { VAULT_ADDR } = env
   if (hub.target.kind !== 'embedded' || (VAULT_ADDR !== undefined && VAULT_ADDR !== '')) return false
-  if (needsFirst && hub.environment === hub.stores.first && hub.hub.store === undefined) return false
   return (await findRunning(hub.run)) === undefined
 }

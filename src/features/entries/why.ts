@@ -38,7 +38,7 @@ import {
   parseName,
   type Session,
 } from '../../core/entries/find.ts'
-import { warnIfStopped } from '../../core/runtime/with-vault.ts'
+import { checkServing } from '../../core/runtime/with-vault.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 
 interface LookupStep {
@@ -95,7 +95,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   let kind = declared ?? 'connection'
   const steps: LookupStep[] = []
   let verdict: Verdict
-  await warnIfStopped(hub, options.observer)
+  await checkServing(hub, options.observer)
   try {
     verdict = await inSession(hub, options, 'look', async (session) => {
       const entry = await entryNamed(session, name)

@@ -35,7 +35,7 @@ export async function exportEntries(hub: OpenHub, options: ExportOptions): Promi
   const { format, quoting, project, ids, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
   // A stopped server is started, and not read from a copy of its store: the audit log has to show each read.
-  return inSession(hub, { observer, signal, ifStopped: 'start' }, 'change', async (session) => {
+  return inSession(hub, { observer, signal }, 'change', async (session) => {
     const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
     const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
     const read = await mapBounded(sorted, session.client.pace, (entry) => readItem(session, entry))

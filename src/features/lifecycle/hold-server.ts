@@ -16,7 +16,7 @@ import { type Embedded, startEmbedded } from '../../core/runtime/embedded.ts'
 import { embeddedEndpoint, type Endpoint } from '../../core/runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { addressAt, orFreePort, settlePort } from '../../core/runtime/ports.ts'
+import { addressAt, atAnyPort, settlePort } from '../../core/runtime/ports.ts'
 import { prepareHome } from '../../core/runtime/store-location.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { isAlive, type RunningServer } from '../../core/runtime/server-file.ts'
@@ -51,13 +51,13 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
   }
   return inTurn(hub, signal, async () => {
     const running = await findRunning(hub.run)
+    const usual = await settlePort(hub, undefined, observer)
     if (running !== undefined) {
-      const endpoint = embeddedEndpoint(running)
+      const endpoint = { ...embeddedEndpoint(running), airflowAddress: addressAt(usual) }
       const report = await withClient(connect(hub, { as: 'operator', endpoint }), (client) => prepare(endpoint, client))
       return { endpoint, report, release: standBy(hub, running, observer) }
     }
-    const usual = await settlePort(hub, undefined, observer)
-    const own = await start(hub, await orFreePort(usual), observer)
+    const own = await atAnyPort(usual, (port) => start(hub, port, observer))
     try {
       const endpoint = { ...own.endpoint, airflowAddress: addressAt(usual) }
       return { endpoint, report: await own.asRoot((client) => prepare(endpoint, client)), release: () => own.close() }

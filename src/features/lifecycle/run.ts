@@ -19,9 +19,11 @@ import {
   probeAirflow,
   pythonOf,
 } from '../../core/runtime/find-python.ts'
-import type { OperationOptions } from '../../core/runtime/observer.ts'
+import { describeHolder, type Identity } from '../../core/runtime/identity.ts'
+import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { shellQuote } from '../../airflow/settings.ts'
+import type { Grant } from '../../hub/index.ts'
 import { keepRenewed } from './keep-renewed.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
@@ -58,6 +60,7 @@ export async function runWithAirflow(
   try {
     const endpoint = held?.endpoint ?? (await endpointOf(hub))
     return await withAirflowSettings(hub, { endpoint, project, installed, signal }, async (login) => {
+      if (login.own !== undefined) requireReader(hub, login.own.identity, project, observer)
       signal.throwIfAborted()
       // These are still caught while the server stops, so that a second Ctrl-C does not cut that short.
       release = catchSignals((name) => program?.pass(name))
@@ -86,10 +89,23 @@ function isStandalone(command: readonly string[]): boolean {
   return command.at(-1) === 'standalone' && basename(command.at(-2) ?? '') === 'airflow'
 }
 
+/** Otherwise Airflow would start, and report each connection as not defined. @throws {CommandError} */
+function requireReader({ hub }: OpenHub, identity: Identity, project: string | undefined, observer: Observer): void {
+  const { privilege, grants } = identity
+  const counts = (grant: Grant): boolean => project === undefined || (grant.project ?? project) === project
+  if (privilege !== undefined || grants.some((grant) => counts(grant) && ['read', 'edit'].includes(grant.right))) return
+  const text = `${describeHolder(identity)} has no role that reads values${project === undefined ? '' : ` in project ${project}`}`
+  const hint = `ask the operator of ${hub.name} for the read or edit role; \`plenum whoami\` shows your roles`
+  // Vault's administrator may have given access with other policies.
+  if (grants.length === 0) return warn(observer, text, hint)
+  throw new CommandError('entry-denied', text, { hint })
+}
+
 function teamOf({ hub }: OpenHub, project: string | undefined): string | undefined {
   if (project !== undefined) requireProject(hub, project)
   const names = hub.projects.map(({ name }) => name)
-  if (project !== undefined || hub.teams !== 'apart' || names.length <= 1) return project ?? names[0]
+  if (project !== undefined || hub.teams !== 'apart') return project
+  if (names.length <= 1) return names[0]
   throw wrongCall(
     'missing --project: each team of this hub reads only its own entries',
     `projects: ${names.join(', ')}`,

@@ -142,11 +142,8 @@ function problemsOf(error: unknown): StatusFinding[] {
 
 function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: readonly Problem[]): StatusSection {
   const [first] = nodes
-  if (first === undefined) {
-    // Only a hub with `store` has its server started by `plan`, `apply` and the commands for entries.
-    const hint = hub.hub.store === undefined ? 'most other commands need `plenum up --detach` first' : undefined
-    return section('server', null, [note('embedded, stopped; `plenum run` starts it when needed', hint)])
-  }
+  if (first === undefined)
+    return section('server', null, [note('embedded, stopped; `plenum run` starts it when needed')])
   const isEmbedded = hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR')
   if (problems.length > 0) {
     const found = problems.map(({ code, message, hint }) => {

@@ -42,9 +42,7 @@ const NO_CONSENT = 'its extra can run a program or use credentials of this machi
 export async function testConnections(hub: OpenHub, options: TestConnectionsOptions): Promise<TestedConnections> {
   const { project, observer, signal, python: named } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  const lookups = await inSession(hub, { observer, signal, ifStopped: 'copy' }, 'look', (session) =>
-    lookUp(session, options),
-  )
+  const lookups = await inSession(hub, { observer, signal }, 'look', (session) => lookUp(session, options))
   const forHooks = lookups.filter((one) => 'subject' in one).filter(({ subject }) => isForHook(subject))
   const python = named === false || forHooks.length === 0 ? undefined : (named ?? findAirflowPython(hub.env.all()))
   const airflow = python === undefined ? null : await usableAirflow(hub, python, options)
@@ -141,7 +139,7 @@ async function askHooks(
   const allowed = found.filter((one) => !answers.has(one))
   const teamOf = ({ entry }: Found): string | undefined => (hub.hub.teams === 'apart' ? entry.project : undefined)
   // Airflow's backend needs a server that listens, which a copy of the store in memory does not.
-  await inSession(hub, { observer, signal, ifStopped: 'start' }, 'change', (session) =>
+  await inSession(hub, { observer, signal }, 'change', (session) =>
     withStep(observer, "Airflow's hooks", async (onProgress) => {
       for (const project of new Set(allowed.map(teamOf))) {
         onProgress(answers.size, found.length)

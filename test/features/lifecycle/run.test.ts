@@ -199,6 +199,18 @@ describe('the Python of the command', () => {
     expect(Object.keys(JSON.parse(stdout))).not.toContain('use_team_secrets_path')
   })
 
+  it('has a provider that reads one folder, which is enough unless entries are shared with all teams', async () => {
+    const place = await newHub()
+    edit(place, 'projects:\n', 'teams: apart\nprojects:\n')
+    const python = join(place.home, 'python')
+    const probe = `echo '{"airflow": "2.11.2", "provider": "4.7.1"}'`
+    writeFileSync(python, `#!/bin/sh\nif [ "$1" = -c ]; then ${probe}; else exec "$@"; fi\n`, { mode: 0o755 })
+    expect((await plenum(place, ['run', '--', python, ...PROBE, KEY])).stdout).toBe(`${VALUE}\n`)
+    edit(place, '"AAPL,MSFT"', '{ value: AAPL, shared: true }')
+    const refused = await plenum(place, ['run', '--', python, 'true'])
+    expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining('airflow-provider-old') })
+  })
+
   it('gets the keyword arguments in a variable if its Airflow cannot read them from a file', async () => {
     const place = await newHub()
     edit(place, 'version: "3.3", provider: "4.8"', 'version: "2.5", provider: "3.3"')

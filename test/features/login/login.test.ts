@@ -116,6 +116,13 @@ it('takes a teammate from the invite link to exec and run, within their role', a
   ])
   expect(JSON.stringify(refused)).not.toContain('plenum up')
 
+  expect(await pat.run('run --project analytics -- echo started')).toMatchObject({
+    ...failure(/pat has no role that reads values in project analytics/),
+    stdout: '',
+  })
+
+  pat.edit('environments:', 'environments:\n  own: { vault: embedded }')
+  expect((await pat.run('logout -e own')).stderr).toContain(`still logged in to ${hub.target.address}`)
   const { token } = pat.session
   expect(await pat.run('logout --json')).toMatchObject({
     status: 0,

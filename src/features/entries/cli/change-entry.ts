@@ -109,12 +109,11 @@ function change(
     const hasTyped = screen.interactive && memory.typed !== undefined
     return hasTyped && !yes ? confirmTyped(review, screen) : confirmOrFail(actionText(review), options, screen)
   }
-  const ifStopped = dryRun ? 'copy' : 'start'
   return interruptible(async (signal) => {
     for (;;) {
       try {
         const hub = openHub({ ...options, processEnv: memory.processEnv }, screen, 'unchecked')
-        return report(await work(hub, { observer: screen, signal, approve, ifStopped }, memory), options, screen)
+        return report(await work(hub, { observer: screen, signal, approve, isDryRun: dryRun }, memory), options, screen)
       } catch (error) {
         const failure = describeFailure(error)
         const code = failure.problems[0]?.code ?? 'internal'

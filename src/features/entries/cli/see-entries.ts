@@ -39,8 +39,7 @@ export async function show(options: ShowFlags, screen: Screen, name: string): Pr
 export async function why(options: WhyFlags, screen: Screen, name: string): Promise<number> {
   const { explainLookUp } = await import('../why.ts')
   const found = await look(options, screen, (hub, how) =>
-    // Airflow gets nothing from a stopped server, so this must not answer from a copy.
-    explainLookUp(hub, name, { ...how, ifStopped: undefined, project: options.project }),
+    explainLookUp(hub, name, { ...how, project: options.project }),
   )
   const lookUp = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
   screen.print(screen.calls(lookupText(found, screen.paint)))
@@ -54,5 +53,5 @@ function look<T>(
   work: (hub: OpenHub, how: EntryOptions) => Promise<T>,
 ): Promise<T> {
   const hub = openHub(options, screen, 'unchecked')
-  return interruptible((signal) => work(hub, { observer: screen, signal, ifStopped: 'start' }))
+  return interruptible((signal) => work(hub, { observer: screen, signal }))
 }

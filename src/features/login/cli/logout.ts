@@ -1,5 +1,6 @@
 /** `plenum logout`. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
+import { listSessions } from '../../../core/runtime/saved-session.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -28,5 +29,11 @@ export async function logout(options: GlobalOptions, screen: Screen): Promise<nu
       forgotten: `Logged out of ${environment}. The token that you gave stays valid: Plenum did not create it.`,
     }[result.outcome],
   )
+  const others = result.outcome === 'no-session' ? listSessions(hub) : []
+  if (others.length > 0)
+    screen.warn(
+      `you are still logged in to ${others.sort().join(', ')}`,
+      'choose its environment with -e, or set VAULT_ADDR as for the login',
+    )
   return 0
 }
