@@ -1,5 +1,6 @@
 /** `plenum test` with the hooks of a real Airflow. Only hooks that connect to the test's own servers are called. */
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -11,6 +12,7 @@ import { type RunningDatabase, startPostgres, trustUser } from '../support/postg
 import {
   type Listening,
   listen,
+  outcomesOf,
   PASSWORD,
   RIGHT_ONE,
   TestedHub,
@@ -55,6 +57,29 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
   const hub = new TestedHub()
   const { hub: folder, home } = hub.place
   const ran = join(home, 'ran')
+  const requests = new Set<string>()
+  const elsewhere = await listen(createHttpServer((_, response) => response.end(String(requests.add('elsewhere')))))
+  const api = await listen(
+    createHttpServer(({ method = '', url = '', headers }, response) => {
+      requests.add(method)
+      const status = { '/public/me': 200, '/away/me': 302, '/me': 0, '/garbled/me': 0 }[url] ?? 404
+      response.writeHead(status || (headers['x-api-key'] === PASSWORD ? 200 : 401), {
+        location: `http://${host}:${elsewhere.port}/`,
+        // Only the hook reads the body.
+        ...(url === '/garbled/me' && { 'content-encoding': 'gzip' }),
+      })
+      response.end('text')
+    }),
+  )
+  onTestFinished(() => {
+    api.close()
+    elsewhere.close()
+  })
+  const http = (path: string): object => ({
+    conn_type: 'http',
+    host: `http://${host}:${api.port}${path}`,
+    extra: { 'X-Api-Key': RIGHT_ONE },
+  })
   const cases: Record<string, [string, object]> = {
     right: ['ok airflow', pg()],
     wrong: ['failed airflow login', pg({ password: WRONG_ONE })],
@@ -66,6 +91,15 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
     unknown_host: ['failed airflow dns', pg({ host: 'db.invalid' })],
     echoed: ['failed airflow hook', pg({ conn_type: 'ftp', port: echoing.port })],
     no_hook: ['unverified reachability', pg({ conn_type: 'generic' })],
+    standby: ['failed airflow hook', pg({ extra: { target_session_attrs: 'standby' } })],
+    port_in_host: ['failed builtin settings', pg({ host: `${host}:${postgres.port}` })],
+    with_driver: ['ok airflow', pg({ conn_type: 'postgresql+psycopg2' })],
+    // The environment of Airflow 3.3 lacks aiohttp, so HttpHook cannot be imported there.
+    api: [line === '3.3' ? 'ok builtin' : 'ok airflow', http('')],
+    api_public: ['unverified builtin', http('/public')],
+    api_absent: ['unverified builtin', http('/absent')],
+    api_away: ['unverified builtin', http('/away')],
+    ...(line === '2.11' && { api_garbled: ['failed airflow hook', http('/garbled')] }),
     no_consent: ['unverified builtin', pg({ extra: { passfile: '/absent' } })],
   }
   const part = (index: number) => Object.fromEntries(Object.entries(cases).map(([id, one]) => [id, one[index]]))
@@ -92,7 +126,15 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
     PGPASSWORD: PASSWORD,
     AIRFLOW_CONN_WRONG: `postgres://etl:${PASSWORD}@${host}:${postgres.port}/postgres`,
   }
-  expect(await hub.outcomes(['--all', '--timeout', '60s'], env)).toEqual(part(0))
+  const results = await hub.results(['--all', '--timeout', '60s', '--http-path', 'me'], env)
+  expect(outcomesOf(results)).toEqual(part(0))
+  expect(results).toMatchObject({
+    no_tls: { message: 'the server does not offer TLS' },
+    no_consent: { hint: expect.stringContaining('--trust') },
+    with_driver: { type: 'postgresql+psycopg2', hint: expect.stringContaining('set conn_type to postgres') },
+    api: { note: line === '3.3' ? expect.stringContaining('usable hook for http') : null },
+  })
+  expect([...requests]).toEqual(['GET'])
   expect([existsSync(ran), readdirSync(temporary)]).toEqual([false, []])
   expect([folder, home].flatMap((one) => searchFolder(searchFor([PASSWORD, WRONG]), one))).toEqual([])
 })

@@ -60,11 +60,14 @@ export class TestedHub {
 
   /** `status method step` by id. */
   async outcomes(args: readonly string[], env: Env = {}): Promise<Record<string, string>> {
-    const results = Object.values(await this.results(args, env))
-    return Object.fromEntries(
-      results.map(({ id, status, method, step }) => [id, `${status} ${method} ${step ?? ''}`.trim()]),
-    )
+    return outcomesOf(await this.results(args, env))
   }
+}
+
+export function outcomesOf(results: Record<string, ConnectionTest>): Record<string, string> {
+  return Object.fromEntries(
+    Object.values(results).map(({ id, status, method, step }) => [id, `${status} ${method} ${step ?? ''}`.trim()]),
+  )
 }
 
 export interface Listening {

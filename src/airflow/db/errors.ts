@@ -13,6 +13,8 @@ export type Failure =
   | 'password-policy'
   | 'unknown'
   | 'tls'
+  /** TLS is required, and the server does not offer it. */
+  | 'no-tls'
   | 'permission'
   | 'tables'
   | 'columns'

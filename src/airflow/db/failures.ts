@@ -35,7 +35,7 @@ const FAILURES: ReadonlyMap<string, Failure> = new Map([
   ['ER_NOT_VALID_PASSWORD', 'password-policy'],
   ['3D000', 'unknown'],
   ['ER_BAD_DB_ERROR', 'unknown'],
-  ['HANDSHAKE_NO_SSL_SUPPORT', 'tls'],
+  ['HANDSHAKE_NO_SSL_SUPPORT', 'no-tls'],
   ['HANDSHAKE_SSL_ERROR', 'tls'],
   ['ER_SECURE_TRANSPORT_REQUIRED', 'tls'],
   ['EPROTO', 'tls'],
@@ -182,6 +182,7 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
     text: 'the server and the URL do not agree about TLS',
     hint: 'sslmode and sslrootcert (PostgreSQL) or ssl_mode and ssl_ca (MySQL) in the URL decide about it',
   }),
+  'no-tls': (attempt) => MESSAGES.tls(attempt),
   permission: (attempt) => ({
     code: 'import-database-permission',
     text: `this user may not ${attempt.access === 'read' ? 'read' : 'change'} Airflow's tables`,

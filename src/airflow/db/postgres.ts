@@ -142,7 +142,7 @@ export class PostgresEngine implements ServerEngine {
       return await this.#tryConnect(endpoint, isPlain ? 'disable' : mode, onLost)
     } catch (error) {
       if (!(error instanceof NoTlsError)) throw error
-      if (mode !== 'prefer') throw failed('tls', this.#attempt)
+      if (mode !== 'prefer') throw failed('no-tls', this.#attempt)
       return this.#tryConnect(endpoint, 'disable', onLost)
     }
   }

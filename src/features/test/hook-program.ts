@@ -13,7 +13,7 @@ export const ANSWER_MARK = 'plenum-answer:'
 export const HOOK_PROGRAM: string = String.raw`
 import sys
 sys.path[:] = [path for path in sys.path if path]
-import importlib, json, math, os, re, select, shutil, signal, tempfile, time
+import functools, importlib, json, math, os, re, select, shutil, signal, tempfile, time
 
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 IDENTITY = re.compile(
@@ -55,7 +55,28 @@ def load_airflow(scratch):
         backend._set_connection_class(Connection)
     return backend, Providers()
 
-def prepare(backend, providers, name, skipped):
+def http_hook(build, name, path):
+    """Its test sends GET, and follows no redirect to another origin, which would get the headers of extra."""
+    from urllib.parse import urljoin
+    from requests import Session
+    from urllib3.util import parse_url
+    find_target = Session.get_redirect_target
+
+    def origin(url):
+        parts = parse_url(url)
+        return parts.scheme, parts.host, parts.port or {"http": 80, "https": 443}.get(parts.scheme)
+
+    def own_target(session, response):
+        target = find_target(session, response)
+        target = target and urljoin(response.url, target)
+        return target if target and origin(target) == origin(response.url) else None
+
+    Session.get_redirect_target = own_target
+    hook = build(method="GET", http_conn_id=name)
+    hook.run = functools.partial(hook.run, path)
+    return hook
+
+def prepare(backend, providers, name, order):
     """The test for a connection, or the reason why there is none."""
     try:
         connection = backend.get_connection(conn_id=name)
@@ -63,8 +84,9 @@ def prepare(backend, providers, name, skipped):
         connection = None
     if connection is None:
         return {"kind": "not-found"}
+    kind = re.sub(r"^postgres(ql)?\+\w+$", "postgres", connection.conn_type or "")
     try:
-        info = providers.hooks[connection.conn_type]
+        info = providers.hooks[kind]
         module, _, hook = info.hook_class_name.rpartition(".")
         build = getattr(importlib.import_module(module), hook)
     except Exception:
@@ -72,10 +94,13 @@ def prepare(backend, providers, name, skipped):
     tester = next((one.__name__ for one in build.__mro__ if "test_connection" in vars(one)), None)
     if tester is None:
         return {"kind": "no-method", "hook": hook}
-    if tester in skipped:
+    if kind == "http":
+        make = lambda: http_hook(build, name, order["httpPath"])
+    elif tester in order["skipped"]:
         return {"kind": "skipped", "hook": tester}
-    make = lambda: build(**{info.connection_id_attribute_name: name})
-    return {"kind": "test", "hook": hook, "tester": tester, "connection": connection, "make": make}
+    else:
+        make = lambda: build(**{info.connection_id_attribute_name: name})
+    return {"kind": "test", "type": kind, "hook": hook, "tester": tester, "connection": connection, "make": make}
 
 def drop_identity(scratch):
     authorities = os.path.expanduser("~/.postgresql/root.crt")
@@ -116,7 +141,7 @@ def call(test):
     try:
         hook = test["make"]()
         passed, message = hook.test_connection()
-        if passed is True and connection.conn_type == "postgres":
+        if passed is True and test["type"] == "postgres":
             more["usedPassword"] = used_password(hook)
     except Exception as error:
         passed, message = False, error
@@ -185,7 +210,7 @@ def main():
             return say(kind="broken", reason=type(error).__name__)
         waiting = []
         for name in order["ids"]:
-            test = prepare(backend, providers, name, order["skipped"])
+            test = prepare(backend, providers, name, order)
             if test["kind"] == "test":
                 waiting.append((name, test))
             else:

@@ -31,6 +31,7 @@ export interface HookOrder extends Limits, LocalAirflow {
   readonly project: string | undefined
   readonly entries: readonly Entry[]
   readonly concurrency: number
+  readonly httpPath: string
 }
 
 /** For importing Airflow and the providers. */
@@ -38,10 +39,16 @@ const STARTUP_MS = 120_000
 
 /** @throws {CommandError | VaultError} 'python-backend-broken' unless every id has an answer */
 export async function callHooks(session: Session, order: HookOrder): Promise<Map<string, HookAnswer>> {
-  const { python, project, entries, concurrency, timeoutMs, signal } = order
+  const { python, project, entries, concurrency, httpPath, timeoutMs, signal } = order
   const installed = { airflow: order.version, provider: order.provider }
   const ids = entries.map(({ id }) => id)
-  const input = JSON.stringify({ ids, concurrency, timeout: timeoutMs / 1000, skipped: Object.keys(SKIPPED_TESTERS) })
+  const input = JSON.stringify({
+    ids,
+    concurrency,
+    httpPath,
+    timeout: timeoutMs / 1000,
+    skipped: Object.keys(SKIPPED_TESTERS),
+  })
   const start = ({ env }: AirflowLogin): Promise<RunResult> => {
     const backend = Object.entries(env).filter(([name]) => name.startsWith('AIRFLOW__SECRETS__BACKEND'))
     return run(python, ['-c', HOOK_PROGRAM], {
@@ -130,10 +137,13 @@ export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: 
 
 const HOOK_TIMEOUT = failed('hook', 'timed out', '--timeout waits longer')
 
-function unknownFailure({ id }: Subject): Verdict {
+function unknownFailure({ id, type }: Subject): Verdict {
   return failed(
     'hook',
     "the hook's test failed; its message is hidden because it may contain a secret",
-    `to see it, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,
+    // `airflow connections test` would send a POST request.
+    type === 'http'
+      ? 'to see it, call HttpHook("GET", ID).run() in `plenum run -- python`'
+      : `to see it, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,
   )
 }

@@ -12,10 +12,9 @@ import { hasCredentials, type Headers, type HttpRequest, isRedirect, isSuccess, 
 import { FAILURES, failed, type Verdict } from './model/result.ts'
 import { type Limits, networkFailure } from './reach.ts'
 
-const MAX_REDIRECTS = 5
-
 interface Sending extends Limits {
   readonly headers: Headers
+  readonly idleMs: number | undefined
   readonly tls: SecureContextOptions & { readonly rejectUnauthorized: boolean }
 }
 
@@ -26,17 +25,22 @@ interface Response {
 
 export async function testRequest(request: HttpRequest, env: NodeJS.ProcessEnv, limits: Limits): Promise<Verdict> {
   let url = request.url.reveal()
-  const files = url.protocol === 'https:' ? readTlsFiles(request, env) : {}
+  const files = url.protocol === 'https:' ? readTlsFiles(request, request.trustsEnv ? env : {}) : {}
   if (files === undefined) return UNREADABLE_TLS_FILE
   const tls = { ca: files.ca, rejectUnauthorized: request.verify !== false }
-  const anonymous = { ...limits, tls, headers: { 'user-agent': 'plenum', accept: '*/*', ...request.headers } }
-  const own = {
+  const anonymous = {
     ...limits,
+    idleMs: request.idleMs,
+    tls,
+    headers: { 'user-agent': 'plenum', accept: '*/*', ...request.headers },
+  }
+  const own = {
+    ...anonymous,
     tls: { ...tls, ...files },
     headers: { ...anonymous.headers, ...request.credentials.reveal() },
   }
   let response = await send(url, own)
-  for (let left = MAX_REDIRECTS; left > 0 && 'code' in response && isRedirect(response.code); left -= 1) {
+  for (let left = request.maxRedirects; left > 0 && 'code' in response && isRedirect(response.code); left -= 1) {
     const { location } = response
     const next = location !== undefined && URL.canParse(location, url.href) ? new URL(location, url) : undefined
     if (next?.origin !== url.origin) break
@@ -63,9 +67,9 @@ function readTlsFiles({ verify, clientFiles }: HttpRequest, env: NodeJS.ProcessE
   }
 }
 
-async function send(url: URL, { headers, tls, timeoutMs, signal }: Sending): Promise<Response | Verdict> {
+async function send(url: URL, { headers, tls, idleMs, timeoutMs, signal }: Sending): Promise<Response | Verdict> {
   const isTls = url.protocol === 'https:'
-  const request = (isTls ? tlsRequest : plainRequest)(url, { ...tls, headers, agent: false, signal })
+  const request = (isTls ? tlsRequest : plainRequest)(url, { ...tls, headers, agent: false, timeout: idleMs, signal })
   let step: 'dns' | 'tcp' | 'tls' | 'request' = /[g-z]/i.test(url.hostname) ? 'dns' : 'tcp'
   request.once('socket', (socket) => {
     socket.once('lookup', () => (step = 'tcp'))
@@ -75,6 +79,7 @@ async function send(url: URL, { headers, tls, timeoutMs, signal }: Sending): Pro
   let timer: NodeJS.Timeout | undefined
   const result = await new Promise<Response | Verdict>((resolve) => {
     timer = setTimeout(() => resolve(failed(step, 'timed out', FAILURES.tcpTimeout.hint)), timeoutMs)
+    request.once('timeout', () => resolve(failed(step, 'no response within extra.timeout', 'raise extra.timeout')))
     request.once('response', ({ statusCode = 0, headers: { location } }) => resolve({ code: statusCode, location }))
     request.on('error', (error) =>
       resolve(

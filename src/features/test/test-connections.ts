@@ -16,7 +16,8 @@ import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
 import { callHooks, isInRepository, judgeAnswer, type LocalAirflow, pythonEnv } from './hooks.ts'
 import { type Found, type Lookup, lookUp, type Selection } from './lookup.ts'
 import { shownAddress } from './model/address.ts'
-import { type HookAnswer, isForHook, localKeysOf } from './model/hooks.ts'
+import { USE_AIRFLOW } from './model/database.ts'
+import { type HookAnswer, isForHook, judgeHttp, localKeysOf } from './model/hooks.ts'
 import { type ConnectionTest, outcomeOf, type TestOutcome } from './model/result.ts'
 import type { Subject } from './model/subject.ts'
 
@@ -36,6 +37,7 @@ export interface TestedConnections {
 }
 
 const CONCURRENCY = 8
+const DRIVER_IN_TYPE = 'only PostgresHook accepts this type; for SQLExecuteQueryOperator, set conn_type to postgres'
 const NO_CONSENT = 'its extra can run a program or use credentials of this machine; --trust allows that'
 
 /** @throws {CommandError | VaultError} if the tests cannot start. A connection that fails is a result. */
@@ -78,17 +80,23 @@ async function testOne(
   options: TestConnectionsOptions,
 ): Promise<TestOutcome> {
   const judged = answer === 'no-consent' ? NO_CONSENT : answer && (await judgeAnswer(subject, answer, options))
-  if (typeof judged === 'object') return judged
+  if (typeof judged === 'object' && subject.type !== 'http') return judged
   if (isRefused) return testReachability(subject, options, NO_CONSENT)
   const outcome = await testBuiltin(subject, { ...options, env: hub.env.all() })
-  return { ...outcome, note: [judged ?? [], outcome.note ?? []].flat().join('; ') || null }
+  if (typeof judged === 'object') return typeof answer === 'object' ? judgeHttp(outcome, judged, answer) : judged
+  // Do not advise --airflow if Airflow was found.
+  const instead = answer === 'no-consent' ? "--trust tests it with Airflow's own driver" : null
+  const hint = answer !== undefined && outcome.hint === USE_AIRFLOW ? instead : outcome.hint
+  return { ...outcome, hint, note: [judged ?? [], outcome.note ?? []].flat().join('; ') || null }
 }
 
 function resultOf(lookup: Lookup, outcome: TestOutcome): ConnectionTest {
   const { id, project = null } = lookup.entry
   if ('verdict' in lookup) return { id, project, type: null, address: null, ...outcome, differs: [] }
   const { subject, differs } = lookup
-  return { id, project, type: subject.type, address: shownAddress(subject), ...outcome, differs }
+  const { type, storedType } = subject
+  const hint = outcome.hint ?? (type === storedType ? null : DRIVER_IN_TYPE)
+  return { id, project, type: storedType, address: shownAddress(subject), ...outcome, hint, differs }
 }
 
 /** An interpreter that the user named has to work. One that was only found is left out if it does not. */
@@ -132,7 +140,7 @@ async function askHooks(
   hub: OpenHub,
   airflow: LocalAirflow,
   found: readonly Found[],
-  { timeoutMs, observer, signal }: TestConnectionsOptions,
+  { timeoutMs, httpPath = '', observer, signal }: TestConnectionsOptions,
 ): Promise<Map<Lookup, HookAnswer | 'no-consent'>> {
   const answers = new Map<Lookup, HookAnswer | 'no-consent'>()
   for (const one of found) if (!(await mayUseMachine(hub, one.subject, 'hook'))) answers.set(one, 'no-consent')
@@ -145,7 +153,7 @@ async function askHooks(
         onProgress(answers.size, found.length)
         const group = allowed.filter((one) => teamOf(one) === project)
         const entries = group.map(({ entry }) => entry)
-        const order = { ...airflow, project, entries, concurrency: CONCURRENCY, timeoutMs, signal }
+        const order = { ...airflow, project, entries, concurrency: CONCURRENCY, httpPath, timeoutMs, signal }
         const byId = await callHooks(session, order)
         for (const one of group) answers.set(one, byId.get(one.entry.id) ?? { kind: 'not-found' })
       }

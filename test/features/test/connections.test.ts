@@ -31,6 +31,7 @@ let servers: Record<'api' | 'tls' | 'elsewhere' | 'silent', Listening>
 const elsewhere: unknown[] = []
 
 const api: RequestListener = ({ url = '', headers }, response) => {
+  if (url === '/hanging') return
   const isKnown = headers.authorization === `Basic ${btoa(`etl:${PASSWORD}`)}` || headers['x-api-key'] === PASSWORD
   const redirects = { '/moved': '/private', '/away': `http://${host}:${servers.elsewhere.port}/`, '/loop': '/loop' }
   const location = url === '/form' && !isKnown ? '/public' : redirects[url]
@@ -99,6 +100,13 @@ describe('the built-in tests', () => {
         bad_mode: ['failed builtin settings', pg({ extra: { sslmode: 'true' } })],
         bad_key: ['failed builtin settings', pg({ extra: { region: 'north' } })],
         not_applied: ['unverified builtin', pg({ extra: { target_session_attrs: 'standby' } })],
+        bad_timeout: ['unverified builtin', pg({ extra: { connect_timeout: '10s' } })],
+        bad_encoding: ['unverified builtin', pg({ extra: { client_encoding: 'utf8mb4' } })],
+        bad_cursor: ['unverified builtin', pg({ extra: { cursor: 'bogus' } })],
+        valid: ['ok builtin', pg({ extra: { connect_timeout: 10, client_encoding: 'utf8', cursor: 'DictCursor' } })],
+        port_in_host: ['failed builtin settings', pg({ host: `${host}:${postgres.port}` })],
+        space_in_host: ['failed builtin settings', pg({ host: `${host} ` })],
+        with_driver: ['ok builtin', pg({ conn_type: 'postgresql+psycopg2' })],
         iam: ['unverified reachability', pg({ extra: { iam: true } })],
         closed: ['failed builtin tcp', pg({ port: await freePort() })],
         unknown_host: ['failed builtin dns', pg({ host: 'db.invalid' })],
@@ -119,8 +127,13 @@ describe('the built-in tests', () => {
       forbidden: ['failed builtin login', my({ schema: 'mysql' })],
       no_tls: ['failed builtin tls', my({ extra: { ssl_mode: 'REQUIRED' } })],
       ca_as_text: ['failed builtin tls', my({ extra: { ssl: JSON.stringify({ ca: own.certificateFile }) } })],
+      bad_charset: ['unverified builtin', my({ extra: { charset: 'utf-9' } })],
+      bad_client: ['unverified builtin', my({ extra: { client: 'pymysql' } })],
+      bad_ssl: ['unverified builtin', my({ extra: { ssl: '{ca' } })],
+      valid: ['ok builtin', my({ extra: { charset: 'utf8mb4', ssl_mode: 'DISABLED' } })],
       socket: ['unverified builtin', my({ host: 'localhost' })],
     })
+    expect((await hub.run(['test', 'no_tls', '--no-airflow'])).stdout).toContain('the server does not offer TLS')
     expect((await hub.run(['test', 'socket', '--no-airflow'])).stdout).toContain('set the host to 127.0.0.1')
   })
 
@@ -148,6 +161,13 @@ describe('the built-in tests', () => {
       root: ['unverified builtin', at('', { host, port: servers.api.port })],
       broken: ['failed builtin request', at('/broken')],
       moved: ['ok builtin', at('/moved')],
+      not_followed: ['unverified builtin', at('/moved', { extra: { allow_redirects: false } })],
+      no_redirects: ['unverified builtin', at('/moved', { extra: { max_redirects: 0 } })],
+      text_timeout: ['failed builtin settings', at('/private', { extra: { timeout: '30' } })],
+      in_time: ['ok builtin', at('/private', { extra: { timeout: 30 } })],
+      late: ['failed builtin request', at('/hanging', { extra: { timeout: 1 } })],
+      port_after_path: ['failed builtin settings', at('/private', { port: servers.api.port })],
+      path_as_scheme: ['failed builtin settings', at('', { host, port: servers.api.port, schema: 'private' })],
       loop: ['unverified builtin', at('/loop')],
       away: ['unverified builtin', at('/away', { extra: { 'X-Api-Key': RIGHT_ONE } })],
       untrusted: ['failed builtin tls', secure()],
@@ -158,6 +178,10 @@ describe('the built-in tests', () => {
       unknown_host: ['failed builtin dns', at('/', {}, 'https://api.invalid')],
     })
     expect(elsewhere).toEqual([])
+    expect(await hub.results(['late', 'path_as_scheme', '--no-airflow'])).toMatchObject({
+      late: { message: expect.stringContaining('extra.timeout') },
+      path_as_scheme: { hint: expect.stringContaining('the path of a connection URI') },
+    })
     expect(await hub.outcomes(['root', '--http-path', 'private'])).toEqual({ root: 'ok builtin' })
   })
 

@@ -50,8 +50,15 @@ export function addressOf(subject: Subject): Address | 'no-host' | 'no-port' {
   const host = ipv6 ?? name
   if (host === undefined || LOCAL_TYPES.has(type)) return 'no-host'
   const protocol = scheme ?? /^https?$/i.exec(fieldOf(subject, 'schema'))?.[0] ?? type
-  const port = Number(inText ?? (fieldOf(subject, 'port') || DEFAULT_PORTS.get(protocol.toLowerCase())))
+  const given = hasPortAfterPath(subject) ? '' : fieldOf(subject, 'port')
+  const port = Number(inText ?? (given || DEFAULT_PORTS.get(protocol.toLowerCase())))
   return Number.isInteger(port) && port > 0 && port < 2 ** 16 ? { host, port } : 'no-port'
+}
+
+/** HttpHook appends the port to the whole host, so after a path it becomes part of that path. */
+export function hasPortAfterPath(subject: Subject): boolean {
+  const host = fieldOf(subject, 'host').replace(/^\w+:\/\//, '')
+  return subject.type === 'http' && fieldOf(subject, 'port') !== '' && /[/?#]/.test(host)
 }
 
 /** Null if `host` may contain a secret. A password with a "/" in a URL would be mistaken for the host and port. */

@@ -1,7 +1,7 @@
 /** Reads a PostgreSQL or MySQL connection as its hook does, and explains a failed login. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
 import { AirflowDatabaseError, connectionDsn, type Failure, type ServerDsn } from '../../../airflow/db/index.ts'
-import { isJsonObject, parseJsonText } from '../../../airflow/index.ts'
+import { isJsonObject, type JsonObject, parseJsonText } from '../../../airflow/index.ts'
 import { sensitive, visible } from '../../../base/sensitive/index.ts'
 import { FAILURES, failed, unverified, type Verdict } from './result.ts'
 import { fieldOf, type Subject } from './subject.ts'
@@ -17,30 +17,55 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 /** PostgresHook passes `extra` to libpq, where these keys replace the connection's fields. */
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
-/** Keys that the built-in test applies, that the hook keeps from libpq, or that do not affect a login. */
-const POSTGRES_UNDERSTOOD = words(`
-  host port user password dbname options sslmode sslrootcert sslcert sslkey
-  iam redshift redshift-serverless cursor cluster-identifier workgroup-name aws_conn_id azure_conn_id
-  sqlalchemy_scheme sqlalchemy_query application_name fallback_application_name client_encoding connect_timeout
-  keepalives keepalives_idle keepalives_interval keepalives_count tcp_user_timeout sslcompression`)
+/** For each key of `extra`, the values that the built-in test applies or knows to work. Any other prevents `ok`. */
+type Checked = Readonly<Record<string, RegExp>>
 
-/** The other parameters of libpq 18 and of the Python drivers. */
+const each = (keys: string, values: RegExp): Checked => Object.fromEntries([...words(keys)].map((key) => [key, values]))
+
+const POSTGRES_CHECKED: Checked = {
+  ...each('host port user password dbname options sslmode sslrootcert sslcert sslkey', /^/),
+  // These are labels, or matter only with `iam`.
+  ...each('application_name fallback_application_name iam aws_conn_id azure_conn_id', /^/),
+  ...each('redshift redshift-serverless cluster-identifier workgroup-name', /^/),
+  ...each('connect_timeout tcp_user_timeout', /^\d{1,9}$/),
+  ...each('keepalives sslcompression', /^[01]$/),
+  ...each('keepalives_idle keepalives_interval', /^[1-9]\d{0,3}$/),
+  keepalives_count: /^[1-9]\d?$/,
+  client_encoding: /^utf-?8$/i,
+  // psycopg 3 has no realdictcursor.
+  cursor: /^(?:dict|namedtuple)cursor$/i,
+}
+
+const MYSQL_CHECKED: Checked = {
+  ...each('iam unix_socket', /^/),
+  client: /^(?:mysqlclient|mysql-connector-python)$/,
+  charset: /^(?:utf8|utf8mb4|latin1)$/i,
+  cursor: /^(?:ss|dict|ssdict)cursor$/i,
+}
+
+/** MySqlHook gives each driver other TLS keys. */
+const MYSQLCLIENT_TLS: Checked = { ssl_mode: /^[A-Z_]+$/, ...each('ssl.ca ssl.cert ssl.key', /^/) }
+const CONNECTOR_TLS: Checked = each('ssl_ca ssl_cert ssl_key', /^/)
+
+/** The other parameters of libpq 18, of the Python drivers and of the hook. */
 const POSTGRES_NOT_APPLIED = words(`
   hostaddr passfile service require_auth channel_binding replication gssencmode requiressl sslnegotiation sslpassword
   sslcertmode sslcrl sslcrldir sslsni sslkeylogfile requirepeer ssl_min_protocol_version ssl_max_protocol_version
   min_protocol_version max_protocol_version krbsrvname gsslib gssdelegation target_session_attrs load_balance_hosts
   scram_client_key scram_server_key oauth_issuer oauth_client_id oauth_client_secret oauth_scope
-  database autocommit prepare_threshold`)
+  database autocommit prepare_threshold sqlalchemy_scheme sqlalchemy_query`)
 
 /** With no password at all, the driver would send the user's PGPASSWORD or ~/.pgpass. */
 const NO_PASSWORD = 'the connection has no password'
 
-const USE_AIRFLOW = "--airflow <python> tests it with Airflow's own driver"
+export const USE_AIRFLOW: string = "--airflow <python> tests it with Airflow's own driver"
 
 export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan {
   const subject = kind === 'postgres' ? withOverrides(given) : withSslObject(given)
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['iam'])) return { kind: 'unsupported', reason: 'it logs in with a cloud token (extra.iam)' }
+  const fault = hostFault(given)
+  if (fault !== undefined) return { kind: 'invalid', verdict: fault }
   if (!/^[\w.:-]+$/.test(fieldOf(subject, 'host')) || !isFalsy(extra['unix_socket']))
     return { kind: 'unsupported', reason: 'the built-in login needs a single host name or address' }
   if (fieldOf(subject, 'login') === '') return { kind: 'unsupported', reason: 'it has no login' }
@@ -55,22 +80,43 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
   }
 }
 
-function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
-  const keys = Object.entries(subject.extra.reveal())
-    .filter(([key, value]) => value !== null && !POSTGRES_UNDERSTOOD.has(key))
+/** A host that PostgreSQL's and MySQL's drivers would take for a name that does not exist. */
+export function hostFault(subject: Subject): Verdict | undefined {
+  const { type } = subject
+  if (type !== 'postgres' && type !== 'mysql') return undefined
+  if (fieldOf(subject, type === 'postgres' ? 'extra.hostaddr' : 'extra.unix_socket') !== '') return undefined
+  const host = fieldOf(type === 'postgres' ? withOverrides(subject) : subject, 'host')
+  if (host !== host.trim()) return failed('settings', 'the host starts or ends with whitespace', 'remove it')
+  if (/^[\w.-]+:\d+$/.test(host)) return failed('settings', 'the host contains a port', 'move it to the field port')
+  return undefined
+}
+
+function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
+  const keys = Object.entries(extra)
+    .filter(
+      ([key, value]) => typeof value === 'object' || !Object.hasOwn(checked, key) || !checked[key]?.test(`${value}`),
+    )
+    // The hook drops a null, but only after it has replaced the connection's field.
+    .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
-  const unknown = keys.filter((key) => !POSTGRES_NOT_APPLIED.has(key))
+  return keys.length === 0 ? undefined : unverified(`logged in, but without ${namesOf(keys)}`, USE_AIRFLOW)
+}
+
+function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
+  const extra = subject.extra.reveal()
+  const unknown = Object.keys(extra).filter(
+    (key) => extra[key] !== null && !Object.hasOwn(POSTGRES_CHECKED, key) && !POSTGRES_NOT_APPLIED.has(key),
+  )
   if (unknown.length > 0)
     return invalid(`PostgreSQL's driver rejects ${namesOf(unknown)}`, 'extra may only have libpq parameters')
   if (!/^(?:|disable|allow|prefer|require|verify-ca|verify-full)$/.test(fieldOf(subject, 'extra.sslmode')))
     return invalid('extra.sslmode is not a TLS mode')
   const lacksCa = dsn.tls.mode.startsWith('verify') && fieldOf(subject, 'extra.sslrootcert') === ''
   const doubt =
-    keys.length > 0
-      ? unverified(`logged in, but without ${namesOf(keys)}`, USE_AIRFLOW)
-      : lacksCa
-        ? unverified("logged in, but with public CAs, which Airflow's driver does not use", 'set extra.sslrootcert')
-        : undefined
+    uncheckedOf(extra, POSTGRES_CHECKED) ??
+    (lacksCa
+      ? unverified("logged in, but with public CAs, which Airflow's driver does not use", 'set extra.sslrootcert')
+      : undefined)
   const login = {
     password: dsn.password || NO_PASSWORD,
     database: dsn.database || fieldOf(subject, 'login'),
@@ -80,13 +126,19 @@ function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
 }
 
 function planMysql(subject: Subject, dsn: ServerDsn): DatabasePlan {
-  const usesSocket =
-    fieldOf(subject, 'host') === 'localhost' && /^(?:|mysqlclient)$/.test(fieldOf(subject, 'extra.client'))
+  const isMysqlclient = /^(?:|mysqlclient)$/.test(fieldOf(subject, 'extra.client'))
+  const usesSocket = fieldOf(subject, 'host') === 'localhost' && isMysqlclient
+  const { ssl = null, ...rest } = subject.extra.reveal()
+  const parsed = typeof ssl === 'string' ? parseJsonText(ssl)?.value : ssl
+  const tls = isJsonObject(parsed)
+    ? Object.fromEntries(Object.entries(parsed).map(([key, value]) => [`ssl.${key}`, value]))
+    : { ssl }
+  const checked = { ...MYSQL_CHECKED, ...(isMysqlclient ? MYSQLCLIENT_TLS : CONNECTOR_TLS) }
   const doubt = unverified(
     "logged in over TCP, but for localhost Airflow's driver uses a Unix socket",
     'set the host to 127.0.0.1',
   )
-  return { kind: 'login', dsn, doubt: usesSocket ? doubt : undefined }
+  return { kind: 'login', dsn, doubt: usesSocket ? doubt : uncheckedOf({ ...rest, ...tls }, checked) }
 }
 
 function withOverrides(subject: Subject): Subject {
@@ -119,6 +171,7 @@ const VERDICTS: Readonly<Partial<Record<Failure, Verdict>>> = {
   host: FAILURES.dns,
   refused: FAILURES.refused,
   tls: FAILURES.tls,
+  'no-tls': FAILURES.noTls,
   login: FAILURES.login,
   origin: FAILURES.origin,
   unknown: FAILURES.database,

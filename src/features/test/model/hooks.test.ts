@@ -35,7 +35,8 @@ it.each([
   ['aws', { login: 'id', password: 'key' }, true],
   ['wasb', { host: 'https://blobs.invalid' }, false],
   ['ssh', { host: 'server.invalid', extra: { key_file: '/key' } }, true],
-  ['http', { host: 'api.invalid' }, false],
+  ['http', { host: 'api.invalid' }, true],
+  ['http', { host: 'api.invalid', extra: { proxy: 'proxy.invalid' } }, false],
   ['sqlite', { host: 'data.db' }, false],
   ['fs', { extra: { path: '/data' } }, true],
 ])('calls the hook of %s with %j: %s', (type, fields, expected) => {
@@ -56,6 +57,8 @@ it.each([
   ['kubernetes', { namespace: 'n', kube_config: '{}' }, ['kube_config']],
   ['databricks', { http_path: '/sql', use_azure_managed_identity: true }, ['use_azure_managed_identity']],
   ['vault', { auth_type: 'kubernetes', use_tls: true }, ['auth_type']],
+  ['postgres', { target_session_attrs: 'standby', channel_binding: 'require', service: 's' }, ['service']],
+  ['http', { 'X-Api-Key': 'key', cert: '/cert.pem' }, ['cert']],
   ['odbc', { driver: '/lib.so' }, ['driver']],
 ])('asks before the hook of %s gets %j', (type, extra, keys) => {
   expect(localKeysOf(subject(type, { extra }), 'hook')).toEqual(keys)
@@ -65,6 +68,7 @@ it.each([
   ['redis', { host: 'cache' }, 'cache:6379'],
   ['redis', { host: '::1', port: 7000 }, '[::1]:7000'],
   ['elasticsearch', { host: 'https://search/logs' }, 'search:443'],
+  ['http', { host: 'http://api/basic', port: 8080 }, 'api:80'],
   ['jdbc', { host: 'jdbc:postgresql://db/sales' }, 'db:5432'],
   ['kafka', { extra: { 'bootstrap.servers': 'one:9093,two:9093' } }, 'one:9093'],
 ])('finds the address of %s with %j', (type, fields, address) => {

@@ -2,7 +2,9 @@
 import { isFalsy } from '../../../airflow/connection.ts'
 import { formOf } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
-import { FAILURES, failed, PASSWORD_NOT_USED, passed, unverified, type Verdict } from './result.ts'
+import { hostFault } from './database.ts'
+import { planRequest } from './http.ts'
+import { FAILURES, failed, PASSWORD_NOT_USED, passed, type TestOutcome, unverified, type Verdict } from './result.ts'
 import { fieldOf, hasSecret, type Subject } from './subject.ts'
 
 export type HookAnswer =
@@ -13,7 +15,10 @@ export type HookAnswer =
   | { readonly kind: 'timeout' | 'no-method' | 'skipped' | 'other-connection'; readonly hook: string }
   | { readonly kind: 'no-provider' | 'not-found' }
 
-/** Classes whose `test_connection` is never called, and why. Their subclasses are skipped too, unless they override it. */
+/**
+ * Classes whose `test_connection` is never called, and why. Their subclasses are skipped too, unless they override it.
+ * The exception is HttpHook for the type `http`, which is called with GET.
+ */
 export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   AzureDataFactoryHook: 'passes without connecting',
   CohereHook: 'sends a billed request',
@@ -33,10 +38,11 @@ const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 /** Without a secret, these hooks connect anonymously. Others would fall back on this machine's cloud identity. */
 const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
 
-/** False for HTTP, whose built-in test is stronger, and for SQLite, whose hook creates the file that it should find. */
+/** False for settings that cannot give `ok` anyway, and for SQLite, whose hook creates the file that it should find. */
 export function isForHook(subject: Subject): boolean {
   const { type, fields } = subject
-  if (type === 'http' || type === 'sqlite') return false
+  if (type === 'http') return planRequest(subject).kind === 'request'
+  if (type === 'sqlite' || hostFault(subject) !== undefined) return false
   return (
     ANONYMOUS_TYPES.has(type) ||
     hasSecret(subject) ||
@@ -46,19 +52,25 @@ export function isForHook(subject: Subject): boolean {
 
 const PLAIN_KEY =
   /^(?:application_name|client_encoding|connect_timeout|cursor|client|dbname|keepalives\w*|options|ssl_mode|sslrootcert|ssl_ca)$/
+/** Parameters of libpq that only choose or restrict how it connects. */
+const PLAIN_LIBPQ_KEY =
+  /^(?:target_session_attrs|load_balance_hosts|channel_binding|require_auth|gssencmode|fallback_application_name|tcp_user_timeout|ssl(?:compression|negotiation|sni|certmode|crl|crldir)|(?:ssl_)?m(?:in|ax)_protocol_version)$/
 const LOCAL_KEY =
   /^(?:auth|auth_type|iam|in_cluster|driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
 
 /**
  * The keys of `extra` by which a test could run a program or present a file or the identity of this machine. Hooks pass
- * `extra` on to their libraries, so for a hook every unknown key counts.
+ * `extra` on to their libraries, so for a hook every unknown key counts. HttpHook sends unknown keys as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
   const known = new Set(formOf(type).extra.map(({ name }) => name))
   const isLocal = (key: string, text: string): boolean =>
-    by === 'builtin'
+    by === 'builtin' || type === 'http'
       ? /^(?:ssl_?)?(?:cert|key)$/.test(key) || (key === 'ssl' && /cert|key/.test(text))
-      : key !== 'http_path' && !PLAIN_KEY.test(key) && (!known.has(key) || LOCAL_KEY.test(key))
+      : key !== 'http_path' &&
+        !PLAIN_KEY.test(key) &&
+        !(type === 'postgres' && PLAIN_LIBPQ_KEY.test(key)) &&
+        (!known.has(key) || LOCAL_KEY.test(key))
   return Object.entries(extra.reveal())
     .filter(([key, value]) => !isFalsy(value) && typeof value !== 'number' && isLocal(key, JSON.stringify(value)))
     .map(([key]) => key)
@@ -77,6 +89,14 @@ export function judgePassed(
   if (tester === 'GoogleBaseHook' && subject.extra.reveal()['is_anonymous'])
     return unverified('the hook passes an anonymous connection without connecting')
   return passed("the hook's test passed")
+}
+
+/** HTTP is `ok` only if both tests pass: the hook's passes on a public page, and the built-in one is not the hook. */
+export function judgeHttp(builtin: TestOutcome, hook: TestOutcome, answer: HookAnswer): TestOutcome {
+  if (builtin.status === 'ok') return hook.status === 'ok' ? { ...hook, message: builtin.message } : hook
+  // The hook fails on a status such as 404, which says nothing about the connection.
+  const isStatus = answer.kind === 'failed' && /^4\d\d:/.test(answer.message.reveal())
+  return builtin.status === 'unverified' && hook.status === 'failed' && !isStatus ? hook : builtin
 }
 
 /** The first match counts. Messages about a login often mention TLS, so the login comes first. */
@@ -100,10 +120,9 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
     FAILURES.login,
   ],
   [/connection refused|no route to host|network is unreachable|unable to connect to port/i, FAILURES.refused],
-  [
-    /certificate|\[SSL|SSL(?: |\/TLS )?(?:connection )?error|TLS\/SSL error|does not support SSL|STARTTLS/i,
-    FAILURES.tls,
-  ],
+  [/server does(?: not|n't) support (?:SSL|it)\b/i, FAILURES.noTls],
+  [/read timed out/i, failed('request', 'no response within extra.timeout', 'raise extra.timeout')],
+  [/certificate|\[SSL|SSL(?: |\/TLS )?(?:connection )?error|TLS\/SSL error|STARTTLS/i, FAILURES.tls],
 ]
 
 const MISSING_DRIVER = /^No module named|do not have `[\w-]+` (?:package )?installed|pip install /i

@@ -1,7 +1,9 @@
 /** Reads an HTTP connection as HttpHook does, and decides what the responses show about its credentials. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
+import type { JsonObject } from '../../../airflow/index.ts'
 import { unquote } from '../../../airflow/python-url.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
+import { hasPortAfterPath } from './address.ts'
 import { failed, passed, unverified, type Verdict } from './result.ts'
 import { fieldOf, type Subject } from './subject.ts'
 
@@ -19,6 +21,11 @@ export interface HttpRequest {
   readonly verify: boolean | string
   /** The paths of a client certificate and its key. */
   readonly clientFiles: readonly string[]
+  /** Whether the variables that name a CA file count. */
+  readonly trustsEnv: boolean
+  /** `extra.timeout`: how long the hook waits to connect, and for each part of the response. */
+  readonly idleMs: number | undefined
+  readonly maxRedirects: number
 }
 
 export type HttpPlan =
@@ -29,6 +36,7 @@ export type HttpPlan =
 /** The keys of `extra` that are not headers. */
 const OPTIONS =
   /^(?:stream|cert|proxies|proxy|timeout|verify|verify_ssl|allow_redirects|max_redirects|trust_env|check_response|srv_lookup)$/
+const MAX_REDIRECTS = 5
 const PLAIN_HEADER = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
 
 /** `path` is appended to the base URL, like the `endpoint` of HttpOperator. */
@@ -36,6 +44,8 @@ export function planRequest(subject: Subject, path = ''): HttpPlan {
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['proxies'] ?? extra['proxy']) || /^(?:true|t|1)$/i.test(fieldOf(subject, 'extra.srv_lookup')))
     return { kind: 'unsupported', reason: 'the built-in test uses no proxy and no SRV record' }
+  const fault = urlFault(subject) ?? optionFault(extra)
+  if (fault !== undefined) return fault
   const url = urlOf(subject, path)
   if (url === undefined) return invalid('host, port and schema do not form an http or https URL')
   const given = Object.entries(extra).filter(([name, value]) => !OPTIONS.test(name) && value !== null)
@@ -53,7 +63,8 @@ export function planRequest(subject: Subject, path = ''): HttpPlan {
     Object.fromEntries(
       headers.flatMap(([name, value]) => (PLAIN_HEADER.test(name) === isPlain ? [[name.toLowerCase(), value]] : [])),
     )
-  const verify = extra['verify'] ?? extra['verify_ssl'] ?? true
+  const verify = verifyOf(extra)
+  const { timeout } = extra
   return {
     kind: 'request',
     url: sensitive(url),
@@ -62,7 +73,50 @@ export function planRequest(subject: Subject, path = ''): HttpPlan {
     hasUnsentPassword: login === '' && fieldOf(subject, 'password') !== '',
     verify: typeof verify === 'string' && verify !== '' ? verify : !isFalsy(verify),
     clientFiles: [extra['cert']].flat().filter((file) => typeof file === 'string'),
+    trustsEnv: !isFalsy(extra['trust_env'] ?? true),
+    idleMs: typeof timeout === 'number' ? Math.min(Math.ceil(timeout * 1000), 2 ** 31 - 1) : undefined,
+    maxRedirects: maxRedirectsOf(extra),
   }
+}
+
+function verifyOf(extra: JsonObject): Json {
+  return extra['verify' in extra ? 'verify' : 'verify_ssl'] ?? true
+}
+
+/** With a limit that is not a number, the hook fails at the first redirect. */
+function maxRedirectsOf(extra: JsonObject): number {
+  const limit = extra['max_redirects'] ?? MAX_REDIRECTS
+  return typeof limit !== 'number' || isFalsy(extra['allow_redirects'] ?? true) ? 0 : Math.min(limit, MAX_REDIRECTS)
+}
+
+/** The hook passes these to `requests` without converting them. */
+function optionFault(extra: JsonObject): HttpPlan | undefined {
+  const { timeout = null, cert = null } = extra
+  if (timeout !== null && !(typeof timeout === 'number' && timeout > 0))
+    return invalid(
+      'HttpHook needs a positive number for extra.timeout',
+      "a value in a URI's query is text: write extra as JSON or YAML, with the number unquoted",
+    )
+  if (!isFalsy(cert) && [cert].flat().some((file) => typeof file !== 'string'))
+    return invalid('extra.cert is not a path or a pair of paths')
+  const verify = verifyOf(extra)
+  if (!isFalsy(verify) && verify !== true && typeof verify !== 'string')
+    return invalid('extra.verify is not true, false or a path')
+  return undefined
+}
+
+function urlFault(subject: Subject): HttpPlan | undefined {
+  if (hasPortAfterPath(subject))
+    return invalid(
+      'HttpHook appends the port to the path in host, and does not connect to that port',
+      'write the port into host, as in http://example.com:8080/path, and remove the field port',
+    )
+  if (!fieldOf(subject, 'host').includes('://') && !/^(?:https?)?$/i.test(fieldOf(subject, 'schema')))
+    return invalid(
+      "HttpHook uses schema as the URL's scheme, and it is not http or https",
+      'Airflow reads the path of a connection URI as schema: put the whole base URL in host, and remove schema and port',
+    )
+  return undefined
 }
 
 function isHeader(header: [string, Json]): header is [string, string] {
@@ -72,7 +126,6 @@ function isHeader(header: [string, Json]): header is [string, string] {
   )
 }
 
-/** The hook appends the port to the whole host, even after a path. */
 function urlOf(subject: Subject, path: string): URL | undefined {
   const [host, port] = [fieldOf(subject, 'host'), fieldOf(subject, 'port')]
   const base = `${host.includes('://') ? '' : `${fieldOf(subject, 'schema') || 'http'}://`}${host}${port && `:${port}`}`
@@ -80,8 +133,8 @@ function urlOf(subject: Subject, path: string): URL | undefined {
   return URL.canParse(base) && URL.canParse(text) && /^https?:\/\/[^/]/i.test(base) ? new URL(text) : undefined
 }
 
-function invalid(message: string): HttpPlan {
-  return { kind: 'invalid', verdict: failed('settings', message) }
+function invalid(message: string, hint?: string): HttpPlan {
+  return { kind: 'invalid', verdict: failed('settings', message, hint) }
 }
 
 export function hasCredentials({ credentials, clientFiles }: HttpRequest): boolean {
@@ -108,7 +161,10 @@ export function judgeResponse(request: HttpRequest, status: number, anonymous?: 
       `the server ${hasCredentials(request) ? 'rejected the credentials' : 'requires credentials'} (HTTP ${status})`,
     )
   if (isRedirect(status))
-    return unverified(`HTTP ${status}; a redirect to another server, or in a loop, is not followed`, OTHER_PATH)
+    return unverified(
+      `HTTP ${status}; a redirect to another server, in a loop or forbidden by extra is not followed`,
+      OTHER_PATH,
+    )
   if (!isSuccess(status)) return unverified(`HTTP ${status}, which says nothing about the login`, OTHER_PATH)
   if (!hasCredentials(request)) return passed(`HTTP ${status}; the connection has no credentials to test`)
   return anonymous !== undefined && (isDenied(anonymous) || isRedirect(anonymous))

@@ -54,7 +54,10 @@ export function outcomeOf(method: TestOutcome['method'], verdict: Verdict, note:
 
 /** Failures that the built-in tests and Airflow's hooks have in common. */
 export const FAILURES: Readonly<
-  Record<'dns' | 'refused' | 'tcpTimeout' | 'silent' | 'closed' | 'tls' | 'login' | 'origin' | 'database', Verdict>
+  Record<
+    'dns' | 'refused' | 'tcpTimeout' | 'silent' | 'closed' | 'tls' | 'noTls' | 'login' | 'origin' | 'database',
+    Verdict
+  >
 > = {
   dns: failed(
     'dns',
@@ -73,6 +76,11 @@ export const FAILURES: Readonly<
     'tls',
     'the handshake failed or the certificate is not trusted',
     "check the connection's TLS settings and CA file, and that the certificate names this host",
+  ),
+  noTls: failed(
+    'tls',
+    'the server does not offer TLS',
+    "the connection requires it: enable TLS on the server, or change the connection's TLS mode",
   ),
   login: failed('login', 'the server rejected the credentials'),
   origin: failed(

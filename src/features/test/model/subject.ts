@@ -6,7 +6,9 @@ import { flattenData, splitFieldPath, textOf } from '../../../hub/index.ts'
 
 export interface Subject {
   readonly id: string
+  /** Without the driver of a SQLAlchemy URL: `postgres` for `postgresql+psycopg2`. */
   readonly type: string
+  readonly storedType: string
   /** The fields that have a value, by dotted name: `host`, `extra.ssl.ca`. */
   readonly fields: ReadonlyMap<string, Sensitive<string>>
   readonly extra: Sensitive<JsonObject>
@@ -17,9 +19,11 @@ export function subjectOf(connection: ReadConnection): Subject {
   const all = Object.entries({ host, port, schema, login, password: password?.reveal(), extra: extra.reveal() })
   const filled = all.filter((entry): entry is [string, Json] => !isFalsy(entry[1]))
   const fields = [...flattenData('connection', sensitive(Object.fromEntries(filled)))]
+  const storedType = typeof connType === 'string' ? connType : ''
   return {
     id: connId,
-    type: typeof connType === 'string' ? connType : '',
+    type: /^postgres(?:ql)?\+\w+$/.test(storedType) ? 'postgres' : storedType,
+    storedType,
     fields: new Map(fields.flatMap(([name, value]) => (value.reveal() === null ? [] : [[name, textOf(value)]]))),
     extra,
   }
