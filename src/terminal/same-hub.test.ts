@@ -35,3 +35,7 @@ describe('a command that a text names', () => {
     expect(callsOfHub({ environment: 'prod' })(text)).toBe(text)
   })
 })
+
+it("puts the options before another program's command line", () => {
+  expect(callsOfHub({ environment: 'qa' })('`plenum run -- sh -e x`')).toBe('`plenum run -e qa -- sh -e x`')
+})

@@ -15,7 +15,8 @@ export function callsOfHub({ hub, environment }: Pick<HubOptions, 'hub' | 'envir
   return (text) =>
     text.replaceAll(CALL, (whole: string, call: string) => {
       if (call.includes('--help')) return whole
-      // A command that names an environment already keeps it.
-      return `\`${call}${call.includes(' -e ') ? '' : ofEnvironment}${ofHub}\``
+      // A command that names an environment already keeps it. What follows `--` belongs to another program.
+      const [, own = '', program = ''] = /^(.*?)( --(?: .*)?)?$/s.exec(call) ?? []
+      return `\`${own}${own.includes(' -e ') ? '' : ofEnvironment}${ofHub}${program}\``
     })
 }

@@ -279,7 +279,7 @@ describe('a server', () => {
     it('that the token is wrong', async () => {
       for (const args of [['plan'], ['apply', '--yes']]) {
         const ran = await ask('planted-token', args)
-        expectRefusal(ran, { message: /403 permission denied.*\n +check the token for typos and expiry/ })
+        expectRefusal(ran, { message: /403 permission denied.*\n +`plenum whoami` shows whether your login is valid/ })
         expect(ran.stderr).not.toContain('planted-token')
       }
     })

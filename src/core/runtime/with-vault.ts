@@ -11,6 +11,7 @@ import { type Endpoint, endpointOf, notRunning } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
 import { type Observer, warn } from './observer.ts'
 import { connect, type Job } from './connect.ts'
+import { asTemporary } from './temporary-server.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 export interface VaultWork<T> {
@@ -80,7 +81,7 @@ async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unk
   const { lookInto, startEmbedded } = await import('./embedded.ts')
   if (isLook) return lookInto(hub, observer)
   const usual = await settlePort(hub, undefined, observer)
-  const startAt = (at: number) => startEmbedded(hub, at, observer)
+  const startAt = async (at: number) => asTemporary(hub, await startEmbedded(hub, at, observer))
   const embedded = await (port === undefined ? atAnyPort(usual, startAt) : startAt(port))
   return { ...embedded, endpoint: { ...embedded.endpoint, airflowAddress: addressAt(usual) } }
 }

@@ -20,12 +20,12 @@ import { addressAt, atAnyPort, settlePort } from '../../core/runtime/ports.ts'
 import { prepareHome } from '../../core/runtime/store-location.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { isAlive, type RunningServer } from '../../core/runtime/server-file.ts'
+import { asTemporary } from '../../core/runtime/temporary-server.ts'
 import { StoreError } from '../../server/storage/errors.ts'
 import { acquireLock, type Lock } from '../../server/storage/lock.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { makeReady } from './prepare-hub.ts'
-import { temporaryLock } from './up.ts'
 
 export interface HeldServer {
   readonly endpoint: Endpoint
@@ -98,9 +98,7 @@ function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => 
 }
 
 async function start(hub: OpenHub, port: number, observer: Observer): Promise<Embedded> {
-  const embedded = await startEmbedded(hub, port, observer, await containerAddress(hub.target, port))
-  const lock = tryLock(temporaryLock(hub))
-  return { ...embedded, close: () => embedded.close().finally(() => lock?.release()) }
+  return asTemporary(hub, await startEmbedded(hub, port, observer, await containerAddress(hub.target, port)))
 }
 
 /** One process at a time starts the server and issues credentials. */

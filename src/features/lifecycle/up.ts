@@ -2,7 +2,7 @@
  * The work of `plenum up`: starts the embedded server in this process if the environment has one, and makes the hub
  * ready on its Vault.
  */
-import { join } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
 import type { ResolvedEntry } from '../../hub/index.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
@@ -17,17 +17,8 @@ import { findRunning } from '../../core/runtime/running.ts'
 import type { RunningServer } from '../../core/runtime/server-file.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { connect } from '../../core/runtime/connect.ts'
-import { isLocked } from '../../server/storage/lock.ts'
+import { isTemporary } from '../../core/runtime/temporary-server.ts'
 import { withClient } from '../../vault/with-client.ts'
-
-/** Held by a command such as `plenum run` while the embedded server runs in its process. */
-export function temporaryLock({ run }: OpenHub): string {
-  return join(run.home, 'temporary.lock')
-}
-
-export function isTemporary(hub: OpenHub): boolean {
-  return isLocked(temporaryLock(hub))
-}
 
 /** Where a hub is brought up. */
 export type UpPlace =
@@ -52,12 +43,11 @@ export async function placeToBringUp(
     )
   const running = await findRunning(hub.run)
   if (running !== undefined && isTemporary(hub))
-    warn(
-      observer,
-      `this server was started for one command (process ${running.pid}), and stops when that ends`,
-      `run \`${callFor('up', hub)}\` again afterwards to keep a server running`,
+    throw new CommandError(
+      'store-locked',
+      `the embedded server was started for one command (process ${running.pid}), and stops when that ends`,
+      { hint: `let that command end, then run \`${callFor('up', hub)}\` again` },
     )
-  if (running !== undefined) rememberStore(hub, running.storeId, observer)
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const settled = await settlePort(hub, port, observer)
   const listen = await containerAddress(hub.target, settled)

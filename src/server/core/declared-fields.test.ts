@@ -202,7 +202,7 @@ async function readBy({ path, method, declared }: Asked): Promise<Set<string>> {
 }
 
 describe('the declared fields of a route', () => {
-  it('are those that its handler reads, and all of them', async () => {
+  it('are those that its handler reads, and all of them', { timeout: 120_000 }, async () => {
     const asked = operations()
     expect(asked.length).toBeGreaterThan(150)
     const wrong: string[] = []

@@ -111,7 +111,10 @@ describe('plenum run on the embedded server', () => {
     const runs = [start(place, PROBE), start(place, PROBE)]
     for (const one of runs) expect(await one.ask(KEY)).toBe(VALUE)
     const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
-    expect((await plenum(place, ['up', '--detach'])).stderr).toContain(`for one command (process ${pid})`)
+    expect(await plenum(place, ['up', '--detach'])).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining(`for one command (process ${pid})`),
+    })
     const [owner, other] = runs[0].child.pid === pid ? runs : runs.toReversed()
     expect((await owner.end()).status).toBe(0)
     await vi.waitFor(async () => expect(await other.ask(KEY)).toBe(VALUE), WAIT)

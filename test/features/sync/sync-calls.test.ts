@@ -88,7 +88,7 @@ describe('a call that is wrong', () => {
     for (const args of [['--once'], ['--listen', 'none']]) {
       const ran = await hub.plenum(['sync', ...airflow.options, ...args], { VAULT_TOKEN: 'hvs.unknown' })
       expect([ran.status, ran.out]).toEqual([1, ''])
-      expect(ran.errors).toMatch(/403 .*\n +check the token for typos and expiry/)
+      expect(ran.errors).toMatch(/403 .*\n +`plenum whoami` shows whether your login is valid/)
     }
   })
 
@@ -116,7 +116,7 @@ describe('a call that is wrong', () => {
       rmSync(join(hub.folder, 'plenum.yaml'))
       const ran = await hub.plenum(['sync', ...airflow.options, '--once'], { VAULT_TOKEN: target.token })
       expect([ran.status, ran.out]).toEqual([1, ''])
-      expect(ran.errors).toMatch(/no plenum\.yaml in .*\n +go to your hub's folder/)
+      expect(ran.errors).toMatch(/no plenum\.yaml in .*\n +run `plenum init`/)
     })
   })
 })

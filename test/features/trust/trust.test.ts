@@ -113,6 +113,7 @@ describe('a Vault in plenum.yaml', () => {
     'add variable extra',
     'adopt',
     'adopt --undo',
+    'apply',
     'edit shift',
     'import env-file .env',
     'import env-file .env --finish',

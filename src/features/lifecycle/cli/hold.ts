@@ -3,11 +3,11 @@ import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { type HubOptions, openHub } from '../../../core/runtime/open-hub.ts'
 import { findRunning } from '../../../core/runtime/running.ts'
+import { isTemporary } from '../../../core/runtime/temporary-server.ts'
 import { applySummary } from '../../../terminal/apply-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { HeldServer } from '../hold-server.ts'
 import { usesEmbedded } from '../run.ts'
-import { isTemporary } from '../up.ts'
 import { upProblems } from './up-output.ts'
 
 /** Undefined for a hub without `store`, for any other Vault, and if `plenum up` serves the hub. */
