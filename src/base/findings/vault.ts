@@ -16,7 +16,7 @@ export const VAULT = {
   },
   'vault-sealed': {
     happened: 'Vault is sealed: it is running, but cannot read its data',
-    hint: "ask Vault's administrator to unseal it, or run `vault operator unseal` if that is you; an embedded server unseals itself when it restarts",
+    hint: "ask Vault's administrator to unseal it, or run `vault operator unseal` if that is you; the server of `plenum up` unseals itself when it restarts",
   },
   'vault-uninitialized': {
     happened: 'this Vault was never initialised, and has no data yet',

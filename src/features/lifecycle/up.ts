@@ -48,6 +48,7 @@ export async function placeToBringUp(
       `the embedded server was started for one command (process ${running.pid}), and stops when that ends`,
       { hint: `let that command end, then run \`${callFor('up', hub)}\` again` },
     )
+  if (running !== undefined) rememberStore(hub, running.storeId, observer)
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const settled = await settlePort(hub, port, observer)
   const listen = await containerAddress(hub.target, settled)
