@@ -33,6 +33,11 @@ export function hasVariable(pid: number, assignment: string): boolean {
   return readProcFile(pid, 'environ').split('\0').includes(assignment)
 }
 
+/** During execve, /proc shows neither arguments nor environment. */
+export function isChangingProgram(pid: number): boolean {
+  return readProcFile(pid, 'cmdline') === '' && existsSync(`/proc/${pid}`)
+}
+
 /** @throws {CommandError} */
 export async function listWithPs(): Promise<RunningProcess[]> {
   const columns = ['pid=', 'ppid=', 'stat=', 'lstart='].flatMap((column) => ['-o', column])

@@ -7,12 +7,14 @@
  */
 import { CommandError } from '../findings/failure.ts'
 import { waitUntil } from './wait-until.ts'
-import { hasVariable, listProcesses, type RunningProcess } from './process-table.ts'
+import { hasVariable, isChangingProgram, listProcesses, type RunningProcess } from './process-table.ts'
 
 /** Its value is different for each run of a program. */
 export const RUN_VARIABLE = 'PLENUM_EXEC_ID'
 
 const INTERVAL_MS = 50
+/** How long a scan waits for a process whose environment is hidden while it starts a program. */
+const EXEC_MS = 1000
 /** How long the kernel may take to remove a killed process. */
 const AFTER_KILL_MS = 10_000
 
@@ -33,14 +35,12 @@ export class ProcessTree {
 
   /** Returns the IDs of the running processes, and remembers them for when their parents have exited. */
   async scan(): Promise<number[]> {
-    const all = await listProcesses()
-    const self = all.find(({ pid }) => pid === process.pid)
-    const isOrphan = ({ pid, session, started }: RunningProcess): boolean =>
-      session !== undefined &&
-      self !== undefined &&
-      session === (this.#session ?? self.session) &&
-      Number(started) >= Number(self.started) &&
-      hasVariable(pid, `${RUN_VARIABLE}=${this.#runId}`)
+    const all = await waitUntil({ waitMs: EXEC_MS, intervalMs: 5 }, listProcesses, (found) =>
+      this.#candidates(found).every(({ pid }) => !isChangingProgram(pid)),
+    )
+    const candidates = new Set(this.#candidates(all))
+    const isOrphan = (one: RunningProcess): boolean =>
+      candidates.has(one) && hasVariable(one.pid, `${RUN_VARIABLE}=${this.#runId}`)
     const root = this.#root()
     const tree = new Set(
       all.filter((one) => one.pid === root || this.#seen.get(one.pid) === one.started || isOrphan(one)),
@@ -50,6 +50,15 @@ export class ProcessTree {
       for (const one of all) if (one.parent === pid) tree.add(one)
     }
     return [...tree].map(({ pid }) => pid)
+  }
+
+  /** The processes of the program's session that are younger than this one. */
+  #candidates(all: readonly RunningProcess[]): RunningProcess[] {
+    const self = all.find(({ pid }) => pid === process.pid)
+    const own = this.#session ?? self?.session
+    return all.filter(
+      ({ session, started }) => session !== undefined && session === own && Number(started) >= Number(self?.started),
+    )
   }
 
   /** Sends SIGTERM once, and SIGKILL after `killAfter` ms. Resolves when no process is left. @throws {CommandError} */

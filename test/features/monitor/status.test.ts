@@ -35,7 +35,8 @@ it('finds no problem after the first add, before the server has ever run', async
 
 it('finds nothing wrong with a hub that is up', async () => {
   await plenum(place, [...UP, '--detach'])
-  expect((await status(0)).replace(/:\d+/, ':PORT')).toMatchInlineSnapshot(`
+  // A secret ID lasts 30 days, and its expiry is known to the second.
+  expect((await status(0)).replace(/:\d+/, ':PORT').replace('in 30 days', 'in 29 days')).toMatchInlineSnapshot(`
     "demo (dev): no problems
 
     ok  Server       embedded, running at http://127.0.0.1:PORT
