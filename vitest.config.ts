@@ -57,6 +57,7 @@ const ALSO_ON_VAULT = [
   'projects',
   'team-references',
   'test-as-person',
+  'teammates',
   'promote',
   'replaced',
   'revoke',

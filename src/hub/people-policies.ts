@@ -135,22 +135,26 @@ export function sharedEntriesOf({ teams, entries }: Hub): Hub['entries'] | undef
  * pattern among a token's policies, so the roles that write these paths repeat the same patterns.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
-  const data = `${hub.vault.mount}/data`
-  const onOwn = ON_ENTRIES[right].find(({ api }) => api === 'data')?.capabilities ?? []
-  const rule = (path: PolicyRule['path'], owner?: string): PolicyRule[] => {
+  const onOwn = ON_ENTRIES[right]
+  const onData = onOwn.find(({ api }) => api === 'data')?.capabilities ?? []
+  const rules = (pattern: (start: string) => PolicyRule['path'], owner?: string): PolicyRule[] => {
     const isOwn = project === undefined || project === owner
-    if (isOwn ? !onOwn.includes('update') : !onOwn.includes('read')) return []
-    return [{ path, capabilities: isOwn ? onOwn : ['read'], why: SHARED_ENTRIES }]
+    if (!onData.includes(isOwn ? 'update' : 'read')) return []
+    return (isOwn ? onOwn : ON_ENTRIES.read)
+      .filter(({ api }) => ['data', 'metadata', 'subkeys'].includes(api))
+      .map(({ api, ...rest }) => ({ ...rest, path: pattern(`${hub.vault.mount}/${api}`), why: SHARED_ENTRIES }))
   }
   if (hub.teams === 'apart')
-    return OBJECT_KINDS.flatMap((kind) => rule({ below: `${data}/${objectFolder(hub.vault, kind, SHARED)}` }))
+    return OBJECT_KINDS.flatMap((kind) =>
+      rules((start) => ({ below: `${start}/${objectFolder(hub.vault, kind, SHARED)}` })),
+    )
   return (sharedEntriesOf(hub) ?? [])
     .filter(
       ({ project: owner, sharedWith = [] }) =>
         project === undefined || sharedWith === 'all' || [owner, ...sharedWith].includes(project),
     )
     .toSorted((a, b) => (a.path < b.path ? -1 : 1))
-    .flatMap((entry) => rule({ exact: `${data}/${entry.path}` }, entry.project))
+    .flatMap((entry) => rules((start) => ({ exact: `${start}/${entry.path}` }), entry.project))
 }
 
 /** A policy as the releases before the role `read` wrote it. A pipeline keeps working with that until it is replaced. */

@@ -75,7 +75,7 @@ it('advises commands that fix a change in Vault, a deletion and a destroyed secr
 it('tells a teammate what their role does not show, and reports no problem', async () => {
   const reader = await tokenWith('read-analytics')
   expect(await status(reader)).toEqual({ exit: 0, ...unchecked(...INSIDE) })
-  expect((await run('status', reader)).stdout).toMatch(/\(read in analytics\), expires in [^]*4 of 10 in Vault/)
+  expect((await run('status', reader)).stdout).toMatch(/\(read in analytics\), expires in [^]*7 of 10 in Vault/)
 })
 
 it("calls nothing ok that a pipeline's login may not see", async () => {

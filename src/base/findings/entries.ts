@@ -12,6 +12,10 @@ export const ENTRIES = {
     happened: 'the new id is taken',
     mend: 'choose another id, or change that entry with `plenum edit`',
   },
+  'checkout-outdated': {
+    happened: '`teams` in your plenum.yaml is not what was applied to Vault, so the entries are at other paths',
+    mend: "pull the latest plenum.yaml; if you changed `teams` yourself, ask the hub's operator to run `plenum apply`",
+  },
   'entry-denied': {
     happened: 'the token may not see, read or change the entry, or the token has ended',
     mend: "sign in again, or ask the project's owner for access",

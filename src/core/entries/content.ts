@@ -14,8 +14,9 @@ import {
   visible,
 } from '../../base/sensitive/index.ts'
 import { readSecret, readSubkeys, type SecretData } from '../../vault/index.ts'
-import { denied, type Entry, isLive, type Kind, versionOf } from './entry.ts'
+import { type Entry, isLive, type Kind, versionOf } from './entry.ts'
 import type { Session } from './find.ts'
+import { denied } from './refusals.ts'
 
 export type Value = Sensitive<Json>
 export type Values = ReadonlyMap<string, Value>
@@ -34,14 +35,14 @@ export interface Content {
 /** Undefined when Vault has no value. @throws {CommandError | VaultError} */
 export async function readContent(session: Session, entry: Entry): Promise<Content | undefined> {
   if (!isLive(entry.stored)) return undefined
-  const { hub, client, mount, signal } = session
+  const { client, mount, signal } = session
   const read = await unlessDenied(() =>
     readSecret(client, mount, entry.path, { version: versionOf(entry), exactNumbers: true, signal }),
   )
   if (read !== 'hidden')
     return read.kind === 'found' ? { data: read.data, fields: fieldsOf(entry, read.data) } : undefined
   const names = await readNames(session, entry)
-  if (names === 'hidden') throw denied(hub, entry, 'read')
+  if (names === 'hidden') throw await denied(session, entry, 'read')
   return names
 }
 

@@ -13,7 +13,6 @@ import {
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { SecretVersions } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 
 export type Kind = DeclaredEntry['kind']
@@ -85,22 +84,4 @@ export function copiersOf(
       one.kind === 'vault' && one.path === path ? { entry, field, from: one.field } : [],
     ),
   )
-}
-
-const ROLES_THAT = {
-  see: 'the review role or any other',
-  read: 'the read or edit role',
-  write: 'the edit or replace role',
-}
-
-export function denied(
-  hub: Hub,
-  entry: Pick<Entry, 'kind' | 'id' | 'project'>,
-  what: 'see' | 'read' | 'write',
-): CommandError {
-  const owner = hub.projects.find(({ name }) => name === entry.project)?.owner ?? "the hub's operator"
-  const where = entry.project === undefined ? 'all projects' : `project ${visible(entry.project)}`
-  return new CommandError('entry-denied', `this token may not ${what} ${titleOf(entry)}`, {
-    hint: `ask ${owner} for ${ROLES_THAT[what]} in ${where}; \`plenum whoami\` shows your roles, and whether your login has expired`,
-  })
 }

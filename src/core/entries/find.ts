@@ -11,8 +11,10 @@ import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { withVault } from '../runtime/with-vault.ts'
-import { declaredEntry, denied, type Entry, isLive, type Kind, KINDS, titleOf, undeclaredEntry } from './entry.ts'
+import { declaredEntry, type Entry, isLive, type Kind, KINDS, titleOf, undeclaredEntry } from './entry.ts'
 import { readInventory } from './inventory.ts'
+import { denied, requireCurrentCheckout } from './refusals.ts'
+import { visibleCopy } from './team-copies.ts'
 
 export interface EntryOptions extends OperationOptions {
   /** Nothing will be written, so a stopped embedded server need not be started. Default false. */
@@ -61,9 +63,12 @@ export function nameOf({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind' | 'id'
   return shellQuote(hub.entries.some((one) => one.id === id && one.kind !== kind) ? `${kind}:${id}` : id)
 }
 
+/** `or-copy` is for commands that only read: see `team-copies.ts`. */
+type Wanted = 'original' | 'or-copy'
+
 /** @throws {CommandError | VaultError} */
-export async function findEntry(session: Session, name: string): Promise<Entry> {
-  const found = await entryNamed(session, name)
+export async function findEntry(session: Session, name: string, wanted?: Wanted): Promise<Entry> {
+  const found = await entryNamed(session, name, wanted)
   if (found !== undefined) return found
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
   const { id } = parseName(name)
@@ -75,7 +80,11 @@ export async function findEntry(session: Session, name: string): Promise<Entry> 
 }
 
 /** Also finds one that is deleted, or only declared. @throws {CommandError | VaultError} */
-export async function entryNamed(session: Session, name: string): Promise<Entry | undefined> {
+export async function entryNamed(
+  session: Session,
+  name: string,
+  wanted: Wanted = 'original',
+): Promise<Entry | undefined> {
   const { hub, client, mount, signal } = session
   const { kind, id } = parseName(name)
   const kinds = kind === undefined ? KINDS : [kind]
@@ -85,8 +94,18 @@ export async function entryNamed(session: Session, name: string): Promise<Entry 
     if (stored !== 'hidden') return declaredEntry(declared, stored)
     // A team may have an entry of its own under an id that another team declares.
     const own = hub.teams === 'apart' ? await undeclaredNamed(session, [declared.kind], id) : undefined
-    if (own === undefined || !isLive(own.stored)) throw denied(hub, declared, 'see')
-    return own
+    if (own !== undefined && isLive(own.stored)) return own
+    await requireCurrentCheckout(session)
+    const copy = await visibleCopy(session, declared)
+    if (copy === undefined) throw await denied(session, declared, 'see')
+    if (wanted === 'or-copy') return copy
+    throw new CommandError(
+      'entry-denied',
+      `${titleOf(declared)} belongs to project ${declared.project}, which shares it for reading`,
+      {
+        hint: `\`plenum show ${nameOf(session, declared)}\` shows your team's copy; this command needs a role in ${declared.project}`,
+      },
+    )
   }
   return undeclaredNamed(session, kinds, id)
 }

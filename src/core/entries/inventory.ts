@@ -1,23 +1,18 @@
 /** Reads the metadata of all entries that the token may see, with as few requests as the server and its rights allow. */
 import { placesOf, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { foldersOfProject, type Hub } from '../../hub/index.ts'
+import { foldersOfProject } from '../../hub/index.ts'
 import {
   listAllSecrets,
   listSecretVersions,
   readSecretVersions,
   type SecretVersions,
-  type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { declaredEntry, type Entry, undeclaredEntry } from './entry.ts'
-
-interface Reading {
-  readonly hub: Hub
-  readonly client: VaultClient
-  readonly signal: AbortSignal
-}
+import { declaredEntry, type Entry, isLive, undeclaredEntry } from './entry.ts'
+import { type Reading, requireCurrentCheckout } from './refusals.ts'
+import { visibleCopy } from './team-copies.ts'
 
 /** By path. */
 type Seen = Map<string, SecretVersions | 'hidden' | undefined>
@@ -45,13 +40,16 @@ export async function surveyEntries(reading: Reading): Promise<Survey> {
     ...placesOf(hub).map(({ folder }) => folder),
     ...hub.projects.flatMap(({ name }) => foldersOfProject(hub, name)),
   ]
+  let isPartial = false
   for (const folder of new Set(folders)) {
     if (isListed(folder)) continue
     const below = await unlessDenied(() => readFolder(reading, folder))
+    isPartial ||= below === 'hidden'
     if (below === 'hidden') continue
     listed.push(`${folder}/`)
     for (const [path, stored] of below) seen.set(path, stored)
   }
+  if (isPartial) await requireCurrentCheckout(reading)
   const declared = new Set(hub.entries.map(({ path }) => path))
   for (const [path, stored] of await readEach(
     reading,
@@ -73,6 +71,23 @@ export async function surveyEntries(reading: Reading): Promise<Survey> {
   ]
   const hidden = [...seen.keys()].filter((path) => !shown.has(path))
   return { entries, hidden, isListed: (folder) => isListed(`${folder}/`) }
+}
+
+/** For commands that only read: a copy stands in for each shared entry that is hidden. @throws {CommandError | VaultError} */
+export async function surveyWithCopies(reading: Reading): Promise<Survey> {
+  const survey = await surveyEntries(reading)
+  const hidden = new Set(survey.hidden)
+  // A team's own entry hides a shared one with the same id from its DAGs.
+  const own = new Set(survey.entries.flatMap(({ kind, id, stored }) => (isLive(stored) ? `${kind}:${id}` : [])))
+  const originals = reading.hub.entries.filter(({ kind, id, path }) => hidden.has(path) && !own.has(`${kind}:${id}`))
+  const found = await mapBounded(originals, reading.client.pace, (one) => visibleCopy(reading, one))
+  const copies = found.filter((one) => one !== undefined)
+  const replaced = new Set(copies.map(({ declared }) => declared?.path))
+  return {
+    ...survey,
+    entries: [...survey.entries.filter(({ path }) => !replaced.has(path)), ...copies],
+    hidden: survey.hidden.filter((path) => !replaced.has(path)),
+  }
 }
 
 /** How a server refuses one list with all metadata, although it may give names and single entries. */

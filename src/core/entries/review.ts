@@ -14,7 +14,7 @@ import { shown } from '../runtime/open-hub.ts'
 import { warnOfWrittenExpiry } from '../reconcile/expiry.ts'
 import { publishHub } from '../reconcile/publish.ts'
 import { requireLayoutApplied } from '../reconcile/team-guards.ts'
-import { denied, type Entry, isLive, type Kind, NOT_MOVED_HINT, notMoved, titleOf, versionOf } from './entry.ts'
+import { type Entry, isLive, type Kind, NOT_MOVED_HINT, notMoved, titleOf, versionOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import type { EntryOptions, Session } from './find.ts'
 import { readInventory } from './inventory.ts'
@@ -22,6 +22,7 @@ import { withStore } from './write.ts'
 import { HISTORY_OPEN, OWN_KEYS, RENAMED_FROM, WRITTEN_VERSION } from '../../hub/marks.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 import { PENDING_SET } from '../replaced/index.ts'
+import { denied } from './refusals.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -131,7 +132,7 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
     })
   const path = `${mount}/data/${entry.path}`
   const may = await rightsOn(client, [path], signal)
-  if (may(path, 'create', 'update', 'patch') === false) throw denied(hub, entry, 'write')
+  if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')
   await requireLayoutApplied(hub, client, signal)
   if (hub.teams === undefined || entry.declared === undefined || isLive(entry.stored)) return
   const sameId = (await readInventory({ hub, client, signal })).filter(

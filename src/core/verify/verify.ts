@@ -152,7 +152,7 @@ function comparedWithOriginals(
     const original = originals.get(`${one.kind}:${one.id}`)
     if (one.outcome.kind !== 'resolved' || original?.kind !== 'resolved') return one
     const fields = differingFields(original.digests, one.outcome.digests)
-    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: \`plenum apply\` renews its copy`
+    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: \`plenum apply\` renews an old copy, and \`plenum apply --overwrite\` one that was changed in Vault`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
   })
 }

@@ -44,6 +44,7 @@ import { typeOf } from '../../core/entries/secrecy.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { fieldsOfUri } from './set.ts'
 import { copySteps, firstMarks, withFieldNames, writeSteps } from '../../core/entries/write.ts'
+import { roleFor } from '../../core/entries/refusals.ts'
 
 export interface NewEntry {
   readonly kind: Kind
@@ -124,8 +125,10 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
   } catch (cause) {
     const prefix = entry.kind === 'secret' ? '' : (newIdsOf(hub, entry.project ?? '') ?? '')
     if (!(cause instanceof CommandError) || cause.code !== 'entry-denied' || entry.id.startsWith(prefix)) throw cause
+    const hasRole = (await roleFor(session, entry.project, 'write')) !== undefined
+    const next = hasRole ? "use such an id, or ask the hub's operator to add this one" : cause.hint
     throw new CommandError(cause.code, cause.message, {
-      hint: `the people of a project may add ids that begin with ${prefix}\n${cause.hint}`,
+      hint: `the people of a project may add ids that begin with ${prefix}\n${next}`,
       cause,
     })
   }

@@ -2,11 +2,14 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { lossOf, readNames } from '../../core/entries/content.ts'
-import { type Entry, expiresAt, isInSync, isLive } from '../../core/entries/entry.ts'
+import { type Entry, expiresAt, isInSync, isLive, titleOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
-import { readInventory } from '../../core/entries/inventory.ts'
+import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { type EntrySummary, summaryOf } from '../../core/entries/summary.ts'
 import { warnOfExpiry } from '../../core/reconcile/expiry.ts'
+import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { abridged } from '../../base/text/plural.ts'
 
 export interface ListFilter {
   /** A part of the id, in any case. */
@@ -27,7 +30,20 @@ const MAX_CHECKED = 200
 export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilter): Promise<EntrySummary[]> {
   if (options.project !== undefined) requireProject(hub.hub, options.project)
   return inSession(hub, options, 'look', async (session) => {
-    const entries = (await readInventory(session)).filter((entry) => isWanted(entry, options))
+    const survey = await surveyWithCopies(session)
+    const entries = survey.entries.filter((entry) => isWanted(entry, options))
+    const hidden = new Set(survey.hidden)
+    const unseen = await inOwnProjects(
+      session,
+      hub.hub.entries.filter(({ path, project }) => hidden.has(path) && project === (options.project ?? project)),
+    )
+    if (unseen.length > 0)
+      warn(
+        options.observer,
+        `not listed, because your role does not cover the path: ${abridged(unseen.map(titleOf), 3)}`,
+        NOT_COVERED_HINT,
+        'entry-denied',
+      )
     warnOfExpiry(options.observer, hub.hub, new Map(entries.map(({ path, stored }) => [path, expiresAt(stored)])))
     const doubtful = entries
       .filter(({ kind, stored }) => kind !== 'secret' && isLive(stored) && !isInSync(stored))

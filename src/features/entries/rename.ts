@@ -35,7 +35,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { freePlace } from './add.ts'
 import { readContent } from '../../core/entries/content.ts'
 import { allCopiers, writtenPlaces } from '../../core/entries/declarations.ts'
-import { denied, type Entry, isInSync, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { type Entry, isInSync, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import {
   entryNamed,
@@ -58,6 +58,7 @@ import {
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { fieldKeys } from '../../core/entries/sources.ts'
 import { copySteps, mark, withStore, withStoredCopies } from '../../core/entries/write.ts'
+import { denied } from '../../core/entries/refusals.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -85,7 +86,7 @@ export function renameEntry(
     const content = await readContent(session, found)
     if (content === undefined) throw missing(session, found)
     const { data } = content
-    if (data === undefined) throw denied(hub.hub, found, 'read')
+    if (data === undefined) throw await denied(session, found, 'read')
     const history = await withStore(session, found, (kv) =>
       readHistory(kv, { path: found.path, version: versionOf(found), data }),
     )

@@ -7,7 +7,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
 import { differences, readContent } from '../../core/entries/content.ts'
 import { fieldsOf } from '../../hub/index.ts'
-import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { findEntry, inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
@@ -17,6 +17,7 @@ import { type ChangeOptions, type EntryChanged, propose, requireChangeable } fro
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { withStore } from '../../core/entries/write.ts'
 import { undelete as undeleteStored } from '../../core/store/index.ts'
+import { denied } from '../../core/entries/refusals.ts'
 
 export interface EntryRestored extends EntryChanged {
   /** The test at the provider, if the entry has a rotate rule and was changed. */
@@ -61,13 +62,13 @@ async function restoreVersion(
   const content = await readContent(session, entry)
   if (content === undefined && entry.declared === undefined && needsDeclaration(hub, entry))
     throw missing(session, entry)
-  if (content !== undefined && content.data === undefined) throw denied(hub, entry, 'read')
+  if (content !== undefined && content.data === undefined) throw await denied(session, entry, 'read')
   if (isDeleted) {
     const first = await makeReadable(session, entry, version, options)
     if (first.status !== 'saved') return first
   }
   const old = await unlessDenied(() => readSecret(client, mount, entry.path, { version, exactNumbers: true, signal }))
-  if (old === 'hidden') throw denied(hub, entry, 'read')
+  if (old === 'hidden') throw await denied(session, entry, 'read')
   if (old.kind !== 'found') throw noVersion(session, entry, version)
   const changes = differences(content?.fields ?? new Map(), fieldsOf(entry, old.data))
   return changeFields(session, { entry, content, changes, restored: old.data }, options)

@@ -5,11 +5,12 @@ import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.t
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
-import { denied, type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
+import { type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
 import { mayShow, typeOf } from '../../core/entries/secrecy.ts'
 import { type EntrySummary, sourceOf, summaryOf } from '../../core/entries/summary.ts'
 import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
+import { denied } from '../../core/entries/refusals.ts'
 
 export interface ShownEntry extends EntrySummary {
   /** A masked value is null. */
@@ -19,7 +20,7 @@ export interface ShownEntry extends EntrySummary {
 /** @throws {CommandError | VaultError} */
 export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Promise<ShownEntry> {
   return inSession(hub, options, 'look', async (session) => {
-    const entry = await findEntry(session, name)
+    const entry = await findEntry(session, name, 'or-copy')
     const content = await readContent(session, entry)
     if (content === undefined) throw missing(session, entry)
     const type = typeOf(entry, content.fields)
@@ -47,10 +48,10 @@ export function revealField(
 ): Promise<Sensitive<string>> {
   // This is no mere look, which may use a copy of the store: the audit log has to have it.
   return inSession(hub, options, 'change', async (session) => {
-    const entry = await findEntry(session, name)
+    const entry = await findEntry(session, name, 'or-copy')
     const content = await readContent(session, entry)
     if (content === undefined) throw missing(session, entry)
-    if (content.data === undefined) throw denied(hub.hub, entry, 'read')
+    if (content.data === undefined) throw await denied(session, entry, 'read')
     const stored = new Map(Object.entries(content.data.reveal()))
     const known = [...content.fields.keys()]
     const isExact = known.includes(field) || stored.has(field)

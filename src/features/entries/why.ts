@@ -40,6 +40,7 @@ import {
 } from '../../core/entries/find.ts'
 import { checkServing } from '../../core/runtime/with-vault.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
+import { projectReading } from '../../core/entries/team-copies.ts'
 
 interface LookupStep {
   readonly step: string
@@ -98,10 +99,10 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   await checkServing(hub, options.observer)
   try {
     verdict = await inSession(hub, options, 'look', async (session) => {
-      const entry = await entryNamed(session, name)
+      const entry = await entryNamed(session, name, 'or-copy')
       const near = entry === undefined ? await nearestTo(session, id) : undefined
       if (given === undefined && (entry ?? near)?.kind === 'variable') kind = 'variable'
-      const project = options.project ?? (entry ?? near)?.project
+      const project = options.project ?? (entry === undefined ? near?.project : projectReading(hub.hub, entry))
       const access = accessOf(hub.hub, hub.target)
       const role = roleOf(access, project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project))
       const asker = await askerFor(session, access, role)

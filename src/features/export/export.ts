@@ -7,7 +7,7 @@ import { type ExportedConnection, exportedConnection, providerOf, readStoredVari
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
-import { denied, type Entry } from '../../core/entries/entry.ts'
+import type { Entry } from '../../core/entries/entry.ts'
 import { inSession, missing, nameOf, type Session } from '../../core/entries/find.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
@@ -16,6 +16,7 @@ import { readSecret, type SecretData } from '../../vault/index.ts'
 import type { EnvFormat } from '../services/index.ts'
 import { type ExportFormat, formatItems, type Formatted, type Item, type LeftOut } from './formats.ts'
 import { type Scope, selectEntries, type Selection } from './select.ts'
+import { denied } from '../../core/entries/refusals.ts'
 
 export interface ExportOptions extends OperationOptions, Omit<Scope, 'kinds'> {
   readonly format: ExportFormat
@@ -49,12 +50,12 @@ export async function exportEntries(hub: OpenHub, options: ExportOptions): Promi
 }
 
 async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut> {
-  const { hub, client, mount, signal } = session
+  const { client, mount, signal } = session
   const { kind, id, project, path } = entry
   const named = { kind, id, project }
   const read = await unlessDenied(() => readSecret(client, mount, path, { exactNumbers: true, signal }))
   if (read === 'hidden')
-    return { ...named, reason: 'this login may not read it', hint: denied(hub, entry, 'read').hint }
+    return { ...named, reason: 'this login may not read it', hint: (await denied(session, entry, 'read')).hint }
   if (read.kind !== 'found') return { ...named, reason: 'it has no value in Vault', hint: missing(session, entry).hint }
   const value = valueOf(session, entry, read.data)
   if (typeof value !== 'string') return { ...named, value }

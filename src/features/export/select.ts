@@ -4,9 +4,10 @@ import { visible } from '../../base/sensitive/index.ts'
 import { locate, placesOf } from '../../core/apply/index.ts'
 import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { findEntry, parseName, type Session } from '../../core/entries/find.ts'
-import { surveyEntries } from '../../core/entries/inventory.ts'
+import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type Hub, objectFolder, type ObjectKind, projectNamed, teamFolders, vaultNameOf } from '../../hub/index.ts'
+import { entriesSharedWith } from '../../core/entries/team-copies.ts'
 
 export interface Scope {
   readonly kinds: readonly ObjectKind[]
@@ -27,13 +28,17 @@ export interface Selection {
 export async function selectEntries(session: Session, scope: Scope): Promise<Selection> {
   const { hub } = session
   const { kinds, project, ids } = scope
-  const survey = await surveyEntries(session)
+  const survey = await surveyWithCopies(session)
   const hidden = new Map(survey.hidden.flatMap((path) => hiddenEntry(hub, path)).map((one) => [one.path, one]))
   const visibleEntries = survey.entries.filter(
     ({ path, declared, stored }) => !hidden.has(path) && (declared !== undefined || isLive(stored)),
   )
   const own = [...visibleEntries, ...hidden.values()].filter((one) => project === undefined || one.project === project)
-  const wanted = own.filter(({ kind }) => kinds.some((one) => one === kind))
+  // A team's own entry hides a shared one with the same id from its DAGs.
+  const shared = (project === undefined ? [] : entriesSharedWith(hub, project)).filter(
+    ({ kind, id }) => !own.some((one) => one.kind === kind && one.id === id),
+  )
+  const wanted = [...own, ...shared].filter(({ kind }) => kinds.some((one) => one === kind))
   if (ids.length > 0) {
     const named = new Map<string, Entry>()
     for (const name of ids) for (const one of await entriesNamed(session, scope, wanted, name)) named.set(one.path, one)
@@ -69,7 +74,7 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
   const known = wanted.filter((one) => one.id === id && (kind === undefined || one.kind === kind))
   if (known.length > 0) return known
   // A login may read an entry in a folder that it may not list.
-  const entry = await findEntry(session, name)
+  const entry = await findEntry(session, name, 'or-copy')
   if (entry.kind === 'secret')
     throw wrongCall(`${visible(id)} is a service secret`, '`plenum env` writes the secrets of a project')
   if (!scope.kinds.includes(entry.kind))

@@ -25,6 +25,9 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { shellQuote } from '../../airflow/settings.ts'
 import type { Grant } from '../../hub/index.ts'
 import { keepRenewed } from './keep-renewed.ts'
+import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
+import { connect } from '../../core/runtime/connect.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
   /** With `teams: apart`, the team whose tasks the command runs. Default: the hub's only project. */
@@ -61,6 +64,10 @@ export async function runWithAirflow(
     const endpoint = held?.endpoint ?? (await endpointOf(hub))
     return await withAirflowSettings(hub, { endpoint, project, installed, signal }, async (login) => {
       if (login.own !== undefined) requireReader(hub, login.own.identity, project, observer)
+      if (login.own !== undefined && login.own.identity.grants.length > 0)
+        await withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
+          requireCurrentCheckout({ hub: hub.hub, client, signal }),
+        )
       signal.throwIfAborted()
       // These are still caught while the server stops, so that a second Ctrl-C does not cut that short.
       release = catchSignals((name) => program?.pass(name))

@@ -3,6 +3,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { declaredEntry, type Entry, expiresAt, isInSync, isLive } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { visibleCopy } from '../../core/entries/team-copies.ts'
 import type { Plan } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { expiryDate } from '../../core/reconcile/expiry.ts'
@@ -27,11 +28,15 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
   const read = await mapBounded(hub.entries, client.pace, async (declared) => {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
     if (stored !== 'hidden') return [declaredEntry(declared, stored)]
-    hidden.push(declaredEntry(declared, undefined))
-    return []
+    const copy = await visibleCopy({ hub, client, signal }, declared)
+    if (copy === undefined) hidden.push(declaredEntry(declared, undefined))
+    return copy === undefined ? [] : [copy]
   })
   const entries = read.flat()
-  const own = entries.filter(({ declared, stored }) => declared?.external === false && isLive(stored))
+  // Plenum also writes the copies of an external entry.
+  const own = entries.filter(
+    ({ path, declared, stored }) => (declared?.external === false || declared?.path !== path) && isLive(stored),
+  )
   return {
     missing: entries.filter(({ stored }) => !isLive(stored)),
     changed: own.filter(({ stored }) => !isInSync(stored)),

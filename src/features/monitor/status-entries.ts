@@ -16,10 +16,16 @@ import type { Observer } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { type EntryStates, planSettings } from './drift.ts'
 import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
+import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
 
 const OVERWRITE = '`plenum plan` shows the difference, and `plenum apply --overwrite` undoes it'
 
-export function entriesSection(session: Session, { missing, expiring, hidden }: EntryStates): StatusSection {
+export async function entriesSection(
+  session: Session,
+  { missing, expiring, hidden }: EntryStates,
+): Promise<StatusSection> {
+  const own = await inOwnProjects(session, hidden)
+  const foreign = hidden.filter((one) => !own.includes(one))
   const { length: all } = session.hub.entries
   const unwritten = missing.filter(({ declared, stored }) => declared?.external === false && stored === undefined)
   const others = missing.filter((one) => !unwritten.includes(one))
@@ -38,7 +44,8 @@ export function entriesSection(session: Session, { missing, expiring, hidden }: 
           '`plenum plan` prints the commands that prevent it',
         ),
       ),
-      ...(hidden.length === 0 ? [] : [notChecked(`${entryCount(hidden)} that this login may not see`)]),
+      ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
+      ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} that this login may not see`)]),
     ],
   )
 }

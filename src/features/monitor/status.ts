@@ -36,6 +36,7 @@ import {
 import { judgeNodes, nodesOf } from './outside.ts'
 import { checkRotations } from './rotations.ts'
 import { driftOfVersions, driftSection, entriesSection } from './status-entries.ts'
+import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 
 /** Why the later sections are not checked, by the section that failed. */
 const AFTER_FAILURE = {
@@ -104,6 +105,7 @@ async function checkInside(session: Session, identity: Identity | undefined): Pr
     return [section('entries', null, [problem(`the hub is not set up: Vault has no mount ${session.mount}`, hint)])]
   }
   const isTeammate = identity !== undefined && identity.privilege === undefined && identity.grants.length > 0
+  if (isTeammate) await requireCurrentCheckout(session)
   const states = readEntryStates(session)
   const run = (name: SectionName, check: () => Promise<StatusSection>) => guarded(name, session.signal, check)
   const runForOperator: typeof run = async (name, check) =>

@@ -41,7 +41,7 @@ async function readColumn(side: Side, project: string | undefined, key: Fingerpr
   const { environment, observer, client } = side
   const isWanted = (entry: Entry): boolean =>
     (project === undefined || entry.project === project) && (entry.declared !== undefined || isLive(entry.stored))
-  requireSeen(side, isWanted)
+  await requireSeen(side, isWanted)
   const wanted = [...side.entries.values()].filter(isWanted)
   let done = 0
   return withStep(observer, `read ${environment}`, async (onProgress) => {

@@ -75,7 +75,7 @@ export async function promote(from: OpenHub, to: OpenHub, options: PromoteOption
 
 async function between(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
   const { project, ids = [], dryRun = false, approve } = options
-  const entries = chosen(from, to, options)
+  const entries = await chosen(from, to, options)
   await requireAllowedReferences(
     to,
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
@@ -111,14 +111,14 @@ async function between(from: Side, to: Side, options: PromoteOptions): Promise<P
   return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
 }
 
-function chosen(from: Side, to: Side, { ids = [], project }: PromoteOptions): Entry[] {
+async function chosen(from: Side, to: Side, { ids = [], project }: PromoteOptions): Promise<Entry[]> {
   const names = ids.map(parseName)
   const fits = ({ kind, id }: (typeof names)[number], entry: Entry): boolean =>
     id === entry.id && (kind ?? entry.kind) === entry.kind
   const isOfProject = (entry: Entry): boolean => project === undefined || entry.project === project
   const isWanted = (entry: Entry): boolean =>
     isOfProject(entry) && (ids.length === 0 || names.some((name) => fits(name, entry)))
-  for (const side of [from, to]) requireSeen(side, isWanted)
+  for (const side of [from, to]) await requireSeen(side, isWanted)
   const onlyThere = [...to.entries.values()].filter(
     ({ path, declared }) => declared !== undefined && !from.entries.has(path),
   )

@@ -2,7 +2,7 @@
 import { append } from '../../base/collections/groups.ts'
 import { type Address, addressOf } from '../../core/plan/index.ts'
 import { readSecret, type SecretData, VaultError } from '../../vault/index.ts'
-import { declaredEntry, denied, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
+import { declaredEntry, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
@@ -13,6 +13,7 @@ import { sessionTokens } from '../../core/runtime/session-tokens.ts'
 import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { isSameVault, variablesFor } from './variables.ts'
+import { denied } from '../../core/entries/refusals.ts'
 
 export interface Side extends Session {
   /** All that the token may see, by path. */
@@ -84,9 +85,9 @@ async function entriesIn(session: Session): Promise<Entry[]> {
 }
 
 /** What cannot be seen must not pass for missing. @throws {CommandError} */
-export function requireSeen({ hub, environment, hidden }: Side, isWanted: (entry: Entry) => boolean): void {
-  const first = hidden.find(isWanted)
-  if (first !== undefined) throw inEnvironment(environment, denied(hub, first, 'see'))
+export async function requireSeen(side: Side, isWanted: (entry: Entry) => boolean): Promise<void> {
+  const first = side.hidden.find(isWanted)
+  if (first !== undefined) throw inEnvironment(side.environment, await denied(side, first, 'see'))
 }
 
 function inEnvironment(environment: string, cause: CommandError): CommandError {

@@ -6,7 +6,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
 import { type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
-import { denied, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
 import { firstMarks, mark, withStoredCopies } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -14,6 +14,7 @@ import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
 import type { Written } from './model/record.ts'
 import { type Change, type Credential, type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
+import { denied } from '../../core/entries/refusals.ts'
 
 export interface Subject {
   readonly entry: Entry
@@ -126,7 +127,7 @@ function unfinished(why: string): CommandError {
 async function readWhole(session: Session, entry: Entry): Promise<Content> {
   const content = await readContent(session, entry)
   if (content === undefined) throw missing(session, entry)
-  if (content.data === undefined) throw denied(session.hub, entry, 'read')
+  if (content.data === undefined) throw await denied(session, entry, 'read')
   return content
 }
 

@@ -5,7 +5,6 @@
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { declaredService } from '../../core/credentials/service-file.ts'
-import { denied } from '../../core/entries/entry.ts'
 import { connect, loginSource, usesAppRole } from '../../core/runtime/connect.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { SOURCES } from '../../core/runtime/identity.ts'
@@ -14,6 +13,8 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { VaultError } from '../../vault/index.ts'
 import { followSecrets } from '../../vault/service.ts'
 import type { FoundService } from './service.ts'
+import { denied } from '../../core/entries/refusals.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 /** @throws {CommandError} if there is no such login */
 export async function withOwnLogin(hub: OpenHub, project: string, observer: Observer): Promise<FoundService> {
@@ -30,10 +31,13 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
   return {
     withheld: declared.withheld,
     open: (options) =>
-      followSecrets({ client, describe: () => declared, ownsToken: false }, options).catch((error: unknown) => {
+      followSecrets({ client, describe: () => declared, ownsToken: false }, options).catch(async (error: unknown) => {
         if (!(error instanceof VaultError && error.code === 'vault-denied')) throw error
         const name = decodeURIComponent(error.path.slice(error.path.lastIndexOf('/') + 1))
-        throw denied(hub.hub, { kind: 'secret', id: `${project}/${name}`, project }, 'read')
+        // `followSecrets` has closed the first client.
+        throw await withClient(connect(hub, { as: 'operator', endpoint }), (again) =>
+          denied({ hub: hub.hub, client: again }, { kind: 'secret', id: `${project}/${name}`, project }, 'read'),
+        )
       }),
   }
 }

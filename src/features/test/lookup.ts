@@ -5,14 +5,16 @@ import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { isSame, type Values } from '../../core/entries/content.ts'
-import { denied, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { entryNamed, findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
-import { readInventory } from '../../core/entries/inventory.ts'
+import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { resolveOne } from '../../core/entries/sources.ts'
 import { centralReader, fieldsOf, foldersAsked, readerOfProject, URI_FIELD } from '../../hub/index.ts'
 import { readSecret } from '../../vault/index.ts'
 import { failed, untested, type Verdict } from './model/result.ts'
 import { type Subject, subjectOf } from './model/subject.ts'
+import { denied } from '../../core/entries/refusals.ts'
+import { isSharedWith, projectReading } from '../../core/entries/team-copies.ts'
 
 export interface Selection {
   /** Default: every connection that the user may see. */
@@ -33,11 +35,14 @@ export async function lookUp(session: Session, { ids, project }: Selection): Pro
   const { pace } = session.client
   const entries =
     ids === undefined
-      ? (await readInventory(session)).filter(
+      ? (await surveyWithCopies(session)).entries.filter(
           ({ kind, declared, stored }) => kind === 'connection' && (declared !== undefined || isLive(stored)),
         )
       : await mapBounded([...new Set(ids)], pace, (id) => connectionNamed(session, id))
-  const isOutside = (entry: Entry): boolean => project !== undefined && entry.project !== project
+  const isOutside = ({ project: owner, declared }: Entry): boolean =>
+    project !== undefined &&
+    owner !== project &&
+    !(ids !== undefined && declared !== undefined && isSharedWith(declared, project))
   const outside = ids === undefined ? undefined : entries.find(isOutside)
   if (outside !== undefined) throw wrongCall(`${titleOf(outside)} is not in project ${project}`, 'leave out --project')
   return mapBounded(
@@ -48,7 +53,8 @@ export async function lookUp(session: Session, { ids, project }: Selection): Pro
 }
 
 async function connectionNamed(session: Session, name: string): Promise<Entry> {
-  const entry = (await entryNamed(session, `connection:${name}`)) ?? (await findEntry(session, name))
+  const entry =
+    (await entryNamed(session, `connection:${name}`, 'or-copy')) ?? (await findEntry(session, name, 'or-copy'))
   if (entry.kind === 'connection') return entry
   throw wrongCall(`${titleOf(entry)} is not a connection`, '`plenum verify` checks the lookup of every entry')
 }
@@ -58,7 +64,7 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
   const failure = (message: string, hint?: string): Lookup => ({ entry, verdict: failed('lookup', message, hint) })
   const secret = await unlessDenied(() => readSecret(client, mount, entry.path, { signal }))
   if (secret === 'hidden') {
-    const hint = describeFailure(denied(hub, entry, 'read')).problems[0]?.hint
+    const hint = describeFailure(await denied(session, entry, 'read')).problems[0]?.hint
     return { entry, verdict: untested('your login may not read its values', hint) }
   }
   if (secret.kind !== 'found') {
@@ -67,7 +73,8 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
     return failure(isNew ? 'declared in plenum.yaml, but not applied to Vault yet' : message, hint)
   }
   const why = `\`plenum why ${nameOf(session, entry)}\` shows the lookup`
-  const reader = entry.project === undefined ? centralReader(hub) : readerOfProject(hub, entry.project)
+  const project = projectReading(hub, entry)
+  const reader = project === undefined ? centralReader(hub) : readerOfProject(hub, project)
   if (!foldersAsked(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))
     return failure('it is stored at a path that Airflow does not read', why)
   const reading = readStoredConnection(entry.id, secret.data, providerOf(hub.airflow.provider).generation)

@@ -20,6 +20,7 @@ import { USE_AIRFLOW } from './model/database.ts'
 import { type HookAnswer, isForHook, judgeHttp, localKeysOf } from './model/hooks.ts'
 import { type ConnectionTest, outcomeOf, type TestOutcome } from './model/result.ts'
 import type { Subject } from './model/subject.ts'
+import { projectReading } from '../../core/entries/team-copies.ts'
 
 export interface TestConnectionsOptions extends OperationOptions, Selection {
   /** The interpreter that has Airflow, or false for the built-in tests alone. Default: the one that is found. */
@@ -145,7 +146,8 @@ async function askHooks(
   const answers = new Map<Lookup, HookAnswer | 'no-consent'>()
   for (const one of found) if (!(await mayUseMachine(hub, one.subject, 'hook'))) answers.set(one, 'no-consent')
   const allowed = found.filter((one) => !answers.has(one))
-  const teamOf = ({ entry }: Found): string | undefined => (hub.hub.teams === 'apart' ? entry.project : undefined)
+  const teamOf = ({ entry }: Found): string | undefined =>
+    hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
   // Airflow's backend needs a server that listens, which a copy of the store in memory does not.
   await inSession(hub, { observer, signal }, 'change', (session) =>
     withStep(observer, "Airflow's hooks", async (onProgress) => {

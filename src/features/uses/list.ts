@@ -8,7 +8,7 @@ import { matchesText } from '../../sources/read/patterns.ts'
 import { fingerprintKey, visible } from '../../base/sensitive/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { readContent } from '../../core/entries/content.ts'
-import { denied, type Entry, isLive } from '../../core/entries/entry.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { type EntryOptions, inSession, parseName, type Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -16,6 +16,7 @@ import { warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
 import { type Defined, joinUses, type Needed } from './join.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
+import { denied } from '../../core/entries/refusals.ts'
 
 export interface UsesOptions extends HubOptions {
   readonly id?: string | undefined
@@ -107,7 +108,7 @@ async function sameValues(session: Session, entries: readonly Entry[]): Promise<
   const named = await mapBounded(entries, session.client.pace, async (entry) => {
     const content = await readContent(session, entry)
     if (content === undefined) return []
-    if (content.data === undefined) throw denied(session.hub, entry, 'read')
+    if (content.data === undefined) throw await denied(session, entry, 'read')
     return [{ kind: entry.kind, id: entry.id, data: assembleData(entry.kind, content.fields) }]
   })
   return duplicatesOf(named.flat(), fingerprintKey()).map(({ names }) => names)

@@ -63,7 +63,7 @@ describe('a hub whose teams are together', () => {
   })
 
   it('narrows to a project or to ids', async () => {
-    expect((await run(hub, 'connections --project analytics')).ids()).toEqual(['theirs', 'warehouse'])
+    expect((await run(hub, 'connections --project analytics')).ids()).toEqual(['logs', 'prices', 'theirs', 'warehouse'])
     expect((await run(hub, 'dotenv day variable:day by_uri')).stdout.split('\n').slice(1)).toEqual([
       `AIRFLOW_CONN_BY_URI='{"conn_type":"postgres","host":"db","login":"u","password":"${CANARY}@","schema":"x","port":5432,"extra":{"sslmode":"require"}}'`,
       "AIRFLOW_VAR_DAY='monday'",
@@ -143,7 +143,7 @@ it('with teams apart, exports each entry once, and no id that two teams have', a
     'connection broker of trading: another team has the same id',
   ])
   const team = await run(hub, 'connections --project analytics', 'edit-analytics')
-  expect([team.status, team.ids()]).toEqual([0, ['broker', 'warehouse']])
+  expect([team.status, team.ids()]).toEqual([0, ['broker', 'logs', 'prices', 'warehouse']])
   expect(team.json()).toMatchObject({ broker: { host: 'their-own' } })
   expect(team.stderr).not.toContain('warning')
 })

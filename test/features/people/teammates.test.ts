@@ -1,0 +1,115 @@
+/** What the people of one project get from the everyday commands: shared entries, and refusals. */
+import { copyFileSync, mkdtempSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { catalogPath } from '../../../src/hub/index.ts'
+import { tokenOf } from '../../support/people.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+import { type Listening, listen } from '../../support/tested-hub.helper.ts'
+
+useTeamsTarget()
+
+let api: Listening
+beforeAll(async () => {
+  api = await listen(createServer((_, response) => response.end()))
+})
+afterAll(() => api.close())
+
+function declared(teams: string): TeamsHub {
+  const one = { conn_type: 'http', host: '127.0.0.1', port: api.port, login: 'etl', password: { generate: {} } }
+  const projects = {
+    sales: { connections: { warehouse: one }, secrets: { crm: { key: { generate: {} } } } },
+    finance: { connections: { ledger: { ...one, share_with: ['sales'] }, logs: { ...one, shared: true }, bank: one } },
+  }
+  return new TeamsHub().declare({ teams, projects: JSON.stringify(projects) })
+}
+
+/** Runs commands with this role, in a clone that has plenum.yaml as it is now. */
+async function cloneFor(hub: TeamsHub, role: string) {
+  const cwd = mkdtempSync(join(hub.folder, '../clone-'))
+  copyFileSync(join(hub.folder, 'plenum.yaml'), join(cwd, 'plenum.yaml'))
+  const token = await tokenOf(hub, `plenum-${hub.name}-${role}`)
+  const env = { HOME: cwd, VAULT_ADDR: hub.target.address, VAULT_TOKEN: token }
+  return async (args: string, input?: string) => {
+    const result = await runPlenum(args.split(' '), { cwd, env, input })
+    return { ...result, text: result.stdout + result.stderr }
+  }
+}
+
+it.each(['apart', 'together'])('reads what is shared with the project, with teams %s', async (teams) => {
+  const hub = await declared(teams).up()
+  const rita = await cloneFor(hub, 'read-sales')
+  for (const id of ['ledger', 'logs']) {
+    const stored = await hub.read(`connections/${teams === 'apart' ? 'finance/' : ''}${id}`)
+    expect(stored).toMatchObject({ password: (await rita(`show ${id} --reveal password`)).stdout.trim() })
+    for (const args of [`show ${id}`, `why ${id}`, `why ${id} --project sales`, `export connections ${id}`])
+      expect(await rita(args), args).toMatchObject({ status: 0, stdout: expect.stringContaining(id) })
+  }
+  const tested = await rita('test ledger logs --project sales --no-airflow --json')
+  expect(JSON.parse(tested.stdout).results).toMatchObject([{ method: 'builtin' }, { method: 'builtin' }])
+  const list = await rita('list')
+  expect(list.stdout.match(/ledger|logs|bank|warehouse/g)).toEqual(['ledger', 'logs', 'warehouse'])
+  expect(list.stderr).not.toContain('warning')
+  expect(await rita('status')).toMatchObject({ status: 0, text: expect.stringContaining('4 of 5 in Vault') })
+  for (const run of [rita, await cloneFor(hub, 'operator')]) {
+    const { status, stdout } = await run('export connections --project sales')
+    expect([status, Object.keys(JSON.parse(stdout))]).toEqual([0, ['ledger', 'logs', 'warehouse']])
+  }
+  expect(await rita('show bank')).toMatchObject({ status: 1, text: expect.stringContaining('in project finance') })
+  const ed = await cloneFor(hub, 'edit-sales')
+  expect(await ed('set ledger password --yes', 'new-password')).toMatchObject({
+    status: 1,
+    text: expect.stringContaining('[entry-denied]'),
+  })
+})
+
+it('tells a clone from before the move to pull', async () => {
+  const hub = await declared('together').up()
+  const ed = await cloneFor(hub, 'edit-sales')
+  const wide = await cloneFor(hub, 'read')
+  await hub.declare({ teams: 'apart' }).up({ atOnce: true })
+  const commands = ['status', 'list', 'why warehouse', 'show ledger', 'set warehouse password --yes', 'run -- true']
+  for (const args of commands)
+    expect(await ed(args, 'new-password'), args).toMatchObject({
+      status: 1,
+      text: expect.stringMatching(/your plenum.yaml is out of date[^]*pull/),
+    })
+  expect(await (await cloneFor(hub, 'edit-sales'))('run --project sales -- true')).toMatchObject({ status: 0 })
+  // A team's pipeline can write its catalog, which must not decide this for a role in all projects.
+  for (const team of ['sales', 'finance']) {
+    const body = { data: { json: '{"teams":"together"}' } }
+    await hub.target.request('POST', `${hub.name}/data/${catalogPath(hub.name, team)}`, { body })
+  }
+  expect(await wide('status')).toMatchObject({ status: 1, text: expect.stringContaining('is out of date') })
+  expect(await (await cloneFor(hub, 'read'))('run --project sales -- true')).toMatchObject({ status: 0 })
+})
+
+it('advises no role that the person has, and names own entries that are hidden', async () => {
+  const hub = await declared('together').up()
+  const ed = await cloneFor(hub.edit('"warehouse":', '"unapplied":{"external":true},"warehouse":'), 'edit-sales')
+  const added = await ed('add connection orders --project sales --yes', 'http://orders')
+  expect(added.text).toMatch(/begin with project_sales_\n.*use such an id/)
+  expect((await ed('show unapplied')).text).toContain('your edit role in project sales does not cover its path')
+  expect((await ed('list')).stderr).toMatch(/not listed.*: connection unapplied\b/)
+  expect(await ed('status')).toMatchObject({
+    status: 1,
+    text: expect.stringContaining('1 not covered by your role: unapplied'),
+  })
+})
+
+it('advises --overwrite for a copy that its team has changed', async () => {
+  const hub = await declared('apart').up()
+  const token = await tokenOf(hub, `plenum-${hub.name}-edit-sales`)
+  const body = { data: { conn_type: 'http', host: 'other' } }
+  await hub.target.request('POST', `${hub.name}/data/airflow/connections/sales/ledger`, { token, body })
+  expect(await hub.problems()).toEqual([expect.stringContaining('`plenum apply --overwrite`')])
+  expect((await hub.plan()).drifted).toMatchObject([{ address: expect.stringContaining('ledger') }])
+  expect(await (await cloneFor(hub, 'read-sales'))('status')).toMatchObject({
+    status: 1,
+    text: expect.stringContaining('1 changed in Vault: ledger'),
+  })
+  await hub.apply({ overwrite: true })
+  expect(await hub.problems()).toEqual([])
+})
