@@ -26,15 +26,20 @@ afterAll(() => issuer.close())
 const plenum = (command: string, env = {}) =>
   runPlenum(command.split(' '), { cwd: hub.folder, env: { HOME: home, ...env } })
 
+/** It ends only after the redirect has arrived. */
 function browser() {
   const file = join(home, 'browser')
-  writeFileSync(file, `#!${process.execPath}\nfetch(process.argv[2])\n`, { mode: 0o755 })
+  writeFileSync(file, `#!${process.execPath}\nfetch(process.argv[2]).then(() => setTimeout(() => {}, 300))\n`, {
+    mode: 0o755,
+  })
   return { BROWSER: file }
 }
 
 it('logs a member in through the browser, and repeats that by default', async () => {
   issuer.signInAs('pat@example.com', ['desk'])
-  expect((await plenum('login --oidc', browser())).stderr).toContain('as pat@example.com: read in trading')
+  expect((await plenum('login --oidc', browser())).stderr).toMatch(
+    /Finish the login in your browser[^]*as pat@example.com: read in trading/,
+  )
   expect(JSON.parse((await plenum('whoami --json')).stdout)).toMatchObject({ name: 'pat@example.com', method: 'oidc' })
 
   issuer.signInAs('guest@example.com', ['sales'])

@@ -68,7 +68,7 @@ async function receiveRedirect(
   })
   let timer: NodeJS.Timeout | undefined
   try {
-    return await new Promise<URLSearchParams>((resolve, reject) => {
+    const redirect = new Promise<URLSearchParams>((resolve, reject) => {
       server.on('request', ({ url = '' }, response) => {
         const { pathname, searchParams } = URL.parse(url, CALLBACK.href) ?? CALLBACK
         const isOurs = pathname === CALLBACK.pathname && searchParams.get('state') === state
@@ -82,8 +82,10 @@ async function receiveRedirect(
       timer = setTimeout(reject, TIMEOUT_MINUTES * 60_000, late)
       signal.throwIfAborted()
       signal.addEventListener('abort', () => reject(signal.reason))
-      open().catch(reject)
     })
+    // A browser with a session can be back before its opener ends. What `open` prints belongs before the result.
+    const [answer] = await Promise.all([redirect, signal.aborted || open()])
+    return answer
   } finally {
     clearTimeout(timer)
     server.close().closeAllConnections()
