@@ -81,7 +81,7 @@ const TABLE = parseTable({
     'base/system core/admin core/apply core/backups core/credentials core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':
-    'airflow base/system core/apply core/plan hub server server/storage vault node:crypto node:fs node:net node:os node:path node:worker_threads zod',
+    'airflow base/system core/apply core/plan hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule': 'airflow base/system core/runtime node:crypto node:fs node:os node:path yaml',
   'core/store': 'airflow hub vault',
   'core/verify': 'airflow hub vault',

@@ -28,10 +28,13 @@ export interface Session extends OpenHub, EntryOptions {
   readonly mount: string
 }
 
+/** By the purpose of a session. */
+const NEEDS_STORE = { look: 'unless-new', change: 'always', add: undefined } as const
+
 export function inSession<T>(
   hub: OpenHub,
   { observer, signal, isDryRun }: EntryOptions,
-  purpose: 'look' | 'change',
+  purpose: keyof typeof NEEDS_STORE,
   work: (session: Session) => Promise<T>,
   as?: Job,
 ): Promise<T> {
@@ -39,6 +42,8 @@ export function inSession<T>(
     as,
     hub,
     observer,
+    signal,
+    needsStore: NEEDS_STORE[purpose],
     isLook: purpose === 'look' || isDryRun === true,
     // Airflow does not use this server, so it leaves the usual port free.
     port: 0,

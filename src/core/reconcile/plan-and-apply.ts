@@ -21,7 +21,7 @@ import { resolveIncluded, withoutBrokenReferences } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
 import { publishAfter } from './publish.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
-import { requireStore, type VaultWork, withVault } from '../runtime/with-vault.ts'
+import { type VaultWork, withVault } from '../runtime/with-vault.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { warnOfWrittenExpiry, withOneExpiryWarning } from './expiry.ts'
@@ -48,10 +48,11 @@ export interface PlanHubOptions extends OperationOptions {
 export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<Plan> {
   const { overwrite = false, atOnce, handOver, project, observer, signal } = options
   const resolved = resolvedOf(open, project)
-  await requireStore(open)
   return withVault({
     hub: open,
     observer,
+    signal,
+    needsStore: 'unless-new',
     isLook: true,
     async work({ storeId }, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
@@ -108,10 +109,11 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
   const { overwrite = false, atOnce, handOver, project, signal, approve } = options
   const observer = withOneExpiryWarning(options.observer)
   const resolved = resolvedOf(open, project)
-  await requireStore(open)
   return withVault({
     hub: open,
     observer,
+    signal,
+    needsStore: 'unless-new',
     enter: options.enter,
     async work(endpoint, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })

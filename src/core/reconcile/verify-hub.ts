@@ -63,6 +63,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   return withVault({
     hub,
     observer,
+    signal,
     // The real backend asks over HTTP, which a server in memory does not serve.
     isLook: python === undefined,
     // No token here, because each role logs in with its own credentials.

@@ -41,6 +41,8 @@ export function atVault<T>(
   return withVault({
     hub: open,
     observer,
+    signal,
+    needsStore: 'unless-new',
     work: (_, client) => work({ hub: open.hub, client, observer, signal }),
   })
 }

@@ -3,6 +3,7 @@
  * and stopped afterwards. Work that only reads gets a copy of the store in memory instead, which needs no port.
  */
 import { existsSync } from 'node:fs'
+import { CommandError } from '../../base/findings/failure.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
 import { addressAt, atAnyPort, settlePort } from './ports.ts'
@@ -11,7 +12,9 @@ import { type Endpoint, endpointOf, notRunning } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
 import { type Observer, warn } from './observer.ts'
 import { connect, type Job } from './connect.ts'
+import { checkStore, findMissingStore } from './missing-store.ts'
 import { asTemporary } from './temporary-server.ts'
+import { inTurn, isOthersTurn } from './turn.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 export interface VaultWork<T> {
@@ -19,6 +22,13 @@ export interface VaultWork<T> {
   /** The port of the embedded server, when it has to be started. Default: where it listened before, if that is free. */
   readonly port?: number | undefined
   readonly observer: Observer
+  /** Ends the wait for another command that uses a stopped server's store. */
+  readonly signal?: AbortSignal | undefined
+  /**
+   * Refuses to begin with an empty store. `unless-new` allows it in a hub made by `init` that has no other Vault, where
+   * the work may be one of the first commands.
+   */
+  readonly needsStore?: 'always' | 'unless-new' | undefined
   /** The work only reads, and writes nothing to Vault. Default false. */
   readonly isLook?: boolean | undefined
   /** Runs before the work, if the embedded server was started for it. */
@@ -33,22 +43,39 @@ export interface VaultWork<T> {
 }
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, as = 'operator', enter, work, env } = options
-  if (await mustStart(options)) {
-    const embedded = await start(options)
-    try {
-      return await embedded.asRoot(async (client) => {
-        await options.prepare?.(client)
-        return work(embedded.endpoint, client)
-      })
-    } finally {
-      await embedded.close()
-    }
+  const { hub, observer, env, isLook = false } = options
+  // A server that runs in another command's turn may stop at any moment.
+  const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
+  if (isServed) return onRunning(options)
+  if (!isOthersTurn(hub)) requireStore(options)
+  if (isLook) return onStarted(options)
+  // Before the turn creates folders in place of a store that has vanished.
+  if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
+  return inTurn(hub, options, async () => ((await mustStart(options)) ? onStarted(options) : onRunning(options)))
+}
+
+/** Not if VAULT_ADDR is set, because then every command but `up` uses that Vault. */
+export function usesEmbedded(hub: OpenHub, { VAULT_ADDR = '' }: NodeJS.ProcessEnv = hub.env.all()): boolean {
+  return hub.target.kind === 'embedded' && VAULT_ADDR === ''
+}
+
+async function onStarted<T>(options: VaultWork<T>): Promise<T> {
+  const embedded = await start(options)
+  try {
+    return await embedded.asRoot(async (client) => {
+      await options.prepare?.(client)
+      return options.work(embedded.endpoint, client)
+    })
+  } finally {
+    await embedded.close()
   }
+}
+
+async function onRunning<T>({ hub, as, enter, work, env, observer }: VaultWork<T>): Promise<T> {
   const endpoint = await endpointOf(hub, env)
-  const client = enter?.(endpoint) ?? connect(hub, { as, endpoint, env })
+  const client = enter?.(endpoint) ?? connect(hub, { as: as ?? 'operator', endpoint, env })
   return withClient(client, async () => {
-    await checkNamespace(hub, endpoint, client, options.observer)
+    await checkNamespace(hub, endpoint, client, observer)
     return work(endpoint, client)
   })
 }
@@ -58,12 +85,19 @@ function isOnDemand({ hub, environment, stores }: OpenHub): boolean {
   return hub.store !== undefined || environment !== stores.first
 }
 
-/**
- * For `plan` and `apply`. In a pipeline that forgets `-e`, they would succeed on a new store that nobody reads.
- * @throws {CommandError}
- */
-export async function requireStore(hub: OpenHub): Promise<void> {
-  if (!isOnDemand(hub) && !existsSync(hub.run.vault) && (await mustStart({ hub }))) throw notRunning(hub)
+/** In a pipeline that forgets `-e`, the work would succeed on a new, empty store that nobody reads. */
+function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknown>, 'work'>): void {
+  if (needsStore === undefined || existsSync(open.run.vault) || open.environment !== open.stores.first) return
+  const isNamed = open.hub.store !== undefined
+  const others = [...open.hub.environments].filter(([, { kind }]) => kind === 'remote').map(([name]) => `-e ${name}`)
+  if (needsStore === 'unless-new' && isNamed && others.length === 0) return
+  checkStore(open, observer)
+  const { message, hint } = notRunning(open)
+  const hints = [
+    isNamed ? 'nothing is stored on this machine yet: begin with `plenum add`, `plenum run` or `plenum up`' : hint,
+    ...(others.length === 0 ? [] : [`for another environment, add ${others.join(' or ')}`]),
+  ]
+  throw new CommandError('embedded-not-running', message, { hint: hints.join('\n') })
 }
 
 /** For checks of what Airflow gets, which would pass on a server that Airflow cannot reach. @throws {CommandError} */
@@ -86,9 +120,6 @@ async function start({ hub, port, observer, isLook = false }: Omit<VaultWork<unk
   return { ...embedded, endpoint: { ...embedded.endpoint, airflowAddress: addressAt(usual) } }
 }
 
-/** Not if VAULT_ADDR is set, because then every command but `up` uses that Vault. */
-async function mustStart({ hub, env = hub.env.all() }: Pick<VaultWork<unknown>, 'hub' | 'env'>): Promise<boolean> {
-  const { VAULT_ADDR } = env
-  if (hub.target.kind !== 'embedded' || (VAULT_ADDR !== undefined && VAULT_ADDR !== '')) return false
-  return (await findRunning(hub.run)) === undefined
+async function mustStart({ hub, env }: Pick<VaultWork<unknown>, 'hub' | 'env'>): Promise<boolean> {
+  return usesEmbedded(hub, env) && (await findRunning(hub.run)) === undefined
 }

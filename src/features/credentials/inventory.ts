@@ -73,6 +73,7 @@ export async function listCredentials(hub: OpenHub, options: ListCredentialsOpti
   return withVault({
     hub,
     observer,
+    signal,
     isLook: true,
     as: 'renew',
     async work(endpoint, client) {

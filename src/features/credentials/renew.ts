@@ -51,6 +51,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
   return withVault({
     hub,
     observer,
+    signal,
     as: 'renew',
     async work(endpoint, client) {
       await lookupSelf(client, signal).catch((cause: unknown) => explainRefusal(hub, cause))

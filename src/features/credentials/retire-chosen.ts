@@ -38,6 +38,7 @@ export async function retireSecretIds(
   return withVault({
     hub,
     observer,
+    signal,
     async work(endpoint, client) {
       const at = { ...hub, client, observer, signal }
       const { secretIds, hidden } = await listHubSecretIds(at)

@@ -90,6 +90,7 @@ export function retireCredentials(
   return withVault({
     hub,
     observer,
+    signal,
     async work(endpoint, client) {
       const says: string[] = []
       const retiring: Replaced[] = []

@@ -64,7 +64,7 @@ export interface NewEntry {
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions): Promise<EntryChanged> {
-  return inSession(hub, options, 'change', async (session) => {
+  return inSession(hub, options, 'add', async (session) => {
     const { kind, id, project: given, value } = asked.kind === 'secret' ? withProject(hub.hub, asked) : asked
     const known = await requireFree(session, kind, id)
     const declared = known?.declared

@@ -50,6 +50,7 @@ export async function importEntries(
     hub,
     port,
     observer,
+    signal,
     isLook: dryRun,
     async work(endpoint, client) {
       const planning = { client, history: opened.history, overwrite: options.overwrite === true, observer, signal }
@@ -100,6 +101,7 @@ export async function checkImport(
     hub,
     port,
     observer,
+    signal,
     isLook: true,
     work: (endpoint) => proveImport(hub, entries, { endpoint, observer, signal }),
   })

@@ -45,7 +45,7 @@ export interface UndoOptions extends RecordOptions {
 export function undoCleanUp(hub: OpenHub, asked: UndoOptions): Promise<UndoOutcome | undefined> {
   const { options, observer } = asked
   const work = (_: unknown, client: VaultClient): Promise<UndoOutcome | undefined> => undo(hub, client, asked)
-  return withVault({ hub, port: options.port, observer, isLook: options.dryRun, work })
+  return withVault({ hub, port: options.port, observer, signal: asked.signal, isLook: options.dryRun, work })
 }
 
 async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Promise<UndoOutcome | undefined> {
@@ -108,7 +108,7 @@ export function forgetCleanUp(
     await forgetUndo(storeOf(hub, client), id, signal)
     return true
   }
-  return withVault({ hub, port, observer, isLook: isDryRun, work })
+  return withVault({ hub, port, observer, signal, isLook: isDryRun, work })
 }
 
 export interface ForgetOptions extends RecordOptions {

@@ -4,10 +4,8 @@
  * Invariant: when another process stops its server, this one starts it again at the same address. So several `plenum run`
  * of one hub may start and end in any order.
  */
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeFailure } from '../../base/findings/failure.ts'
-import { waitUntil } from '../../base/system/wait-until.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { connect } from '../../core/runtime/connect.ts'
@@ -17,12 +15,10 @@ import { embeddedEndpoint, type Endpoint } from '../../core/runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { addressAt, atAnyPort, settlePort } from '../../core/runtime/ports.ts'
-import { prepareHome } from '../../core/runtime/store-location.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { isAlive, type RunningServer } from '../../core/runtime/server-file.ts'
 import { asTemporary } from '../../core/runtime/temporary-server.ts'
-import { StoreError } from '../../server/storage/errors.ts'
-import { acquireLock, type Lock } from '../../server/storage/lock.ts'
+import { inTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { makeReady } from './prepare-hub.ts'
@@ -34,8 +30,6 @@ export interface HeldServer {
   release(): Promise<void>
 }
 
-/** How long another `plenum run` may take to apply a large hub. */
-const TURN_MS = 300_000
 /** Airflow's backend retries a refused connection for 0.6 s. */
 const WATCH_MS = 25
 
@@ -49,7 +43,7 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
     if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
     return report
   }
-  return inTurn(hub, signal, async () => {
+  return inTurn(hub, options, async () => {
     const running = await findRunning(hub.run)
     const usual = await settlePort(hub, undefined, observer)
     if (running !== undefined) {
@@ -76,7 +70,7 @@ function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => 
       if (isAlive(pid)) continue
       const next = await inTurn(
         hub,
-        undefined,
+        { observer },
         async () => (await findRunning(hub.run)) ?? start(hub, Number(new URL(first.address).port), observer),
       )
       if (!('pid' in next)) return next
@@ -99,26 +93,4 @@ function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => 
 
 async function start(hub: OpenHub, port: number, observer: Observer): Promise<Embedded> {
   return asTemporary(hub, await startEmbedded(hub, port, observer, await containerAddress(hub.target, port)))
-}
-
-/** One process at a time starts the server and issues credentials. */
-async function inTurn<T>(hub: OpenHub, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
-  prepareHome(hub)
-  const path = join(hub.run.home, 'starting.lock')
-  const lock =
-    (await waitUntil({ waitMs: TURN_MS, intervalMs: WATCH_MS, signal }, () => tryLock(path))) ?? acquireLock(path)
-  try {
-    return await work()
-  } finally {
-    lock.release()
-  }
-}
-
-function tryLock(path: string): Lock | undefined {
-  try {
-    return acquireLock(path)
-  } catch (error) {
-    if (error instanceof StoreError && error.code === 'store-locked') return undefined
-    throw error
-  }
 }

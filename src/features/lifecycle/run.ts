@@ -22,6 +22,7 @@ import {
 import { describeHolder, type Identity } from '../../core/runtime/identity.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { usesEmbedded } from '../../core/runtime/with-vault.ts'
 import { shellQuote } from '../../airflow/settings.ts'
 import type { Grant } from '../../hub/index.ts'
 import { keepRenewed } from './keep-renewed.ts'
@@ -41,11 +42,6 @@ export interface Ready {
   readonly login: AirflowLogin
   /** Set on the embedded server, to which plenum.yaml is applied first. */
   readonly report: UpReport | undefined
-}
-
-/** Whether `run` applies plenum.yaml, and so needs the values of its references. */
-export function usesEmbedded({ target, env }: OpenHub): boolean {
-  return target.kind === 'embedded' && !env.get('VAULT_ADDR')
 }
 
 /** @throws {CommandError | VaultError} before the command is started. */

@@ -53,6 +53,7 @@ export function withSide<T>(
   return withVault({
     hub,
     observer,
+    signal,
     isLook,
     env: variablesFor(hub, all, env, (connection) => (saved = readSession(hub, { connection }))?.token),
     enter: (endpoint) => saved && openClient(endpoint, sessionTokens(hub, endpoint, saved)),

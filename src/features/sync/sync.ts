@@ -45,6 +45,7 @@ export async function syncOnce(
     hub,
     port,
     observer,
+    signal: call.signal,
     isLook: options.dryRun,
     as: 'sync',
     async work(_, client) {

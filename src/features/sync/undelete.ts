@@ -43,6 +43,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
     hub,
     port,
     observer,
+    signal,
     isLook: isDryRun,
     async work(endpoint, client) {
       const vault = vaultOf(client, hub.hub.vault.mount, Date.now, signal)

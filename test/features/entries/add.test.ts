@@ -31,6 +31,14 @@ writeFileSync(join(place.hub, 'public.pem'), publicKey.export({ type: 'spki', fo
 
 const WAREHOUSE = 'add connection warehouse --type postgres --host db --database sales --login app --password-stdin'
 
+it.each(['list', 'people', 'access', 'rotate --due --yes', 'revoke', 'export variables'])(
+  '`%s` does not succeed on a store that does not exist',
+  async (line) => {
+    expect(await plenum(line)).toMatchObject({ status: 1, stderr: expect.stringContaining('embedded-not-running') })
+    expect(existsSync(place.run)).toBe(false)
+  },
+)
+
 it('--dry-run creates no store', async () => {
   await succeeds(`${WAREHOUSE} --dry-run`, 'planted')
   expect([existsSync(place.run), readdirSync(place.home)]).toEqual([false, []])
@@ -40,6 +48,12 @@ it('adds a connection without `up` or --project, and leaves no server running', 
   expect((await succeeds(`${WAREHOUSE} --yes`, 'planted\n')).stderr).toContain('`plenum test warehouse`')
   expect([await reveal('warehouse', 'password'), await reveal('warehouse', 'schema')]).toEqual(['planted', 'sales'])
   expect((await plenum('down')).stderr).toBe('not running\n')
+})
+
+it('lets commands take turns on the stopped server', async () => {
+  const ids = ['first', 'second', 'third']
+  await Promise.all([...ids.map((id) => succeeds(`add variable ${id} --yes`, id)), succeeds('list')])
+  for (const id of ids) expect(await reveal(id, 'value')).toBe(id)
 })
 
 it('`why` does not claim that Airflow can read from a stopped server', async () => {

@@ -48,6 +48,19 @@ function expectPrivate(folder: string): void {
 }
 
 describe('a named store', () => {
+  it('is not created by a command that may have been meant for another Vault', async () => {
+    const place = newPlace()
+    addKey(place)
+    const refused = (hint: string) => ({ status: 1, stderr: expect.stringContaining(hint) })
+    expect((await plenum(place, ['list'])).status).toBe(0)
+    for (const line of ['revoke trading --yes', 'rotate --due --yes'])
+      expect(await plenum(place, line.split(' '))).toMatchObject(refused('nothing is stored on this machine yet'))
+    edit(place, /^ {2}dev: .*\n/m, '$&  prod: { vault: { address: "https://vault.invalid" } }\n')
+    for (const line of ['apply --yes', 'list', 'people'])
+      expect(await plenum(place, line.split(' '))).toMatchObject(refused('add -e prod'))
+    expect(fs.existsSync(storeOf(place))).toBe(false)
+  })
+
   it('survives git clean, also while its server runs, and only its own folder reaches it', async () => {
     const place = await namedHub()
     const git = (...args: string[]) => execFileSync('git', args, { cwd: place.hub, stdio: 'pipe' })

@@ -1,13 +1,13 @@
 /** Starts the embedded server for one command, and says what that changed. */
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import { silent } from '../../../core/runtime/observer.ts'
-import { type HubOptions, openHub } from '../../../core/runtime/open-hub.ts'
+import { type HubOptions, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { findRunning } from '../../../core/runtime/running.ts'
 import { isTemporary } from '../../../core/runtime/temporary-server.ts'
+import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
 import { applySummary } from '../../../terminal/apply-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { HeldServer } from '../hold-server.ts'
-import { usesEmbedded } from '../run.ts'
 import { upProblems } from './up-output.ts'
 
 /** Undefined for a hub without `store`, for any other Vault, and if `plenum up` serves the hub. */
@@ -20,7 +20,7 @@ export async function holdOnDemand(
   if (hub.hub.store === undefined || !usesEmbedded(hub)) return undefined
   if ((await findRunning(hub.run)) !== undefined && !isTemporary(hub)) return undefined
   const { holdServer } = await import('../hold-server.ts')
-  return holdServer(openHub(options, silent, 'by-project'), { observer, signal })
+  return holdServer(reopenHub(hub, 'by-project'), { observer, signal })
 }
 
 export function tellApplied(report: UpReport, screen: Screen): void {

@@ -1,0 +1,74 @@
+/**
+ * Makes commands take turns on a stopped embedded server. The command whose turn it is may start the server for its own
+ * work, issue credentials and stop it again, so no other command may rely on that server meanwhile.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { join } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
+import { StoreError } from '../../server/storage/errors.ts'
+import { acquireLock, isLocked, type Lock } from '../../server/storage/lock.ts'
+import { type Observer, warn } from './observer.ts'
+import type { OpenHub } from './open-hub.ts'
+import { prepareHome } from './store-location.ts'
+
+export interface Waiting {
+  readonly observer: Observer
+  readonly signal?: AbortSignal | undefined
+}
+
+/** How long another command may take to apply a large hub. */
+const TURN_MS = 300_000
+/** A shorter wait is not mentioned. */
+const QUIET_MS = 3000
+const POLL_MS = 25
+
+/** The turns of the calling work, by lock file, so that nested work does not wait for itself. */
+const turns = new AsyncLocalStorage<ReadonlyMap<string, { isOver: boolean }>>()
+
+/** Writes nothing. */
+export function isOthersTurn(hub: OpenHub): boolean {
+  return !isOwnTurn(hub) && isLocked(lockOf(hub))
+}
+
+/** @throws {CommandError} if the turn does not come in time */
+export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Promise<T>): Promise<T> {
+  if (isOwnTurn(hub)) return work()
+  prepareHome(hub)
+  const lock = await waitForLock(lockOf(hub), waiting)
+  const turn = { isOver: false }
+  try {
+    return await turns.run(new Map(turns.getStore()).set(lockOf(hub), turn), work)
+  } finally {
+    turn.isOver = true
+    lock.release()
+  }
+}
+
+async function waitForLock(path: string, { observer, signal }: Waiting): Promise<Lock> {
+  const wait = (waitMs: number) => waitUntil({ waitMs, intervalMs: POLL_MS, signal }, () => tryLock(path))
+  const soon = await wait(QUIET_MS)
+  if (soon !== undefined) return soon
+  const hint = 'it may be waiting for an answer in another terminal'
+  warn(observer, 'waiting for another plenum command that is using the store', hint)
+  const lock = await wait(TURN_MS)
+  if (lock !== undefined) return lock
+  throw new CommandError('store-locked', `another plenum command is still using the store (${path})`, { hint })
+}
+
+function tryLock(path: string): Lock | undefined {
+  try {
+    return acquireLock(path)
+  } catch (error) {
+    if (error instanceof StoreError && error.code === 'store-locked') return undefined
+    throw error
+  }
+}
+
+function isOwnTurn(hub: OpenHub): boolean {
+  return turns.getStore()?.get(lockOf(hub))?.isOver === false
+}
+
+function lockOf({ run }: OpenHub): string {
+  return join(run.home, 'starting.lock')
+}
