@@ -39,6 +39,7 @@ import { type ChangeOptions, type EntryChanged, forOtherEnvironments, propose } 
 import { typeOf } from './secrecy.ts'
 import { requireAllowedReferences } from '../reconcile/new-references.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
+import { twinsNotChanged } from './twins.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
 import {
@@ -130,6 +131,7 @@ export async function changeFields(
         ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date, and gets this value`),
         ...(await revokedAgain(session, entry, after, changed)),
+        ...(await twinsNotChanged(session, entry, after, changed)),
         ...otherPlaces(session, edits, entry, [...places.keys()]),
         ...overwritten(session, entry, before, [...places.keys()]),
         ...followers(session, edits.result(), entry, changed),

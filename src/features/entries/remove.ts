@@ -29,6 +29,7 @@ import {
 } from '../../core/entries/review.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
+import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 
@@ -65,6 +66,7 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
           ...(stored === undefined
             ? [`Vault has no version to restore; ${shown(keptFile(hub, entry, places[0]))} keeps the declaration`]
             : []),
+          ...twinsNotRemoved(session, entry),
           ...forOtherEnvironments(session, edits, elsewhere),
         ],
         undo: stored === undefined ? null : `plenum restore ${nameOf(hub, entry)} ${versionOf(entry)}`,

@@ -12,8 +12,13 @@ function dotenv(variables: Record<string, string>, quoting?: EnvFormat): string[
 }
 
 describe('dotenv', () => {
-  it('leaves out both ids that differ only in case', () => {
-    expect(dotenv({ a: '1', A: '2' })).toEqual(['a: A would also be AIRFLOW_VAR_A', 'A: a would also be AIRFLOW_VAR_A'])
+  it('writes one line for ids that differ only in case, and none unless all their values are equal', () => {
+    expect(dotenv({ a: '1', A: '1' })).toEqual(["AIRFLOW_VAR_A='1'"])
+    expect(dotenv({ ab: '1', AB: '1', Ab: '2' })).toEqual([
+      'ab: Ab has another value, and would also be AIRFLOW_VAR_AB',
+      'AB: Ab has another value, and would also be AIRFLOW_VAR_AB',
+      'Ab: ab has another value, and would also be AIRFLOW_VAR_AB',
+    ])
   })
 
   it('has names with dots and dashes only for Compose', () => {

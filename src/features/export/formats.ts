@@ -34,29 +34,34 @@ export function formatItems(items: readonly Item[], format: ExportFormat, quotin
   const byName = new Map<string, Item[]>()
   const nameOf = (item: Item): string => (isDotenv ? envName(item) : item.id)
   for (const item of items) byName.set(nameOf(item), [...(byName.get(nameOf(item)) ?? []), item])
-  const lines: string[] = []
+  // Ids that differ only in case share one line of a dotenv file.
+  const lines = new Set<string>()
   const exported: Named[] = []
   const leftOut: LeftOut[] = []
   for (const item of items) {
     const { value: _, ...named } = item
-    const twin = byName.get(nameOf(item))?.find((other) => other !== item)
+    const twin = byName.get(nameOf(item))?.find((other) => other !== item && !canShareLine(item, other))
     const line = twin === undefined ? (isDotenv ? envLine(item, quoting) : jsonMember(item)) : collision(item, twin)
     if (typeof line === 'string') {
-      lines.push(line)
+      lines.add(line)
       exported.push(named)
     } else leftOut.push({ ...named, ...line })
   }
-  const text = isDotenv ? [DOTENV_HEAD, ...lines].join('\n') : `{${lines.join(',')}\n}`
+  const text = isDotenv ? [DOTENV_HEAD, ...lines].join('\n') : `{${[...lines].join(',')}\n}`
   return { text: sensitive(text), exported, leftOut }
 }
 
 const DOTENV_HEAD = '# Written by plenum export. It holds secrets: never commit it.'
 const USE_JSON = 'use `plenum export connections` or `plenum export variables`'
 
+function canShareLine(item: Item, other: Item): boolean {
+  return item.id !== other.id && JSON.stringify(item.value.reveal()) === JSON.stringify(other.value.reveal())
+}
+
 function collision(item: Item, twin: Item): Refusal {
   return twin.id === item.id
     ? { reason: 'another team has the same id', hint: 'export each team with --project' }
-    : { reason: `${visible(twin.id)} would also be ${visible(envName(item))}`, hint: USE_JSON }
+    : { reason: `${visible(twin.id)} has another value, and would also be ${visible(envName(item))}`, hint: USE_JSON }
 }
 
 /** A variable is always a JSON string: Airflow would reformat any other value, and Airflow 3 unwraps `{"value": …}`. */

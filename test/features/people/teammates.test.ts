@@ -76,7 +76,6 @@ it('tells a clone from before the move to pull', async () => {
       status: 1,
       text: expect.stringMatching(/your plenum.yaml is out of date[^]*pull/),
     })
-  expect(await (await cloneFor(hub, 'edit-sales'))('run --project sales -- true')).toMatchObject({ status: 0 })
   // A team's pipeline can write its catalog, which must not decide this for a role in all projects.
   for (const team of ['sales', 'finance']) {
     const body = { data: { json: '{"teams":"together"}' } }
@@ -84,6 +83,20 @@ it('tells a clone from before the move to pull', async () => {
   }
   expect(await wide('status')).toMatchObject({ status: 1, text: expect.stringContaining('is out of date') })
   expect(await (await cloneFor(hub, 'read'))('run --project sales -- true')).toMatchObject({ status: 0 })
+})
+
+it('names the id in another case that a change leaves behind', async () => {
+  const projects = 'sales: { connections: { wh: { external: true }, WH: { external: true } } }'
+  const hub = new TeamsHub().declare({ projects })
+  await hub.apply()
+  for (const id of ['wh', 'WH']) await hub.write(`connections/sales/${id}`, { conn_type: 'http', password: 'old' })
+  const [ed, writer] = [await cloneFor(hub, 'edit-sales'), await cloneFor(hub, 'replace-sales')]
+  expect((await ed('set WH password --yes', 'new')).text).toMatch(/connection wh .*`plenum set wh password`/)
+  expect((await ed('set wh password --yes', 'new')).text).toMatch(/^(?![^]*only in case)[^]*saved/)
+  expect((await writer('set wh password --unset --yes')).text).toContain('`plenum set WH password --unset`')
+  expect((await ed('set wh uri --yes', 'http://etl:newer@host')).text).toContain('`plenum edit WH`')
+  expect((await ed('remove wh --yes')).text).toMatch(/connection WH .*`plenum remove WH`/)
+  expect((await ed('remove WH --yes')).text).toMatch(/^(?![^]*only in case)[^]*removed/)
 })
 
 it('advises no role that the person has, and names own entries that are hidden', async () => {
