@@ -19,7 +19,7 @@ import {
   probeAirflow,
   pythonOf,
 } from '../../core/runtime/find-python.ts'
-import { describeHolder, type Identity } from '../../core/runtime/identity.ts'
+import { describeHolder, type Identity, identify } from '../../core/runtime/identity.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { usesEmbedded } from '../../core/runtime/with-vault.ts'
@@ -27,11 +27,11 @@ import { shellQuote } from '../../airflow/settings.ts'
 import type { Grant } from '../../hub/index.ts'
 import { keepRenewed } from './keep-renewed.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
-import { connect } from '../../core/runtime/connect.ts'
+import { connect, usesAppRole } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
-  /** With `teams: apart`, the team whose tasks the command runs. Default: the hub's only project. */
+  /** With `teams: apart`, the team whose tasks the command runs. Default: the only project of the hub or of the login. */
   readonly project?: string | undefined
   /** Called just before the command starts. From then on signals are passed to the command. */
   readonly onReady: (ready: Ready) => void
@@ -40,6 +40,8 @@ export interface RunOptions extends OperationOptions, ProgramOptions {
 export interface Ready {
   readonly endpoint: Endpoint
   readonly login: AirflowLogin
+  /** With `teams: apart`, the team whose entries Airflow reads. */
+  readonly project: string | undefined
   /** Set on the embedded server, to which plenum.yaml is applied first. */
   readonly report: UpReport | undefined
 }
@@ -51,7 +53,7 @@ export async function runWithAirflow(
   options: RunOptions,
 ): Promise<ProgramEnd> {
   const { observer, signal, onReady } = options
-  const project = teamOf(hub, options.project)
+  const project = await teamOf(hub, options)
   const installed = await checkAirflow(hub, command[0] ?? '', signal)
   const held = usesEmbedded(hub) ? await (await import('./hold-server.ts')).holdServer(hub, options) : undefined
   let program: Program | undefined
@@ -67,7 +69,7 @@ export async function runWithAirflow(
       signal.throwIfAborted()
       // These are still caught while the server stops, so that a second Ctrl-C does not cut that short.
       release = catchSignals((name) => program?.pass(name))
-      onReady({ endpoint, login, report: held?.report })
+      onReady({ endpoint, login, project, report: held?.report })
       program = startProgram(command, login.env, { ...options, ownSession: isStandalone(command) })
       const stopRenewing = login.own && keepRenewed(login.own, observer)
       try {
@@ -96,7 +98,7 @@ function isStandalone(command: readonly string[]): boolean {
 function requireReader({ hub }: OpenHub, identity: Identity, project: string | undefined, observer: Observer): void {
   const { privilege, grants } = identity
   const counts = (grant: Grant): boolean => project === undefined || (grant.project ?? project) === project
-  if (privilege !== undefined || grants.some((grant) => counts(grant) && ['read', 'edit'].includes(grant.right))) return
+  if (privilege !== undefined || grants.some((grant) => counts(grant) && readsValues(grant))) return
   const text = `${describeHolder(identity)} has no role that reads values${project === undefined ? '' : ` in project ${project}`}`
   const hint = `ask the operator of ${hub.name} for the read or edit role; \`plenum whoami\` shows your roles`
   // Vault's administrator may have given access with other policies.
@@ -104,15 +106,41 @@ function requireReader({ hub }: OpenHub, identity: Identity, project: string | u
   throw new CommandError('entry-denied', text, { hint })
 }
 
-function teamOf({ hub }: OpenHub, project: string | undefined): string | undefined {
+function readsValues({ right }: Grant): boolean {
+  return right === 'read' || right === 'edit'
+}
+
+async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<string | undefined> {
+  const { hub } = open
   if (project !== undefined) requireProject(hub, project)
   const names = hub.projects.map(({ name }) => name)
   if (project !== undefined || hub.teams !== 'apart') return project
   if (names.length <= 1) return names[0]
+  const grants = await ownGrants(open, signal)
+  const usable = grants.some(readsValues) ? grants.filter(readsValues) : grants
+  const [only, ...others] = new Set(usable.map((grant) => grant.project))
+  if (only !== undefined && others.length === 0) return only
   throw wrongCall(
     'missing --project: each team of this hub reads only its own entries',
     `projects: ${names.join(', ')}`,
   )
+}
+
+/** Empty without a person's login, and for one that is not limited to its roles. @throws {CommandError | VaultError} */
+async function ownGrants(hub: OpenHub, signal: AbortSignal): Promise<readonly Grant[]> {
+  if (usesEmbedded(hub)) return []
+  const endpoint = await endpointOf(hub)
+  if (usesAppRole(hub, endpoint)) return []
+  try {
+    const { privilege, grants } = await withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
+      identify(hub, endpoint, client, signal),
+    )
+    return privilege === undefined ? grants : []
+  } catch (error) {
+    // The credentials of Airflow's roles are enough to run.
+    if (error instanceof CommandError && error.code === 'token-missing') return []
+    throw error
+  }
 }
 
 /** Undefined unless the program is run by a Python that has Airflow. @throws {CommandError} */

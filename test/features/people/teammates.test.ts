@@ -85,6 +85,15 @@ it('tells a clone from before the move to pull', async () => {
   expect(await (await cloneFor(hub, 'read'))('run --project sales -- true')).toMatchObject({ status: 0 })
 })
 
+it('runs Airflow for the only project of the login', async () => {
+  const hub = await declared('apart').up()
+  const ran = await (await cloneFor(hub, 'read-sales'))('run -- true')
+  expect(ran).toMatchObject({ status: 0, stderr: expect.stringContaining('using project sales') })
+  expect((await (await cloneFor(hub, 'review-sales'))('run -- true')).text).toContain('reads values in project sales')
+  const wide = await (await cloneFor(hub, 'read'))('run -- true')
+  expect(wide).toMatchObject({ status: 2, stderr: expect.stringContaining('missing --project') })
+})
+
 it('names the id in another case that a change leaves behind', async () => {
   const projects = 'sales: { connections: { wh: { external: true }, WH: { external: true } } }'
   const hub = new TeamsHub().declare({ projects })
