@@ -15,9 +15,14 @@ const hintWith = (promote: readonly string[]): string =>
 /** For callers that do not know the hub's environments. */
 export const EXTERNAL_HINT: string = hintWith(['if another environment has it, copy it with `plenum promote`'])
 
-export function externalHint({ environments }: Pick<Hub, 'environments'>, environment: string): string {
+/** The environment that a hint suggests copying from. */
+export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, environment: string): string | undefined {
   const others = [...environments.keys()].filter((name) => name !== environment)
-  const from = others.includes('dev') ? 'dev' : others[0]
+  return others.includes('dev') ? 'dev' : others[0]
+}
+
+export function externalHint(hub: Pick<Hub, 'environments'>, environment: string): string {
+  const from = otherEnvironment(hub, environment)
   return hintWith(
     from === undefined
       ? []

@@ -73,7 +73,7 @@ export class EntryReader {
     const common = { kind, address, path, version, metadata, team, managed, expiresAt: expiryOf(read) }
     const found: ActualEntry =
       read.kind === 'deleted'
-        ? { ...common, deleted: true, fields: new Map(), changedAt: read.changedAt }
+        ? { ...common, deleted: true, isRestorable: !read.destroyed, fields: new Map(), changedAt: read.changedAt }
         : {
             ...common,
             digest: this.#digest(read),

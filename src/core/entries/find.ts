@@ -1,8 +1,8 @@
 /** Finds the entry that somebody names: in plenum.yaml, else in the hub's folders of Vault. No value is read for that. */
-import { checkConnectionId, checkVariableKey, nearestWord, shellQuote } from '../../airflow/index.ts'
+import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/index.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { objectPath, optionKey, teamFolders } from '../../hub/index.ts'
+import { entryName, objectPath, optionKey, restoreHint, teamFolders } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readMounts, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Job } from '../runtime/connect.ts'
@@ -64,8 +64,8 @@ export function parseName(name: string): { readonly kind: Kind | undefined; read
 }
 
 /** The name for a command that is to be copied. */
-export function nameOf({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind' | 'id'>): string {
-  return shellQuote(hub.entries.some((one) => one.id === id && one.kind !== kind) ? `${kind}:${id}` : id)
+export function nameOf({ hub }: OpenHub, entry: Pick<Entry, 'kind' | 'id'>): string {
+  return entryName(hub.entries, entry)
 }
 
 /** `or-copy` is for commands that only read: see `team-copies.ts`. */
@@ -147,7 +147,7 @@ export function missing(session: Session, entry: Entry): CommandError {
     `${titleOf(entry)} is ${isDeleted ? 'deleted' : 'not'} in the Vault of ${session.environment}`,
     {
       hint: isDeleted
-        ? `\`plenum restore ${name} ${stored.currentVersion}\` brings it back`
+        ? restoreHint(session.hub.entries, entry, stored.currentVersion)
         : `\`plenum ${writer}\` writes it`,
     },
   )

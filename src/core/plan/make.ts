@@ -6,7 +6,7 @@
  * listed. It is kept when a declared entry still copies a value from it, or when an import or sync brought it. Mounts
  * and auth methods are never deleted, because others may use them.
  */
-import { isBroughtIn, rolePlaceOf } from '../../hub/index.ts'
+import { isBroughtIn, restoreHint, rolePlaceOf } from '../../hub/index.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import { type EntryChanges, judgeEntries } from './entries.ts'
 import { heldDeletions } from './held-back.ts'
@@ -37,11 +37,29 @@ export function makePlan(declared: readonly Desired[], stored: readonly Actual[]
   const plans = [plan, ...separate.map((ofTeam) => planEntries([], ofTeam, { ...options, usedByOthers }))]
   return {
     ...plan,
+    ...restoreHintsOf(plan, declared, actual),
     ...(handingOver.length === 0 ? {} : { handingOver }),
     changes: inExecutionOrder(plans.flatMap(({ changes }) => changes)),
     blocked: inOrder([...plans.flatMap((one) => one.blocked), ...blocked]),
     unmanaged: [...new Set(plans.flatMap(({ unmanaged }) => unmanaged))].filter((one) => !addresses.has(one)),
   }
+}
+
+function restoreHintsOf(
+  { missing }: Plan,
+  declared: readonly Desired[],
+  actual: readonly Actual[],
+): Pick<Plan, 'restoreHints'> {
+  if (missing.length === 0) return {}
+  const deleted = new Map(actual.filter(isEntry).flatMap((one) => (one.isRestorable === true ? [[one.path, one]] : [])))
+  const entries = declared.filter(isEntry).map((one) => ({ ...one, id: idOf(one.address) }))
+  const hints = entries.flatMap((entry): [Address, string][] => {
+    const version = deleted.get(entry.path)?.version
+    return version === undefined || !missing.includes(entry.address)
+      ? []
+      : [[entry.address, restoreHint(entries, entry, version)]]
+  })
+  return hints.length === 0 ? {} : { restoreHints: Object.fromEntries(hints) }
 }
 
 /** Here each address stands for one entry, with its copies and the paths that it had before. */

@@ -72,6 +72,8 @@ export interface ActualEntry {
   readonly version: number
   /** The newest version is deleted or destroyed: absent for readers, but check-and-set still counts it. */
   readonly deleted: boolean
+  /** The newest version is deleted, but not destroyed. */
+  readonly isRestorable?: boolean
   /** Empty for what is not declared: Plenum does not read it. */
   readonly fields: ReadonlyMap<string, Fingerprint>
   readonly metadata: Readonly<Record<string, string>>
@@ -259,6 +261,8 @@ export interface Plan {
   readonly unmanaged: readonly Address[]
   /** `external` entries that do not exist. */
   readonly missing: readonly Address[]
+  /** The advice for those of `missing` that `plenum restore` brings back. */
+  readonly restoreHints?: Readonly<Record<Address, string>>
   readonly shadowing: readonly Shadow[]
   /** What the token may not read. It is neither compared nor changed. */
   readonly hidden: readonly ActualHidden['address'][]

@@ -68,7 +68,7 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
     changes('delete'),
     plan.drifted.map((drift) => driftRow(drift, now, all)),
     plan.blocked.map(blockedRow),
-    plan.missing.map(missingRow),
+    plan.missing.map((address) => missingRow(address, plan)),
     plan.shadowing.map(shadowRow),
     plan.unmanaged.map(unmanagedRow),
     plan.hidden.map(hiddenRow),

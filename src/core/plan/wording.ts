@@ -2,7 +2,7 @@
 import { EXTERNAL_HINT, MANAGED_BY, WRITTEN_VERSION } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { returnsHint, returnsText } from './held-back.ts'
-import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Shadow } from './plan.ts'
+import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Plan, Shadow } from './plan.ts'
 import { plural } from '../../base/text/plural.ts'
 
 export interface Row {
@@ -90,9 +90,9 @@ export function blockedRow({ address, text, hint }: Blocked): Row {
   return { ...named(address), sign: 'x', tone: 'bad', text: visible(text), note: '', hint: visible(hint) }
 }
 
-export function missingRow(address: Address): Row {
+export function missingRow(address: Address, { restoreHints }: Pick<Plan, 'restoreHints'>): Row {
   const text = 'declared as external, and not in Vault'
-  return { ...named(address), sign: 'x', tone: 'bad', text, note: '', hint: EXTERNAL_HINT }
+  return { ...named(address), sign: 'x', tone: 'bad', text, note: '', hint: restoreHints?.[address] ?? EXTERNAL_HINT }
 }
 
 export function shadowRow({ address, variable, where }: Shadow): Row {

@@ -10,11 +10,12 @@ import { describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { shown } from '../runtime/open-hub.ts'
 import type { Verified } from './verify-hub.ts'
 
-export function findingsOfPlan(hub: Hub, { drifted, blocked, missing, shadowing }: Plan): Finding[] {
+export function findingsOfPlan(hub: Hub, plan: Plan): Finding[] {
+  const { drifted, blocked, missing, shadowing } = plan
   return located(hub, [
     ...drifted.map((one): ReportedFinding => ({ ...driftRow(one, one.changedAt, true), code: 'plan-drifted' })),
     ...blocked.map((one): ReportedFinding => ({ ...blockedRow(one), code: 'plan-blocked' })),
-    ...missing.map((one): ReportedFinding => ({ ...missingRow(one), code: 'plan-missing' })),
+    ...missing.map((one): ReportedFinding => ({ ...missingRow(one, plan), code: 'plan-missing' })),
     ...shadowing.map((one): ReportedFinding => ({ ...shadowRow(one), code: 'plan-shadowed', isWarning: true })),
   ])
 }

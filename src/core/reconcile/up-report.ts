@@ -53,7 +53,7 @@ export function isAllWell({ apply, leftAlone, verify }: UpReport): boolean {
 
 /** What a plan found, but applying it does not change. `driftHint` says how to overwrite what drifted. */
 export function leftAloneOf(
-  { drifted, blocked, missing }: Plan,
+  { drifted, blocked, missing, restoreHints }: Plan,
   { driftHint = DRIFT_HINT, missingHint = EXTERNAL_HINT }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
 ): LeftAlone[] {
   return [
@@ -66,7 +66,7 @@ export function leftAloneOf(
     ...missing.map((address) => ({
       address,
       text: 'is declared external and not in Vault',
-      hint: missingHint,
+      hint: restoreHints?.[address] ?? missingHint,
     })),
   ]
 }

@@ -41,6 +41,8 @@ export type LookupOutcome =
 
 export interface LookupFinding extends Lookup {
   readonly outcome: LookupOutcome
+  /** Set if the entry is missing, and `plenum restore` brings it back. */
+  readonly restoreHint?: string
 }
 
 /** What a role must and must not be able to do, and whether that holds. */

@@ -133,7 +133,10 @@ function outcomeDocument(outcome: LookupOutcome): Json {
   }
 }
 
-function lookupLine({ kind, id, request, external = false, outcome }: LookupFinding, role: string): Line[] {
+function lookupLine(
+  { kind, id, request, external = false, outcome, restoreHint }: LookupFinding,
+  role: string,
+): Line[] {
   const line = (mark: Line['mark'], text: string, hint?: string): Line[] => [{ mark, kind, name: id, text, hint }]
   switch (outcome.kind) {
     case 'resolved':
@@ -146,7 +149,7 @@ function lookupLine({ kind, id, request, external = false, outcome }: LookupFind
           )
     case 'missing': {
       const text = `404 on ${request}${outcome.deleted ? ': its newest version is deleted' : ''}`
-      return line('x', text, missingHint(external))
+      return line('x', text, restoreHint ?? missingHint(external))
     }
     case 'denied':
       return line('x', `403 on ${request} as role ${role}`, deniedHint(role))

@@ -18,6 +18,7 @@ import {
   isReader,
   placeOfRole,
   readerOfProject,
+  restoreHint,
   roleOf,
 } from '../../hub/index.ts'
 import { type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
@@ -112,6 +113,17 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
   const values: ValueFinding[] = []
   const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(entry, data))
 
+  /** The newest version at each path where it is deleted, but not destroyed. */
+  const deleted = new Map<string, number>()
+  const onRead: OnRead = (path, read) => {
+    if (read.kind === 'deleted' && !read.destroyed) deleted.set(path, read.version)
+    options.onRead?.(path, read)
+  }
+  const restoreHintOf = (entry: DeclaredEntry | undefined): string | undefined => {
+    const newest = entry && deleted.get(entry.path)
+    return entry === undefined || newest === undefined ? undefined : restoreHint(hub.entries, entry, newest)
+  }
+
   const { generation, version } = providerOf(hub.airflow.provider)
   const made = await mapBounded(declared, concurrency, async ({ reader, lookup }): Promise<LookupFinding> => {
     const { inside, elsewhere } = reader
@@ -124,14 +136,20 @@ async function verifyEntered(entered: readonly Entered[], options: VerifyOptions
       key,
       signal,
       onFound,
-      onRead: options.onRead,
+      onRead,
     })
     return count({ ...shown, outcome })
   })
-  const lookups = comparedWithOriginals(made, options)
-  const rest = await mapBounded(checks, concurrency, async ({ client, check }) =>
-    count(await tryCheck(client, check, loginPathOf(check.role), signal, checkValues, options.onRead)),
-  )
+  // After all lookups, because the reader of a copy does not see the version of the original.
+  const lookups = comparedWithOriginals(made, options).map((one, index) => {
+    const hint = one.outcome.kind === 'missing' ? restoreHintOf(declared[index]?.lookup.entry) : undefined
+    return hint === undefined ? one : { ...one, restoreHint: hint }
+  })
+  const rest = await mapBounded(checks, concurrency, async ({ client, check }) => {
+    const found = count(await tryCheck(client, check, loginPathOf(check.role), signal, checkValues, onRead))
+    const hint = restoreHintOf(check.secret?.entry)
+    return hint === undefined || found.problem === undefined ? found : { ...found, problem: { ...found.problem, hint } }
+  })
   const isolation = [...entered.map(({ first }) => first), ...rest]
   const role = readers[0]?.role.name ?? ''
   const report = { provider: version, role, lookups, isolation, values: distinctFindings(values) }
