@@ -29,6 +29,7 @@ export { indirectOption, SENSITIVE_OPTIONS } from './options.ts'
 export {
   type ComposeService,
   environmentName,
+  kwargsFileOf,
   renderComposeService,
   renderSettings,
   type SettingsFormat,
@@ -47,6 +48,7 @@ export {
   secretsSettings,
   shellQuote,
 } from './settings.ts'
+export { shellWords } from './shell-words.ts'
 export { storedConnection, storedVariable } from './stored.ts'
 export { hasSpilledPassword } from './spilled-password.ts'
 export { formatConnectionUri, parseConnectionUri, parseUnambiguousUri, uriExtraText } from './uri.ts'

@@ -6,6 +6,7 @@
  * `$$` for `$` in Compose.
  */
 import { type AirflowSetting, type AirflowSettings, shellQuote } from './settings.ts'
+import { shellWords } from './shell-words.ts'
 
 export type SettingsFormat = 'env' | 'cfg' | 'json'
 
@@ -29,6 +30,13 @@ const RENDERERS: Readonly<Record<SettingsFormat, (settings: readonly AirflowSett
   },
   json: (settings) =>
     lines(JSON.stringify(Object.fromEntries(settings.map((one) => [environmentName(one), one.value])), null, 2)),
+}
+
+/** The file that settings in the `env` format read the backend's keyword arguments from, if they name one. */
+export function kwargsFileOf(text: string): string | undefined {
+  const [, quoted = ''] = /^AIRFLOW__SECRETS__BACKEND_KWARGS_CMD=(.*)$/m.exec(text) ?? []
+  const [program, file] = shellWords(shellWords(quoted)?.[0] ?? '') ?? []
+  return program === 'cat' ? file : undefined
 }
 
 /** How to run a container of Airflow so that it finds its Vault. */

@@ -2,7 +2,7 @@
  * Verifies a hub: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may. On
  * request a real Airflow makes the same look-ups.
  */
-import { accessOf, type HubRole, readersOf, roleOf, centralReader } from '../../hub/index.ts'
+import { accessOf, type HubAccess, type HubRole, readersOf, roleOf, centralReader } from '../../hub/index.ts'
 import { fingerprintKey, type FingerprintKey } from '../../base/sensitive/index.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../backups/unfinished-restore.ts'
@@ -24,8 +24,9 @@ import {
 } from '../credentials/airflow-files.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../runtime/open-hub.ts'
-import { openClient } from '../runtime/endpoint.ts'
+import { type Endpoint, openClient } from '../runtime/endpoint.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
+import { findOutdatedSettings } from '../credentials/outdated-settings.ts'
 import { type VerificationOptions, verifyWithCredentials } from './verify-roles.ts'
 import { checkServing, withVault } from '../runtime/with-vault.ts'
 import { requireNonePending } from './verify-revocations.ts'
@@ -71,13 +72,40 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     async work(endpoint) {
       await requireNonePending(hub, endpoint, options)
       await warnOfEndings(hub, access, endpoint.storeId, observer)
-      const report = await verifyWithCredentials(hub, { access, endpoint, observer, key, project, signal })
+      const ofRoles = await verifyWithCredentials(hub, { access, endpoint, observer, key, project, signal })
+      const report = withSettings(ofRoles, hub, access, endpoint, observer)
       const real =
         python === undefined ? undefined : await compareWithReal(hub, { access, endpoint, python, report, key, signal })
       if (real !== undefined) warnOfOtherVersions(real, hub, observer)
       return { report, real }
     },
   })
+}
+
+/**
+ * Adds the roles whose settings are outdated. With another Vault that only warns: the folder may be a copy, and the
+ * settings right on Airflow's machines.
+ */
+function withSettings(
+  report: VerifyReport,
+  hub: OpenHub,
+  access: HubAccess,
+  { kind }: Endpoint,
+  observer: Observer,
+): VerifyReport {
+  const outdated = findOutdatedSettings(hub, access).filter(({ role }) =>
+    report.isolation.some((one) => one.role === role.name),
+  )
+  if (kind !== 'embedded') for (const { text, hint } of outdated) warn(observer, text, hint)
+  if (kind !== 'embedded' || outdated.length === 0) return report
+  const failed = outdated.map(({ role, text, hint }) => ({
+    role: role.name,
+    subject: role.purpose,
+    expected: 'login' as const,
+    request: `read ${shown(settingsFile(hub, role))}`,
+    problem: { text: `Airflow cannot log in: ${text}`, hint },
+  }))
+  return { ...report, isolation: [...report.isolation, ...failed], ok: false }
 }
 
 /** Whether no problem was found, neither by Plenum nor by the real Airflow. */

@@ -22,7 +22,7 @@ import { CommandError, type Problem, ProblemsError, systemHint } from '../../bas
 import { findHub, type FoundHub } from './find-hub.ts'
 import { readKnownStores } from './known-stores.ts'
 import { prepareRunFolder, type RunFolder, runFolder } from './run-folder.ts'
-import { hasStore, homesIn, locateStores, prepareStoreFolder } from './store-location.ts'
+import { hasStore, homesIn, locateStores, prepareStoreFolder, requireStoreConsent } from './store-location.ts'
 import { findStores, isMixed, type Stores } from './stores.ts'
 import { type Observer, silent, warn } from './observer.ts'
 import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from './process-env.ts'
@@ -166,7 +166,7 @@ export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | 
  * Finds the folder of an environment's embedded server. Works even if plenum.yaml has mistakes, so that nobody has to
  * correct them just to stop a server. `dev` is the default of `-e`: in a hub without `dev` it means the first
  * environment.
- * @throws {CommandError} if the hub does not have the environment
+ * @throws {CommandError} if the hub does not have the environment, or this folder may not use its store
  */
 export function findRun(options: HubOptions): RunFolder {
   const { hub: given, environment } = options
@@ -179,7 +179,10 @@ export function findRun(options: HubOptions): RunFolder {
   const last = readKnownStores(config, { folder })?.folder
   const isStranded = last !== undefined && (hub === undefined || !homesIn(declared).some(hasStore))
   const store = last?.startsWith(config.namedStores) === true ? basename(last) : undefined
-  const data = isStranded ? locateStores({ hub: { folder, store }, config }).folder : declared
+  const owner = { hub: isStranded ? { folder, store } : (hub ?? found), config }
+  // Without consent the folder is an empty `.plenum`, which would hide a server that runs.
+  if (hub?.environments.get(environment)?.kind !== 'remote') requireStoreConsent(owner)
+  const data = locateStores(owner).folder
   const { first } = findStores(data, hub === undefined ? [] : embeddedOf(hub))
   const run = runFolder(folder, environment, first, data)
   if (hub?.environments.has(environment) ?? existsSync(run.home)) return run

@@ -76,7 +76,7 @@ export function rememberPort(folder: RunFolder, address: string): void {
 }
 
 /** Undefined if the file holds anything but a valid port. */
-function readPort({ portFile }: RunFolder): number | undefined {
+export function readPort({ portFile }: RunFolder): number | undefined {
   if (!existsSync(portFile)) return undefined
   const text = readStoredFile(portFile, MAX_RECORD_SIZE).toString().trim()
   return /^[1-9]\d{0,4}$/.test(text) && Number(text) <= LAST_PORT ? Number(text) : undefined

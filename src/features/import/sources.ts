@@ -3,6 +3,7 @@
  * `selection.ts`, because that needs a client.
  */
 import { join, resolve } from 'node:path'
+import { shellWords } from '../../airflow/index.ts'
 import { type EnvSource, parseDotenv } from '../../hub/index.ts'
 import {
   type AirflowDatabase,
@@ -35,7 +36,6 @@ import { filesOfFolder, type FolderFiles, type TextSource } from './folder.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import { Missing } from './missing.ts'
 import { reading } from './reading.ts'
-import { shellWords } from './shell-words.ts'
 import { run } from '../../base/system/run.ts'
 import { TRUST_HINT } from '../../core/runtime/consent.ts'
 import { envSourceOf, homeOf, processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'

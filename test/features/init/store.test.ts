@@ -76,9 +76,8 @@ describe('a named store', () => {
 
       const stranger = cloneOf(place)
       const refused = { message: /belongs to .*\/hub +\[store-untrusted/ }
-      for (const args of [['show', 'region'], UP, ['apply', '--yes', '--trust'], ['init', '--yes']])
+      for (const args of [['show', 'region'], UP, ['apply', '--yes', '--trust'], ['init', '--yes'], ['down']])
         expectRefusal(await plenum(stranger, args), refused)
-      expect((await plenum(stranger, ['down'])).stderr).toContain('not running')
       edit(stranger, 'store: mine\n', '')
       fs.symlinkSync(storeOf(place), stranger.run)
       expectRefusal(await show(stranger), { message: /is a link/ })
@@ -92,11 +91,20 @@ describe('a named store', () => {
 
   it('is shared with a moved folder after consent; another machine starts empty', async () => {
     const place = await namedHub()
-    const moved = { ...place, hub: `${place.hub}-moved` }
+    const start = ['run', '--', 'true']
+    await plenum(place, start)
+    const moved = { ...place, hub: `${place.hub}'s moved` }
     fs.renameSync(place.hub, moved.hub)
     expectRefusal(await show(moved), { message: /store-untrusted/ })
     expect((await plenum(moved, ['init', '--trust'])).status).toBe(0)
     await expectValue(moved)
+    const verify = () => plenum(moved, ['verify'])
+    const failed = (text: RegExp) => ({ status: 1, stdout: expect.stringMatching(text) })
+    expect(await verify()).toMatchObject(failed(/airflow\.env points to \S+\/hub\/.*does not exist\n.*`plenum up`/))
+    await plenum(moved, start)
+    expect((await verify()).status).toBe(0)
+    fs.writeFileSync(join(storeOf(place), 'port'), '1\n')
+    expect(await verify()).toMatchObject(failed(/does not point to the embedded server/))
     const teammate = await plenum({ ...moved, home: newPlace().home }, ['plan'])
     expect([teammate.stdout, teammate.stderr]).toEqual([
       expect.stringContaining('not in Vault'),
@@ -169,7 +177,10 @@ describe('a store that is gone', () => {
     const place = await namedHub()
     const [key, identity, backups] = [await generateIdentity(), join(place.home, 'key'), join(place.home, 'backups')]
     fs.writeFileSync(identity, key, { mode: 0o600 })
+    edit(place, 'environments:\n', 'environments:\n  staging: { vault: embedded }\n  unused: { vault: embedded }\n')
+    await add(place, 'region', '-e', 'staging')
     const taken = await plenum(place, ['backup', '--to', backups, '--recipient', await identityToRecipient(key)])
+    expect(taken.stderr).toContain('other environments (staging)')
     expect(taken.status, taken.stderr).toBe(0)
     fs.rmSync(storeOf(place), { recursive: true })
     const refused = await apply(place)

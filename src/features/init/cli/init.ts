@@ -56,7 +56,7 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
     declined: 'nothing was changed',
     reset: `${options.environment} will start with an empty store`,
     moved: `moved the store to ${store}`,
-    shared: `this folder now uses the store in ${store}`,
+    shared: `this folder now uses the store in ${store}; \`plenum up\` writes Airflow's settings for it`,
   }
   screen.say(messages[attached.outcome])
   screen.document({ created: false, file: found.file, ...attached })
