@@ -1,7 +1,10 @@
 /** The checks that the monitor makes with its own login. They read metadata and Plenum's records, and no secret. */
 import { type Dated, isInFuture } from '../../core/backups/order.ts'
 import { readBackupStatus } from '../../core/backups/status.ts'
-import { type Hub, TIMER } from '../../hub/index.ts'
+import { findOutdatedSettings } from '../../core/credentials/outdated-settings.ts'
+import { callFor } from '../../core/runtime/open-hub.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { accessOf, type Hub, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
 import { type MetricName, type Sample, sample, type Checked } from './model/metrics.ts'
 import { readRaftMembers } from '../../vault/index.ts'
 import { readLastReview } from '../access/index.ts'
@@ -26,7 +29,16 @@ export function byProject(
   })
 }
 
-export async function checkCredentials(session: Session): Promise<Checked> {
+export interface CheckedCredentials extends Checked {
+  /** The roles whose secret IDs this login may not list. */
+  readonly hidden: readonly string[]
+  /** Whether Vault or this machine has any secret ID or certificate. */
+  readonly hasAny: boolean
+  /** What is wrong with the files that Airflow and the services log in with, on this machine. */
+  readonly files: readonly { readonly text: string; readonly hint: string }[]
+}
+
+export async function checkCredentials(session: Session): Promise<CheckedCredentials> {
   const { credentials, hidden } = await credentialsIn(session, session.endpoint, session.client, session)
   const named = (kind: ListedCredential['kind']) => {
     const all = credentials.filter((one) => one.kind === kind && one.state !== 'hidden')
@@ -47,10 +59,32 @@ export async function checkCredentials(session: Session): Promise<Checked> {
   const ofCertificates = named('certificate').map(({ name, own }) =>
     sample('plenum_certificate_left_seconds', Math.min(...own.map(leftOf)), { certificate: name }),
   )
+  const files = fileProblems(session, credentials)
   return {
+    hidden,
+    files,
+    hasAny: credentials.some(({ kind }) => kind !== 'role'),
     samples: [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates],
-    gaps: hidden.map((role) => unseen(`the secret-ids of ${role}`)),
+    gaps: [
+      ...hidden.map((role) => unseen(`the secret-ids of ${role}`)),
+      // The readers of another Vault may have their files on other machines.
+      ...(session.endpoint.kind === 'embedded' ? files.map(({ text, hint }) => `${text}: ${hint}`) : []),
+    ],
   }
+}
+
+function fileProblems(session: Session, credentials: readonly ListedCredential[]): CheckedCredentials['files'] {
+  const access = accessOf(session.hub, session.target)
+  const secretIds = credentials.filter(({ kind }) => kind === 'secret-id')
+  const absent = access.roles
+    .filter(({ purpose, login }) => login === undefined && (isReader(purpose) || purpose.kind === 'project'))
+    .map(shortRoleName)
+    .filter((role) => !secretIds.some(({ name, place }) => name === role && place !== undefined))
+  const text = `no credential files for ${abridged(absent, 3)} in this folder`
+  return [
+    ...(absent.length === 0 ? [] : [{ text, hint: `\`${callFor('up', session)}\` writes them` }]),
+    ...findOutdatedSettings(session, access),
+  ]
 }
 
 function leftOf({ state, expiresAt = Infinity }: ListedCredential): number {

@@ -14,11 +14,31 @@ import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
+import { otherEnvironment } from '../../hub/index.ts'
 import { type EntryStates, planSettings } from './drift.ts'
 import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
 
 const OVERWRITE = '`plenum plan` shows the difference, and `plenum apply --overwrite` undoes it'
+
+const NONE_DECLARED = note('none declared')
+
+/** Every declared entry is missing. Only another Vault or a backup can have the values of external ones. */
+export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSection {
+  if (hub.entries.length === 0) return section('entries', null, [NONE_DECLARED])
+  const from = otherEnvironment(hub, environment)
+  const sources = [
+    ...(from === undefined ? [] : [`to copy values: \`plenum promote --from ${from} --to ${environment}\``]),
+    'to enter values: `plenum add`; from a backup: `plenum backup restore`',
+  ]
+  const hint = [
+    ...(hub.entries.some(({ external }) => !external) ? ['run `plenum up`'] : []),
+    ...(hub.entries.some(({ external }) => external) ? sources : []),
+    "to use a teammate's server, set VAULT_ADDR",
+  ]
+  const addresses = hub.entries.map(({ kind, id }) => addressOf(kind, id))
+  return section('entries', null, listed(addresses, 'missing', hint.join('\n')))
+}
 
 export async function entriesSection(
   session: Session,
@@ -27,27 +47,24 @@ export async function entriesSection(
   const own = await inOwnProjects(session, hidden)
   const foreign = hidden.filter((one) => !own.includes(one))
   const { length: all } = session.hub.entries
+  if (all === 0) return section('entries', null, [NONE_DECLARED])
   const unwritten = missing.filter(({ declared, stored }) => declared?.external === false && stored === undefined)
   const others = missing.filter((one) => !unwritten.includes(one))
-  return section(
-    'entries',
-    all === 0 ? 'none declared' : `${all - missing.length - hidden.length} of ${all} in Vault`,
-    [
-      ...listed(unwritten.map(addressOfEntry), 'missing', 'run `plenum apply`'),
-      ...others.map((entry) => {
-        const { message, hint } = missingError(session, entry)
-        return problem(message, hint)
-      }),
-      ...expiring.map(({ kind, id, expiresAt }) =>
-        problem(
-          `Vault will delete ${kind} ${id} on ${expiryDate(expiresAt)} (delete_version_after)`,
-          '`plenum plan` prints the commands that prevent it',
-        ),
+  return section('entries', `${all - missing.length - hidden.length} of ${all} in Vault`, [
+    ...listed(unwritten.map(addressOfEntry), 'missing', 'run `plenum apply`'),
+    ...others.map((entry) => {
+      const { message, hint } = missingError(session, entry)
+      return problem(message, hint)
+    }),
+    ...expiring.map(({ kind, id, expiresAt }) =>
+      problem(
+        `Vault will delete ${kind} ${id} on ${expiryDate(expiresAt)} (delete_version_after)`,
+        '`plenum plan` prints the commands that prevent it',
       ),
-      ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
-      ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} that this login may not see`)]),
-    ],
-  )
+    ),
+    ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
+    ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} that this login may not see`)]),
+  ])
 }
 
 /** For somebody who may not apply, and whose `.env` is not the one that counts: only the versions of entries. */

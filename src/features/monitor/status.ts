@@ -35,7 +35,7 @@ import {
 } from './model/status.ts'
 import { judgeNodes, nodesOf } from './outside.ts'
 import { checkRotations } from './rotations.ts'
-import { driftOfVersions, driftSection, entriesSection } from './status-entries.ts'
+import { driftOfVersions, driftSection, entriesSection, entriesWithoutStore } from './status-entries.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 
 /** Why the later sections are not checked, by the section that failed. */
@@ -62,7 +62,9 @@ export async function readStatus(hub: OpenHub, { signal }: Pick<OperationOptions
     }
     if (isStopped && !hasStore(hub.run.home) && !hub.stores.copies.includes(hub.environment)) {
       const hint = '`plenum run -- COMMAND` or `plenum up` starts it'
-      done.set('server', section('server', null, [note('embedded, never started', hint)]))
+      done.set('server', section('server', null, [note('embedded, never started on this machine', hint)]))
+      done.set('login', section('login', null, [note('none')]))
+      done.set('entries', entriesWithoutStore(hub))
       return finish('nothing is stored yet')
     }
     const { problems, isServing } = judgeNodes(nodes)
@@ -188,19 +190,24 @@ function least(samples: readonly Sample[], ...metrics: MetricName[]): number {
   return samples.reduce((low, { metric, value }) => (metrics.includes(metric) ? Math.min(low, value) : low), Infinity)
 }
 
-/** An embedded server replaces the operator's secret ID when it starts. */
 async function credentialsSection(session: Session, isStopped: boolean): Promise<StatusSection> {
-  const { samples: all = [], gaps = [] } = await checkCredentials(session)
-  const samples = all.filter(({ labels }) => !isStopped || labels['role'] !== 'operator')
-  const found = findingsOf(session, samples)
-  if (gaps.length > 0)
-    return section('credentials', null, [
-      ...found,
-      notChecked(`${plural(gaps.length, 'role')} that this login may not see`),
-    ])
+  const { samples = [], hidden, files, hasAny } = await checkCredentials(session)
+  // Starting the embedded server renews the operator's secret ID and rewrites the files.
+  const atStart = samples.filter(({ labels }) => isStopped && labels['role'] === 'operator')
+  const isServingHere = !isStopped && session.endpoint.kind === 'embedded'
+  const found = [
+    ...findingsOf(
+      session,
+      samples.filter((one) => !atStart.includes(one)),
+    ),
+    ...findingsOf(session, atStart).map(({ message }) => note(message, '`plenum run` or `plenum up` renews it')),
+    ...files.map(({ text, hint }) => (isServingHere ? problem : note)(text, hint)),
+    ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} that this login may not see`)]),
+  ]
+  if (found.length > 0) return section('credentials', null, found)
+  if (!hasAny) return section('credentials', null, [note('no secret ID or certificate')])
   const left = least(samples, 'plenum_credential_left_seconds', 'plenum_certificate_left_seconds')
-  const summary = left === Infinity ? 'none that expire' : `the next expires in ${spanText(left)}`
-  return section('credentials', found.length === 0 ? summary : null, found)
+  return section('credentials', left === Infinity ? 'none that expire' : `the next expires in ${spanText(left)}`)
 }
 
 async function rotationsSection(session: Session): Promise<StatusSection> {
@@ -212,6 +219,7 @@ async function rotationsSection(session: Session): Promise<StatusSection> {
     found.push(notChecked(DENIED))
   const left = least(samples, 'plenum_rotation_left_seconds')
   if (found.length > 0) return section('rotations', null, found)
+  if (samples.length === 0) return section('rotations', null, [note('none declared')])
   if (left <= 0) return section('rotations', null, [note('a rotation is due', 'run `plenum rotate --due`')])
   return section('rotations', left === Infinity ? 'none due' : `the next is due in ${spanText(left)}`)
 }

@@ -7,6 +7,7 @@ import { newPlace, plenum, UP, usePlaces } from '../../support/hub-place.helper.
 usePlaces()
 
 const place = newPlace()
+const other = newPlace()
 const at = (name: string): string => join(place.hub, name)
 const run = (line: string) => plenum(place, line.split(' '))
 const edit = (old: string, now: string) =>
@@ -21,16 +22,37 @@ async function status(expected: number): Promise<string> {
 
 afterAll(() => run('down'))
 
-it('says that a new hub was never started, and creates nothing', async () => {
-  expect(await status(0)).toMatch(/never started[^]*\?\? +The rest +not checked/)
+it('reports the entries of a hub that was never started as missing, and creates nothing', async () => {
+  expect(await status(1)).toMatch(
+    /never started[^]*!! +Entries +2 missing[^]*`plenum up`[^]*VAULT_ADDR[^]*\?\? +The rest/,
+  )
   expect([existsSync(place.run), existsSync(place.unseal)]).toEqual([false, false])
 })
 
-it('finds no problem after the first add, before the server has ever run', async () => {
-  const other = newPlace()
+it('calls nothing ok that a new hub does not have yet', async () => {
   rmSync(join(other.hub, 'plenum.yaml'))
-  for (const line of ['init', 'add variable token --yes', 'status'])
-    expect(await plenum(other, line.split(' '), { input: 'planted' }), line).toMatchObject({ status: 0 })
+  const shown = []
+  for (const line of ['init', 'status', 'add variable token --yes', 'status']) {
+    const ran = await plenum(other, line.split(' '), { input: 'planted' })
+    expect(ran, line).toMatchObject({ status: 0 })
+    shown.push(ran.stdout)
+  }
+  expect(shown[1]).toMatch(/nothing to check yet[^]*-- +Entries +none declared/)
+  expect(shown[3]).toMatch(/-- +Credentials +no credential files/)
+})
+
+it('gives the same advice as the other commands for declared entries that were removed', async () => {
+  await plenum(other, ['add', 'secret', 'api', '--yes'], { input: '{"key": "planted"}' })
+  const file = join(other.hub, 'plenum.yaml')
+  const declared = readFileSync(file)
+  const ids = ['token', 'main/api']
+  for (const id of ids) await plenum(other, ['remove', id, '--yes'])
+  writeFileSync(file, declared)
+  for (const line of ['run -- true', 'status', 'verify', 'plan']) {
+    const { stdout, stderr } = await plenum(other, line.split(' '))
+    for (const id of ids) expect(stdout + stderr, line).toContain(`\`plenum restore ${id} 1\``)
+    expect(stdout + stderr, line).not.toContain('plenum import')
+  }
 })
 
 it('finds nothing wrong with a hub that is up', async () => {
@@ -44,7 +66,7 @@ it('finds nothing wrong with a hub that is up', async () => {
     ok  Entries      2 of 2 in Vault
     ok  Drift        none: Vault matches plenum.yaml
     ok  Credentials  the next expires in 29 days
-    ok  Rotations    none due
+    --  Rotations    none declared
     --  Backup       none made with Plenum
                      > \`plenum backup --to DIR --recipient KEY --prove\`
     "
@@ -78,10 +100,19 @@ it('reports a revocation that is in force', async () => {
   await status(0)
 })
 
+it('reports deleted credential files while the server runs', async () => {
+  renameSync(join(place.run, 'credentials'), at('away'))
+  const shown = await status(1)
+  renameSync(at('away'), join(place.run, 'credentials'))
+  expect(shown).toMatch(/!! +Credentials +no credential files for airflow, project-trading[^]*`plenum up`/)
+})
+
 it('reads the store of a stopped server, and leaves it as it is', async () => {
   await run('down')
   const before = readFileSync(join(place.vault, 'data.mdb'))
-  expect(await status(0)).toMatch(/-- +Server +embedded, stopped[^]*ok +Entries +3 of 3 in Vault/)
+  expect(await status(0)).toMatch(
+    /-- +Server +embedded, stopped[^]*ok +Entries +3 of 3 in Vault[^]*ok +Credentials +the next expires in (29|30) days/,
+  )
   expect(readFileSync(join(place.vault, 'data.mdb')).equals(before)).toBe(true)
 })
 

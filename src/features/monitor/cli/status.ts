@@ -13,7 +13,10 @@ export async function status(options: GlobalOptions, screen: Screen): Promise<nu
   const { hub, environment } = open
   const problems = sections.flatMap(({ findings }) => findings).filter(({ state }) => state === 'problem').length
   const isWhole = sections.every(({ findings }) => findings.every(({ state }) => state !== 'not-checked'))
-  const verdict = problems > 0 ? plural(problems, 'problem') : `no problems${isWhole ? '' : ' in what was checked'}`
+  const clean = sections.some(({ state }) => state === 'ok')
+    ? `no problems${isWhole ? '' : ' in what was checked'}`
+    : 'nothing to check yet'
+  const verdict = problems > 0 ? plural(problems, 'problem') : clean
   screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdict}\n`)
   for (const line of statusLines(sections, screen)) screen.print(line)
   screen.document({ hub: hub.name, environment, problems, sections })
