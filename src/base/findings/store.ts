@@ -93,7 +93,7 @@ export const STORE = {
   },
   'key-file-missing': {
     happened: 'the unseal key of this store is not in the configuration folder; without it nobody can open the store',
-    mend: 'if `.plenum` was copied from another machine, copy the key from there too; or remove `.plenum` to start again without its secrets',
+    mend: 'for `backup restore`, pass your copy with `--seal`. If `.plenum` was copied from another machine, copy the key from there too; or remove `.plenum` to start again without its secrets',
     hint: 'was `.plenum` copied from elsewhere? copy the key from there, or remove `.plenum` to start again without its secrets',
   },
   'key-file-wrong-store': {

@@ -29,6 +29,8 @@ export interface Backup {
   readonly server: 'plenum' | 'raft'
   /** The id of the cluster or store, which a restore brings along. */
   readonly origin: string
+  /** Where Airflow was told that the embedded server listens. Absent in those of older releases. */
+  readonly port?: number | undefined
   readonly seal: { readonly type: string; readonly shares: number; readonly threshold: number }
   readonly encryption: 'age' | 'pgp'
   readonly recipients: readonly string[]
@@ -69,6 +71,7 @@ const DESCRIPTION: z.ZodType<Backup> = z.object({
   replaced: z.literal(true).optional(),
   server: z.enum(['plenum', 'raft']),
   origin: word,
+  port: z.int().min(1).max(65_535).optional(),
   seal: z.object({ type: word, shares: z.int(), threshold: z.int() }),
   encryption: z.enum(['age', 'pgp']),
   recipients: listOf(word),

@@ -3,12 +3,14 @@
  * file has opened the backup. The old one stays, under another name.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
+import { basename } from 'node:path'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
 import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { callFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { prepareHome, requireStoreConsent } from '../../core/runtime/store-location.ts'
+import { addressAt, readPort, rememberPort } from '../../core/runtime/ports.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { keepStores } from '../../core/runtime/stores.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -44,6 +46,14 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     })
   const keyFile = hub.config.unsealKey(backup.origin)
   const { seal = keyFile } = options
+  if (!existsSync(seal))
+    throw new CommandError(
+      'key-file-missing',
+      `${backup.name} needs its unseal key, and ${shown(seal)} does not exist`,
+      {
+        hint: `pass your copy of the key with --seal FILE; on the machine that took the backup it is ~/.config/plenum/unseal/${basename(keyFile)}`,
+      },
+    )
   await withScratchStore(hub, fetched, { ...options, seal }, readMounts)
   const moved = aside === undefined ? [] : [`move the present store to ${shown(aside)}`]
   if (!(await options.approve([...moved, `restore everything from ${backup.name}`], shown(run.vault))))
@@ -65,6 +75,8 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     })
   const { restore, digests } = await beginRestore(hub, backup, options, aside === undefined ? undefined : withReplaced)
   await requireStopped(hub)
+  const port = readPort(run) ?? backup.port
+  if (port !== undefined) rememberPort(run, addressAt(port))
   if (aside !== undefined) renameSync(run.vault, aside)
   renameSync(draft, run.vault)
   writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
@@ -73,7 +85,11 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     name: backup.name,
     before: aside,
     digests,
-    notes: [`\`${callFor('up', hub)}\` serves it`],
+    notes: [
+      port === undefined
+        ? `\`${callFor('up', hub)}\` serves it; the backup records no port, so add --port to keep an earlier one`
+        : `\`${callFor('up', hub)}\` serves it at ${addressAt(port)}, and writes Airflow's settings`,
+    ],
   }
 }
 

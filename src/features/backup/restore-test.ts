@@ -9,6 +9,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type Fetched, findBackup, openBackup, placeOf, type StoredBackupOptions } from './find.ts'
 import { type BackupKeys, isUntestable } from './keys.ts'
 import { record } from './record.ts'
+import { requireExistingStore } from './running-vault.ts'
 import { withScratch } from './scratch.ts'
 import { asBackup } from './snapshot.ts'
 import { compareMounts } from './model/compare.ts'
@@ -21,6 +22,7 @@ const FAULTS_SHOWN = 10
 
 /** Returns the backup with its `proof`. */
 export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+  requireExistingStore(hub)
   const place = placeOf(hub, options)
   const backup = await findBackup(hub, options)
   const { name, origin } = backup

@@ -6,7 +6,7 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { findBackup, openBackup } from './find.ts'
 import type { BackupRestored, Replaced, RestoreBackupOptions } from './restore-options.ts'
-import { isEmbedded } from './running-vault.ts'
+import { isEmbedded, requireExistingStore } from './running-vault.ts'
 
 const NEXT = 'next: `plenum login --admin`, `plenum cluster renew`, `plenum verify`, and a new backup'
 
@@ -42,6 +42,7 @@ async function restoreEntry(
   id: string,
   options: RestoreBackupOptions,
 ): Promise<BackupRestored> {
+  requireExistingStore(hub)
   const { restoreHistory } = await import('./restore-history.ts')
   return restoreHistory(hub, await openBackup(hub, backup, options), id, options)
 }

@@ -1,10 +1,12 @@
 /** Asks the environment's Vault about itself, for commands that also have to work while it is down. */
 import { existsSync } from 'node:fs'
+import { CommandError } from '../../base/findings/failure.ts'
 import { BackupError, reasonOf } from '../../core/backups/errors.ts'
 import { type BackupState, readBackupState } from '../../core/backups/state.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -17,6 +19,15 @@ const TIMEOUT_MS = 5000
 
 export function isEmbedded({ target, env }: OpenHub): boolean {
   return target.kind === 'embedded' && !env.get('VAULT_ADDR')
+}
+
+/** Otherwise the work would create an empty store, which a restore then refuses to replace. @throws {CommandError} */
+export function requireExistingStore(hub: OpenHub): void {
+  if (!isEmbedded(hub) || existsSync(hub.run.vault)) return
+  requireStoreConsent(hub)
+  throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
+    hint: `restore the whole backup first: \`${callFor('backup restore', hub)}\`, without --entry`,
+  })
 }
 
 /** The ID that backups of this Vault have as their `origin`. Needs no login. */

@@ -12,7 +12,9 @@ import type { Session } from '../../core/entries/find.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { checkStore } from '../../core/runtime/missing-store.ts'
-import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { callFor, embeddedOf, type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
+import { readPort } from '../../core/runtime/ports.ts'
+import { hasStore } from '../../core/runtime/store-location.ts'
 import { type BackupPlaceOptions, type Fetched, listChecked, type Listing, placeOf } from './find.ts'
 import { warnIfGone } from './gone.ts'
 import { type BackupKeys, isUntestable } from './keys.ts'
@@ -47,6 +49,13 @@ export interface BackupTaken {
   readonly removed: readonly string[]
   /** Those of `removed` that a versioned bucket only hides behind a delete marker. Their data is still stored. */
   readonly retained: readonly string[]
+  /** What the backup of an embedded store leaves out. */
+  readonly notIncluded?: {
+    /** The file of the unseal key, which a restore needs. */
+    readonly keyFile: string
+    /** The other environments that have a store on this machine. */
+    readonly environments: readonly string[]
+  }
 }
 
 export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<BackupTaken> {
@@ -81,8 +90,14 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
     if (options.prove === true) backup = await proveAsked(session, place, saved, options)
     else if (isProofDue([backup, ...usable], proveEvery)) backup = await proveUnasked(session, place, saved, options)
     const old = isRestoring ? [] : surplus([{ ...backup, file: 'ok' as const }, ...older], keep)
-    return { backup, place: place.address, ...(await prune(place, backup, old)) }
+    return { backup, place: place.address, ...(await prune(place, backup, old)), ...leftOutOf(hub, backup) }
   })
+}
+
+function leftOutOf(hub: OpenHub, { origin }: Backup): Pick<BackupTaken, 'notIncluded'> {
+  if (!isEmbedded(hub)) return {}
+  const environments = embeddedOf(hub.hub).filter((name) => name !== hub.environment && hasStore(runOf(hub, name).home))
+  return { notIncluded: { keyFile: hub.config.unsealKey(origin), environments } }
 }
 
 function warnOfRestore({ observer }: BackupOptions): void {
@@ -149,6 +164,7 @@ export async function save(
     replaced,
     server: storageType === 'raft' ? 'raft' : 'plenum',
     origin: clusterId,
+    port: isEmbedded(session) ? readPort(session.run) : undefined,
     seal: { type, shares, threshold },
     encryption: kindOf(recipients),
     recipients: recipients.map(({ id }) => id),

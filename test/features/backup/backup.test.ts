@@ -243,7 +243,12 @@ it('backs up a running hub from the command line, and restores it where nothing 
   const refused = await restoreBackup(hub, { ...how, replace: true }).catch(String)
   await plenum(place, ['down'])
   expect(refused).toContain('is running')
-  expect(JSON.parse(taken.stdout)).toMatchObject({ backup: { proof: { entries: 5, versions: 8 } } })
+  const port = readFileSync(hub.run.portFile, 'utf8')
+  expect(JSON.parse(taken.stdout)).toMatchObject({
+    backup: { proof: { entries: 5, versions: 8 }, port: Number(port) },
+    notIncluded: { keyFile: keyFile(place), environments: [] },
+  })
+  expect(taken.stderr).toMatch(/not in the backup: the unseal key[^]*--seal/)
   expect(taken.stdout + taken.stderr + textsIn(how.place)).not.toContain(CANARY)
   for (const name of readdirSync(how.place)) expect(statSync(join(how.place, name)).mode & 0o77).toBe(0)
   await expect(restoreBackup(hub, how)).rejects.toThrow('has a store already')
@@ -252,9 +257,15 @@ it('backs up a running hub from the command line, and restores it where nothing 
   const seal = join(place.home, 'kept.json')
   renameSync(keyFile(place), seal)
   for (const folder of [place.run, join(place.home, 'config')]) rmSync(folder, { recursive: true })
-  await expect(restoreBackup(hub, how)).rejects.toMatchObject({ code: 'key-file-missing' })
+  await expect(restoreBackup(hub, how)).rejects.toMatchObject({
+    code: 'key-file-missing',
+    hint: expect.stringContaining('--seal'),
+  })
+  await expect(proveBackup(hub, how)).rejects.toThrow('has no store')
+  await expect(restoreBackup(hub, { ...how, entry: 'any' })).rejects.toThrow('has no store')
   const restore = ['backup', 'restore', '--from', how.place, '--identity', identity, '--seal', seal, '--yes']
-  expect(await plenum(place, restore)).toMatchObject({ status: 0 })
+  expect(await plenum(place, restore)).toMatchObject({ status: 0, stderr: expect.stringContaining(`:${Number(port)}`) })
+  expect(readFileSync(hub.run.portFile, 'utf8')).toBe(port)
   expect(await withVault({ hub, port: 0, observer: silent, work: (_, client) => valuesOf(client, REPORT) })).toEqual([
     1, 2, 3, 4,
   ])

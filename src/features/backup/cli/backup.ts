@@ -47,6 +47,18 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
     screen.say(taken.retained.includes(name) ? `marked ${name} as deleted` : `removed ${name}`)
   if (taken.retained.length > 0)
     screen.say('the bucket is versioned: it keeps their data until a lifecycle rule expires noncurrent versions')
+  if (taken.notIncluded !== undefined) {
+    const { keyFile, environments } = taken.notIncluded
+    screen.say(`not in the backup: the unseal key ${keyFile}`)
+    screen.say(
+      '  a restore needs it and your private key: keep a copy of both off this machine, apart from the backups',
+    )
+    screen.say('  on a new machine: `plenum backup restore --from PLACE --identity PRIVATE_KEY --seal UNSEAL_KEY`')
+    if (environments.length > 0)
+      screen.say(
+        `not in the backup: the stores of other environments (${environments.join(', ')}); back up each with -e`,
+      )
+  }
   screen.document({ ...taken, backup: published(taken.backup) })
   return 0
 }

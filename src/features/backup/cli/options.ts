@@ -25,7 +25,7 @@ const KEYS = {
   '--identity <file>': { help: 'a private age or PGP key that opens the backup, or a share', repeat: true },
   '--shares <file>': { help: 'an encrypted share, or clear ones by line; - is standard input', repeat: true },
   '--dir <folder>': "the cluster's folder, with its seal and shares (default: cluster/ENV)",
-  '--seal <file>': "without such a folder: the server's seal block, or the key file of `plenum server`",
+  '--seal <file>': "the unseal key file of an embedded store or `plenum server`, or a cluster's seal block",
 } as const
 
 export const BACKUP_OPTIONS = {

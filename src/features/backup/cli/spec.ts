@@ -49,10 +49,11 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'restore',
       summary: 'Restore a whole backup, or one entry with its history',
       description:
-        "Restores everything into nodes that run with the old seal and were never initialised: do not run `cluster init` first. With --entry it writes that entry's lost versions on top of its present ones, and changes nothing else. Then it lists what was revoked, removed or retired after the backup, asks, shuts it out again, and tests rotated entries at their providers.",
+        "Restores everything into nodes that run with the old seal and were never initialised: do not run `cluster init` first. On a new machine, an embedded store needs its unseal key: pass --seal. With --entry it writes that entry's lost versions on top of its present ones, and changes nothing else. Then it lists what was revoked, removed or retired after the backup, asks, shuts it out again, and tests rotated entries at their providers.",
       arguments: NAME,
       options: RESTORE_OPTIONS,
       examples: [
+        'plenum backup restore --from /media/backups --identity backup.key --seal unseal-key.json',
         'plenum backup restore -e prod --from /var/backups/plenum --identity backup.key',
         'plenum backup restore -e prod --from /var/backups/plenum --identity backup.key --at 7d --entry trading_db',
       ],
