@@ -63,7 +63,9 @@ function commandsIn(text: string): string[][] {
 async function follow(place: Place, commands: readonly (readonly string[])[], how = {}): Promise<void> {
   expect(commands).not.toEqual([])
   for (const [command = '', ...rest] of commands) {
-    const more = { up: ['--port', '0', '--detach', '--yes'], apply: ['--yes'], import: ['--yes'] }[command] ?? []
+    const more =
+      { up: ['--port', '0', '--detach', '--yes'], restore: ['--yes'], apply: ['--yes'], import: ['--yes'] }[command] ??
+      []
     const { status, stderr } = await plenum(place, [command, ...rest, ...more], how)
     expect(status, `plenum ${command} ${rest.join(' ')}\n${stderr}`).toBe(0)
   }
