@@ -93,9 +93,9 @@ it.each(AIRFLOW_LINES)('calls the hooks of Airflow %s, and runs nothing of the r
     no_hook: ['unverified reachability', pg({ conn_type: 'generic' })],
     standby: ['failed airflow hook', pg({ extra: { target_session_attrs: 'standby' } })],
     port_in_host: ['failed builtin settings', pg({ host: `${host}:${postgres.port}` })],
-    with_driver: ['ok airflow', pg({ conn_type: 'postgresql+psycopg2' })],
+    with_driver: ['unverified airflow', pg({ conn_type: 'postgresql+psycopg2' })],
     // The environment of Airflow 3.3 lacks aiohttp, so HttpHook cannot be imported there.
-    api: [line === '3.3' ? 'ok builtin' : 'ok airflow', http('')],
+    api: [line === '3.3' ? 'unverified builtin' : 'ok airflow', http('')],
     api_public: ['unverified builtin', http('/public')],
     api_absent: ['unverified builtin', http('/absent')],
     api_away: ['unverified builtin', http('/away')],

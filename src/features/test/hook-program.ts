@@ -108,8 +108,13 @@ def drop_identity(scratch):
         os.environ.setdefault("PGSSLROOTCERT", authorities)
     for name in [name for name in os.environ if IDENTITY.fullmatch(name)]:
         del os.environ[name]
+    # Each test gets its own copy of known_hosts, because a hook may add a key that would let another test pass.
+    home, known_hosts = tempfile.mkdtemp(dir=scratch), os.path.expanduser("~/.ssh/known_hosts")
+    if os.path.isfile(known_hosts) and os.access(known_hosts, os.R_OK):
+        os.mkdir(os.path.join(home, ".ssh"))
+        shutil.copyfile(known_hosts, os.path.join(home, ".ssh", "known_hosts"))
     absent = os.path.join(scratch, "absent")
-    os.environ.update(HOME=scratch, PGPASSFILE=absent, PGSSLCERT=absent, KRB5CCNAME=absent, AWS_EC2_METADATA_DISABLED="true")
+    os.environ.update(HOME=home, PGPASSFILE=absent, PGSSLCERT=absent, KRB5CCNAME=absent, AWS_EC2_METADATA_DISABLED="true")
 
 def serve_only(connection, asked):
     def get(cls, conn_id, *args, **kwargs):
@@ -140,6 +145,9 @@ def call(test):
     serve_only(connection, asked)
     try:
         hook = test["make"]()
+        # SSHHook pauses between its attempts for so long that the time limit would hide the cause of a failure.
+        if hasattr(hook, "conn_retry_attempts"):
+            hook.conn_retry_attempts = 1
         passed, message = hook.test_connection()
         if passed is True and test["type"] == "postgres":
             more["usedPassword"] = used_password(hook)

@@ -128,8 +128,7 @@ export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: 
       return by(await orNetwork(addressOf(subject) === 'no-host' ? HOOK_TIMEOUT : FAILURES.silent), answer.hook)
     case 'failed': {
       const known = classifyMessage(answer.message)
-      if (known === 'no-driver')
-        return `the driver of ${answer.hook} is not installed, so tasks in this Python would fail`
+      if (known === 'no-driver') return `the driver of ${answer.hook} is not installed`
       return by(known ?? (await orNetwork(unknownFailure(subject))), answer.hook)
     }
   }

@@ -17,7 +17,7 @@ import { callHooks, isInRepository, judgeAnswer, type LocalAirflow, pythonEnv } 
 import { type Found, type Lookup, lookUp, type Selection } from './lookup.ts'
 import { shownAddress } from './model/address.ts'
 import { USE_AIRFLOW } from './model/database.ts'
-import { type HookAnswer, isForHook, judgeHttp, localKeysOf } from './model/hooks.ts'
+import { type HookAnswer, isForHook, judgeHttp, judgeUsable, localKeysOf } from './model/hooks.ts'
 import { type ConnectionTest, outcomeOf, type TestOutcome } from './model/result.ts'
 import type { Subject } from './model/subject.ts'
 import { projectReading } from '../../core/entries/team-copies.ts'
@@ -38,7 +38,6 @@ export interface TestedConnections {
 }
 
 const CONCURRENCY = 8
-const DRIVER_IN_TYPE = 'only PostgresHook accepts this type; for SQLExecuteQueryOperator, set conn_type to postgres'
 const NO_CONSENT = 'its extra can run a program or use credentials of this machine; --trust allows that'
 
 /** @throws {CommandError | VaultError} if the tests cannot start. A connection that fails is a result. */
@@ -61,10 +60,11 @@ export async function testConnections(hub: OpenHub, options: TestConnectionsOpti
     let done = 0
     return mapBounded(lookups, CONCURRENCY, async (one) => {
       signal.throwIfAborted()
+      const answer = answers?.get(one)
       const outcome =
         'verdict' in one
           ? outcomeOf('none', one.verdict)
-          : await testOne(hub, one.subject, answers?.get(one), refused.has(one), options)
+          : judgeUsable(one.subject, await testOne(hub, one.subject, answer, refused.has(one), options), answer)
       onProgress((done += 1), lookups.length)
       return resultOf(one, outcome)
     })
@@ -95,9 +95,7 @@ function resultOf(lookup: Lookup, outcome: TestOutcome): ConnectionTest {
   const { id, project = null } = lookup.entry
   if ('verdict' in lookup) return { id, project, type: null, address: null, ...outcome, differs: [] }
   const { subject, differs } = lookup
-  const { type, storedType } = subject
-  const hint = outcome.hint ?? (type === storedType ? null : DRIVER_IN_TYPE)
-  return { id, project, type: storedType, address: shownAddress(subject), ...outcome, hint, differs }
+  return { id, project, type: subject.storedType, address: shownAddress(subject), ...outcome, differs }
 }
 
 /** An interpreter that the user named has to work. One that was only found is left out if it does not. */

@@ -106,7 +106,7 @@ describe('the built-in tests', () => {
         valid: ['ok builtin', pg({ extra: { connect_timeout: 10, client_encoding: 'utf8', cursor: 'DictCursor' } })],
         port_in_host: ['failed builtin settings', pg({ host: `${host}:${postgres.port}` })],
         space_in_host: ['failed builtin settings', pg({ host: `${host} ` })],
-        with_driver: ['ok builtin', pg({ conn_type: 'postgresql+psycopg2' })],
+        with_driver: ['unverified builtin', pg({ conn_type: 'postgresql+psycopg2' })],
         iam: ['unverified reachability', pg({ extra: { iam: true } })],
         closed: ['failed builtin tcp', pg({ port: await freePort() })],
         unknown_host: ['failed builtin dns', pg({ host: 'db.invalid' })],

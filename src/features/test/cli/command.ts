@@ -25,7 +25,7 @@ export async function test(options: TestFlags, screen: Screen, given: readonly s
   if (tested.results.length === 0) screen.insist(`no connections to test in ${hub.environment}`)
   else screen.print(screen.calls(resultsText(tested, screen.paint)))
   if (status === 1 && tested.results.length > 0 && exitStatusOf(tested.results, true) !== 1)
-    screen.say('nothing failed, but not every login was verified; --allow-unverified accepts that')
+    screen.say('nothing failed, but not every connection was verified; --allow-unverified accepts that')
   screen.document({ ok: exitStatusOf(tested.results, false) === 0, ...tested })
   return status
 }

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { addressOf, shownAddress } from './address.ts'
-import { classifyMessage, isForHook, judgePassed, localKeysOf } from './hooks.ts'
+import { classifyMessage, isForHook, judgePassed, judgeUsable, localKeysOf } from './hooks.ts'
+import { outcomeOf, passed } from './result.ts'
 import { subjectOf } from './subject.ts'
 
 const subject = (connType: string, { password, extra, ...rest }: Record<string, unknown> = {}) =>
@@ -14,11 +15,23 @@ const subject = (connType: string, { password, extra, ...rest }: Record<string, 
   })
 
 it.each([
+  ['postgres', undefined, 'ok'],
+  ['postgres', { kind: 'no-method', hook: 'PostgresHook' }, 'ok'],
+  ['postgresql+psycopg2', undefined, 'unverified'],
+  ['postgres', { kind: 'no-provider' }, 'unverified'],
+  ['mysql', { kind: 'failed', hook: 'MySqlHook', message: sensitive("No module named 'MySQLdb'") }, 'unverified'],
+])('reports a working login as ok only if a task can get its hook: %s, %o', (type, answer, status) => {
+  expect(judgeUsable(subject(type), outcomeOf('builtin', passed('logged in')), answer).status).toBe(status)
+})
+
+it.each([
   ['connection to server at "ssl.test" failed: FATAL:  password authentication failed for user "a"', 'login'],
   ['FATAL:  no pg_hba.conf entry for host "10.0.0.1", user "a", database "b", SSL encryption', 'login'],
   [`(1045, "Access denied for user 'a'@'h' (using password: YES)")`, 'login'],
   ['530 Login incorrect.', 'login'],
   ['Authentication failed.', 'login'],
+  ["Server '[certificate.test]:2222' not found in known_hosts", 'login'],
+  ["Host key for server 'files.test' does not match: got 'AAAA', expected 'BBBB'", 'login'],
   ['could not translate host name "certificate.invalid" to address', 'dns'],
   ['[Errno 111] Connection refused', 'tcp'],
   ['[SSL: CERTIFICATE_VERIFY_FAILED] certificate verify failed', 'tls'],

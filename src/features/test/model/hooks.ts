@@ -99,6 +99,26 @@ export function judgeHttp(builtin: TestOutcome, hook: TestOutcome, answer: HookA
   return builtin.status === 'unverified' && hook.status === 'failed' && !isStatus ? hook : builtin
 }
 
+/** A login that works is not `ok` if a task that asks the connection for its hook would fail. */
+export function judgeUsable(
+  { type, storedType }: Subject,
+  outcome: TestOutcome,
+  asked: HookAnswer | 'no-consent' | undefined,
+): TestOutcome {
+  if (outcome.status !== 'ok') return outcome
+  const answer = asked === 'no-consent' ? undefined : asked
+  const unusable = (why: string, hint: string) => ({ ...outcome, ...unverified(`the login works, but ${why}`, hint) })
+  if (answer?.kind === 'no-provider')
+    return unusable('get_hook() fails in this Python', `install apache-airflow-providers-${type} with its dependencies`)
+  if (answer?.kind === 'failed' && classifyMessage(answer.message) === 'no-driver')
+    return unusable('the hook fails in this Python', `install the driver that ${answer.hook} needs`)
+  if (type === storedType) return outcome
+  return unusable(
+    `get_hook() and SQLExecuteQueryOperator fail: Airflow has no hook for the type ${storedType}`,
+    `set conn_type to ${type}; until then, only code that calls PostgresHook itself can use it`,
+  )
+}
+
 /** The first match counts. Messages about a login often mention TLS, so the login comes first. */
 const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
   [
@@ -108,6 +128,22 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
   [
     /could not translate host|name or service not known|name resolution|nodename nor servname|failed to resolve|unknown (?:mysql )?server host/i,
     FAILURES.dns,
+  ],
+  [
+    /not found in known_hosts/i,
+    failed(
+      'login',
+      "the server's host key is not in ~/.ssh/known_hosts, so the hook refuses it",
+      'set extra.host_key to its public key, or add it to known_hosts here and on every worker',
+    ),
+  ],
+  [
+    /host key for server .* does not match/i,
+    failed(
+      'login',
+      "the server's host key differs from extra.host_key or ~/.ssh/known_hosts",
+      "ask the server's administrator whether the key has changed before you replace it",
+    ),
   ],
   [/password authentication failed|no password supplied/i, FAILURES.login],
   [/pg_hba\.conf|is not allowed to connect/i, FAILURES.origin],

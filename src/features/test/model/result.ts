@@ -1,6 +1,6 @@
 /** The result of testing one connection. Its texts are Plenum's own: none quotes a value, a server or a hook. */
 
-/** `unverified`: something answered, but that does not show that the login works. */
+/** `unverified`: something answered, but that does not show that the login works, or that a task can use it. */
 export type TestStatus = 'ok' | 'failed' | 'unverified' | 'untested'
 
 /** `request` is whatever follows the login. `hook` is a failure in Airflow's hook that could not be classified. */
