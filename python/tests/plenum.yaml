@@ -7,7 +7,9 @@ projects:
   shop:
     connections:
       orders: { conn_type: postgres, host: orders.example.com, password: { env: ORDERS_PASSWORD } }
+      warehouse: { external: true }
     variables:
       region: north
+      limits: { external: true }
     secrets:
       keys: { main: { generate: {} } }

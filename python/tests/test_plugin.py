@@ -132,6 +132,14 @@ def test_an_unusable_hub_or_marker(pytester: pytest.Pytester) -> None:
     )
 
 
+def test_an_unusable_file_of_values(pytester: pytest.Pytester) -> None:
+    shutil.copy(HUB, pytester.path)
+    pytester.makeini("[pytest]\nplenum_values = values.json")
+    pytester.makefile(".json", values='{"conections": {}}')
+    pytester.makepyfile(USES_HUB)
+    pytester.runpytest().stdout.fnmatch_lines(['plenum_values: *values.json: *"conections"*'])
+
+
 def test_a_server_that_dies_fails_its_test_only(pytester: pytest.Pytester) -> None:
     shutil.copy(HUB, pytester.path)
     pytester.makepyfile("""

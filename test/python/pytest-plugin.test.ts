@@ -86,12 +86,15 @@ describe.each(AIRFLOW_LINES)('with Airflow %s', (line) => {
     const folder = mkdtempSync(join(work, 'dags-'))
     cpSync(join(import.meta.dirname, 'test_with_airflow.py'), join(folder, 'test_with_airflow.py'))
     cpSync(join(root, 'python/tests/plenum.yaml'), join(folder, 'plenum.yaml'))
+    const values = { connections: { warehouse: 'postgres://127.0.0.1/test' }, variables: { limits: { rows: 10 } } }
+    writeFileSync(join(folder, 'values.json'), JSON.stringify(values))
+    writeFileSync(join(folder, 'pytest.ini'), '[pytest]\nplenum_values = values.json')
     const { user, password, host, port } = postgres
     const { output, read } = await pytest(folder, {
       AIRFLOW__CORE__DAGS_FOLDER: folder,
       POSTGRES_URI: `postgres://${user}:${encodeURIComponent(password)}@${host}:${port}/postgres`,
     })
-    expect(output).toMatch(/= 5 passed/)
+    expect(output).toMatch(/= 6 passed/)
     expect(output).toContain('Set `plenum_always = true`')
     expect(read.filter((path) => /orders|region|watermark/.test(path))).toEqual([])
   })

@@ -66,6 +66,11 @@ def test_lookups(plenum_hub):
     assert developers_values() == [None] * 3
 
 
+def test_values_for_external_entries(plenum_hub):
+    assert type(BaseHook.get_connection("warehouse").get_hook()).__name__ == "PostgresHook"
+    assert TaskVariable.get("limits", deserialize_json=True) == {"rows": 10}
+
+
 def test_an_outage_does_not_fall_back_to_the_database(plenum_hub):
     with plenum_hub.outage(), pytest.raises(AirflowNotFoundException):
         Connection.get_connection_from_secrets("orders")

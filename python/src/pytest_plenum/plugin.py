@@ -1,5 +1,6 @@
 """The pytest plugin. It starts and changes nothing until a test asks for `plenum_hub`, or `plenum_always` is set."""
 
+import json
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
@@ -14,6 +15,7 @@ from pytest_plenum._server import PlenumError, Server
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("plenum_hub", "plenum.yaml or its folder (default: the nearest one above the test)")
     parser.addini("plenum_role", "the role that Airflow reads with, such as team-trading", default="airflow")
+    parser.addini("plenum_values", "a JSON file with connections, variables and kv for every test")
     parser.addini("plenum_always", "also use a test hub during collection and in all tests", type="bool", default=False)
 
 
@@ -85,6 +87,8 @@ def _open_hub(server: Server, config: pytest.Config, near: Path, options: Mappin
     path = values.pop("hub", config.getini("plenum_hub"))
     folder = config.inipath.parent if config.inipath else config.rootpath
     hub = Hub(server, server.call("start", {**values, "hub": str(folder / str(path) if path else _nearest_hub(near))}))
+    if file := config.getini("plenum_values"):
+        _put_values(server, folder / file)
     try:
         settings = hub.env(role)
     except PlenumError as error:
@@ -95,6 +99,13 @@ def _open_hub(server: Server, config: pytest.Config, near: Path, options: Mappin
         yield hub
     # This fails if the server has died, which Airflow reports only as an id that is not defined.
     server.call("stop")
+
+
+def _put_values(server: Server, file: Path) -> None:
+    try:
+        server.call("put", json.loads(file.read_bytes()))
+    except (OSError, ValueError, PlenumError) as error:
+        raise PlenumError(f"plenum_values: {file}: {error}") from None
 
 
 def _nearest_hub(start: Path) -> Path:
