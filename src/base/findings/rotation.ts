@@ -2,7 +2,7 @@
 export const ROTATION = {
   'rotation-no-rule': {
     happened: 'the entry has no key `rotate`',
-    mend: 'add one, as [rotation.md](rotation.md) shows',
+    mend: 'write the lines that the error shows; [rotation.md](rotation.md) explains them',
   },
   'rotation-provider': {
     happened: 'the database or the command refused a stage, did not answer, or does not fit the rule',

@@ -168,7 +168,7 @@ async function chosen(
   names: readonly string[] | undefined,
 ): Promise<{ declared: DeclaredEntry; rule: RotationRule }[]> {
   const named = names && (await Promise.all(names.map((name) => findEntry(session, name))))
-  for (const entry of named ?? []) ruleOf(entry)
+  for (const entry of named ?? []) await ruleOf(session, entry)
   return session.hub.entries.flatMap((declared) =>
     declared.rotate !== undefined && (named?.some((one) => one.declared === declared) ?? true)
       ? { declared, rule: declared.rotate }

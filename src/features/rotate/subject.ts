@@ -1,8 +1,9 @@
 /** The entry that is rotated, as Vault has it now: its credential, its provider, and how it gets a new value. */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
-import { fieldsOf, mergeMarks, type RotationRule, textOf, writtenVersion } from '../../hub/index.ts'
-import { sensitive } from '../../base/sensitive/index.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
+import { decidingPath, fieldsOf, mergeMarks, type RotationRule, textOf, writtenVersion } from '../../hub/index.ts'
+import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
 import { type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
@@ -12,6 +13,7 @@ import { firstMarks, mark, withStoredCopies } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
+import { suggestDeclaration } from './declaration.ts'
 import type { Written } from './model/record.ts'
 import { type Change, type Credential, type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
 import { denied } from '../../core/entries/refusals.ts'
@@ -26,7 +28,7 @@ export interface Subject {
 /** @throws {CommandError | VaultError} */
 export async function readSubject(session: Session, name: string): Promise<Subject> {
   const entry = await findEntry(session, name)
-  const rule = ruleOf(entry)
+  const rule = await ruleOf(session, entry)
   const content = await readWhole(session, entry)
   const texts = textsOf(content)
   const value = texts.get(rule.field)
@@ -35,12 +37,29 @@ export async function readSubject(session: Session, name: string): Promise<Subje
   return { entry, rule, content, current: { login: login ?? '', value } }
 }
 
-/** @throws {CommandError} */
-export function ruleOf(entry: Entry): RotationRule {
-  const rule = entry.declared?.rotate
-  if (rule !== undefined) return rule
-  throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rule for its rotation`, {
-    hint: 'declare one beside its fields, such as  rotate: { every: 90d, by: hand }',
+/** @throws {CommandError | VaultError} */
+export async function ruleOf(session: Session, entry: Entry): Promise<RotationRule> {
+  const { declared } = entry
+  if (declared?.rotate !== undefined) return declared.rotate
+  const { isWhole, lines } = suggestDeclaration(entry, (await readWhole(session, entry)).fields)
+  const place = declared && decidingPath(session.hub, declared, 'rotate')
+  const where = place && `${place.keys.join('.')} in ${shown(place.file)}`
+  const action =
+    where === undefined
+      ? `declare it in a project, under ${entry.kind}s:`
+      : isWhole
+        ? `replace ${where} with:`
+        : `set these keys of ${where}:`
+  const hint = [
+    action,
+    ...lines.map((line) => `  ${line}`),
+    'then run `plenum apply`, and this command again; a `prompt` keeps the value that Vault has',
+    ...(session.hub.environments.size > 1
+      ? ['other environments may have other fields or ports: read `plenum plan -e NAME` before you apply there']
+      : []),
+  ]
+  throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rotation rule`, {
+    hint: hint.map(visible).join('\n'),
   })
 }
 

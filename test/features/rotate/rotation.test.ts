@@ -3,6 +3,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { Client } from 'pg'
 import { afterAll, afterEach, assert, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { parse } from 'yaml'
 import { abandonRotation, importSource, listRotations, rotateDue, sensitive } from '../../../src/index.ts'
 import { VaultClient } from '../../../src/vault/index.ts'
 import { CANARY } from '../../support/entries.helper.ts'
@@ -107,6 +108,19 @@ describe.each(KINDS)('by %s', (kind) => {
       await expect(hub.rotate(kind)).rejects.toMatchObject(refused(words))
     }
     await hub.write(`connections/trading/${kind}`, old)
+  })
+
+  it('accepts an added connection once the lines of the refusal are written', async () => {
+    const { host, port } = provider
+    await provider.query(kind, `CREATE USER added ${kind === 'mysql' ? 'IDENTIFIED BY' : 'PASSWORD'} '${FIRST}'`)
+    const own = await new RotatingHub().having({ variables: { region: 'north' } })
+    const schema = kind === 'postgres' ? kind : undefined
+    await own.add('added', JSON.stringify({ conn_type: kind, host, port, schema, login: 'added', password: FIRST }))
+    const { hint } = await own.rotate('added').catch((error) => error)
+    await own.having({ connections: parse(hint.split('\n').slice(1, -1).join('\n')) })
+    await own.rotate('added')
+    const now = await own.login('added')
+    expect([await accepts(provider, now), await accepts(provider, { ...now, password: FIRST })]).toEqual([true, false])
   })
 
   it('leaves the entry alone when the database refuses', async () => {
