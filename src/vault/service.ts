@@ -24,6 +24,8 @@ export interface ServiceOptions {
   readonly onChange?: ((secrets: readonly string[]) => void | Promise<void>) | undefined
   /** Is told when a later reading, `onChange` or the logout fails. Default: a warning of the process. */
   readonly onError?: ((error: Error) => void) | undefined
+  /** Is called when a reading succeeds after one or more have failed. */
+  readonly onRecovery?: (() => void) | undefined
   /** Default: the variables of the process. */
   readonly env?: NodeJS.ProcessEnv | undefined
 }
@@ -77,7 +79,7 @@ interface SecretSource {
 /** `openSecrets` with any login. @throws {VaultError | VaultUsageError} */
 export async function followSecrets(source: SecretSource, options: FollowOptions): Promise<ServiceSecrets> {
   const { client } = source
-  const { refreshMs = 30_000, onChange, onError = (error) => process.emitWarning(error) } = options
+  const { refreshMs = 30_000, onChange, onRecovery, onError = (error) => process.emitWarning(error) } = options
   const report = (error: unknown) => onError(error instanceof Error ? error : new Error(String(error)))
   const reading = new AbortController()
   setMaxListeners(0, reading.signal)
@@ -89,6 +91,7 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
   let closing: Promise<void> | undefined
   const isOpen = () => closing === undefined
   const untold = new Set<string>()
+  let isFailing = false
   const refresh = async () => {
     await wait(Math.min(refreshMs, MAX_PAUSE_MS), undefined, { ref: false })
     if (!isOpen()) return
@@ -97,9 +100,15 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
     held = fresh
     if (untold.size > 0 && isOpen()) await onChange?.([...untold])
     untold.clear()
+    if (isFailing && isOpen()) onRecovery?.()
+    isFailing = false
   }
   const follow = async () => {
-    while (isOpen()) await refresh().catch((error: unknown) => isOpen() && report(error))
+    while (isOpen())
+      await refresh().catch((error: unknown) => {
+        isFailing = true
+        if (isOpen()) report(error)
+      })
   }
   const leave = async () => {
     reading.abort()

@@ -39,10 +39,19 @@ export async function execService(
   let running: Program | undefined
   let next: HandOver | undefined
   let isEnding = false
+  // Secrets are read in parallel, so one outage can fail with several messages in turn.
+  const warned = new Set<string>()
   const secrets = await service.open({
     secrets: options.secret,
     refreshMs: restart ? interval : 0,
-    onError: ({ message }) => warn(observer, message, 'the program is left as it is'),
+    onError({ message }) {
+      if (!warned.has(message)) warn(observer, message, 'the program is left as it is')
+      warned.add(message)
+    },
+    onRecovery() {
+      warned.clear()
+      warn(observer, 'the secrets are usable again')
+    },
     onChange(changed) {
       if (isEnding) return
       const waiting = next

@@ -204,8 +204,13 @@ it('restarts even a program that ignores TERM, but not for values that it cannot
   await until(() => expect(stdout()).toBe('one\n'))
   await store('trading/node', { id: 'two', options: CANARY })
   await until(() => expect(stderr()).toContain('NODE_OPTIONS'))
+  // Lets several more readings fail in the same way.
+  await new Promise((resolve) => setTimeout(resolve, 400))
   await store('trading/node', { id: 3 })
   await until(() => expect(stdout()).toBe('one\n3\n'))
+  await until(() =>
+    expect(stderr().match(/left as it is|are usable again/g)).toEqual(['left as it is', 'are usable again']),
+  )
   child.kill('SIGINT')
   expect(await end).toEqual([7, null])
   expect(stderr()).not.toContain(CANARY)
