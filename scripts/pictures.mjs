@@ -46,7 +46,7 @@ for (const env of ['dev', 'staging', 'prod']) {
     'connections/orders_db',
     { ...orders, host: env, ...(env === 'dev' ? { password: 'another' } : {}) },
     190,
-    'platform',
+    { name: 'platform', via: 'add connection' },
   )
   await sample.write(
     env,
@@ -56,7 +56,11 @@ for (const env of ['dev', 'staging', 'prod']) {
   )
   if (env !== 'prod') await sample.write(env, 'connections/crm', { conn_type: 'salesforce' }, 2)
 }
-for (const days of [64, 0.13]) await sample.write('prod', 'connections/orders_db', orders, days)
+await sample.write('prod', 'connections/orders_db', { ...orders, password: 'older' }, 64, {
+  via: 'set',
+  fields: ['host', 'password'],
+})
+await sample.write('prod', 'connections/orders_db', orders, 0.13, { fields: ['password'] })
 
 const browser = await startChromium()
 const context = await browser.newContext({ viewport: { width: 1280, height: 600 } })

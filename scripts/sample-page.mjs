@@ -13,6 +13,7 @@ const built = (file) => import(pathToFileURL(join(root, 'dist', file)).href)
 export async function serveSample(projects, ages) {
   const { applyHub, openHub, serveUi, silent } = await built('index.js')
   const { startTestServer } = await built('testing/index.js')
+  const { changeRecord } = await built('hub/change-records.js')
   const folder = mkdtempSync(join(tmpdir(), 'plenum-page-'))
   const servers = {}
   let daysAgo = 0
@@ -35,10 +36,13 @@ export async function serveSample(projects, ages) {
   writeFileSync(join(folder, '.env'), 'SERVICE_PASSWORD=only-an-example\n')
   const how = { observer: silent, signal: new AbortController().signal, approve: async () => true }
   const open = (environment) => openHub({ hub: folder, environment }, silent)
-  const post = async (env, path, body, token = servers[env].rootToken.reveal()) => {
+  const post = async (env, path, body, token = servers[env].rootToken.reveal(), isPatch = false) => {
     const answer = await fetch(`${servers[env].address}/v1/${path}`, {
-      method: 'POST',
-      headers: { 'X-Vault-Token': token },
+      method: isPatch ? 'PATCH' : 'POST',
+      headers: {
+        'X-Vault-Token': token,
+        ...(isPatch && { 'Content-Type': 'application/merge-patch+json' }),
+      },
       body: JSON.stringify(body),
     })
     if (!answer.ok) throw new Error(`${path}: ${await answer.text()}`)
@@ -60,11 +64,14 @@ export async function serveSample(projects, ages) {
   const ui = await serveUi(open(Object.keys(ages)[0]), { ...how, port: 0 })
   return {
     address: ui.address,
-    /** `path` is below `airflow/`. */
-    async write(env, path, data, days, name = 'data-team') {
+    /** `path` is below `airflow/`. `via` and `fields` are for the change record. */
+    async write(env, path, data, days, { name = 'data-team', via = 'ui', fields } = {}) {
       daysAgo = days
       const { auth } = await post(env, `${users}/login/${name}`, { password })
-      await post(env, `secret/data/airflow/${path}`, { data }, auth.client_token)
+      const { data: written } = await post(env, `secret/data/airflow/${path}`, { data }, auth.client_token)
+      const event = { action: 'write', version: written.version, at: Date.parse(written.created_time) }
+      const record = changeRecord(event, { via, person: name }, fields)
+      await post(env, `secret/metadata/airflow/${path}`, { custom_metadata: record }, undefined, true)
       daysAgo = 0
     },
     /** Leaves a tab for each environment open, from which new tabs get their tokens. */
