@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { attribute, describeAuthor } from './change-authors.ts'
-import { changeRecord, readChangeRecord, withoutRecords, withRecordsOf } from './change-records.ts'
+import { changeRecord, originOf, readChangeRecord, withoutRecords, withRecordsOf } from './change-records.ts'
 import { metadataTextProblem } from './metadata-limits.ts'
 
 const write = (version: number, at = version * 1000) => ({ action: 'write', version, at }) as const
@@ -24,6 +24,32 @@ describe('a change record', () => {
       moreFields: 2,
     })
     expect(readChangeRecord(marks, { action: 'delete', version: 11, at: 1_798_317_700_456 })?.user).toBe('ada')
+  })
+
+  it('keeps the first origin through several copies, also where the first write has no record', () => {
+    const copy = (marks: Record<string, string>, from: number, via: string) => {
+      const origin = originOf({ marks, writes: [{ version: 1, at: from, by: `token-${from}` }] }, 1)
+      return changeRecord(write(1, from + 1), { via }, ['host', 'port'], origin)
+    }
+    const twice = (marks = {}) => readChangeRecord(copy(copy(marks, 5, 'rename'), 6, 'promote'), write(1, 7))
+    expect(twice(changeRecord(write(1, 5), { via: 'ui', person: 'grace' }, ['host']))).toEqual({
+      via: 'promote',
+      fields: ['host', 'port'],
+      origin: { at: 5, by: 'token-5', via: 'ui', person: 'grace', fields: ['host'] },
+    })
+    expect(twice()?.origin).toEqual({ at: 5, by: 'token-5' })
+  })
+
+  it.each([
+    [
+      { at: 9e20, by: 'a\u001b' },
+      { at: 3000, by: 'a?' },
+    ],
+    [{ at: -9e20 }, undefined],
+    ['text', undefined],
+  ])('has no origin that is later than its version, or malformed: %o', (origin, expected) => {
+    const marks = { 'plenum-change-3': JSON.stringify({ v: 1, version: 3, at: 3000, origin }) }
+    expect(readChangeRecord(marks, write(3))?.origin).toEqual(expected)
   })
 
   it('counts only for its own version, time and action', () => {

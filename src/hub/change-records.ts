@@ -29,6 +29,21 @@ export interface ChangeRecord extends Author {
   readonly fields?: readonly string[]
   /** How many more names did not fit. */
   readonly moreFields?: number
+  /** Set if the writer only copied this version from another path or environment. */
+  readonly origin?: Origin
+}
+
+/** The write that first stored a copied version: its change record, if it had one, and what Vault had recorded. */
+export interface Origin extends Omit<ChangeRecord, 'origin'> {
+  /** Unix ms. */
+  readonly at: number
+  /** The display name of the writer's token. */
+  readonly by?: string | undefined
+}
+
+/** A version as Vault lists it. */
+interface Write extends Pick<Origin, 'at' | 'by'> {
+  readonly version: number
 }
 
 export interface ChangeEvent {
@@ -38,35 +53,82 @@ export interface ChangeEvent {
   readonly at: number
 }
 
-/** The key and value to add to the custom metadata. */
-export function changeRecord(event: ChangeEvent, author: Author, fields?: readonly string[]): CustomMetadata {
-  let record: object = { v: FORMAT, version: event.version, at: event.at }
+/** The key and value to add to the custom metadata. What does not fit is left out, field names first. */
+export function changeRecord(
+  event: ChangeEvent,
+  author: Author,
+  fields?: readonly string[],
+  origin?: Origin,
+): CustomMetadata {
+  let record: { readonly origin?: object } & Record<string, unknown> = {
+    v: FORMAT,
+    version: event.version,
+    at: event.at,
+  }
   const add = (more: object): boolean => {
     const fits = asciiJson({ ...record, ...more }).length <= MAX_METADATA_VALUE_BYTES
     if (fits) record = { ...record, ...more }
     return fits
   }
-  const listing = (count: number) => ({
-    fields: fields?.slice(0, count).map(printable),
-    moreFields: (fields?.length ?? 0) - count || undefined,
-  })
-  add(listing(0))
-  for (const key of AUTHOR_KEYS) if (author[key]) add({ [key]: printable(author[key]) })
-  for (let count = 1; count <= (fields?.length ?? 0) && add(listing(count)); ) count += 1
+  const addToOrigin = (more: object): boolean => add({ origin: { ...record.origin, ...more } })
+  add(listing({ fields }, 0))
+  if (origin !== undefined) addToOrigin({ at: origin.at, ...listing(origin, 0) })
+  for (const key of ['by', ...AUTHOR_KEYS] as const) {
+    if (key !== 'by' && author[key]) add({ [key]: printable(author[key]) })
+    if (origin?.[key]) addToOrigin({ [key]: printable(origin[key]) })
+  }
+  for (const [names, addTo] of [[origin ?? {}, addToOrigin] as const, [{ fields }, add] as const])
+    for (let count = 1; count <= (names.fields?.length ?? 0) && addTo(listing(names, count)); ) count += 1
   return { [keyOf(event)]: asciiJson(record) }
+}
+
+function listing(
+  all: { readonly fields?: readonly string[] | undefined; readonly moreFields?: number },
+  count: number,
+) {
+  const { fields, moreFields = 0 } = all
+  return {
+    fields: fields?.slice(0, count).map(printable),
+    moreFields: (fields?.length ?? 0) + moreFields - count || undefined,
+  }
 }
 
 /** Undefined if the event has no record in a known format. Anyone who may change the entry may have written the text. */
 export function readChangeRecord(marks: CustomMetadata, event: ChangeEvent): ChangeRecord | undefined {
   const stored = parse(marks[keyOf(event)])
-  const { v, version, at, fields, moreFields } = stored
-  if (v !== FORMAT || version !== event.version || at !== event.at) return undefined
+  if (stored['v'] !== FORMAT || stored['version'] !== event.version || stored['at'] !== event.at) return undefined
+  const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
+  const { at, by } = origin
+  if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)
+  // The clock of another server may be ahead, and no record can make a value look newer than it is.
+  const first = { at: Math.min(at, event.at), ...(isName(by) ? { by: printable(by) } : {}) }
+  return { ...recordIn(stored), origin: { ...recordIn(origin), ...first } }
+}
+
+function recordIn(stored: Readonly<Record<string, unknown>>): ChangeRecord {
+  const { fields, moreFields } = stored
   const names = AUTHOR_KEYS.flatMap((key) => (isName(stored[key]) ? [[key, printable(stored[key])]] : []))
   return {
     ...Object.fromEntries(names),
     ...(Array.isArray(fields) ? { fields: fields.filter(isName).map(printable) } : {}),
     ...(typeof moreFields === 'number' && moreFields > 0 ? { moreFields } : {}),
   }
+}
+
+/** What a copy of this version has to record. A copy of a copy keeps the first origin. */
+export function originOf(
+  { marks, writes }: { readonly marks: CustomMetadata; readonly writes: readonly Write[] },
+  version: number,
+): Origin | undefined {
+  const write = writes.find((one) => one.version === version)
+  if (write === undefined) return undefined
+  const record = readChangeRecord(marks, { action: 'write', ...write })
+  return record?.origin ?? { ...record, at: write.at, by: write.by }
+}
+
+/** The change record that the origin's own write had. */
+export function recordOfOrigin(origin: Origin): ChangeRecord | undefined {
+  return origin.via === undefined ? undefined : recordIn({ ...origin })
 }
 
 export function withoutRecords(marks: CustomMetadata): CustomMetadata {

@@ -40,6 +40,8 @@ export interface KvValue extends KvVersion, KvWritten {
 export interface KvState extends KvVersion {
   /** All that Vault still lists, oldest first. */
   readonly versions: readonly number[]
+  /** When each was written, in Unix ms, and by whom if Vault records that. */
+  readonly writes: readonly { readonly version: number; readonly at: number; readonly by?: string | undefined }[]
   /** Those that are neither deleted nor destroyed. */
   readonly liveVersions: readonly number[]
   readonly settings: SecretSettings

@@ -72,6 +72,7 @@ export function kvState(path: string, stored: SecretVersions | undefined): KvSta
     isLive,
     marks,
     versions,
+    writes: all.map((one) => ({ version: one.version, at: one.createdAt, by: one.createdBy })),
     liveVersions,
     settings,
     isUntimed: deletedAt === undefined,

@@ -20,11 +20,16 @@ export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   readonly declared?: CatalogEntry
 }
 
-export interface Version {
-  readonly number: number
+export interface Written {
   readonly at: number
   readonly by: string | undefined
   readonly reported?: ChangeRecord | undefined
+}
+
+export interface Version extends Written {
+  readonly number: number
+  /** Who first wrote it, if it was copied here. */
+  readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
 }
 

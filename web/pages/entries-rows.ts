@@ -56,7 +56,9 @@ export function needsLook({ items }: Row): boolean {
 }
 
 export function isOld({ items }: Row): boolean {
-  return items.some(({ history }) => history?.state === 'there' && history.at < Date.now() - OLD_DAYS * DAY)
+  return items.some(
+    ({ history }) => history?.state === 'there' && (history.origin ?? history).at < Date.now() - OLD_DAYS * DAY,
+  )
 }
 
 /** Asks for what these rows lack, a batch at a time, so that rows which have left the view are not asked for. */

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import { describeFields, describeVia } from '../../src/hub/change-authors.ts'
 import { addressOf, entryAddress, here, parameter, setParameter } from '../address.ts'
-import { declaredType, editedIn, isDecided, type Version } from '../model/entry.ts'
+import { declaredType, editedIn, isDecided, type Written } from '../model/entry.ts'
 import { dataOf, type Fields, lossByNames, lossOf } from '../model/fields.ts'
 import { rowsOf } from '../model/form.ts'
 import { Button } from '../parts/controls.tsx'
@@ -14,7 +14,7 @@ import { isRefusal } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { copying, restoring, type Write } from '../vault/writes.ts'
-import { messageOf } from '../words.ts'
+import { messageOf, timeText } from '../words.ts'
 
 interface SideProps {
   readonly seen: Seen
@@ -90,8 +90,11 @@ export function EntrySide(props: SideProps) {
             <div key={version.number} class="fact" aria-current={parameter('version') === String(version.number)}>
               <span>{version.number}</span>
               <span class="author">
-                {[version.by, version.state !== 'there' && version.state].filter(Boolean).join(', ')}
-                <span class="quiet">{changeText(version)}</span>
+                {[(version.origin ?? version).by, version.state !== 'there' && version.state]
+                  .filter(Boolean)
+                  .join(', ')}
+                <span class="quiet">{changeText(version.origin ?? version)}</span>
+                {version.origin && <span class="quiet">{copyText(version)}</span>}
               </span>
               {mayRead &&
                 mayWrite &&
@@ -109,7 +112,7 @@ export function EntrySide(props: SideProps) {
               <Age of={version} />
             </div>
           ))}
-          {history.versions.some(({ reported }) => reported === undefined) && (
+          {history.versions.some((version) => (version.origin ?? version).reported === undefined) && (
             <p class="quiet">
               No record: written outside Plenum or by an older Plenum, or the record was not kept. See Vault's audit
               log.
@@ -131,7 +134,11 @@ export function EntrySide(props: SideProps) {
   )
 }
 
-function changeText({ reported }: Version): string {
+function copyText({ at, by = 'unknown', reported = {} }: Written): string {
+  return `copied by ${by} via ${describeVia(reported)}, ${timeText(at)}`
+}
+
+function changeText({ reported }: Written): string {
   if (reported === undefined) return 'no record'
   return [describeVia(reported), describeFields(reported, 4)].filter(Boolean).join(': ')
 }

@@ -7,9 +7,10 @@ import { ageText, messageOf, timeText } from '../words.ts'
 import { type Around, Button } from './controls.tsx'
 import { ASK_AGAIN_AFTER, type Loaded } from './hooks.ts'
 
-export function Age({ of: { at, number, by } }: { of: Version }) {
+export function Age({ of: version }: { of: Version }) {
+  const { at, by } = version.origin ?? version
   return (
-    <span class="age" title={`Version ${number}, ${timeText(at)}${by ? `, by ${by}` : ''}`}>
+    <span class="age" title={`Version ${version.number}, ${timeText(at)}${by ? `, by ${by}` : ''}`}>
       {ageText(Date.now() - at)}
     </span>
   )

@@ -3,10 +3,10 @@ import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import type { KvMount, KvState } from '../../src/core/store/index.ts'
 import { attribute, describeAuthor } from '../../src/hub/change-authors.ts'
-import { readChangeRecord } from '../../src/hub/change-records.ts'
+import { type ChangeRecord, readChangeRecord, recordOfOrigin } from '../../src/hub/change-records.ts'
 import type { CustomMetadata } from '../../src/hub/marks.ts'
 import { decodeSettings, settingsBody, type WireSettings } from '../../src/vault/kv2-settings.ts'
-import type { History, Version } from '../model/entry.ts'
+import type { History, Version, Written } from '../model/entry.ts'
 import { fieldsOf } from '../model/fields.ts'
 import { expecting, type Method, RACE, Refusal } from './request.ts'
 import { ask, sessions } from './session.ts'
@@ -37,18 +37,22 @@ export function historyOf(metadata: Metadata | undefined): History | undefined {
     .map(([key, one]): Version => {
       const [number, at] = [Number(key), Date.parse(one.created_time)]
       const reported = readChangeRecord(marks, { action: 'write', version: number, at })
-      const { by } = attribute(one.created_by?.actor || undefined, reported)
+      const origin = reported?.origin
       return {
         number,
-        at,
-        by: describeAuthor(`plenum-${site.hub}-`, withoutMount(by), reported) || undefined,
-        reported,
+        ...written(at, one.created_by?.actor || undefined, reported),
+        origin: origin && written(origin.at, origin.by, recordOfOrigin(origin)),
         // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
         state: one.destroyed ? 'destroyed' : Date.parse(one.deletion_time) < Date.now() + 300_000 ? 'deleted' : 'there',
       }
     })
     .reverse()
   return versions[0] && { ...versions[0], versions, marks }
+}
+
+function written(at: number, actor: string | undefined, reported: ChangeRecord | undefined): Written {
+  const { by } = attribute(actor, reported)
+  return { at, by: describeAuthor(`plenum-${site.hub}-`, withoutMount(by), reported) || undefined, reported }
 }
 
 /** Vault puts the name of the auth mount before a person's. */
@@ -87,8 +91,8 @@ export function kvMount(env: string): KvMount {
     ask(env, 'POST', kv(api, path), { body })
   const write = async (method: Method, path: string, data: JsonObject, cas: number) => {
     const body = { data, options: { cas } }
-    const written = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
-    return { version: written.version, createdAt: Date.parse(written.created_time) }
+    const answer = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
+    return { version: answer.version, createdAt: Date.parse(answer.created_time) }
   }
   return {
     patchesMarks: true,
@@ -128,6 +132,11 @@ async function readState(env: string, path: string): Promise<KvState> {
     isLive: history?.state === 'there',
     marks: metadata?.custom_metadata ?? {},
     versions: all.map(({ number }) => number),
+    writes: all.map(({ number, at }) => ({
+      version: number,
+      at,
+      by: metadata?.versions?.[number]?.created_by?.actor || undefined,
+    })),
     liveVersions: all.filter(({ state }) => state === 'there').map(({ number }) => number),
     settings: decodeSettings(metadata ?? {}),
     isUntimed: !deletion,

@@ -12,9 +12,9 @@ import {
 } from '../../hub/index.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import { type Entry, expiresAt, isInSync, isLive, type Kind } from './entry.ts'
-import { type Trace, traceOfNewest, type Writer, writerOf } from './writers.ts'
+import { type Authorship, authorshipOf, type Trace, type Writer, writerOf } from './writers.ts'
 
-export interface EntrySummary extends Writer {
+export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly kind: Kind
   readonly id: string
   readonly project: string | null
@@ -47,8 +47,7 @@ export function summaryOf(
     isDeclared: declared !== undefined,
     sources: [...new Set(fields.map((field) => sourceOf(hub, entry, field)))],
     version: newest?.version ?? null,
-    writtenAt: newest === undefined ? null : new Date(newest.createdAt).toISOString(),
-    ...identify(traceOfNewest(stored)),
+    ...(stored && newest ? authorshipOf(stored, newest, identify) : { writtenAt: null, ...identify({}) }),
     problem: loss === undefined ? problemOf(hub, entry) : `Airflow does not get it: ${loss}`,
   }
 }

@@ -7,6 +7,7 @@
  * the target lacks afterwards is returned as a loss. Deleted and destroyed versions cannot be read, and are not copied.
  */
 import { plural } from '../../base/text/plural.ts'
+import { type Origin, originOf } from '../../hub/change-records.ts'
 import { type CustomMetadata, HISTORY_OPEN, TIMER_DUE } from '../../hub/marks.ts'
 import type { KvMount, KvState, KvVersion, SecretData } from '../../vault/kv-mount.ts'
 import type { SecretSettings } from '../../vault/kv2-settings.ts'
@@ -26,6 +27,8 @@ const NAMES = [
 export interface History {
   /** Oldest first. */
   readonly versions: readonly SecretData[]
+  /** Who wrote each of the versions. Without them, whoever copies a version counts as its author. */
+  readonly origins?: readonly (Origin | undefined)[]
   /** Those of the source. Undefined leaves the target its own. */
   readonly settings?: SecretSettings | undefined
   /** The newest version has no deletion time. */
@@ -60,14 +63,17 @@ export async function readHistory(
   kv: KvMount,
   newest: Pick<KvVersion, 'path' | 'version'> & { readonly data: SecretData },
 ): Promise<History> {
-  const { versions, settings, isUntimed } = await kv.readState(newest.path)
-  const older: SecretData[] = []
+  const state = await kv.readState(newest.path)
+  const { versions, settings, isUntimed } = state
+  const older: (typeof newest)[] = []
   for (const version of versions.filter((one) => one < newest.version)) {
     // Vault's clock decides whether a version has expired, so only a read can tell.
     const { data } = await kv.readValue(newest.path, version)
-    if (data !== undefined) older.push(data)
+    if (data !== undefined) older.push({ ...newest, version, data })
   }
-  return { versions: [...older, newest.data], settings, isUntimed, mountKeeps: versions.length }
+  const all = [...older, newest]
+  const origins = all.map(({ version }) => originOf(state, version))
+  return { versions: all.map(({ data }) => data), origins, settings, isUntimed, mountKeeps: versions.length }
 }
 
 /** The settings that `target` gets from `source`: all while it is being created, and none once it has its own. */
@@ -99,9 +105,9 @@ export async function writeHistory(
   if (openingMarks !== undefined) written = await writeMarks(kv, before, (now) => ({ ...openingMarks(now), ...due }))
   written = await markOpen(kv, written, versions.length - done, history.announce)
   let previous = versions[done - 1] ?? history.current
-  for (const data of versions.slice(done)) {
+  for (const [index, data] of [...versions.entries()].slice(done)) {
     const fields = previous === undefined && written.isLive ? undefined : changedFields(previous, data)
-    written = await writeVersion(kv, written, { kind: 'put', data, fields })
+    written = await writeVersion(kv, written, { kind: 'put', data, fields, origin: history.origins?.[index] })
     previous = data
     onWritten?.(written.version)
   }

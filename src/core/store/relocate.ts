@@ -4,6 +4,7 @@
  * Invariant: wherever this is interrupted, the entry has an original, and the next plan finishes the work. The target
  * is marked as a copy before it gets data. A move then makes the target the original, and only then the source a copy.
  */
+import { originOf } from '../../hub/change-records.ts'
 import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'
 import { isSameData, type KvMount, type KvValue, type KvVersion, type SecretData } from '../../vault/kv-mount.ts'
 import { changedFields } from './changed-fields.ts'
@@ -37,8 +38,16 @@ export async function relocate(
   if (how.withHistory && (!target.isLive || isUnfinished(target.marks))) {
     ;({ written, loss } = await copyHistory(kv, original, { ...source, data }, target))
   } else {
-    const change = { kind: 'put', data, fields: changedFields(target.data, data) } as const
-    if (!isSameData(data, target.data)) written = await writeCopy(kv, original, target, change)
+    if (!isSameData(data, target.data)) {
+      // A team's copy may become the original later.
+      const origin = originOf(await kv.readState(from), source.version)
+      written = await writeCopy(kv, original, target, {
+        kind: 'put',
+        data,
+        fields: changedFields(target.data, data),
+        origin,
+      })
+    }
     if (how.kind === 'move') loss = await copySettings(kv, from, written)
   }
   if (how.kind === 'copy') {

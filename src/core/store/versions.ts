@@ -8,7 +8,7 @@
  * A version's change record is stored with its marks, so that it costs no request. A caller that writes no marks calls
  * `saveRecords`.
  */
-import { changeRecord, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
+import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
 import { type CustomMetadata, isChangeRecord, isCopy } from '../../hub/marks.ts'
 import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
 import { MAX_ATTEMPTS } from '../../vault/lost-answer.ts'
@@ -19,6 +19,8 @@ export interface DataChange {
   readonly data: SecretData
   /** The names of the fields that change, if they are known. */
   readonly fields?: readonly string[] | undefined
+  /** Who first wrote these data, if they are copied. */
+  readonly origin?: Origin | undefined
 }
 
 /** `isLive` is compared only if it is given. */
@@ -27,13 +29,14 @@ type Expected = Pick<KvVersion, 'path' | 'version'> & { readonly isLive?: boolea
 export async function writeVersion(
   kv: KvMount,
   { path, version: cas, marks, unsaved }: Omit<KvVersion, 'isLive'>,
-  { kind, data, fields }: DataChange,
+  { kind, data, fields, origin }: DataChange,
 ): Promise<KvVersion> {
   const author = await kv.author?.()
   const written = await (kind === 'put' ? writeChecked(kv, path, data, cas) : kv.patchData(path, data, cas))
   if (written === undefined) throw kv.conflict(path)
   const { version, createdAt: at } = written
-  const record = author && at !== undefined ? changeRecord({ action: 'write', version, at }, author, fields) : {}
+  const record =
+    author && at !== undefined ? changeRecord({ action: 'write', version, at }, author, fields, origin) : {}
   return { path, version, isLive: true, marks, unsaved: { ...unsaved, ...record } }
 }
 

@@ -22,6 +22,7 @@ import { readVaultLog } from '../../core/backups/revocation-log.ts'
 import { beginEntryRestore } from './begin-restore.ts'
 import type { Fetched } from './find.ts'
 import type { BackupRestored, RestoreBackupOptions } from './restore-options.ts'
+import { originOf } from '../../hub/change-records.ts'
 import { withScratch } from './scratch.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { versionsToWrite } from './model/history.ts'
@@ -112,12 +113,14 @@ async function writeVersions(
   onUntouched: () => void,
 ): Promise<void> {
   const marks = movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old))
+  const inBackup = kvState(old.path, old.stored)
   let isBegun = false
   try {
     const { written, loss } = await withStore(session, entry, (_, seen) =>
       writeHistory(authoredMount(session, session.client), seen, {
         versions: wanted.map(({ data }) => data),
-        ...inheritedSettings(seen, kvState(old.path, old.stored)),
+        origins: wanted.map(({ version }) => originOf(inBackup, version)),
+        ...inheritedSettings(seen, inBackup),
         current,
         room: seen.versions.length + wanted.length,
         announce: { command: 'restore' },

@@ -4,7 +4,18 @@ import type { Entry } from '../../core/entries/entry.ts'
 import { type EntryOptions, findEntry, inSession, missing } from '../../core/entries/find.ts'
 import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
 import type { EntrySummary } from '../../core/entries/summary.ts'
-import { readWriters, type Trace, traceOfDeletion, traceOfWrite, type Writer } from '../../core/entries/writers.ts'
+import {
+  type Authorship,
+  authorshipOf,
+  firstWrite,
+  isSameCopy,
+  readWriters,
+  type Trace,
+  traceOfDeletion,
+  traceOfWrite,
+  type Writer,
+  writerOf as unresolvedWriter,
+} from '../../core/entries/writers.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { foldersOfProject, type Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
@@ -12,7 +23,7 @@ import { stateOf } from '../../vault/kv2-history.ts'
 
 const DEFAULT_CHANGES = 20
 
-export interface EntryVersion extends Pick<EntrySummary, 'writtenAt'>, Writer {
+export interface EntryVersion extends Authorship {
   readonly version: number
   readonly state: 'current' | 'kept' | 'deleted' | 'destroyed'
   /** Set if it was deleted, or expired, while it was the newest version. */
@@ -20,8 +31,8 @@ export interface EntryVersion extends Pick<EntrySummary, 'writtenAt'>, Writer {
 }
 
 export interface VersionChange extends Writer {
-  /** `expired`: `delete_version_after` deleted it. */
-  readonly action: 'created' | 'updated' | 'deleted' | 'expired'
+  /** `expired`: `delete_version_after` deleted it. `copied`: a rename, move, promotion or restore brought it here. */
+  readonly action: 'created' | 'updated' | 'copied' | 'deleted' | 'expired'
   /** ISO 8601. */
   readonly at: string
 }
@@ -66,8 +77,7 @@ export function entryHistory(hub: OpenHub, name: string, options: EntryOptions):
       const deletion = deletionOf(stored, one)
       return {
         version: one.version,
-        writtenAt: new Date(one.createdAt).toISOString(),
-        ...writerOf(traceOfWrite(stored, one)),
+        ...authorshipOf(stored, one, writerOf),
         state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
         ...(deletion && { deletion: described(deletion, writerOf) }),
       }
@@ -98,15 +108,21 @@ export async function hubHistory(hub: OpenHub, options: EntryOptions & HistoryFi
   })
 }
 
-/** The oldest first. */
+/** The oldest first. Versions that were copied together are one change by whoever copied them. */
 function changesOf({ stored }: Entry): StoredChange[] {
   if (stored === undefined) return []
   return stored.versions.flatMap((one, index) => {
-    const { version, createdAt: at } = one
-    const before = stored.versions[index - 1]
+    const { version } = one
+    const [before, next] = [stored.versions[index - 1], stored.versions[index + 1]]
     const isNew = version === 1 || (before !== undefined && deletionOf(stored, before) !== undefined)
-    const written = { action: isNew ? 'created' : 'updated', version, at, trace: traceOfWrite(stored, one) } as const
-    return [written, deletionOf(stored, one) ?? []].flat()
+    const written = { action: isNew ? 'created' : 'updated', version, ...firstWrite(stored, one) } as const
+    const deletion = deletionOf(stored, one) ?? []
+    if (written.trace.isReported !== true) return [written, deletion].flat()
+    const copied = { action: 'copied', version, at: one.createdAt, trace: traceOfWrite(stored, one) } as const
+    const [own, following] = [one, next].map((each) => each && authorshipOf(stored, each, unresolvedWriter).copied)
+    // The old id of a renamed entry still lists its changes.
+    const isListed = copied.trace.record?.via === 'rename'
+    return [isListed ? [] : written, isSameCopy(own, following) ? [] : copied, deletion].flat()
   })
 }
 

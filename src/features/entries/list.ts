@@ -10,6 +10,7 @@ import { warnOfExpiry } from '../../core/reconcile/expiry.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
+import { firstWrite } from '../../core/entries/writers.ts'
 
 export interface ListFilter {
   /** A part of the id, in any case. */
@@ -73,5 +74,6 @@ function isWanted(
 }
 
 function writtenAt({ stored }: Entry): number {
-  return stored?.versions.at(-1)?.createdAt ?? Number.POSITIVE_INFINITY
+  const newest = stored?.versions.at(-1)
+  return stored && newest ? firstWrite(stored, newest).at : Number.POSITIVE_INFINITY
 }

@@ -14,6 +14,7 @@ import {
   writeMarks,
   writeVersion,
 } from '../../core/store/index.ts'
+import { originOf } from '../../hub/change-records.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
 import { isSame } from '../../core/entries/content.ts'
 import { versionOf } from '../../core/entries/entry.ts'
@@ -50,11 +51,18 @@ async function writeDue(
 ): Promise<KvVersion> {
   const [first] = due
   const seen = kvState(target.path, target.stored)
-  const inherited = inheritedSettings(seen, kvState(target.path, source?.stored))
+  const inSource = kvState(target.path, source?.stored)
+  const inherited = inheritedSettings(seen, inSource)
+  const origins = due.map(({ version }) => originOf(inSource, version))
   if (inherited.settings === undefined) {
     if (first === undefined) return seen
     if (target.stored === undefined && due.length === 1 && (target.copies ?? []).length === 0)
-      return writeVersion(kv, seen, { kind: 'put', data: first.data, fields: changedFields(undefined, first.data) })
+      return writeVersion(kv, seen, {
+        kind: 'put',
+        data: first.data,
+        fields: changedFields(undefined, first.data),
+        origin: origins[0],
+      })
   }
   const record =
     first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
@@ -63,6 +71,7 @@ async function writeDue(
   const { written } = await writeHistory(kv, seen, {
     current: first && (await newestData(to, target)),
     versions: due.map(({ data }) => data),
+    origins,
     ...inherited,
     room: kept + due.length,
     mountKeeps: kept + 1,

@@ -4,6 +4,7 @@ import type { RotationRule } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { declaredEntry, type Entry, expiresAt, isLive, versionOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
+import { firstWrite } from '../../core/entries/writers.ts'
 import { warnOfExpiry } from '../../core/reconcile/expiry.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isAtWork, isRunningHere, Journal } from './journal.ts'
@@ -63,7 +64,8 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
   const { kind, id, project = '', stored } = entry
   const { by, everyMs } = rule
   const rotatedAt = record.open?.written[0]?.at ?? record.rotatedAt
-  const since = isLive(stored) ? (rotatedAt ?? stored?.versions[0]?.createdAt) : undefined
+  const oldest = stored?.versions[0]
+  const since = isLive(stored) ? (rotatedAt ?? (stored && oldest && firstWrite(stored, oldest).at)) : undefined
   const dueAt = since === undefined || everyMs === undefined ? null : since + everyMs
   const isDue = dueAt !== null && dueAt <= Date.now()
   const expiry = expiresAt(stored)

@@ -111,20 +111,37 @@ it('names no key that only the value has', async () => {
   expect(await fieldsOf('text')).toEqual([['extra'], null])
 })
 
-it('gives the versions of a renamed entry new records, and leaves the old ones with the old id', async () => {
+it('keeps the authors and times of versions through a rename and a move, and names who copied them', async () => {
   await hub.add('before', 'http://one')
   await hub.set('before', 'host', 'two')
-  expect((await plenum('rename before after --yes')).status).toBe(0)
-  const summary = async (id: string) =>
-    (await versionsOf(id)).map(({ reported, deletion }) => [reported?.via, reported?.fields, deletion?.reported?.via])
-  expect(await summary('after')).toEqual([
-    ['rename', ['host'], undefined],
-    ['rename', ['conn_type', 'host'], undefined],
+  const authors = async (id: string) =>
+    (await versionsOf(id)).map(({ writtenAt, writtenBy, reported }) => ({ writtenAt, writtenBy, reported }))
+  const original = await authors('before')
+  const mover = { GITHUB_ACTIONS: 'true', GITHUB_ACTOR: 'mover' }
+  expect((await plenum('rename before after --yes', mover)).status).toBe(0)
+  expect(await authors('after')).toEqual(original)
+  expect((await versionsOf('before'))[0]?.deletion?.reported?.via).toBe('rename')
+  expect((await plenum('history after')).stdout.split('\n').slice(1, 4)).toEqual([
+    expect.stringMatching(/^1-2 +copied .*\(mover\) +rename in GitHub Actions$/),
+    expect.stringMatching(/^2 +current .* library +host$/),
+    expect.stringMatching(/^1 .* library +conn_type, host$/),
   ])
-  expect(await summary('before')).toEqual([
-    ['library', ['host'], 'rename'],
-    ['library', ['conn_type', 'host'], undefined],
-  ])
+  const { changes } = await hub.run((open, how) => hubHistory(open, how))
+  expect(changes.filter(({ id }) => id === 'after')).toMatchObject([{ action: 'copied', reported: { actor: 'mover' } }])
+
+  const moved = await new EntriesHub().declare({ projects: PROJECTS }).up()
+  await moved.set('broker', 'password', CANARY)
+  const broker = () => moved.run((open, how) => entryHistory(open, 'broker', how))
+  const before = await broker()
+  await moved.declare({ teams: 'moving', projects: PROJECTS }).up()
+  expect(await broker()).toMatchObject(
+    before.map(({ writtenAt, writtenBy, reported }) => ({
+      writtenAt,
+      writtenBy,
+      reported,
+      copied: expect.any(Object),
+    })),
+  )
 })
 
 it("drops records to make room for users' metadata", async () => {

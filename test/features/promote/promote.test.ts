@@ -70,6 +70,11 @@ describe('promote', () => {
       ({ version, createdAt: at }) => readChangeRecord(marks, { action: 'write', version, at })?.fields,
     )
     expect(recorded).toEqual([undefined, undefined, ...Array.from({ length: 10 }, () => ['value'])])
+    const origins = stored?.versions.map(
+      ({ version, createdAt: at }) => readChangeRecord(marks, { action: 'write', version, at })?.origin?.at,
+    )
+    const inSource = (await hub.stored('dev', 'variables/v'))?.versions.map(({ createdAt }) => createdAt)
+    expect(origins?.slice(-10)).toEqual(inSource?.slice(-10))
     expect(await hub.pending('prod')).toEqual([])
     expect((await hub.promote()).status).toBe('unchanged')
 

@@ -3,7 +3,7 @@ import { wrongCall } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { table } from '../../../base/text/table.ts'
-import type { Writer } from '../../../core/entries/writers.ts'
+import { isSameCopy, type Writer } from '../../../core/entries/writers.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { describeAuthor, describeFields, describeVia } from '../../../hub/change-authors.ts'
 import { namePrefix } from '../../../hub/index.ts'
@@ -31,12 +31,23 @@ async function listVersions(options: HistoryFlags, screen: Screen, name: string)
     ageOf(at, Date.now()),
     ...writerCells(namePrefix(hub.hub), writer, Number.POSITIVE_INFINITY),
   ]
+  // One row above the versions that were copied together.
+  const copyRows = (index: number): string[][] => {
+    const isWithNext = (at: number): boolean => isSameCopy(versions[at]?.copied, versions[at + 1]?.copied)
+    const { version, copied } = versions[index] ?? {}
+    if (copied === undefined || isWithNext(index - 1)) return []
+    const first = versions.find((_, at) => at >= index && !isWithNext(at))?.version
+    const range = first === version ? `${version}` : `${first}-${version}`
+    const row = { ...copied, action: 'copied' }
+    return [[range, row.action, ...cells(copied.at, row)]]
+  }
   printTable(screen, [
     ['VERSION', 'STATE', 'TIME', 'AGE', 'BY', 'VIA', 'FIELDS'],
-    ...versions.flatMap(({ deletion, ...one }) => {
+    ...versions.flatMap(({ deletion, ...one }, index) => {
       const state = one.state === 'kept' || (one.state === 'deleted' && deletion !== undefined) ? '' : one.state
       const written = [String(one.version), state, ...cells(one.writtenAt, one)]
-      return deletion ? [[String(one.version), deletion.action, ...cells(deletion.at, deletion)], written] : [written]
+      const deleted = deletion ? [[String(one.version), deletion.action, ...cells(deletion.at, deletion)]] : []
+      return [...deleted, ...copyRows(index), written]
     }),
   ])
   explainGaps(screen, [...versions, ...versions.flatMap(({ deletion }) => deletion ?? [])])
@@ -80,7 +91,8 @@ function writerCells(prefix: string, row: Row, maxFields: number): string[] {
   const { writtenBy, reported } = row
   if (row.action === 'expired') return ['-', 'delete_version_after', '']
   const by = describeAuthor(prefix, writtenBy, reported) || '-'
-  return reported === null ? [by, NO_RECORD, ''] : [by, describeVia(reported), describeFields(reported, maxFields)]
+  if (reported === null) return [by, NO_RECORD, '']
+  return [by, describeVia(reported), row.action === 'copied' ? '' : describeFields(reported, maxFields)]
 }
 
 function printTable(screen: Screen, rows: readonly (readonly string[])[]): void {

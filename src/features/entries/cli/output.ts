@@ -30,7 +30,7 @@ export function listText(entries: readonly EntrySummary[], now: number, paint: P
 
 /** `prefix` is what the hub's role names begin with. */
 export function entryText(entry: ShownEntry, prefix: string, now: number, paint: Paint): string {
-  const { kind, id, project, version, writtenAt, writtenBy, reported, fields, problem } = entry
+  const { kind, id, project, version, writtenAt, writtenBy, reported, copied, fields, problem } = entry
   const by = describeAuthor(prefix, writtenBy, reported)
   const changed = reported && describeFields(reported)
   const written = [
@@ -42,9 +42,15 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
   return [
     `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` of project ${project}`}`,
     paint.dim(visible(written.join(''))),
+    ...(copied === undefined ? [] : [paint.dim(visible(copyText(copied, prefix, now)))]),
     ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
     ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
   ].join('\n')
+}
+
+function copyText({ at, writtenBy, reported }: NonNullable<ShownEntry['copied']>, prefix: string, now: number): string {
+  const by = describeAuthor(prefix, writtenBy, reported) || 'unknown'
+  return `copied here ${ageOf(at, now)} ago by ${by} via ${describeVia(reported ?? {})}`
 }
 
 export function lookupText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {
