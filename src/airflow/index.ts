@@ -58,6 +58,7 @@ export {
   briefVersion,
   FIRST_WITH_JWT,
   logsInWithJwt,
+  supportedRelease,
   takesPathLists,
   type Provider,
   providerOf,

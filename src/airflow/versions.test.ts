@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { providerOf, versionWarnings } from './versions.ts'
+import { providerOf, supportedRelease, versionWarnings } from './versions.ts'
 
 describe('providerOf', () => {
   it.each([
@@ -44,4 +44,15 @@ describe('versionWarnings', () => {
     expect(warnings).toHaveLength(texts.length)
     texts.forEach((text, index) => expect(warnings[index]).toMatch(text))
   })
+})
+
+it.each([
+  ['2.11.0rc1', '2.11.0'],
+  ['2.11.0+astro.3', '2.11.0'],
+  ['3.3', '3.3'],
+  ['1.10.15', undefined],
+  ['unknown', undefined],
+  [undefined, undefined],
+])('the supported release of %j is %j', (text, release) => {
+  expect(supportedRelease(text, 'airflow')).toBe(release)
 })

@@ -89,6 +89,18 @@ export function parseVersion(text: string, what: keyof typeof NAMES): Version {
   )
 }
 
+/** `2.11.0` for `2.11.0rc1` and `2.11.0+astro.3`. Undefined unless `parseVersion` accepts that release. */
+export function supportedRelease(text: string | undefined, what: keyof typeof NAMES): string | undefined {
+  const [release = ''] = /^\d+\.\d+(?:\.\d+)?/.exec(text ?? '') ?? []
+  try {
+    parseVersion(release, what)
+    return release
+  } catch (error) {
+    if (error instanceof AirflowVersionError) return undefined
+    throw error
+  }
+}
+
 export function isAtLeast(version: Version, floor: Version): boolean {
   const [major, minor, patch] = version
   if (major !== floor[0]) return major > floor[0]

@@ -7,7 +7,7 @@
  * project may write a copy is not decided here.
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
-import { AirflowVersionError, parseVersion } from '../airflow/versions.ts'
+import { supportedRelease } from '../airflow/versions.ts'
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { Reference } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
@@ -155,14 +155,7 @@ function isInRange(value: unknown, least: number, most: number): value is number
 }
 
 function isVersion(value: unknown, what: 'airflow' | 'provider'): value is string {
-  if (!isText(value)) return false
-  try {
-    parseVersion(value, what)
-    return true
-  } catch (error) {
-    if (error instanceof AirflowVersionError) return false
-    throw error
-  }
+  return isText(value) && supportedRelease(value, what) === value
 }
 
 function quoted(value: unknown): string {

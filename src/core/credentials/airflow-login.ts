@@ -12,6 +12,7 @@ import {
   backendKwargs,
   environmentName,
   secretsSettings,
+  supportedRelease,
   takesPathLists,
 } from '../../airflow/index.ts'
 import {
@@ -77,6 +78,7 @@ export async function withAirflowSettings<T>(
   work: (login: AirflowLogin) => Promise<T>,
 ): Promise<T> {
   const { endpoint, project, installed } = options
+  const { airflow = hub.hub.airflow.version, provider = hub.hub.airflow.provider } = installed ?? {}
   const purpose = project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project)
   const role = roleOf(accessOf(hub.hub, hub.target), purpose)
   const files = credentialFiles(makeLoginFolder(hub))
@@ -88,8 +90,9 @@ export async function withAirflowSettings<T>(
     const local = withReadableFolders(hub, {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
       caCert: endpoint.connection.caCert === undefined ? undefined : files.authority,
-      airflowVersion: releaseOf(installed?.airflow) ?? hub.hub.airflow.version,
-      providerVersion: releaseOf(installed?.provider) ?? hub.hub.airflow.provider,
+      // An unsupported version is passed on, and the settings refuse it.
+      airflowVersion: supportedRelease(airflow, 'airflow') ?? airflow,
+      providerVersion: supportedRelease(provider, 'provider') ?? provider,
       agentPort: undefined,
       isWorkerLocal: true,
     })
@@ -103,11 +106,6 @@ export async function withAirflowSettings<T>(
     process.off('exit', remove)
     remove()
   }
-}
-
-/** `2.11.0` for `2.11.0rc1` and `2.11.0+astro.3`. */
-function releaseOf(version = ''): string | undefined {
-  return /^\d+\.\d+(?:\.\d+)?/.exec(version)?.[0]
 }
 
 /** A provider before 4.8 reads only the team's own folder, which lacks what a hub for 4.8 shares with all teams. */

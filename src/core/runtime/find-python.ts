@@ -2,9 +2,10 @@
  * Finds the Python behind a command, and asks it which Airflow it has. Only the user's PATH and active virtualenv count,
  * so a virtualenv that merely is in a repository is never run.
  */
-import { accessSync, closeSync, constants, openSync, readSync, realpathSync, statSync } from 'node:fs'
-import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path'
+import { closeSync, openSync, readSync, realpathSync } from 'node:fs'
+import { basename, dirname, isAbsolute, join } from 'node:path'
 import { parseRecord } from '../../base/json/record.ts'
+import { findProgram, isExecutable } from '../../base/system/programs.ts'
 import { run } from '../../base/system/run.ts'
 
 export const PROVIDER_PACKAGE = 'apache-airflow-providers-hashicorp'
@@ -65,21 +66,6 @@ export async function probeAirflow(
   if (answer === undefined) return undefined
   const version = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined)
   return { airflow: version(answer['airflow']), provider: version(answer['provider']) }
-}
-
-export function findProgram(program: string, env: NodeJS.ProcessEnv): string | undefined {
-  if (program.includes('/')) return [resolve(program)].find(isExecutable)
-  const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => isAbsolute(folder))
-  return folders.map((folder) => join(folder, program)).find(isExecutable)
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.R_OK | constants.X_OK)
-    return statSync(path).isFile()
-  } catch {
-    return false
-  }
 }
 
 function startOf(path: string): string {

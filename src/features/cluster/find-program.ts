@@ -1,6 +1,7 @@
 /** Finds the program of HashiCorp Vault or OpenBao on this machine. Only `programForTestCluster` may download one. */
 import { existsSync } from 'node:fs'
-import { delimiter, isAbsolute, join, resolve } from 'node:path'
+import { resolve } from 'node:path'
+import { findProgram as findOnPath } from '../../base/system/programs.ts'
 import type { ClusterDescription } from '../../core/cluster/description.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
@@ -30,11 +31,7 @@ export async function findProgram(server: Server, env: NodeJS.ProcessEnv): Promi
   const { command, variable } = PROGRAMS[server]
   const named = env[variable]
   if (named) return existsSync(named) ? resolve(named) : undefined
-  const onPath = (env['PATH'] ?? '')
-    .split(delimiter)
-    .flatMap((folder) => (isAbsolute(folder) ? [join(folder, command)] : []))
-    .find((file) => existsSync(file))
-  return onPath ?? (server === 'openbao' ? cachedOpenBao(env) : undefined)
+  return findOnPath(command, env) ?? (server === 'openbao' ? cachedOpenBao(env) : undefined)
 }
 
 /** Why `findProgram` found nothing, and what to do. */

@@ -9,16 +9,11 @@ import {
   type ProgramOptions,
   startProgram,
 } from '../../base/system/program.ts'
+import { findProgram } from '../../base/system/programs.ts'
 import { type AirflowLogin, withAirflowSettings } from '../../core/credentials/airflow-login.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
-import {
-  findProgram,
-  type InstalledAirflow,
-  PROVIDER_PACKAGE,
-  probeAirflow,
-  pythonOf,
-} from '../../core/runtime/find-python.ts'
+import { type InstalledAirflow, PROVIDER_PACKAGE, probeAirflow, pythonOf } from '../../core/runtime/find-python.ts'
 import { describeHolder, type Identity, identify } from '../../core/runtime/identity.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'

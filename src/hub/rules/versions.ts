@@ -1,5 +1,5 @@
 /** Rule: the versions of Airflow and of its HashiCorp provider are well-formed, and this Plenum knows them. */
-import { AirflowVersionError, providerOf } from '../../airflow/index.ts'
+import { supportedRelease } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
 
@@ -10,7 +10,8 @@ export function checkVersions({ draft, findings }: RuleContext): void {
     const written = draft.hub.airflow[key]
     const spot = { path: ['airflow', key], on: 'value' } as const
     if (!/^\d{1,4}\.\d{1,4}(?:\.\d{1,4})?$/.test(written)) findings.error(spot, MALFORMED[key])
-    else if (!IS_SUPPORTED[key](written)) findings.error(spot, TOO_OLD[key])
+    else if (supportedRelease(written, key === 'version' ? 'airflow' : key) === undefined)
+      findings.error(spot, TOO_OLD[key])
     else if (!IS_KNOWN[key](written.split('.').map(Number))) findings.warning(spot, UNKNOWN[key])
   }
 }
@@ -26,19 +27,6 @@ const IS_KNOWN: Readonly<Record<Key, (version: readonly number[]) => boolean>> =
   version: ([major = 0, minor = 0]) => (major === 2 || major === 3) && minor <= KNOWN_AIRFLOW[major],
   provider: ([major = 0, minor = 0]) =>
     major < NEWEST_PROVIDER.major || (major === NEWEST_PROVIDER.major && minor <= NEWEST_PROVIDER.minor),
-}
-
-const IS_SUPPORTED: Readonly<Record<Key, (version: string) => boolean>> = {
-  version: (version) => !/^[01]\./.test(version),
-  provider: (version) => {
-    try {
-      providerOf(version)
-      return true
-    } catch (error) {
-      if (error instanceof AirflowVersionError) return false
-      throw error
-    }
-  },
 }
 
 const MALFORMED: Readonly<Record<Key, Complaint>> = {
