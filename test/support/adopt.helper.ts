@@ -1,8 +1,8 @@
 /** Projects for `plenum adopt` in a temporary folder, which also has the user's configuration folder. */
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { afterAll, vi } from 'vitest'
 import { silent } from '../../src/core/runtime/observer.ts'
 import type { Adoption, AdoptOptions } from '../../src/features/adopt/adopt.ts'
@@ -15,7 +15,9 @@ export const work: string = mkdtempSync(join(tmpdir(), 'plenum-adopt-'))
 export function useProjects(): void {
   useFolder(work)
   vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config'))
-  for (const name of ['VAULT_ADDR', 'VAULT_TOKEN', 'VIRTUAL_ENV']) vi.stubEnv(name, undefined)
+  for (const name of ['VAULT_ADDR', 'VAULT_TOKEN', 'VIRTUAL_ENV', 'CONDA_PREFIX']) vi.stubEnv(name, undefined)
+  const folders = (process.env['PATH'] ?? '').split(delimiter)
+  vi.stubEnv('PATH', folders.filter((folder) => !existsSync(join(folder, 'airflow'))).join(delimiter))
   afterAll(() => void vi.unstubAllEnvs())
 }
 

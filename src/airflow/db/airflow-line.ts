@@ -18,6 +18,26 @@ export interface AirflowLines {
  * 3.3.2 keeps for upgrades. Nothing changed from 2.10.3 to 2.11, so a database does not show which of the two it is.
  */
 const HEADS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['e959f08ac86c', ['2.0']],
+  ['82b7c48c147f', ['2.0']],
+  ['2e42bb497a22', ['2.0']],
+  ['a13f7613ad25', ['2.1']],
+  ['97cdd93827b8', ['2.1']],
+  ['ccde3e26fe78', ['2.1']],
+  ['7b2661a43ba3', ['2.2']],
+  ['be2bfac3da23', ['2.2']],
+  ['587bdf053233', ['2.2']],
+  ['b1b348e02d07', ['2.3']],
+  ['1de7bc13c950', ['2.3']],
+  ['3c94c427fdf6', ['2.3']],
+  ['f5fcbda3e651', ['2.3']],
+  ['ecb43d2a1842', ['2.4']],
+  ['b0d31815b5a6', ['2.4']],
+  ['e07f49787c9d', ['2.4']],
+  ['290244fb8b83', ['2.5']],
+  // Only from 2.6.2 on can Airflow read the backend's settings from a command.
+  ['98ae134e6fff', ['2.6.0', '2.6.1']],
+  ['c804e5c76e3e', ['2.6']],
   ['405de8318b3a', ['2.7']],
   ['10b52ebd31f7', ['2.8']],
   ['88344c1d9134', ['2.8']],

@@ -5,8 +5,8 @@ export const DOCTOR = {
     hint: 'create the file, or correct its path in the compose file',
   },
   'airflow-does-not-read-vault': {
-    happened: 'the project has a plenum.yaml, but Airflow still uses only its environment and its database',
-    hint: 'run `plenum adopt`, or give Airflow the settings that `plenum airflow config` prints; until then, keep the values where they are',
+    happened: 'the project has a plenum.yaml, but none of its files connects Airflow to Vault',
+    hint: 'if Airflow gets its settings elsewhere, as after `--wired`, begin plenum.yaml with `# plenum: ignore airflow-does-not-read-vault -- REASON`. Otherwise `plenum adopt` connects it; until then, keep the values where they are',
   },
   'settings-lost-to-quoting': {
     happened:

@@ -2,11 +2,13 @@
  * Finds the Python behind a command, and asks it which Airflow it has. Only the user's PATH and active virtualenv count,
  * so a virtualenv that merely is in a repository is never run.
  */
-import { closeSync, openSync, readSync, realpathSync } from 'node:fs'
-import { basename, dirname, isAbsolute, join } from 'node:path'
+import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync } from 'node:fs'
+import { basename, delimiter, dirname, isAbsolute, join } from 'node:path'
 import { parseRecord } from '../../base/json/record.ts'
-import { findProgram, isExecutable } from '../../base/system/programs.ts'
+import { repositoryOf } from '../../base/system/git.ts'
+import { findProgram, isExecutable, isInside } from '../../base/system/programs.ts'
 import { run } from '../../base/system/run.ts'
+import { realPath } from './consent-records.ts'
 
 export const PROVIDER_PACKAGE = 'apache-airflow-providers-hashicorp'
 
@@ -66,6 +68,55 @@ export async function probeAirflow(
   if (answer === undefined) return undefined
   const version = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined)
   return { airflow: version(answer['airflow']), provider: version(answer['provider']) }
+}
+
+export interface FoundAirflow extends InstalledAirflow {
+  readonly python: string
+  readonly airflow: string
+}
+
+/** The user's Airflow, for a command that examines `folder`. Runs nothing that its repository contains or names. */
+export async function findAirflow(
+  folder: string,
+  env: NodeJS.ProcessEnv,
+  signal?: AbortSignal,
+): Promise<FoundAirflow | undefined> {
+  const python = findAirflowPython(env)
+  if (python === undefined) return undefined
+  const isForeign = [python, findProgram('airflow', env) ?? python].some((path) => isInRepository(folder, path))
+  const found = isForeign ? listedBeside(python) : await probeAirflow(python, pythonEnv(env, folder), signal)
+  return found?.airflow === undefined ? undefined : { ...found, airflow: found.airflow, python }
+}
+
+/** Reads the versions from the names of a virtualenv's `.dist-info` folders. */
+function listedBeside(python: string): InstalledAirflow {
+  const namesIn = (folder: string): string[] => (existsSync(`${folder}/`) ? readdirSync(folder) : [])
+  const lib = join(dirname(python), '../lib')
+  const names = namesIn(lib).flatMap((one) => namesIn(join(lib, one, 'site-packages')))
+  const version = (name: string): string | undefined => {
+    const pattern = new RegExp(String.raw`^${name.replaceAll('-', '_')}-([\w.+]+)\.dist-info$`)
+    return names.flatMap((one) => pattern.exec(one)?.[1] ?? [])[0]
+  }
+  return { airflow: version('apache-airflow') ?? version('apache-airflow-core'), provider: version(PROVIDER_PACKAGE) }
+}
+
+/** Without Airflow's variables, except the providers' options, and without import paths into the repository. */
+export function pythonEnv(env: NodeJS.ProcessEnv, hubFolder: string): NodeJS.ProcessEnv {
+  const paths = (env['PYTHONPATH'] ?? '').split(delimiter)
+  return {
+    ...Object.fromEntries(Object.entries(env).filter(([name]) => !/^_?AIRFLOW_(?!_PROVIDERS[._])/.test(name))),
+    PYTHONPATH: paths.filter((path) => isAbsolute(path) && !isInRepository(hubFolder, path)).join(delimiter),
+    PYTHONSAFEPATH: '1',
+    // Otherwise macOS ends a forked process that uses the system's proxy settings.
+    OBJC_DISABLE_INITIALIZE_FORK_SAFETY: 'YES',
+  }
+}
+
+/** Whether the path is in the hub's git repository, or in its folder if there is none. */
+export function isInRepository(hubFolder: string, path: string): boolean {
+  const root = repositoryOf(realPath(hubFolder)) ?? realPath(hubFolder)
+  // A virtualenv's interpreter is a link to the system's, so its folder counts too.
+  return [path, realPath(path), realPath(dirname(path))].some((one) => isInside(root, one))
 }
 
 function startOf(path: string): string {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { chmodSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { inEnvironment } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { environmentYaml } from '../../core/cluster/deployment.ts'
 import { setValue, writtenAt } from '../../hub/index.ts'
@@ -52,7 +53,7 @@ export async function chooseWay(
 ): Promise<Way> {
   const { target, environment } = hub
   const { deployment, draft, hasContainers } = project
-  const up = environment === 'dev' ? 'plenum up' : `plenum up -e ${environment}`
+  const up = inEnvironment('plenum up', hub)
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
     throw wrongCall('--vault and --listen are for a compose project without a Vault of its own', 'leave them out')

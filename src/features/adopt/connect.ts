@@ -7,7 +7,7 @@ import { type ComposeWiring, hasAddress } from './model/compose.ts'
 import { composeWords } from './model/deployment.ts'
 import { pinOf, PROVIDER, provideImage, requireProvider } from './model/provider.ts'
 import { formatOf } from './model/settings.ts'
-import { NotWirable } from './model/step.ts'
+import { inEnvironment, NotWirable } from './model/step.ts'
 import { CHART_SECRET, importVaultCommand, KWARGS, requireNoOtherStore, wire, type Wiring } from './model/wiring.ts'
 import { type AirflowSettings, shellQuote } from '../../airflow/index.ts'
 import { environmentName } from '../../airflow/render.ts'
@@ -30,6 +30,7 @@ import { HOST_OF_CONTAINERS } from '../../core/runtime/container-listener.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { isLoopback } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { requireRunnable, startOnHost } from './on-host.ts'
 import { processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
@@ -64,7 +65,9 @@ export async function connect(
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
   const address = endpoint.airflowAddress ?? endpoint.address
   const wasWired = processesOf(project, survey.stores).every(({ readsHub }) => readsHub)
+  const isRun = deployment.kind === 'elsewhere'
   const refusal = draft.refusalOf('wiring', () => {
+    if (isRun) requireRunnable(project, survey, address)
     requireWirable(project, survey, options, role)
     const wiring: Wiring = {
       ...readerOf(project, way, role),
@@ -82,7 +85,8 @@ export async function connect(
       const base = COMPOSE_NAMES.find((name) => existsSync(project.at(posix.join(deployment.home, name))))
       if (base !== undefined) hideFromCompose(draft, deployment.files[0] ?? '', base, wiring.airflow)
     }
-    wire(draft, wiring)
+    if (!isRun) wire(draft, wiring)
+    else draft.remarks.push({ where: 'Airflow', text: 'it gets the values that move only if `plenum run` starts it' })
     if (service !== undefined) draft.setVariable(KEYS, service.path)
     if (
       service !== undefined &&
@@ -106,19 +110,19 @@ export async function connect(
   })
   if (refusal !== undefined) return refusal
   const { kwargs } = airflowCredentialFiles(hub, role)
-  const start = {
-    compose: [`${compose} up -d --build`],
-    astro: ['astro dev start  # or restart, if it runs'],
-    helm: [
-      ...(role.login === undefined
-        ? [`kubectl create secret generic ${CHART_SECRET} --from-file ${shellQuote(kwargs)}`]
-        : []),
-      '# upgrade the release',
-    ],
-    cfg: [`pip install ${shellQuote(PROVIDER + pinOf(knownProvider(survey)))}`, '# restart Airflow'],
-    elsewhere: [],
-  }[deployment.kind]
-  const cd = deployment.home === '.' ? [] : [`cd ${shellQuote(deployment.home)}`]
+  // A function, because the env files are not final yet.
+  const start = (): string[] => {
+    if (isRun) return startOnHost(project, survey, inEnvironment('plenum run', hub))
+    if (deployment.kind === 'compose') return [`${compose} up -d --build`]
+    if (deployment.kind === 'astro') return ['astro dev start  # or restart, if it runs']
+    if (deployment.kind === 'cfg')
+      return [...installProvider(survey, knownProvider(survey)), ...startOnHost(project, survey)]
+    const secret = `kubectl create secret generic ${CHART_SECRET} --from-file ${shellQuote(kwargs)}`
+    return [...(role.login === undefined ? [secret] : []), '# upgrade the release']
+  }
+  const cd = deployment.home === '.' || deployment.kind === 'cfg' ? [] : [`cd ${shellQuote(deployment.home)}`]
+  // `plenum run` starts the embedded server itself.
+  const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
   const isInUse = service !== undefined && existsSync(kwargs)
   // A service that is in use has newer values than the embedded store, so it only gets what has changed.
   const fill = (line: string, changed: readonly string[]): string[] => {
@@ -127,8 +131,8 @@ export async function connect(
   }
   const next = (changed: readonly string[]): string[] => [
     ...cd,
-    ...way.next.flatMap((line) => fill(line, changed)),
-    ...start,
+    ...vault.flatMap((line) => fill(line, changed)),
+    ...start(),
   ]
   return { ...way, isInUse, environment: hub.environment, next }
 }
@@ -136,8 +140,6 @@ export async function connect(
 function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {
   const { deployment, draft } = project
   const { hub, target } = survey.early
-  if (deployment.kind === 'elsewhere')
-    throw new NotEditable('no compose file, Astro project, chart values or airflow.cfg here start it')
   if (hub.teams !== undefined) throw new NotEditable('each team needs settings of its own')
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
     throw new NotEditable('it is to read through `plenum agent`, which you have to start beside it')
@@ -161,7 +163,7 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
     throw new NotWirable(`${exporter.path} sets a secrets backend. Import its secrets, and remove that line`, [
       'plenum adopt --allow-dirty',
     ])
-  const isKnown = options.airflowVersion !== undefined || survey.examination.airflow !== undefined
+  const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.examination.airflow) !== undefined
   if (deployment.kind === 'astro' && !isKnown)
     throw new NotWirable(
       'the Dockerfile does not show the version of Airflow, on which the names of the services depend',
@@ -174,11 +176,10 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
   const guess = looksOld ? 'its airflow.cfg looks older than 2.7 (if it is not, give --airflow-version), and ' : ''
   if (looksOld || !readsKwargsCommand(hub.airflow.version))
     throw new NotWirable(
-      `${guess}before version 2.6.2 it cannot read its credentials from a file, so it needs them in its environment`,
+      `${guess}before version 2.6.2 it cannot read its credentials from a file, so \`plenum run\` has to start it`,
       [
-        `pip install ${PROVIDER}`,
-        'plenum up --detach',
-        `set -a; . .plenum/airflow.env; ${KWARGS}="$(cat ${shellQuote(project.pathOf(airflowCredentialFiles(survey.early, role).kwargs))})"; set +a`,
+        ...installProvider(survey, undefined),
+        ...startOnHost(project, survey, inEnvironment('plenum run', survey.early)),
         'plenum adopt --allow-dirty --wired',
       ],
     )
@@ -251,6 +252,10 @@ function isUsed(project: Project, { examination, facts, code }: Survey, server: 
 
 function knownProvider({ hub, early }: Survey): string | undefined {
   return hub.doubts.length === 0 ? early.hub.airflow.provider : undefined
+}
+
+function installProvider({ installed }: Survey, version: string | undefined): string[] {
+  return installed?.provider === undefined ? [`pip install ${shellQuote(PROVIDER + pinOf(version))}`] : []
 }
 
 function provide(project: Project, survey: Survey, compose: string): void {

@@ -13,6 +13,7 @@ import type { EnvSource } from '../../hub/index.ts'
 import { type Container, type FoundEntry, ImportError, type Reading } from '../../sources/read/index.ts'
 import type { ConsentOptions } from '../../core/runtime/consent.ts'
 import { type DatabaseSource, findDatabase, readDatabase, requireDatabaseConsent } from '../import/index.ts'
+import { airflowHomeOf } from './on-host.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 
@@ -33,11 +34,11 @@ export interface DatabaseOptions extends ConsentOptions {
   readonly signal: AbortSignal
 }
 
-/** With `skips`, only an export is read. */
+/** With `skips`, only an export is read. `isInstalled`: the project's Airflow is the one on this machine. */
 export async function readProjectDatabase(
   project: Project,
   options: DatabaseOptions,
-  skips: boolean,
+  { skips, isInstalled }: { readonly skips: boolean; readonly isInstalled: boolean },
 ): Promise<Database> {
   // A command that has failed leaves an empty file.
   const isExported = EXPORTS.every((file) => (statSync(project.at(file), { throwIfNoEntry: false })?.size ?? 0) > 0)
@@ -45,7 +46,7 @@ export async function readProjectDatabase(
     isExported ? { state: 'exported' } : { state: 'unread', why, exports: exportCommands(project) }
   if (skips) return { state: isExported ? 'exported' : 'skipped' }
   try {
-    const source = await locateDatabase(project, options)
+    const source = await locateDatabase(project, options, isInstalled)
     if (source === undefined) return { state: 'none' }
     if (typeof source === 'string') return unread(source)
     await requireDatabaseConsent(project.folder, source.target, { ...options, processEnv: project.env.all() })
@@ -62,12 +63,14 @@ export async function readProjectDatabase(
 async function locateDatabase(
   project: Project,
   { mayRun }: DatabaseOptions,
+  isInstalled: boolean,
 ): Promise<DatabaseSource | string | undefined> {
   const { kind, home } = project.deployment
   // The Astro CLI chooses the port at each start, and another project may have the usual one.
   if (kind === 'astro') return 'the Astro CLI runs it'
   const cfg = project.settings.find((path) => formatOf(path) === 'cfg')
-  const airflowHome = project.at(cfg === undefined ? home : `${cfg}/..`)
+  const usedHome = kind === 'elsewhere' && isInstalled ? airflowHomeOf(project) : undefined
+  const airflowHome = usedHome ?? project.at(cfg === undefined ? home : `${cfg}/..`)
   const environment = processesOf(project, NO_STORES).find(({ runsDags }) => runsDags)?.environment
   const env: EnvSource = {
     get(name) {
@@ -79,6 +82,8 @@ async function locateDatabase(
   const dsn = readDsn(source.target.dsn)
   if (dsn.kind === 'sqlite') {
     if (existsSync(dsn.path)) return source
+    // That Airflow has not made its database yet.
+    if (usedHome !== undefined && dsn.path === join(usedHome, 'airflow.db')) return undefined
     if (kind === 'cfg')
       return existsSync(join(airflowHome, 'airflow.db'))
         ? `${cfg} names another file than the airflow.db beside it`

@@ -1,7 +1,8 @@
 /** Chooses the entries of an adoption, and edits the code so that it asks for them. */
 import { isAcceptedRead } from './model/accepted.ts'
+import type { Remark } from './model/draft.ts'
 import { OldValues, sourcesOf } from './model/needs.ts'
-import { type AirflowProcess, readingCode } from '../../sources/clean-up/index.ts'
+import { type AirflowProcess, caselessKey, readingCode } from '../../sources/clean-up/index.ts'
 import { type CodeEdits, editDagCode, type EditOptions, READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import {
@@ -12,6 +13,7 @@ import {
   type Reading,
   type Selection,
 } from '../../sources/read/index.ts'
+import { groupBy } from '../../base/collections/groups.ts'
 import { selectWith } from '../import/index.ts'
 import type { Survey } from './survey.ts'
 
@@ -55,10 +57,11 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
       kind === 'name' ? environment.get(name)?.reveal() === data.reveal()['value'] : environment.has(name),
     )
   const values = new OldValues(readings, first.entries, reachesAirflow)
+  const versions = [early.hub.airflow.version, survey.installed?.airflow]
   const edits = input.editsCode
     ? await editDagCode(input.code, {
         // The imports of Airflow 2 work on both, so they serve where the version is a guess.
-        airflow: early.hub.airflow.version.startsWith('2') || hub.doubts.length > 0 ? 2 : 3,
+        airflow: versions.some((one) => one?.startsWith('2')) || hub.doubts.length > 0 ? 2 : 3,
         ...(moves ? values.names() : {}),
         stays: (read) => isAcceptedRead(examination.silenced, read),
         readers: readingCode(input.code),
@@ -94,6 +97,18 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
     }),
   ]
   return { selection: { ...rest, entries }, edits, code, moved }
+}
+
+/** Explains each environment variable that becomes several entries. */
+export function spellingRemarks(entries: readonly ImportedEntry[], { asked }: Survey): Remark[] {
+  const fromVariables = entries.filter((entry) => entry.kind !== 'secret' && namesOf(entry).length > 0)
+  return [...groupBy(fromVariables, caselessKey).values()].flatMap((all) => {
+    if (all.length < 2) return []
+    const spellings = all.map(({ id }) => `${id} (${asked.get(id.toUpperCase())?.get(id) ?? 'already defined'})`)
+    const text =
+      'stored under each spelling that may be looked up, because Vault is case-sensitive and the environment variable was not'
+    return { where: spellings.join(' and '), text }
+  })
 }
 
 /** The environment variables that an entry comes from. */

@@ -79,7 +79,7 @@ export async function loadDags(project: Project, options: LoadOptions): Promise<
 }
 
 /** The folder that a service mounts under this name, else the one beside the deployment, else the one that has the code. */
-function folderOf(project: Project, name: string, files: readonly string[]): string {
+export function folderOf(project: Project, name: string, files: readonly string[]): string {
   const mounts = project.airflow().flatMap((one) => (one.runsDags ? one.mounts : []))
   const beside = join(project.at(project.deployment.home), name)
   const withCode = files.flatMap((file) => new RegExp(`^(?:.*?/)??${name}(?=/)`).exec(file)?.[0] ?? [])

@@ -19,7 +19,7 @@ import { HUB_FILE, type OpenHub, openHubText } from '../../core/runtime/open-hub
 import { NOTHING_RECOVERED, recoverInClone } from './clone.ts'
 import { compareLookups } from './compare.ts'
 import { connect, type Connection, type ConnectOptions } from './connect.ts'
-import { chooseEntries, type ChosenEntries } from './entries.ts'
+import { chooseEntries, type ChosenEntries, spellingRemarks } from './entries.ts'
 import { removeLeftovers } from './leftovers.ts'
 import { type Process, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
@@ -94,8 +94,14 @@ async function attempt(
   const { code, stores } = survey
   const project = survey.open()
   const { draft } = project
-  // With --overwrite the files are right, and what Vault has does not count.
-  const before = processesOf(project, options.overwrite === true ? { ...stores, vault: new Map() } : stores)
+  // No file shows that `plenum run` gives Airflow what Vault has already.
+  const isRun = project.deployment.kind === 'elsewhere' && limits.refusal === undefined && !skip.includes('wiring')
+  const before = processesOf(project, {
+    ...stores,
+    isWired: stores.isWired || (isRun && stores.vault.size > 0),
+    // With --overwrite the files are right, and what Vault has does not count.
+    vault: options.overwrite === true ? new Map() : stores.vault,
+  })
   const wasWired = before.every(({ readsHub }) => readsHub)
   const containers = project.containers()
   const takesValues = !skip.includes('secrets')
@@ -127,6 +133,7 @@ async function attempt(
   const known = wasWired ? survey.hub.current?.hub.entries.map(({ id }) => id) : undefined
   const own = chosen.selection.entries.filter(({ kind, id }) => kind !== 'secret' || (known?.includes(id) ?? true))
   const entries = [...new Map([...recovered.entries, ...own].map((one) => [`${one.kind}:${one.id}`, one])).values()]
+  draft.remarks.push(...spellingRemarks(entries, survey))
   const opened: OpenedImport = {
     ...survey.sources,
     readings: survey.readings,

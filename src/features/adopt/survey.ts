@@ -10,7 +10,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import { type Examination, examineWithFacts, type Facts } from '../doctor/index.ts'
 import type { DeclaredEntry } from '../../hub/index.ts'
-import type { FoundEntry, Reading, SpellingRules } from '../../sources/read/index.ts'
+import { type FoundEntry, type Reading, type SpellingRules, versionsAt } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, VaultError } from '../../vault/index.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
@@ -22,7 +22,8 @@ import {
   type ReadSources,
 } from '../import/index.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
-import { HUB_FILE, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { findAirflow, type FoundAirflow } from '../../core/runtime/find-python.ts'
+import { HUB_FILE, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { type Database, type DatabaseOptions, EXPORTS, isFreshExport, readProjectDatabase } from './database.ts'
 import { NO_STORES, processesOf, type Stores } from './processes.ts'
@@ -47,6 +48,8 @@ export interface Survey {
   readonly open: () => Project
   readonly examination: Examination
   readonly facts: Facts
+  /** The Airflow on PATH or in the active virtualenv, unless the project has its own in containers. */
+  readonly installed: FoundAirflow | undefined
   readonly code: readonly CodeFile[]
   /** Code that Airflow gets, and Plenum could not read. */
   readonly unseen: readonly string[]
@@ -80,11 +83,14 @@ export async function surveyProject(path: string, deployment: Deployment, option
       `there is no ${HUB_FILE} yet, so Airflow cannot be reading its Vault`,
       'run `plenum adopt --skip wiring`, give Airflow what `plenum airflow config` prints, and then use --wired',
     )
+  const isOnHost = ['cfg', 'elsewhere'].includes(deployment.kind) && !facts.hasAirflowImage
+  const installed = isOnHost ? await findAirflow(first.folder, first.env.all(), signal) : undefined
   const accepted = acceptedEntries(examination.silenced, first.settings).map(({ pattern }) => pattern)
   const asGiven: ImportOptions = {
     ...options,
     hub: path,
     seenVersion: examination.airflow,
+    installedVersions: versionsAt(shown(installed?.python ?? ''), installed),
     except: [...(options.except ?? []), ...accepted, 'name:VAULT_DEV_*', 'name:BAO_DEV_*'],
     // A repository for Composer or MWAA has DAGs alone.
     mayBeEmpty: true,
@@ -94,7 +100,10 @@ export async function surveyProject(path: string, deployment: Deployment, option
     names: 'secrets',
     spelling: 'lower',
   }
-  const database = await readProjectDatabase(first, options, skip.includes('database'))
+  const database = await readProjectDatabase(first, options, {
+    skips: skip.includes('database'),
+    isInstalled: installed !== undefined,
+  })
   const exports = database.state === 'exported' ? EXPORTS.map((file) => join(path, file)) : []
   const sources = await readLocalSources('folder', [join(path, deployment.home)], { ...asGiven, exports }, signal)
   const rows = database.state === 'read' ? [database.reading] : []
@@ -126,6 +135,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     open,
     examination,
     facts,
+    installed,
     code,
     unseen,
     sources,

@@ -5,7 +5,7 @@
  */
 import { resolve } from 'node:path'
 import type { Held } from './model/movable.ts'
-import { NotWirable, someOf, type Step } from './model/step.ts'
+import { inEnvironment, NotWirable, someOf, type Step } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { caselessKey, isTest, readingCode } from '../../sources/clean-up/index.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
@@ -61,7 +61,10 @@ function repeated(items: readonly Item[], { skip = [], except = [], wired }: Pla
   }
 }
 
-function* wiring({ refusal, connection, project, after }: Planned, { skip = [], wired }: PlanOptions): Generator<Item> {
+function* wiring(
+  { refusal, connection, project, after, hub }: Planned,
+  { skip = [], wired }: PlanOptions,
+): Generator<Item> {
   const byHand = [`plenum airflow config${project.hasContainers ? ' compose' : ''}`, `${AGAIN} --wired`]
   if (refusal !== undefined && after.some(({ readsHub }) => !readsHub)) {
     const commands = refusal instanceof NotWirable ? refusal.commands : byHand
@@ -86,8 +89,20 @@ function* wiring({ refusal, connection, project, after }: Planned, { skip = [], 
       after.some(({ readsHub }) => !readsHub) && refusal === undefined ? ' Airflow does not read Vault yet.' : ''
     yield ['notes', 'skipped', `Skipped: ${skip.join(', ')}.${unwired}`]
   }
+  if (connection !== undefined && project.deployment.kind === 'elsewhere')
+    yield [
+      'notes',
+      'wiring',
+      'Airflow reads Vault only when `plenum run` starts it. Put `plenum run --` before each airflow command. An Airflow that is deployed elsewhere needs the settings of `plenum airflow config`',
+    ]
   if (wired === true)
-    yield ['notes', 'skipped', "With --wired, Airflow's settings were not checked", 'plenum verify --airflow PYTHON']
+    yield [
+      'notes',
+      'skipped',
+      "With --wired, Airflow's settings were not checked. This checks that its provider can read Vault",
+      ...(hub.target.kind === 'embedded' ? [inEnvironment('plenum up --detach', hub)] : []),
+      inEnvironment('plenum verify --airflow PYTHON', hub),
+    ]
 }
 
 /** An unread database matters if the code needs an id that no file has. */
@@ -133,7 +148,10 @@ function* database(
     ]
 }
 
-function* values({ held, copies, survey, opened, connection }: Planned, options: PlanOptions): Generator<Item> {
+function* values(
+  { held, copies, survey, opened, connection, project }: Planned,
+  options: PlanOptions,
+): Generator<Item> {
   const { except = [], skip = [] } = options
   if (skip.includes('secrets')) return
   if (except.length > 0) yield ['notes', 'skipped', `Left where they are, by --except: ${someOf(except)}`]
@@ -149,8 +167,20 @@ function* values({ held, copies, survey, opened, connection }: Planned, options:
       `Not imported, because a lookup would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Give all services the same value and run adopt again, or accept that`,
       [AGAIN, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
+  // Nothing tells whether this Airflow was started with `plenum run` so far, and so which value it has used.
+  const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
+  const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
+  const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))
+  if (hidden.length > 0)
+    yield [
+      'left',
+      'value',
+      `Vault has another value for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}, and \`plenum run\` gives Airflow that one. Delete the line, or replace Vault's value`,
+      `${AGAIN} --overwrite`,
+    ]
   const byText = new Map<string, Held[]>()
-  for (const one of wanted) if (!['differs', 'unchecked'].includes(one.reason)) append(byText, one.text, one)
+  for (const one of wanted)
+    if (!['differs', 'unchecked'].includes(one.reason) && !hidden.includes(one)) append(byText, one.text, one)
   for (const [text, all] of byText)
     yield ['notes', 'value', `Not imported: ${someOf(all.map(({ id, where }) => `${id} (${where})`))}: ${text}`]
   if (copies.length > 0)
@@ -185,9 +215,7 @@ function* values({ held, copies, survey, opened, connection }: Planned, options:
       'left',
       'value',
       `plenum.yaml declares ${ids}, and neither this Vault nor a file here has the value. Complete .env, fetch the history if the clone is shallow, and run adopt again. Or add them once Vault runs`,
-      ...lacking.map(
-        ({ kind, id }) => `plenum add ${kind} ${shellQuote(id)}${environment === 'dev' ? '' : ` -e ${environment}`}`,
-      ),
+      ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
     ]
 }
 
@@ -248,10 +276,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
       'notes',
       'undefined',
       'These files have connections or variables, and were not read. If one has the values that this Airflow uses',
-      ...files.map(
-        (file) =>
-          `plenum import airflow-export ${shellQuote(file)}${environment === 'dev' ? '' : ` -e ${environment}`}`,
-      ),
+      ...files.map((file) => inEnvironment(`plenum import airflow-export ${shellQuote(file)}`, { environment })),
     ]
   const groups: readonly (readonly [string, (one: Undefined) => boolean])[] = [
     [
@@ -310,7 +335,7 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
     yield [
       'notes',
       'deployment',
-      `Only the Airflow of ${someOf(project.deployment.files)} was changed. These other deployments do not get what has moved to Vault: ${someOf(unchanged)}`,
+      `Only the Airflow of ${someOf(project.deployment.files) || 'this machine'} was changed. These other deployments do not get what has moved to Vault: ${someOf(unchanged)}`,
     ]
 }
 

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type DoctorFinding, examine } from '../doctor/index.ts'
 import { accessOf, centralReader, roleOf } from '../../hub/index.ts'
-import { kwargsOnThisMachine } from '../../core/credentials/airflow-files.ts'
+import { airflowCredentialFiles, kwargsOnThisMachine } from '../../core/credentials/airflow-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
@@ -33,7 +33,10 @@ type ProofOptions = Pick<PlanOptions, 'observer' | 'signal'> & { readonly airflo
 export async function loadBefore(planned: Planned, options: ProofOptions): Promise<LoadedDags | undefined> {
   const { before, hub } = planned
   if (options.airflow === undefined) return undefined
-  if (!before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
+  // After `init` and `add`, Airflow has no credentials yet, and would not start with the backend.
+  const { kwargs } = airflowCredentialFiles(hub, roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)))
+  const lacksLogin = hub.target.kind === 'embedded' && !existsSync(kwargs)
+  if (lacksLogin || !before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
   return withVault({
     hub,
     port: 0,

@@ -113,7 +113,7 @@ function locate({ hub }: ImportOptions): FoundHub {
 }
 
 function versionsOf(
-  { airflowVersion, provider, seenVersion }: ImportOptions,
+  { airflowVersion, provider, seenVersion, installedVersions = [] }: ImportOptions,
   said: readonly DetectedVersion[],
 ): ChosenVersions {
   const isSaid = said.some(({ of, versions }) => of === 'airflow' && versions.length > 0)
@@ -121,7 +121,7 @@ function versionsOf(
     isSaid || seenVersion === undefined ? [] : [{ of: 'airflow', versions: [seenVersion], where: 'the project' }]
   try {
     if (provider !== undefined) providerOf(provider)
-    return chooseVersions([...said, ...seen], { airflow: airflowVersion, provider })
+    return chooseVersions([...installedVersions, ...said, ...seen], { airflow: airflowVersion, provider })
   } catch (cause) {
     if (!(cause instanceof AirflowVersionError)) throw cause
     throw new CommandError('call-wrong', cause.message, { status: 2, cause })

@@ -15,6 +15,7 @@ export {
   databaseOf,
   type DatabaseOptions,
   type DatabaseSource,
+  defaultAirflowHome,
   findDatabase,
   openForWriting,
   readDatabase,

@@ -1,5 +1,5 @@
 /** The options of `plenum import`, named as on the command line. */
-import type { SourceKind, SpellingRules } from '../../sources/read/index.ts'
+import type { DetectedVersion, SourceKind, SpellingRules } from '../../sources/read/index.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
 
 /** `folder` means every source that a folder has. */
@@ -35,6 +35,8 @@ export interface ImportOptions extends HubOptions {
   readonly airflowVersion?: string
   /** The version of Airflow that other files of the project show. It counts where no source shows one. */
   readonly seenVersion?: string | undefined
+  /** The versions that are installed on this machine. They count before those of the sources. */
+  readonly installedVersions?: readonly DetectedVersion[]
   readonly provider?: string
   readonly port?: number
   readonly all?: boolean

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { wrongCall } from '../../base/findings/failure.ts'
-import { findAirflowPython, probeAirflow } from '../../core/runtime/find-python.ts'
+import { findAirflow } from '../../core/runtime/find-python.ts'
 import { readKnownStores, writeKnownStores } from '../../core/runtime/known-stores.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { type FoundHub, nearestHub, openHubText, shown } from '../../core/runtime/open-hub.ts'
@@ -11,10 +11,10 @@ import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process
 import { addToIgnoreFile, keepOutOfImages } from '../../core/runtime/run-folder.ts'
 import { hasStore, homesIn } from '../../core/runtime/store-location.ts'
 import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
+import { chooseVersions, versionsAt } from '../../sources/read/index.ts'
 import { type Facts, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { hubNameOf } from '../import/index.ts'
 import { type NewHub, newHubText } from './template.ts'
-import { findVersions } from './versions.ts'
 
 export interface InitOptions extends ProcessEnvOptions {
   /** Default: from the name of the folder. */
@@ -44,13 +44,16 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
     throw wrongCall(`${shown(nearest)} is not a folder`, 'give --hub the folder for the new hub')
   const env = processEnvOf(options)
   const facts = existsSync(folder) ? await gatherFacts(projectFiles(folder, env)) : undefined
-  const python = findAirflowPython(env)
-  const installed = python === undefined ? undefined : await probeAirflow(python, env, options.signal)
+  const installed = facts?.hasAirflowImage === true ? undefined : await findAirflow(folder, env, options.signal)
   options.signal?.throwIfAborted()
-  const versions = findVersions([
-    { name: shown(python ?? ''), airflow: installed?.airflow, provider: installed?.provider },
-    { name: "the project's files", airflow: facts?.airflow, provider: facts?.provider },
-  ])
+  const { airflow, provider, sources } = chooseVersions(
+    [...versionsAt(shown(installed?.python ?? ''), installed), ...versionsAt("the project's files", facts)],
+    { airflow: undefined, provider: undefined },
+  )
+  const versions = {
+    airflow: { version: airflow, source: sources.airflow },
+    provider: { version: provider, source: sources.provider },
+  }
   const outerHub = nearestHub(dirname(folder))?.file
   const store = `${name.slice(0, 50)}-${randomBytes(4).toString('hex')}`
   return {

@@ -1,12 +1,17 @@
 /** The plenum.yaml of a new hub. Pure. */
 import { quotedKey, quotedText } from '../../hub/index.ts'
-import type { FoundVersions } from './versions.ts'
+
+export interface FoundVersion {
+  readonly version: string
+  /** Undefined if the version is assumed. */
+  readonly source: string | undefined
+}
 
 export interface NewHub {
   readonly name: string
   readonly project: string
   readonly store: string
-  readonly versions: FoundVersions
+  readonly versions: Readonly<Record<'airflow' | 'provider', FoundVersion>>
 }
 
 export function newHubText({ name, project, store, versions: { airflow, provider } }: NewHub): string {

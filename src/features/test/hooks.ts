@@ -1,16 +1,13 @@
 /** Runs `hook-program.ts` in a Python that has Airflow, and turns its answers into test results. */
-import { delimiter, dirname, isAbsolute } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
-import { repositoryOf } from '../../base/system/git.ts'
-import { isInside } from '../../base/system/programs.ts'
 import { run, type RunResult } from '../../base/system/run.ts'
 import { type AirflowLogin, withAirflowSettings } from '../../core/credentials/airflow-login.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { realPath } from '../../core/runtime/consent-records.ts'
+import { pythonEnv } from '../../core/runtime/find-python.ts'
 import { withBackendToken } from './backend-token.ts'
 import { ANSWER_MARK, HOOK_PROGRAM } from './hook-program.ts'
 import { addressOf } from './model/address.ts'
@@ -78,25 +75,6 @@ export async function callHooks(session: Session, order: HookOrder): Promise<Map
   throw new CommandError('python-backend-broken', `${python} could not run Airflow's hooks: ${reason}`, {
     hint: 'name another interpreter with --airflow, or use the built-in tests with --no-airflow',
   })
-}
-
-/** Without Airflow's variables, except the providers' options, and without import paths into the repository. */
-export function pythonEnv(env: NodeJS.ProcessEnv, hubFolder: string): NodeJS.ProcessEnv {
-  const paths = (env['PYTHONPATH'] ?? '').split(delimiter)
-  return {
-    ...Object.fromEntries(Object.entries(env).filter(([name]) => !/^_?AIRFLOW_(?!_PROVIDERS[._])/.test(name))),
-    PYTHONPATH: paths.filter((path) => isAbsolute(path) && !isInRepository(hubFolder, path)).join(delimiter),
-    PYTHONSAFEPATH: '1',
-    // Otherwise macOS ends a forked process that uses the system's proxy settings.
-    OBJC_DISABLE_INITIALIZE_FORK_SAFETY: 'YES',
-  }
-}
-
-/** Whether the path is in the hub's git repository, or in its folder if there is none. */
-export function isInRepository(hubFolder: string, path: string): boolean {
-  const root = repositoryOf(realPath(hubFolder)) ?? realPath(hubFolder)
-  // A virtualenv's interpreter is a link to the system's, so its folder counts too.
-  return [path, realPath(path), realPath(dirname(path))].some((one) => isInside(root, one))
 }
 
 /** A string says why the hook could not test the connection. */

@@ -9,11 +9,17 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { inSession } from '../../core/entries/find.ts'
 import { TRUST_HINT } from '../../core/runtime/consent.ts'
-import { findAirflowPython, PROVIDER_PACKAGE, probeAirflow } from '../../core/runtime/find-python.ts'
+import {
+  findAirflowPython,
+  isInRepository,
+  PROVIDER_PACKAGE,
+  probeAirflow,
+  pythonEnv,
+} from '../../core/runtime/find-python.ts'
 import { type OperationOptions, warn, withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
-import { callHooks, isInRepository, judgeAnswer, type LocalAirflow, pythonEnv } from './hooks.ts'
+import { callHooks, judgeAnswer, type LocalAirflow } from './hooks.ts'
 import { type Found, type Lookup, lookUp, type Selection } from './lookup.ts'
 import { shownAddress } from './model/address.ts'
 import { USE_AIRFLOW } from './model/database.ts'

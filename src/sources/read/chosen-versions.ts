@@ -8,6 +8,8 @@ import type { DetectedVersion } from './found.ts'
 export interface ChosenVersions {
   readonly airflow: string
   readonly provider: string
+  /** The source of each version. Undefined if it is assumed or given. */
+  readonly sources: Readonly<Record<DetectedVersion['of'], string | undefined>>
   /** What is uncertain about the two versions, and how to settle it. */
   readonly doubts: readonly { readonly text: string; readonly hint: string }[]
 }
@@ -21,7 +23,7 @@ const HINTS = {
   provider: '`airflow providers list` shows it: give it with --provider, or correct airflow.provider in plenum.yaml',
 } as const
 
-/** Chooses the versions. `given` are those that the caller names; they win. */
+/** Chooses the versions. `given` are those that the caller names; they win. Then the first source does. */
 export function chooseVersions(
   said: readonly DetectedVersion[],
   given: { readonly airflow: string | undefined; readonly provider: string | undefined },
@@ -38,6 +40,7 @@ export function chooseVersions(
   const guess = { text: `${unsure}; the new plenum.yaml guesses ${chosen.airflow}`, hint: HINTS.airflow }
   return {
     ...chosen,
+    sources: { airflow: airflow.where || undefined, provider: pinned.where || undefined },
     doubts: [
       ...(unsure === undefined ? [] : [guess]),
       ...contradiction(airflow, 'airflow', chosen.airflow),

@@ -5,6 +5,7 @@
  * Invariant: a tag counts only for images whose tag is known to be Airflow's version. People may number their own
  * images otherwise.
  */
+import { supportedRelease } from '../../airflow/index.ts'
 import { decodeText, type TextFile } from './text-files.ts'
 import type { DetectedVersion } from './found.ts'
 
@@ -53,4 +54,15 @@ export function requiredVersions(file: TextFile): DetectedVersion[] {
   return decodeText(file)
     .text.split(/\r?\n/)
     .flatMap((line, index) => pinnedVersions(line.replace(/(?:^|\s)#.*$/, ''), `${file.shown}:${index + 1}`))
+}
+
+/** The supported versions among those that one place has, such as a Python environment. */
+export function versionsAt(
+  where: string,
+  found: Readonly<Record<DetectedVersion['of'], string | undefined>> | undefined,
+): DetectedVersion[] {
+  return (['airflow', 'provider'] as const).flatMap((of) => {
+    const version = supportedRelease(found?.[of], of)
+    return version === undefined ? [] : { of, versions: [version], where }
+  })
 }

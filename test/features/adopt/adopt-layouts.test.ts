@@ -329,7 +329,9 @@ it('ends with a numbered list and status 1 where it cannot wire, and with status
   const { status, text } = await plenumIn(folder, 'adopt', '--yes')
   expect([status, text]).toEqual([
     1,
-    expect.stringMatching(/\nNot adopted:\n {2}1\. Airflow does not read Vault yet.*\n.*airflow config\n.*--wired\n$/),
+    expect.stringMatching(
+      /\nNot adopted:\n {2}1\. Airflow does not read Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n$/,
+    ),
   ])
   expect(text).not.toMatch(/Adopted\.|no result changes|verified/)
   const skipped = await plenumIn(folder, 'adopt', '--yes', '--skip', 'wiring')

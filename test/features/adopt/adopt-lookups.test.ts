@@ -40,6 +40,10 @@ it.each([
   const done = await adopt(project({ ...BASE, ...code }), DRY)
   expect(idsOf(done).toSorted()).toEqual(ids.map((id) => `variable:${id}`))
   expect(done.files.find(({ path }) => path === '.env')?.diff).toContain('is in Vault')
+  const explained = done.remarks.filter(({ text }) => text.includes('each spelling'))
+  expect(explained.map(({ where }) => where.split(' and ').toSorted())).toEqual(
+    ids.length === 1 ? [] : [ids.map((id) => `${id} (dags/pit.py)`)],
+  )
 })
 
 it('spells a connection as a setting of Airflow names it', async () => {

@@ -142,7 +142,13 @@ it('edits lists and braces, and keeps a dev server that another service uses', a
 
 it('wires the airflow.cfg of an Airflow that has no database yet', async () => {
   const folder = project({ '.env': SMALL['.env'], 'airflow.cfg': '[secrets]\n# which\nbackend =\nbackend_kwargs =\n' })
-  expect(await adopt(folder, YES)).toMatchObject({ adopted: true, findings: [] })
+  const { adopted, findings, next } = await adopt(folder, YES)
+  expect([adopted, findings]).toEqual([true, []])
+  expect(next.slice(-3)).toEqual([
+    'set -a; . ./.env; set +a',
+    'export AIRFLOW_HOME="$PWD"',
+    expect.stringMatching(/^airflow standalone/),
+  ])
   expect(filesOf(folder)['airflow.cfg']).toMatch(
     /^\[secrets\]\nbackend_kwargs_cmd = cat \S+\n# which\nbackend = \S+VaultBackend\n$/,
   )
@@ -303,7 +309,8 @@ it('takes --wired only once there is a hub, and leaves the settings then', async
   const folder = project(SMALL)
   await expect(adopt(folder, { ...YES, wired: true })).rejects.toMatchObject({ code: 'call-wrong' })
   await adopt(folder, { ...YES, skip: ['wiring', 'proof'] })
-  const { files, proof } = await adopt(folder, { ...YES, wired: true })
+  const { files, proof, notes } = await adopt(folder, { ...YES, wired: true })
+  expect(notes[0]?.commands).toEqual(['plenum up --detach', 'plenum verify --airflow PYTHON'])
   expect([files.map(({ path }) => path), proof?.isVerified]).toEqual([['.env', 'dags/pit.py', 'plenum.yaml'], true])
   expect(filesOf(folder)['.env']).not.toContain('kanary')
 })

@@ -56,7 +56,9 @@ describe('plenum init', () => {
     const place = folderWith({
       'requirements.txt': 'apache-airflow==2.9.3\napache-airflow-providers-hashicorp==4.5.0\n',
       'bin/airflow': '#!/usr/bin/env python\n',
-      'bin/python': `#!/bin/sh\necho '{"airflow": "2.11.2", "provider": null}'\n`,
+      // It is inside the project, so it must not be asked.
+      'bin/python': `#!/bin/sh\necho '{"airflow": "3.0.1", "provider": null}'\n`,
+      'lib/python3.12/site-packages/apache_airflow-2.11.2rc1.dist-info/METADATA': '',
     })
     const { stdout } = await init(place, '--json', '--name', 'x', '--project', 'null')
     expect(JSON.parse(stdout)).toMatchObject({

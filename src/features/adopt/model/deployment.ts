@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 
 export interface Deployment {
-  /** `elsewhere`: by something that Plenum does not edit, such as a managed service or a plain Dockerfile. */
+  /** `elsewhere`: by nothing that Plenum edits: from a shell, by a managed service, or from a plain Dockerfile. */
   readonly kind: 'compose' | 'astro' | 'cfg' | 'helm' | 'elsewhere'
   /** The folder of its files and its `.env`, relative to the project. */
   readonly home: string

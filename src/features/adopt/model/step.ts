@@ -36,3 +36,8 @@ const MAX_NAMES = 6
 export function someOf(names: Iterable<string>): string {
   return abridged([...new Set(names)], MAX_NAMES)
 }
+
+/** Adds `-e` to a command of Plenum, unless the environment is the default. */
+export function inEnvironment(command: string, { environment }: { readonly environment: string }): string {
+  return environment === 'dev' ? command : `${command} -e ${environment}`
+}

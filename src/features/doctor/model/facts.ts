@@ -138,6 +138,8 @@ export interface Facts extends FileFacts {
   readonly airflow: string | undefined
   /** The version of the HashiCorp provider, if it is pinned. */
   readonly provider: string | undefined
+  /** A service, chart or Dockerfile puts Airflow into a container. An Airflow on PATH is then not the project's. */
+  readonly hasAirflowImage: boolean
   readonly dags: DagFacts
   readonly hasHub: boolean
   /** The path of plenum.yaml. */

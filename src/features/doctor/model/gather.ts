@@ -40,6 +40,8 @@ export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
   const pins = packages.flatMap(({ text }) => pinnedVersions(text.replaceAll('~=', '=='), ''))
   const pinned = (what: string): string | undefined => pins.find(({ of }) => of === what)?.versions[0]
   const hubFile = [...kinds].find(([path, kind]) => kind === 'hub' && !NOT_IN_USE.test(path))?.[0]
+  const namesAirflow = (image: string, file: string): boolean =>
+    /airflow|astro/i.test(kinds.get(file) === 'dockerfile' ? (read(file) ?? '') : image)
   const isListed = (path: string): boolean =>
     /^(?:\.$|\.\.|\/)/.test(path) || files.paths.some((one) => `${one}/`.startsWith(`${path}/`))
   return {
@@ -54,6 +56,9 @@ export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
     backends,
     airflow: images.flatMap(({ text, at }) => (isSample(at) ? [] : (imageVersion(text) ?? [])))[0] ?? pinned('airflow'),
     provider: pinned('provider'),
+    hasAirflowImage:
+      used.services.some(({ isAirflow, at }) => isAirflow && !isSample(at)) ||
+      images.some(({ text, at }) => !isSample(at) && namesAirflow(text, at.file)),
     hasHub: hubFile !== undefined,
     hubFile,
     readsVault: readsVault(used),

@@ -10,7 +10,7 @@ import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type AttachOptions, attachStore } from '../attach-store.ts'
 import { createHub, draftHub, type HubDraft, type InitOptions } from '../create.ts'
-import type { FoundVersion } from '../versions.ts'
+import type { FoundVersion } from '../template.ts'
 
 type Options = GlobalOptions & InitOptions & Pick<AttachOptions, 'newStore'> & { readonly yes?: boolean | undefined }
 

@@ -2,10 +2,13 @@
 import { isSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
+const ACCEPT =
+  'To accept this, begin plenum.yaml with `# plenum: ignore airflow-does-not-read-vault -- started with plenum run`'
+
 export const airflowDoesNotReadVault: Rule = {
   code: 'airflow-does-not-read-vault',
   level: 'warning',
-  *check({ hubFile, readsVault, services, images }) {
+  *check({ hubFile, readsVault, services, images, hasAirflowImage }) {
     if (hubFile === undefined || readsVault) return
     // An Airflow that no file here starts may get the setting from a shell, or from another repository.
     const isStartedHere =
@@ -16,7 +19,8 @@ export const airflowDoesNotReadVault: Rule = {
       level: isStartedHere ? undefined : 'note',
       text: isStartedHere
         ? 'Airflow does not read Vault yet: no file sets its secrets backend'
-        : 'Airflow does not read Vault yet, unless its secrets backend is set outside this folder',
+        : 'Airflow reads Vault only if `plenum run` starts it, or its secrets backend is set outside this folder',
+      hint: hasAirflowImage ? undefined : `start it with \`plenum run -- airflow standalone\`. ${ACCEPT}`,
     }
   },
 }

@@ -1,0 +1,83 @@
+/** `plenum adopt` where Airflow is installed with pip, and no file of the project starts it. */
+import { appendFileSync, chmodSync, existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { adopt, type AdoptOptions } from '../../../src/features/adopt/adopt.ts'
+import { filesOf, project, SMALL, useProjects, YES } from '../../support/adopt.helper.ts'
+
+useProjects()
+
+const PLAIN = { '.env': `${SMALL['.env']}BATCH=40\n`, 'dags/pit.py': SMALL['dags/pit.py'] }
+const OTHER_BACKEND = 'airflow.providers.amazon.aws.secrets.secrets_manager.SecretsManagerBackend'
+
+/** A Python that leaves the file `bin/ran`, with its PYTHONPATH, when it is run. */
+function virtualenv(provider: string | null = '4.7.1'): Record<string, string> {
+  const answer = JSON.stringify({ airflow: '2.11.2', provider })
+  return {
+    'bin/airflow': '#!/usr/bin/env python\n',
+    'bin/python': `#!/bin/sh\nprintf %s "$PYTHONPATH" > "\${0%/*}/ran"\necho '${answer}'\n`,
+  }
+}
+
+/** `home` is the user's home folder, and its `bin` comes first on PATH. */
+function optionsWith(home: string, env: NodeJS.ProcessEnv = {}): AdoptOptions {
+  for (const name of ['airflow', 'python']) chmodSync(join(home, 'bin', name), 0o700)
+  const PATH = [join(home, 'bin'), process.env['PATH']].join(delimiter)
+  return { ...YES, processEnv: { HOME: home, PATH, ...env } }
+}
+
+it('moves the values, takes the installed versions, and ends with `plenum run`', async () => {
+  const [folder, home] = [project(PLAIN), project(virtualenv())]
+  const options = optionsWith(home, { PYTHONPATH: folder })
+  const { adopted, next, notes, proof } = await adopt(folder, options)
+  expect([adopted, notes.map(({ kind }) => kind)]).toEqual([true, ['wiring', 'deployment']])
+  expect(next).toEqual([
+    'set -a; . ./.env; set +a',
+    'export AIRFLOW__CORE__DAGS_FOLDER="$PWD"/dags',
+    'plenum run -- airflow standalone',
+  ])
+  const files = filesOf(folder)
+  expect(files['.env']).not.toContain('kanary')
+  expect(parse(files['plenum.yaml'] ?? '')).toMatchObject({ airflow: { version: '2.11', provider: '4.7.1' } })
+  expect(filesOf(home)['bin/ran']).toBe('')
+  expect(proof?.findings.map(({ hint }) => hint)).toEqual([expect.stringMatching(/^start it with `plenum run/)])
+  expect(await adopt(folder, options)).toMatchObject({ status: 'unchanged', adopted: true, next })
+
+  appendFileSync(join(folder, '.env'), 'AIRFLOW_VAR_GATE_TOKEN=stale\n')
+  expect(await adopt(folder, { ...options, dryRun: true })).toMatchObject({
+    status: 'unchanged',
+    left: [{ kind: 'value', commands: ['plenum adopt --allow-dirty --overwrite'] }],
+  })
+})
+
+it.each<[string, Record<string, string>, Record<string, string>, NodeJS.ProcessEnv?]>([
+  ['lacks the provider', {}, virtualenv(null)],
+  ['start.sh starts it without Vault', { 'start.sh': '. ./.env\nexec airflow scheduler\n' }, virtualenv()],
+  ['runs in a container', { Dockerfile: 'FROM python:3.12\nCMD ["airflow"]\n' }, virtualenv()],
+  ['another secrets backend', {}, virtualenv(), { AIRFLOW__SECRETS__BACKEND: OTHER_BACKEND }],
+  [
+    'another secrets backend',
+    {},
+    { ...virtualenv(), 'airflow/airflow.cfg': `[secrets]\nbackend = ${OTHER_BACKEND}\n` },
+  ],
+])('leaves the values in their files: %s', async (why, own, home, env) => {
+  const options = { ...optionsWith(project(home), env), dryRun: true }
+  const { left, files } = await adopt(project({ ...PLAIN, ...own }), options)
+  expect(left).toMatchObject([{ kind: 'wiring', text: expect.stringContaining(why) }])
+  expect(files.map(({ path }) => path)).not.toContain('.env')
+})
+
+it('does not run a virtualenv inside the project to learn its versions', async () => {
+  const packages = ['apache_airflow-2.10.5', 'apache_airflow_providers_hashicorp-4.0.0']
+  const listed = packages.map((name) => [`lib/python3.12/site-packages/${name}.dist-info/METADATA`, ''] as const)
+  const folder = project({ ...PLAIN, ...virtualenv(), ...Object.fromEntries(listed) })
+  const { adopted, files } = await adopt(folder, { ...optionsWith(folder, { HOME: project({}) }), dryRun: true })
+  expect([adopted, existsSync(join(folder, 'bin/ran'))]).toEqual([true, false])
+  expect(files.find(({ path }) => path === 'plenum.yaml')?.diff).toContain('2.10')
+})
+
+it('takes the version of an image, not the installed one', async () => {
+  const { files } = await adopt(project(SMALL), { ...optionsWith(project(virtualenv())), dryRun: true })
+  expect(files.find(({ path }) => path === 'plenum.yaml')?.diff).toContain('"3.3"')
+})
