@@ -231,6 +231,20 @@ describe('a server', () => {
     }
   })
 
+  it('is named by `down` after its folder has moved', async () => {
+    const place = goodPlace()
+    expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0 })
+    const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
+    const moved = { ...place, hub: `${place.hub}-moved` }
+    renameSync(place.hub, moved.hub)
+    try {
+      expect(await plenum(moved, ['down'])).toMatchObject({ status: 1, stderr: expect.stringContaining(`kill ${pid}`) })
+    } finally {
+      renameSync(moved.hub, place.hub)
+      expect((await plenum(place, ['down'])).stderr).toContain('stopped')
+    }
+  })
+
   it('counts as not running when its server.json is broken', async () => {
     const place = goodPlace()
     for (const text of ['', '{"pid":', JSON.stringify({ pid: process.pid, address: 'nowhere', storeId: 'x' })]) {

@@ -4,7 +4,7 @@
  */
 import { noToken, VaultClient, VaultError } from '../../vault/index.ts'
 import type { RunFolder } from './run-folder.ts'
-import { type RunningServer, readServerFile } from './server-file.ts'
+import { type RunningServer, readMovedServer, readServerFile } from './server-file.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 /**
@@ -16,6 +16,12 @@ const TIMEOUT_MS = 15_000
 /** `undefined` if nothing runs, also if a crash left `server.json` behind. */
 export async function findRunning(folder: RunFolder): Promise<RunningServer | undefined> {
   const server = readServerFile(folder)
+  return server !== undefined && (await servesStore(server)) ? server : undefined
+}
+
+/** A server that still runs although its folder has been moved or renamed. */
+export async function findMoved(folder: RunFolder): Promise<RunningServer | undefined> {
+  const server = readMovedServer(folder)
   return server !== undefined && (await servesStore(server)) ? server : undefined
 }
 

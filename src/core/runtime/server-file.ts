@@ -38,11 +38,20 @@ export function removeServerFile(folder: RunFolder): void {
 
 /** `undefined` if nothing runs, also if a crash left the file behind. */
 export function readServerFile(folder: RunFolder): RunningServer | undefined {
-  if (!existsSync(folder.serverFile)) return undefined
-  const written = parse(readStoredFile(folder.serverFile, MAX_RECORD_SIZE).toString())
+  const written = readWritten(folder)
   if (written === undefined) return undefined
   const { folder: home, ...server } = written
   return home === realpathSync(folder.home) && isAlive(server.pid) ? server : undefined
+}
+
+/** The server that was started before its folder was moved here. A copied folder differs: its original still exists. */
+export function readMovedServer(folder: RunFolder): RunningServer | undefined {
+  const written = readWritten(folder)
+  return written !== undefined && !existsSync(written.folder) && isAlive(written.pid) ? written : undefined
+}
+
+function readWritten({ serverFile }: RunFolder): WrittenServer | undefined {
+  return existsSync(serverFile) ? parse(readStoredFile(serverFile, MAX_RECORD_SIZE).toString()) : undefined
 }
 
 function parse(text: string): WrittenServer | undefined {

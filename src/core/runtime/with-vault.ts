@@ -13,6 +13,7 @@ import { checkNamespace } from './ignored-namespace.ts'
 import { type Observer, warn } from './observer.ts'
 import { connect, type Job } from './connect.ts'
 import { checkStore, findMissingStore } from './missing-store.ts'
+import { requireStoreConsent } from './store-location.ts'
 import { asTemporary } from './temporary-server.ts'
 import { inTurn, isOthersTurn } from './turn.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -103,6 +104,7 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
 /** For checks of what Airflow gets, which would pass on a server that Airflow cannot reach. @throws {CommandError} */
 export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {
   if (!(await mustStart({ hub }))) return
+  requireStoreConsent(hub)
   if (!isOnDemand(hub)) throw notRunning(hub)
   warn(
     observer,

@@ -1,7 +1,7 @@
 /** Stops the embedded server of an environment, and waits until its process has ended. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { findRun, type HubOptions, shown } from '../../core/runtime/open-hub.ts'
-import { findRunning } from '../../core/runtime/running.ts'
+import { findMoved, findRunning } from '../../core/runtime/running.ts'
 import { isAlive } from '../../core/runtime/server-file.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 
@@ -17,6 +17,12 @@ export interface StoppedServer {
 export async function bringDown(options: HubOptions): Promise<StoppedServer | undefined> {
   const folder = findRun(options)
   const running = await findRunning(folder)
+  // A repository can bring such a record, so the process that it names gets no signal.
+  const moved = running === undefined ? await findMoved(folder) : undefined
+  if (moved !== undefined)
+    throw new CommandError('store-locked', 'the server that was started before this folder moved still runs', {
+      hint: `check with \`ps ${moved.pid}\` that it is Plenum's, then stop it with \`kill ${moved.pid}\``,
+    })
   if (running === undefined) return undefined
   process.kill(running.pid, 'SIGTERM')
   if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => !isAlive(running.pid))))
