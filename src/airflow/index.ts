@@ -62,6 +62,7 @@ export {
   takesPathLists,
   type Provider,
   providerOf,
+  versionWarnings,
 } from './versions.ts'
 export { type PodTemplate, renderPodTemplate } from './pod-template.ts'
 export { type ProcessKind, type TeamProcess, teamProcess } from './team-process.ts'

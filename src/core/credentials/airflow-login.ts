@@ -14,6 +14,7 @@ import {
   secretsSettings,
   supportedRelease,
   takesPathLists,
+  versionWarnings,
 } from '../../airflow/index.ts'
 import {
   platformKwargsText,
@@ -173,7 +174,9 @@ function settingsWith(kwargs: string, options: SettingsOptions): AirflowSettings
   if (!readsKwargsCommand(options.airflowVersion))
     return withInlineKwargs({ ...settings, warnings: [] }, JSON.parse(kwargs) as Record<string, Json>)
   writePrivateFile(options.kwargsFile, kwargs)
-  return settings
+  // These are the same at each start; `up` and `verify` print them.
+  const advice = versionWarnings(options.airflowVersion, options.providerVersion)
+  return { ...settings, warnings: settings.warnings.filter((warning) => !advice.includes(warning)) }
 }
 
 /** Also removes the folders of commands that were killed. */

@@ -9,7 +9,8 @@
  *     server.json                    the running server: its pid, address, store id and folder
  *     server.log                     what `up --detach` prints
  *     port                           where Airflow was told that the embedded server listens
- *     environments/<env>/            the same five, vault/ to port, for every other embedded environment
+ *     started-by                     whether `plenum run` or `plenum up` starts it for Airflow, see on-demand.ts
+ *     environments/<env>/            the same six, vault/ to started-by, for every other embedded environment
  *     removed/                       the files that declared what `plenum remove` took out; no secret in them
  *     *.<env>.json                   where backups go, the revocation log, an unfinished restore; see core/backups
  *     airflow.env                    Airflow's settings in environment dev; no secret in it

@@ -11,6 +11,7 @@ import { findRunning } from './running.ts'
 import { type Endpoint, endpointOf, notRunning } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
 import { type Observer, warn } from './observer.ts'
+import { isOnDemand } from './on-demand.ts'
 import { connect, type Job } from './connect.ts'
 import { checkStore, findMissingStore } from './missing-store.ts'
 import { requireStoreConsent } from './store-location.ts'
@@ -79,11 +80,6 @@ async function onRunning<T>({ hub, as, enter, work, env, observer }: VaultWork<T
     await checkNamespace(hub, endpoint, client, observer)
     return work(endpoint, client)
   })
-}
-
-/** Whether a stopped server is normal. Otherwise `plenum up` is meant to keep it running. */
-function isOnDemand({ hub, environment, stores }: OpenHub): boolean {
-  return hub.store !== undefined || environment !== stores.first
 }
 
 /** In a pipeline that forgets `-e`, the work would succeed on a new, empty store that nobody reads. */

@@ -14,6 +14,7 @@ import { writeReaderCredentials } from '../../core/credentials/issue-reader-file
 import { CommandError } from '../../base/findings/failure.ts'
 import { importEntries, isImported, portsOf } from '../import/index.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
+import { isUnannounced, recordStarter } from '../../core/runtime/on-demand.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { whereToRun } from './elsewhere.ts'
 import { activeAirflow } from './load-dags.ts'
@@ -96,9 +97,11 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   if (!isIdle && !(await options.approve())) return { ...result, adopted: false, status: 'declined' }
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })
   if (!isIdle) {
+    const isNew = isUnannounced(planned.hub)
     // Before .plenum exists, so that no failure leaves it unlisted. The undo record still gets these edits.
     writeFiles(edits.filter(isIgnoreFile))
     await importValues(planned, vault, options)
+    recordHowItStarts(planned, isNew, options)
     await changeFiles(planned, edits, options)
   }
   const proof = proves ? await prove(planned, before, { ...options, airflow }) : undefined
@@ -160,6 +163,14 @@ async function importValues(
       ? 'Vault has changed since the plan'
       : `Vault does not have ${missing.join(', ')} as the project does`
   throw new CommandError('adopt-not-in-vault', `no file was changed: ${why}`)
+}
+
+/** `isNew`: before this run, no Airflow was given the address of the embedded server. */
+function recordHowItStarts({ hub, project, connection }: Planned, isNew: boolean, { wired }: AdoptOptions): void {
+  if (hub.target.kind !== 'embedded') return
+  const isConnected = connection?.environment === hub.environment
+  if (wired === true || (isConnected && project.deployment.kind !== 'elsewhere')) recordStarter(hub, 'up')
+  else if (isConnected && isNew) recordStarter(hub, 'run')
 }
 
 async function changeFiles(

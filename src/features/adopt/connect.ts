@@ -163,7 +163,7 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
     throw new NotWirable(`${exporter.path} sets a secrets backend. Import its secrets, and remove that line`, [
       'plenum adopt --allow-dirty',
     ])
-  const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.examination.airflow) !== undefined
+  const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.facts.airflow) !== undefined
   if (deployment.kind === 'astro' && !isKnown)
     throw new NotWirable(
       'the Dockerfile does not show the version of Airflow, on which the names of the services depend',

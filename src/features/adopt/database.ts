@@ -18,7 +18,8 @@ import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 
 export type Database =
-  | { readonly state: 'read'; readonly reading: Reading }
+  /** `airflowHome` is set for an Airflow on this machine. */
+  | { readonly state: 'read'; readonly reading: Reading; readonly airflowHome: string | undefined }
   /** There is none yet, the user has skipped it, or `EXPORTS` stand for it. */
   | { readonly state: 'none' | 'skipped' | 'exported' }
   | {
@@ -50,7 +51,12 @@ export async function readProjectDatabase(
     if (source === undefined) return { state: 'none' }
     if (typeof source === 'string') return unread(source)
     await requireDatabaseConsent(project.folder, source.target, { ...options, processEnv: project.env.all() })
-    return { state: 'read', reading: (await readDatabase(source, options.signal)).reading }
+    const { reading } = await readDatabase(source, options.signal)
+    return {
+      state: 'read',
+      reading,
+      airflowHome: project.hasContainers ? undefined : homeOf(project, isInstalled).path,
+    }
   } catch (error) {
     if (error instanceof ImportError && error.code === 'address-untrusted')
       return unread(`${error.message}; --trust accepts it`)
@@ -65,12 +71,10 @@ async function locateDatabase(
   { mayRun }: DatabaseOptions,
   isInstalled: boolean,
 ): Promise<DatabaseSource | string | undefined> {
-  const { kind, home } = project.deployment
+  const { kind } = project.deployment
   // The Astro CLI chooses the port at each start, and another project may have the usual one.
   if (kind === 'astro') return 'the Astro CLI runs it'
-  const cfg = project.settings.find((path) => formatOf(path) === 'cfg')
-  const usedHome = kind === 'elsewhere' && isInstalled ? airflowHomeOf(project) : undefined
-  const airflowHome = usedHome ?? project.at(cfg === undefined ? home : `${cfg}/..`)
+  const { cfg, usedHome, path: airflowHome } = homeOf(project, isInstalled)
   const environment = processesOf(project, NO_STORES).find(({ runsDags }) => runsDags)?.environment
   const env: EnvSource = {
     get(name) {
@@ -99,6 +103,14 @@ async function locateDatabase(
     ({ target, address }) => target === port && /^(?:|0\.0\.0\.0|127\.0\.0\.1)$/.test(address),
   )
   return published === undefined ? `the service ${host} publishes no port` : onLoopback(source, published.published)
+}
+
+/** `usedHome` is the home of an installed Airflow that no file of the project starts. */
+function homeOf(project: Project, isInstalled: boolean) {
+  const { kind, home } = project.deployment
+  const cfg = project.settings.find((path) => formatOf(path) === 'cfg')
+  const usedHome = kind === 'elsewhere' && isInstalled ? airflowHomeOf(project) : undefined
+  return { cfg, usedHome, path: usedHome ?? project.at(cfg === undefined ? home : `${cfg}/..`) }
 }
 
 function cannotBeBuilt({ image, build, dockerfile }: Container): boolean {

@@ -5,7 +5,7 @@
  * Invariant: values leave their files only if `plenum run` can start that Airflow, and replaces no other backend in it.
  */
 import { existsSync } from 'node:fs'
-import { join, posix, relative } from 'node:path'
+import { isAbsolute, join, posix, relative } from 'node:path'
 import { isShellSafe } from './model/shell-env.ts'
 import { PROVIDER } from './model/provider.ts'
 import { formatOf, settingsInText } from './model/settings.ts'
@@ -34,10 +34,15 @@ interface Surveyed {
 }
 
 const AGAIN = 'plenum adopt --allow-dirty'
+const DAGS_FOLDER = 'AIRFLOW__CORE__DAGS_FOLDER'
 
 /** A variable of the shell, else of the project's env files. */
 function variableOf(project: Project, name: string): string | undefined {
-  return project.env.get(name) || processesOf(project, NO_STORES)[0]?.environment.get(name)?.reveal() || undefined
+  return project.env.get(name) || inEnvFiles(project, name)
+}
+
+function inEnvFiles(project: Project, name: string): string | undefined {
+  return processesOf(project, NO_STORES)[0]?.environment.get(name)?.reveal() || undefined
 }
 
 /** The home that the project has for Airflow, relative to it. */
@@ -95,21 +100,29 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
 
 /** The commands that start Airflow, in the project's folder. `through` is the `plenum run` command, if it needs one. */
 export function startOnHost(project: Project, survey: Surveyed, through?: string): string[] {
-  const here = (path: string): string => (path === '' || path === '.' ? '"$PWD"' : `"$PWD"/${shellQuote(path)}`)
+  const here = (path: string): string => {
+    const inside = relative(project.folder, project.at(path))
+    if (isAbsolute(path) && inside.startsWith('..')) return shellQuote(path)
+    return inside === '' ? '"$PWD"' : `"$PWD"/${shellQuote(inside)}`
+  }
+  const exported = (name: string, path: string | undefined): string[] =>
+    path === undefined ? [] : [`export ${name}=${here(path)}`]
+  // A new terminal lacks what only this shell has.
+  const ofShell = (name: string): string | undefined =>
+    (inEnvFiles(project, name) === undefined && project.env.get(name)) || undefined
   const home = ownHome(project)
   const { kind, files } = project.deployment
   const cfg = files.find((file) => kind === 'cfg' && posix.dirname(file) !== home)
   const dags = folderOf(project, 'dags', survey.facts.dags.files)
-  const needsDags =
-    kind !== 'cfg' && existsSync(dags) && variableOf(project, 'AIRFLOW__CORE__DAGS_FOLDER') === undefined
+  const needsDags = kind !== 'cfg' && existsSync(dags) && variableOf(project, DAGS_FOLDER) === undefined
   // `airflow standalone` came with 2.2.
   const isOld = /^2\.[01](?!\d)/.test(survey.installed?.airflow ?? survey.early.hub.airflow.version)
   const airflow = `airflow ${isOld ? 'scheduler' : 'standalone'}`
   return [
     ...loadEnvFiles(project),
-    ...(home === undefined ? [] : [`export AIRFLOW_HOME=${here(home)}`]),
-    ...(cfg === undefined ? [] : [`export AIRFLOW_CONFIG=${here(cfg)}`]),
-    ...(needsDags ? [`export AIRFLOW__CORE__DAGS_FOLDER=${here(relative(project.folder, dags))}`] : []),
+    ...exported('AIRFLOW_HOME', home ?? ofShell('AIRFLOW_HOME')),
+    ...exported('AIRFLOW_CONFIG', cfg),
+    ...exported(DAGS_FOLDER, needsDags ? dags : ofShell(DAGS_FOLDER)),
     through === undefined ? `${airflow}  # or restart it, if it runs` : `${through} -- ${airflow}`,
   ]
 }

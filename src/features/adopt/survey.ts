@@ -89,7 +89,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const asGiven: ImportOptions = {
     ...options,
     hub: path,
-    seenVersion: examination.airflow,
+    seenVersion: facts.airflow,
     installedVersions: versionsAt(shown(installed?.python ?? ''), installed),
     except: [...(options.except ?? []), ...accepted, 'name:VAULT_DEV_*', 'name:BAO_DEV_*'],
     // A repository for Composer or MWAA has DAGs alone.

@@ -1,9 +1,17 @@
 /** `plenum adopt --undo`: puts back every file that adopt changed in a folder, the newest run first. Vault keeps its values. */
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { FinishError, type FinishPorts, listUndo, undoFinish, type Unsettled } from '../../sources/clean-up/index.ts'
+import {
+  FinishError,
+  type FinishPorts,
+  listUndo,
+  readUndo,
+  undoFinish,
+  type Unsettled,
+} from '../../sources/clean-up/index.ts'
 import type { Hunk } from '../../sources/clean-up/text-edit.ts'
-import { readUndo } from '../../sources/clean-up/undo-store.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { forgetStarter } from '../../core/runtime/on-demand.ts'
 import { portsOf, removeRecord } from '../import/index.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -12,6 +20,7 @@ import { writePrivateFile } from '../../base/system/private-files.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { projectFolder } from './locate.ts'
+import { warnOfOldValues } from './old-values.ts'
 import { NEW_FILE } from './project.ts'
 import { requireOwnVault } from './survey.ts'
 
@@ -53,8 +62,8 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
     observer,
     async work(_, client) {
       const ports = portsOf(hub, client, undefined, signal)
-      const records = (await listUndo(ports.store, signal))
-        .flatMap((one) => (one.kind === 'record' ? one.index : []))
+      const all = (await listUndo(ports.store, signal)).flatMap((one) => (one.kind === 'record' ? one.index : []))
+      const records = all
         .filter(({ source, state }) => source === recordLabel(path) && state !== 'undone')
         .sort((a, b) => b.createdAt - a.createdAt)
       if (records.length === 0)
@@ -62,12 +71,21 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
           hint: 'run it in the folder, and with the environment, that `plenum adopt` had',
         })
       const files = [...new Set(records.flatMap((one) => one.files))].sort()
+      const since = Math.min(...records.map(({ createdAt }) => createdAt))
+      warnOfOldValues(await readInventory({ hub: hub.hub, client, signal }), since, observer)
+      if (all.some(({ rows, state, createdAt }) => rows > 0 && state !== 'undone' && createdAt > since))
+        warn(
+          observer,
+          "rows of Airflow's database were cleaned up since adopt, and this does not put them back",
+          'first repeat that `plenum import` with --undo in place of --finish, while plenum.yaml exists',
+        )
       if (!(await approve(files))) return { isApproved: false, files, left: [] }
       for (const { id } of records) {
         const left = await undoRecord(id, hub.run.path, ports, observer)
         if (left.length > 0) return { isApproved: true, files, left }
         await removeRecord(hub, client, id, options)
       }
+      forgetStarter(hub, 'up')
       return { isApproved: true, files, left: [] }
     },
   })

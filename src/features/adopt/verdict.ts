@@ -105,9 +105,14 @@ function* wiring(
     ]
 }
 
+function databaseFlags({ database: source }: Planned['survey']): string {
+  const home = source.state === 'read' ? source.airflowHome : undefined
+  return home === undefined ? '--dsn URL --fernet-key-file FILE' : `--airflow-home ${shellQuote(home)}`
+}
+
 /** An unread database matters if the code needs an id that no file has. */
 function* database(
-  { survey, undefinedIds, opened, after, held }: Planned,
+  { survey, undefinedIds, opened, after, held, hub }: Planned,
   { skip = [] }: PlanOptions,
 ): Generator<Item> {
   const { database: source } = survey
@@ -116,7 +121,8 @@ function* database(
     yield [
       'notes',
       'database',
-      `Airflow's database keeps its rows for ${someOf(rows.map(({ id }) => id))}. Vault hides them, so an edit in Airflow's UI has no effect`,
+      `Airflow's database keeps its rows for ${someOf(rows.map(({ id }) => id))}. Vault hides them, so an edit in Airflow's UI has no effect. Airflow uses these old rows again whenever Vault has no answer: while the server is stopped, or after a remove or rename. Once Airflow reads Vault, remove them`,
+      inEnvironment(`plenum import airflow-db ${databaseFlags(survey)} --finish remove`, hub),
     ]
   if (source.state === 'exported')
     yield [

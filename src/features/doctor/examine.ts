@@ -86,7 +86,7 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
     files.read(path),
   )
   const examination = {
-    airflow: facts.airflow,
+    airflow: facts.airflow ?? facts.hubVersions[0],
     findings: inOrder(findings),
     silenced,
     missingTools: names.filter((_, index) => answers[index] === undefined),

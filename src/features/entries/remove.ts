@@ -32,6 +32,7 @@ import { needsDeclaration } from '../../core/entries/summary.ts'
 import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { readStoredFile } from '../../base/text/index.ts'
+import { oldRowNotes } from './old-row.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions): Promise<EntryChanged> {
@@ -66,6 +67,7 @@ export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions):
           ...(stored === undefined
             ? [`Vault has no version to restore; ${shown(keptFile(hub, entry, places[0]))} keeps the declaration`]
             : []),
+          ...(await oldRowNotes(session, entry)),
           ...twinsNotRemoved(session, entry),
           ...forOtherEnvironments(session, edits, elsewhere),
         ],

@@ -33,6 +33,7 @@ import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { freePlace } from './add.ts'
+import { oldRowNotes } from './old-row.ts'
 import { readContent } from '../../core/entries/content.ts'
 import { allCopiers, writtenPlaces } from '../../core/entries/declarations.ts'
 import { type Entry, isInSync, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
@@ -108,7 +109,8 @@ export function renameEntry(
         edits,
         fields: [],
         notes: [
-          `whatever asks for ${titleOf(entry)} will not find it any more`,
+          `whatever asks for ${titleOf(entry)} will no longer find it in Vault`,
+          ...(await oldRowNotes(session, entry)),
           ...forOtherEnvironments(
             session,
             edits,

@@ -3,7 +3,7 @@
  * verify.
  */
 import { dirname } from 'node:path'
-import { renderSettings } from '../../airflow/index.ts'
+import { renderSettings, versionWarnings } from '../../airflow/index.ts'
 import { externalHint, readersOf, shortRoleName, type ResolvedEntry } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { requireRoles } from '../../core/admin/state.ts'
@@ -35,6 +35,8 @@ export interface ReadyOptions extends OperationOptions {
   readonly atOnce?: boolean | undefined
   /** Entries that plenum.yaml no longer declares are reported instead of deleted. Default false. */
   readonly keepsEntries?: boolean | undefined
+  /** Leaves out the warnings about versions, which are the same at each start. Default false. */
+  readonly skipsAdvice?: boolean | undefined
   readonly approve: Approve
 }
 
@@ -56,7 +58,8 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   requireRoles(hub, plan)
 
   const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
-  for (const warning of settings.warnings) warn(observer, warning)
+  const skipped = options.skipsAdvice === true ? versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider) : []
+  for (const warning of settings.warnings) if (!skipped.includes(warning)) warn(observer, warning)
   await warnOfEndings(hub, access, endpoint.storeId, observer)
   const verify = withValuesAsWarnings(await verifyWithCredentials(hub, { access, endpoint, observer, signal }))
   const { message: text, hint } = UNFINISHED_RESTORE

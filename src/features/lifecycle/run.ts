@@ -16,6 +16,7 @@ import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { type InstalledAirflow, PROVIDER_PACKAGE, probeAirflow, pythonOf } from '../../core/runtime/find-python.ts'
 import { describeHolder, type Identity, identify } from '../../core/runtime/identity.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
+import { isOnDemand, isUnannounced, recordStarter } from '../../core/runtime/on-demand.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { usesEmbedded } from '../../core/runtime/with-vault.ts'
 import { shellQuote } from '../../airflow/settings.ts'
@@ -50,10 +51,12 @@ export async function runWithAirflow(
   const { observer, signal, onReady } = options
   const project = await teamOf(hub, options)
   const installed = await checkAirflow(hub, command[0] ?? '', signal)
+  const isFirstUse = usesEmbedded(hub) && isUnannounced(hub) && !isOnDemand(hub)
   const held = usesEmbedded(hub) ? await (await import('./hold-server.ts')).holdServer(hub, options) : undefined
   let program: Program | undefined
   let release = (): void => undefined
   try {
+    if (isFirstUse) recordStarter(hub, 'run')
     const endpoint = held?.endpoint ?? (await endpointOf(hub))
     return await withAirflowSettings(hub, { endpoint, project, installed, signal }, async (login) => {
       if (login.own !== undefined) requireReader(hub, login.own.identity, project, observer)

@@ -7,6 +7,7 @@ import type { ResolvedEntry } from '../../hub/index.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
 import { rememberStore } from '../../core/runtime/missing-store.ts'
+import { forgetStarter } from '../../core/runtime/on-demand.ts'
 import { makeReady } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
@@ -48,6 +49,7 @@ export async function placeToBringUp(
       `the embedded server was started for one command (process ${running.pid}), and stops when that ends`,
       { hint: `let that command end, then run \`${callFor('up', hub)}\` again` },
     )
+  forgetStarter(hub, 'run')
   if (running !== undefined) rememberStore(hub, running.storeId, observer)
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const settled = await settlePort(hub, port, observer)

@@ -9,7 +9,8 @@ import { readClusterFolder } from '../../core/cluster/folder.ts'
 import { nameOf, parseName, type Session } from '../../core/entries/find.ts'
 import { describeHolder, identify, type Identity } from '../../core/runtime/identity.ts'
 import { type OperationOptions, silent } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { isOnDemand } from '../../core/runtime/on-demand.ts'
+import { callFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { findMissingStore } from '../../core/runtime/missing-store.ts'
 import { hasStore, requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -146,8 +147,7 @@ function problemsOf(error: unknown): StatusFinding[] {
 
 function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: readonly Problem[]): StatusSection {
   const [first] = nodes
-  if (first === undefined)
-    return section('server', null, [note('embedded, stopped; `plenum run` starts it when needed')])
+  if (first === undefined) return section('server', null, [stoppedFinding(hub)])
   const isEmbedded = hub.target.kind === 'embedded' && !hub.env.get('VAULT_ADDR')
   if (problems.length > 0) {
     const found = problems.map(({ code, message, hint }) => {
@@ -161,6 +161,14 @@ function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: read
   const { address } = nodes.find(({ state }) => state === 'active') ?? first
   if (nodes.length > 1) return section('server', `${nodes.length} nodes, unsealed, led by ${address}`)
   return section('server', isEmbedded ? `embedded, running at ${address}` : `${address}, unsealed`)
+}
+
+function stoppedFinding(hub: OpenHub): StatusFinding {
+  if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
+  return problem(
+    'embedded, stopped; outside `plenum run`, Airflow falls back to its environment and its database',
+    `run \`${callFor('up --detach', hub)}\``,
+  )
 }
 
 async function membersSection(session: Session, summary: string | null): Promise<StatusSection> {

@@ -45,6 +45,7 @@ export {
   forgetUndo,
   listUndo,
   newUndoId,
+  readUndo,
   type UndoIndex,
   type UndoListed,
   type UndoState,

@@ -1,10 +1,10 @@
 /** `plenum adopt` where Airflow is installed with pip, and no file of the project starts it. */
-import { appendFileSync, chmodSync, existsSync } from 'node:fs'
+import { appendFileSync, chmodSync, existsSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { adopt, type AdoptOptions } from '../../../src/features/adopt/adopt.ts'
-import { filesOf, project, SMALL, useProjects, YES } from '../../support/adopt.helper.ts'
+import { filesOf, plenumIn, project, SMALL, useProjects, whileUp, work, YES } from '../../support/adopt.helper.ts'
 
 useProjects()
 
@@ -49,6 +49,32 @@ it('moves the values, takes the installed versions, and ends with `plenum run`',
     status: 'unchanged',
     left: [{ kind: 'value', commands: ['plenum adopt --allow-dirty --overwrite'] }],
   })
+})
+
+it('accepts a stopped server until `plenum up` has served it, and warns of old values', async () => {
+  const [folder, home] = [project(PLAIN), project(virtualenv())]
+  const shell = { AIRFLOW__CORE__DAGS_FOLDER: join(folder, 'dags'), AIRFLOW_HOME: join(home, 'air') }
+  const { next } = await adopt(folder, optionsWith(home, { ...shell, XDG_CONFIG_HOME: join(work, '.config') }))
+  expect(next).toContain('export AIRFLOW__CORE__DAGS_FOLDER="$PWD"/dags')
+  expect(next).toContain(`export AIRFLOW_HOME=${shell.AIRFLOW_HOME}`)
+  const plenum = (line: string) => plenumIn(folder, ...line.split(' '))
+  const statuses = async () => [(await plenum('status')).status, (await plenum('verify')).status]
+  expect(readFileSync(join(folder, '.plenum/started-by'), 'utf8')).toBe('run\n')
+  expect(await statuses()).toEqual([0, 0])
+  expect((await plenum('verify')).text).toContain('makes 4 requests')
+  expect(await plenum('run -- true')).toMatchObject({ status: 0, text: expect.not.stringContaining('4 requests') })
+  expect((await plenum('doctor --no-tools')).text).toMatch(/^Airflow 2\.11[^]*Not checked: .* Airflow's database/)
+
+  expect((await plenum('adopt --undo --dry-run')).text).not.toContain('warning')
+  await whileUp(folder, 'set gate_token --from-file .env --yes')
+  expect((await plenum('adopt --undo --dry-run')).text).toContain('Vault has a newer value of variable gate_token')
+  await plenum('run -- true')
+  expect(await statuses()).toEqual([1, 1])
+
+  const oldRow = /still has a row for gate_token[^]*airflow variables delete gate_token[^]*`plenum uses gate_token`/
+  expect(await plenum('remove gate_token')).toMatchObject({ status: 2, text: expect.stringMatching(oldRow) })
+  expect((await plenum('rename gate_token gate --yes')).text).toMatch(oldRow)
+  expect((await plenum('adopt --undo --dry-run')).text).toContain('removed from Vault since adopt: variable gate_token')
 })
 
 it.each<[string, Record<string, string>, Record<string, string>, NodeJS.ProcessEnv?]>([

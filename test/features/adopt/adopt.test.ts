@@ -152,6 +152,7 @@ it('wires the airflow.cfg of an Airflow that has no database yet', async () => {
   expect(filesOf(folder)['airflow.cfg']).toMatch(
     /^\[secrets\]\nbackend_kwargs_cmd = cat \S+\n# which\nbackend = \S+VaultBackend\n$/,
   )
+  expect(readFileSync(join(folder, '.plenum/started-by'), 'utf8')).toBe('up\n')
 })
 
 it('edits the code of a repository that has DAGs alone, for the Airflow that its files show', async () => {

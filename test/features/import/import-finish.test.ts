@@ -42,7 +42,7 @@ afterAll(async () => {
 
 /** `killAt`: the number of the write of the record after which the process is killed. */
 function plenum(args: readonly string[], killAt?: number): Promise<Ran> {
-  const words = ['import', 'folder', '.', '--dags', 'dags', ...args]
+  const words = args[0] === 'remove' ? args : ['import', 'folder', '.', '--dags', 'dags', ...args]
   const options = {
     cwd: hub,
     env: { HOME: work, XDG_CONFIG_HOME: join(work, 'config'), VAULT_TOKEN: server.rootToken.reveal() },
@@ -63,6 +63,12 @@ interface Listed {
 }
 const records = async (): Promise<Listed['records']> =>
   (JSON.parse((await plenum(['--undo', '--list', '--json'])).stdout) as Listed).records
+
+async function removalReview(): Promise<string> {
+  const { stdout, stderr } = await plenum(['remove', 'warehouse', '--dry-run'])
+  expect(stdout + stderr).toContain('`plenum uses warehouse`')
+  return stdout + stderr
+}
 
 const SECRET = 'mft-example-55b0c1'
 
@@ -91,6 +97,7 @@ describe('a clean-up', () => {
     expect(again.stderr).toMatch(/^cleaned up: (?!.* rows?$).*\.env/m)
     expect(env()).not.toContain(SECRET)
     expect(await records()).toMatchObject([{ id: interrupted?.id, state: 'done' }])
+    expect(await removalReview()).not.toContain('still has a row')
   })
 
   it('is undone by one command, which leaves no record', async () => {
@@ -103,6 +110,7 @@ describe('a clean-up', () => {
     expect(undone.status, undone.stderr).toBe(0)
     expect(env()).toBe(before)
     expect((await plenum(['--check'])).status).toBe(0)
+    expect(await removalReview()).toContain('still has a row for warehouse')
     expect(await records()).toEqual([])
     const left = await listAllSecrets(server.client, 'secret', 'plenum', { concurrency: 2 })
     expect(left.filter((path) => path.includes('/undo/'))).toEqual([])

@@ -110,8 +110,8 @@ it('reports deleted credential files while the server runs', async () => {
 it('reads the store of a stopped server, and leaves it as it is', async () => {
   await run('down')
   const before = readFileSync(join(place.vault, 'data.mdb'))
-  expect(await status(0)).toMatch(
-    /-- +Server +embedded, stopped[^]*ok +Entries +3 of 3 in Vault[^]*ok +Credentials +the next expires in (29|30) days/,
+  expect(await status(1)).toMatch(
+    /!! +Server +embedded, stopped[^]*`plenum up --detach`[^]*ok +Entries +3 of 3 in Vault[^]*ok +Credentials +the next expires in (29|30) days/,
   )
   expect(readFileSync(join(place.vault, 'data.mdb')).equals(before)).toBe(true)
 })

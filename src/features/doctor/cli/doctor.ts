@@ -24,6 +24,8 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   for (const { severity, code, text, hint, at } of findings)
     if (severity !== 'note') screen.annotate(severity, code, hint === undefined ? text : `${text}\n${hint}`, at)
   if (options.writeBaseline === true) screen.say(`Wrote ${left.file}.`)
+  if (options.dsn === undefined)
+    screen.say("Not checked: the connections and variables in Airflow's database. --dsn URL includes them.")
   if (examined.missingTools.length > 0) screen.say(`Not installed, so not asked: ${examined.missingTools.join(', ')}.`)
   return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
 }

@@ -120,6 +120,8 @@ export interface FileFacts {
   readonly vaultSecrets: VaultSecret[]
   /** Where plenum.yaml keeps its entries, unless teams are apart. */
   readonly hubFolders: VaultFolder[]
+  /** The versions of Airflow that plenum.yaml files declare. */
+  readonly hubVersions: string[]
   /** Where a script or a chart starts a dev server. */
   readonly devServers: FilePlace[]
   /** Where a listener of Vault has TLS switched off. */

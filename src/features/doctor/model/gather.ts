@@ -95,6 +95,7 @@ function noFacts(): FileFacts {
     passwords: [],
     vaultSecrets: [],
     hubFolders: [],
+    hubVersions: [],
     devServers: [],
     plainListeners: [],
     idleSettings: [],

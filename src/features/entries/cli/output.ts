@@ -86,5 +86,8 @@ export function reviewText(review: EntryReview, paint: Paint): string {
     ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}`, change, place ?? ''])),
     ...(fields.some(({ place }) => place !== null) ? [] : files.map((file) => `  edits ${file}`)),
     ...notes.map((note) => paint.warn(`  ! ${visible(note)}`)),
+    ...((review.action === 'remove' || review.action === 'rename') && review.kind !== 'secret'
+      ? [paint.dim(`  \`plenum uses ${visible(shellQuote(review.id))}\` shows the DAGs that use it`)]
+      : []),
   ].join('\n')
 }

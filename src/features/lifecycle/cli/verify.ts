@@ -1,6 +1,7 @@
 /**
  * `plenum verify`: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may.
  */
+import { versionWarnings } from '../../../airflow/index.ts'
 import { findingsOfVerification } from '../../../core/reconcile/report-findings.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { isVerified, type RealReport, verifyOpenHub } from '../../../core/reconcile/verify-hub.ts'
@@ -18,6 +19,7 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     const { airflow: python, project } = options
     const verified = await interruptible((signal) => verifyOpenHub(hub, { python, project, observer, signal }))
     const { report, real } = verified
+    for (const warning of versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider)) screen.warn(warning)
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
     if (report.lookups.some(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')) {

@@ -29,6 +29,8 @@ export function readExport(tree: Tree, into: FileFacts): void {
 }
 
 export function readHub(hub: Tree, open: (path: string) => Tree | undefined, into: FileFacts): void {
+  const version = hub.get('airflow').get('version').text
+  if (/^\d+(?:\.\d+){1,2}$/.test(version)) into.hubVersions.push(version)
   const projects = hub.get('projects').entries.flatMap(([, project]) => {
     const file = project.get('file').text
     return file === '' ? project : (open(posix.join(posix.dirname(hub.at.file), file)) ?? [])
