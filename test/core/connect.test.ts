@@ -550,3 +550,12 @@ it('shows no environment variable when a hub is printed or serialised', () => {
   expect(hub.env.get('VAULT_TOKEN')).toBe('planted-token')
   expect(JSON.stringify(hub) + inspect(hub, { depth: null, showHidden: true })).not.toContain('planted-token')
 })
+
+it.each(['airflow', 'sync'])('says how to replace the refused credentials of %s', async (kind) => {
+  const hub = open({ TMPDIR: folder })
+  const as = kind === 'sync' ? kind : roleOf(accessOf(hub.hub, hub.target), { kind })
+  writeFileSync(credentials(kind, 'secret_id'), target.unique('unknown'))
+  await expect(using(connect(hub, { as, endpoint: await endpointOf(hub) }), lookupSelf)).rejects.toMatchObject({
+    hint: expect.stringMatching(`prod/${kind} no longer work: run .plenum credentials renew -e prod`),
+  })
+})

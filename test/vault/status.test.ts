@@ -33,7 +33,7 @@ async function status(token?: string): Promise<Record<string, unknown>> {
   return { exit, ...Object.fromEntries(texts) }
 }
 
-const HEALTHY = { exit: 0, rotations: 'note: none declared', backup: expect.stringMatching(/^note: none made/) }
+const HEALTHY = { exit: 0, rotations: 'note: none declared', backup: expect.stringMatching(/^note: none recorded/) }
 const unchecked = (...names: string[]) =>
   Object.fromEntries(names.map((name) => [name, expect.stringMatching(/^not-checked/)]))
 const INSIDE = ['entries', 'drift', 'credentials', 'rotations', 'backup']

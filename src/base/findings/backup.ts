@@ -33,8 +33,9 @@ export const BACKUP = {
     hint: '`plenum backup list --from PLACE` shows what there is; -e chooses the environment',
   },
   'backup-ambiguous': {
-    happened: 'there are backups of several clusters, and none is known to be of the running one; nothing was changed',
-    hint: 'name the backup; `plenum backup list` shows the cluster of each',
+    happened:
+      'there are backups of several stores or clusters, and it is not clear which one is meant; nothing was changed',
+    hint: 'name the backup; `plenum backup list` shows the store or cluster of each',
   },
   'backup-gone': {
     happened: "a warning: the last backup in Vault's record is no longer in its folder or bucket",
@@ -89,6 +90,10 @@ export const BACKUP = {
   'backup-differs': {
     happened: 'the restored backup lacks versions that Vault had when it was taken, or has other values for them',
     hint: 'do not rely on it; older backups were kept; take a new one with --prove',
+  },
+  'backup-incomplete': {
+    happened: 'a warning: the backup lacks entries that plenum.yaml declares',
+    hint: 'another backup may have them: see `plenum backup list`. `plenum status` says how to add them',
   },
   'backup-unproven': {
     happened:

@@ -39,6 +39,8 @@ export interface Backup {
   readonly sha256: string
   /** A login that only the snapshot knows, encrypted like it, in base64. */
   readonly login?: string | undefined
+  /** How many entries plenum.yaml declared, and how many of them Vault lacked. Absent in those of older releases. */
+  readonly declared?: Readonly<Record<'total' | 'missing', number>> | undefined
   readonly proof?: Readonly<Record<'at' | 'entries' | 'versions' | 'changedSince', number>> | undefined
 }
 
@@ -78,6 +80,7 @@ const DESCRIPTION: z.ZodType<Backup> = z.object({
   bytes: z.int().min(0).max(MAX_BACKUP_SIZE),
   sha256: word,
   login: z.base64().optional(),
+  declared: z.object({ total: z.int().min(0), missing: z.int().min(0) }).optional(),
   proof: z.object({ at: time, entries: z.int(), versions: z.int(), changedSince: z.int() }).optional(),
 })
 

@@ -41,12 +41,13 @@ import {
   staticToken,
   type TokenProvider,
   type VaultClient,
+  VaultError,
 } from '../../vault/index.ts'
 import { refusalFolderOf } from '../../vault/login-guard.ts'
 import { afterCheck } from '../../vault/token-providers.ts'
-import { type Credentials, readCredentials } from './credential-files.ts'
+import { type CredentialFiles, type Credentials, readCredentials } from './credential-files.ts'
 import { type Endpoint, openClient } from './endpoint.ts'
-import { type OpenHub, shown } from './open-hub.ts'
+import { callFor, type OpenHub, shown } from './open-hub.ts'
 import { refuseOtherEnvironment, requireOwnServer, type ServerCheck } from './own-server.ts'
 import { homeOf } from './process-env.ts'
 import { isReadable, requireCredentials, roleFiles, whereAirflowIs } from './role-files.ts'
@@ -150,7 +151,7 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
       return current().secretId
     },
   })
-  return guarded(hub, endpoint, tokens, { role: { name, files }, acceptUnknown: job === 'sync' })
+  return guarded(hub, endpoint, fromFiles(hub, files, tokens), { role: { name, files }, acceptUnknown: job === 'sync' })
 }
 
 /**
@@ -166,7 +167,7 @@ function roleTokens(hub: OpenHub, role: HubRole, endpoint: Endpoint): TokenProvi
   if (login === undefined) {
     const files = roleFiles(hub, role, endpoint.storeId)
     const tokens = appRoleTokens(requireCredentials(hub, role, endpoint.storeId))
-    return guarded(hub, endpoint, tokens, { role: files && { name, files } })
+    return guarded(hub, endpoint, files ? fromFiles(hub, files, tokens) : tokens, { role: files && { name, files } })
   }
   const { mount, tokenFile } = login
   if (!isReadable(tokenFile))
@@ -198,6 +199,24 @@ function guarded(hub: OpenHub, endpoint: Endpoint, tokens: TokenProvider, check:
   return afterCheck(() => requireOwnServer(hub, endpoint, { acceptUnknown: true, ...check }), tokens)
 }
 
+/** Adds to a refused login where the credentials are stored, and how to replace them. */
+function fromFiles(
+  hub: OpenHub,
+  { folder }: CredentialFiles,
+  tokens: TokenProvider,
+  fix = `run \`${callFor('credentials renew', hub)}\``,
+): TokenProvider {
+  return {
+    invalidate: (used) => tokens.invalidate(used),
+    token: (login) =>
+      tokens.token(login).catch((error: unknown) => {
+        if (error instanceof VaultError && error.errors.some((text) => /invalid (?:role|secret)/i.test(text)))
+          error.hint = `the credentials in ${shown(folder)} no longer work: ${fix}`
+        throw error
+      }),
+  }
+}
+
 function appRoleTokens({ roleId, secretId }: Credentials): TokenProvider {
   return appRoleToken({ mount: AUTH_MOUNT, roleId: sensitive(roleId), secretId, now: Date.now })
 }
@@ -212,7 +231,7 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
         : "this is somebody else's server: run `plenum login`",
     })
   }
-  return appRoleTokens(credentials)
+  return fromFiles(hub, files, appRoleTokens(credentials), '`plenum down`, then `plenum up` issues new ones')
 }
 
 /**

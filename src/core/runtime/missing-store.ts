@@ -69,6 +69,7 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
     `to restore a backup: \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --replace\`; it needs ${config.unsealKey(storeId)}`,
+    `if it asks which backup, name the newest of store ${storeId.slice(0, 8)}`,
     ...(isError ? [startOver] : []),
   ]
   return {

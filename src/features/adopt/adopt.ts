@@ -59,6 +59,8 @@ export interface Adoption extends Proposal, Verdict {
   readonly proof: AdoptionProof | undefined
   /** Commands to run in the project's folder. */
   readonly next: readonly string[]
+  /** The values are in an embedded store in `.plenum`, which `git clean` deletes. */
+  readonly isStoreInWorkTree?: boolean
 }
 
 /** @throws {CommandError | ImportError | FinishError | VaultError} */
@@ -107,7 +109,9 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const proof = proves ? await prove(planned, before, { ...options, airflow }) : undefined
   const next = connection?.next(vault.flatMap((one) => /^(?:connection|variable):(.*)/.exec(one)?.[1] ?? [])) ?? []
   const status = isIdle ? 'unchanged' : 'done'
-  return { ...result, ...verdictOf(planned, proof, options), proof, status, next }
+  const { hub, target } = planned.hub
+  const isStoreInWorkTree = target.kind === 'embedded' && hub.store === undefined && hub.entries.length > 0
+  return { ...result, ...verdictOf(planned, proof, options), proof, status, next, isStoreInWorkTree }
 }
 
 const NOTHING: Omit<Adoption, 'left'> = {

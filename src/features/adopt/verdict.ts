@@ -220,7 +220,7 @@ function* values(
     yield [
       'left',
       'value',
-      `plenum.yaml declares ${ids}, and neither this Vault nor a file here has the value. Complete .env, fetch the history if the clone is shallow, and run adopt again. Or add them once Vault runs`,
+      `plenum.yaml declares ${ids}, and neither this Vault nor a file here has the value. If an .env from before the adoption or the history of a shallow clone has it, get that and run adopt again. Otherwise use \`plenum backup restore\` (docs/backup.md), or add them`,
       ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
     ]
 }

@@ -6,6 +6,7 @@ import type { Credentials } from '../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { BackupKeys } from './keys.ts'
+import { choicesOf, doubtAbout, originNoun } from './model/choice.ts'
 import { readOrigin } from './running-vault.ts'
 import { decodeLogin } from './snapshot.ts'
 import { isWhole } from '../../core/backups/archive.ts'
@@ -89,10 +90,17 @@ function warnOfSkipped({ observer }: OperationOptions, { message, code }: Backup
   warn(observer, message, 'it does not count as a backup, and is not removed', code)
 }
 
-export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+/** Only a backup of the running store can be proven, but a restore may be after one of a store that was lost. */
+type Purpose = 'prove' | 'restore'
+
+export async function findBackup(
+  hub: OpenHub,
+  options: StoredBackupOptions,
+  purpose: Purpose = 'prove',
+): Promise<Backup> {
   const { name, at = Infinity } = options
   const place = placeOf(hub, options)
-  const backup = name === undefined ? await newestAt(hub, options) : await findStored(place, name)
+  const backup = name === undefined ? await newestAt(hub, options, purpose) : await findStored(place, name)
   if (backup === undefined || backup.takenAt > at) {
     const which = name === undefined ? `of ${hub.hub.name} in ${hub.environment}` : visible(name)
     throw new BackupError(
@@ -105,7 +113,7 @@ export async function findBackup(hub: OpenHub, options: StoredBackupOptions): Pr
 }
 
 /** A damaged backup is chosen like any other, and then fails: nobody gets an older one than they asked for unawares. */
-async function newestAt(hub: OpenHub, options: StoredBackupOptions): Promise<Backup | undefined> {
+async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Purpose): Promise<Backup | undefined> {
   const { at, observer } = options
   const { described: all, unfetched } = await listDescribed(hub, options)
   if (unfetched > 0)
@@ -115,7 +123,7 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions): Promise<Bac
     )
   const wrong = misdated(all, Date.now())
   const regular = all.filter(({ replaced }) => replaced === undefined)
-  const candidates = await ofOneCluster(hub, regular, options)
+  const candidates = await ofOneCluster(hub, regular, options, purpose)
   const index = candidates.findIndex((one) => at === undefined || (!wrong.has(one) && one.takenAt <= at))
   const doubtful = at === undefined || index === -1 ? candidates : candidates.slice(0, index)
   for (const { name } of doubtful.filter((one) => wrong.has(one)))
@@ -133,17 +141,23 @@ async function ofOneCluster(
   hub: OpenHub,
   all: readonly Backup[],
   options: StoredBackupOptions,
+  purpose: Purpose,
 ): Promise<readonly Backup[]> {
   const clusters = new Set(all.map(({ origin }) => origin)).size
-  if (clusters <= 1) return all
+  if (all[0] === undefined || clusters === 1) return all
   const running = await readOrigin(hub, options)
   const own = all.filter(({ origin }) => origin === running.value)
-  const several = `${placeOf(hub, options).address} has backups of ${clusters} clusters`
-  const hint = 'name the backup; `plenum backup list` shows the cluster of each'
-  if (own.length === 0) {
-    const why = 'unknown' in running ? `the running one is unknown: ${running.unknown}` : 'none of the running one'
-    throw new CommandError('backup-ambiguous', `${several}, and ${why}`, { hint })
-  }
+  const noun = originNoun(all[0])
+  const several = `${placeOf(hub, options).address} has backups of ${clusters} ${noun}s`
+  const hint = `name the backup; \`plenum backup list\` shows the ${noun} of each`
+  const doubt = 'unknown' in running ? `the running one is unknown: ${running.unknown}` : doubtAbout(running.value, all)
+  if (doubt !== undefined && (purpose === 'restore' || own.length === 0))
+    throw new CommandError('backup-ambiguous', `${several}, and ${doubt}`, {
+      hint: [
+        `name the backup: \`plenum backup ${purpose} NAME\` with the same options. The newest of each ${noun}:`,
+        ...choicesOf(all, running.value),
+      ].join('\n'),
+    })
   warn(options.observer, `${several}; only those of the running one are considered`, `to use another, ${hint}`)
   return own
 }

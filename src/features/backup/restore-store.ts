@@ -17,6 +17,7 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import { readUnfinishedRestore, writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { beginRestore } from './begin-restore.ts'
+import { readDeclared, warnIfIncomplete } from './declared.ts'
 import type { Fetched } from './find.ts'
 import type { Replaced, RestoreBackupOptions } from './restore-options.ts'
 import { withScratchStore } from './scratch-store.ts'
@@ -54,7 +55,11 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
         hint: `pass your copy of the key with --seal FILE; on the machine that took the backup it is ~/.config/plenum/unseal/${basename(keyFile)}`,
       },
     )
-  await withScratchStore(hub, fetched, { ...options, seal }, readMounts)
+  const declared = await withScratchStore(hub, fetched, { ...options, seal }, async (client) => {
+    await readMounts(client)
+    return readDeclared(hub, client, options)
+  })
+  warnIfIncomplete(options.observer, backup.name, declared)
   const moved = aside === undefined ? [] : [`move the present store to ${shown(aside)}`]
   if (!(await options.approve([...moved, `restore everything from ${backup.name}`], shown(run.vault))))
     return { outcome: 'declined', name: backup.name, notes: [] }
@@ -89,6 +94,8 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
       port === undefined
         ? `\`${callFor('up', hub)}\` serves it; the backup records no port, so add --port to keep an earlier one`
         : `\`${callFor('up', hub)}\` serves it at ${addressAt(port)}, and writes Airflow's settings`,
+      `credentials that the backup does not have no longer work; \`${callFor('up', hub)}\` or \`${callFor('credentials renew', hub)}\` replaces them`,
+      'if `plenum adopt` had wired an airflow.cfg that git ignores, run `plenum adopt --yes`: a new airflow.cfg does not use Vault',
     ],
   }
 }

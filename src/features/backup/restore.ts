@@ -4,6 +4,7 @@ import type { Backup } from '../../core/backups/stored.ts'
 import { readUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { warnIfIncomplete } from './declared.ts'
 import { findBackup, openBackup } from './find.ts'
 import type { BackupRestored, Replaced, RestoreBackupOptions } from './restore-options.ts'
 import { isEmbedded, requireExistingStore } from './running-vault.ts'
@@ -11,7 +12,7 @@ import { isEmbedded, requireExistingStore } from './running-vault.ts'
 const NEXT = 'next: `plenum login --admin`, `plenum cluster renew`, `plenum verify`, and a new backup'
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
-  const backup = await findBackup(hub, { ...options, name: options.name ?? nameToResume(hub, options) })
+  const backup = await findBackup(hub, { ...options, name: options.name ?? nameToResume(hub, options) }, 'restore')
   const { digests, ...done }: Replaced = await (options.entry === undefined
     ? restoreAll(hub, backup, options)
     : restoreEntry(hub, backup, options.entry, options))
@@ -61,5 +62,7 @@ async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOp
     }
   const fetched = await openBackup(hub, backup, options)
   if (backup.proof === undefined) warn(options.observer, `${name} was never proven`)
+  // An embedded store is always opened first, and checked against today's plenum.yaml.
+  if (!isEmbedded(hub)) warnIfIncomplete(options.observer, name, backup.declared)
   return restoreInto(hub, fetched, options)
 }

@@ -16,6 +16,7 @@ import { callFor, embeddedOf, type OpenHub, runOf } from '../../core/runtime/ope
 import { readPort } from '../../core/runtime/ports.ts'
 import { hasStore } from '../../core/runtime/store-location.ts'
 import { type BackupPlaceOptions, type Fetched, listChecked, type Listing, placeOf } from './find.ts'
+import { readDeclared, warnIfIncomplete } from './declared.ts'
 import { warnIfGone } from './gone.ts'
 import { type BackupKeys, isUntestable } from './keys.ts'
 import { prove } from './restore-test.ts'
@@ -144,6 +145,7 @@ export async function save(
   { described: earlier, unfetched }: Listing,
   replaced?: true,
 ): Promise<Fetched & { readonly state: BackupState }> {
+  const declared = await readDeclared(session, session.client, session)
   const { state, markedAt } = await mark(session)
   let takenAt = Date.now()
   // A clock that was set back must not lead to the name of another backup.
@@ -170,9 +172,11 @@ export async function save(
     recipients: recipients.map(({ id }) => id),
     bytes: encrypted.length,
     sha256: sha256(encrypted),
+    declared: declared && { total: declared.total, missing: declared.missing },
     login: login === undefined ? undefined : (await encryptFor(recipients, encodeLogin(login))).toString('base64'),
   }
   await store(place, backup, encrypted)
+  if (replaced === undefined) warnIfIncomplete(session.observer, backup.name, declared)
   rememberDestination(session, place)
   await copyRevocationLog(session, place, earlier)
   return { backup, snapshot, login, state }

@@ -242,7 +242,7 @@ async function backupSection(session: Session): Promise<StatusSection> {
   const counted = samples.filter((one) => one !== never && (one !== untested || (isRequired && never === undefined)))
   const found = findingsOf(session, counted)
   if (never !== undefined) {
-    const none = (isRequired ? problem : note)('none made with Plenum', BACK_UP)
+    const none = (isRequired ? problem : note)('none recorded since Vault was created or restored', BACK_UP)
     return section('backup', null, [...found, none])
   }
   if (found.length > 0) return section('backup', null, found)

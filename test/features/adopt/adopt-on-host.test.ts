@@ -30,7 +30,8 @@ function optionsWith(home: string, env: NodeJS.ProcessEnv = {}): AdoptOptions {
 it('moves the values, takes the installed versions, and ends with `plenum run`', async () => {
   const [folder, home] = [project(PLAIN), project(virtualenv())]
   const options = optionsWith(home, { PYTHONPATH: folder })
-  const { adopted, next, notes, proof } = await adopt(folder, options)
+  const { adopted, next, notes, proof, isStoreInWorkTree } = await adopt(folder, options)
+  expect(isStoreInWorkTree).toBe(true)
   expect([adopted, notes.map(({ kind }) => kind)]).toEqual([true, ['wiring', 'deployment']])
   expect(next).toEqual([
     'set -a; . ./.env; set +a',

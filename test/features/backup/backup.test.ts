@@ -111,6 +111,17 @@ it('chooses among the backups of the running store, and asks for a name if it ha
   renameSync(hub.run.vault, `${hub.run.vault}.real`)
   await withVault({ hub, port: 0, observer: silent, work: async () => undefined })
   const mistake = await take()
+  expect(warnings.at(-1)).toMatchObject({
+    code: 'backup-incomplete',
+    text: expect.stringMatching(/lacks (\d) of \1 declared entries: .*project_trading_key/),
+  })
+  await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toMatchObject({
+    code: 'backup-ambiguous',
+    hint: expect.stringMatching(`${mistake} .* 0 of \\d declared .*running.\n${real} .* (\\d) of \\1 declared`),
+  })
+  warnings.length = 0
+  await restoreBackup(hub, { ...how, name: mistake, replace: true, approve: async () => false })
+  expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-incomplete', isUrgent: true }))
   rmSync(hub.run.vault, { recursive: true })
   await expect(restoreBackup(hub, how)).rejects.toMatchObject({ code: 'backup-ambiguous' })
   await withVault({ hub, port: 0, observer: silent, work: async () => undefined })
@@ -119,9 +130,9 @@ it('chooses among the backups of the running store, and asks for a name if it ha
 
   expect((await restoreBackup(hub, { ...how, replace: true })).name).toBe(real)
   expect((await proveBackup(hub, how)).name).toBe(real)
-  expect(warnings.at(-1)).toMatchObject({ text: expect.stringContaining('has backups of 2 clusters') })
+  expect(warnings.at(-1)).toMatchObject({ text: expect.stringContaining('has backups of 2 stores') })
   const { stdout } = await plenum(place, ['backup', 'list', '--from', how.place])
-  expect(stdout).toMatch(new RegExp(`^${mistake} .*; of ANOTHER cluster \\S+\n${real} .*; of cluster `))
+  expect(stdout).toMatch(new RegExp(`^${mistake} .*; LACKS .*; of ANOTHER store \\S+\n${real} .*; of store `))
 })
 
 it("does not count old versions of Plenum's own record as gone", async () => {
@@ -264,7 +275,10 @@ it('backs up a running hub from the command line, and restores it where nothing 
   await expect(proveBackup(hub, how)).rejects.toThrow('has no store')
   await expect(restoreBackup(hub, { ...how, entry: 'any' })).rejects.toThrow('has no store')
   const restore = ['backup', 'restore', '--from', how.place, '--identity', identity, '--seal', seal, '--yes']
-  expect(await plenum(place, restore)).toMatchObject({ status: 0, stderr: expect.stringContaining(`:${Number(port)}`) })
+  const restored = await plenum(place, restore)
+  expect(restored).toMatchObject({ status: 0, stderr: expect.stringContaining(`:${Number(port)}`) })
+  expect(restored.stderr).toMatch(/plenum credentials renew[^]*airflow.cfg.*plenum adopt --yes/)
+  expect(restored.stderr).not.toContain('lacks')
   expect(readFileSync(hub.run.portFile, 'utf8')).toBe(port)
   expect(await withVault({ hub, port: 0, observer: silent, work: (_, client) => valuesOf(client, REPORT) })).toEqual([
     1, 2, 3, 4,

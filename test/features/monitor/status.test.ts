@@ -67,7 +67,7 @@ it('finds nothing wrong with a hub that is up', async () => {
     ok  Drift        none: Vault matches plenum.yaml
     ok  Credentials  the next expires in 29 days
     --  Rotations    none declared
-    --  Backup       none made with Plenum
+    --  Backup       none recorded since Vault was created or restored
                      > \`plenum backup --to DIR --recipient KEY --prove\`
     "
   `)

@@ -12,6 +12,9 @@ const MAX_LINES = 12
 
 const COPIES = ' (copies of plain environment variables, which their programs keep reading from the files)'
 
+const IN_WORK_TREE =
+  'The only copy of the values is in .plenum, which `git clean -fdx` deletes. To move it, add `store: NAME` to plenum.yaml and run `plenum init` (docs/store.md). `plenum backup` saves a copy.'
+
 function capped(lines: readonly string[], all: boolean, most = MAX_LINES): string[] {
   if (all || lines.length <= most + 1) return [...lines]
   return [...lines.slice(0, most), `… and ${lines.length - most} more (--all shows them)`]
@@ -66,6 +69,7 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
     )
   if (notes.length > 0) screen.say(`${adopted ? '' : '\nNotes:\n'}${list(notes, () => '-')}`)
   if (next.length > 0 && !left.some(({ kind }) => kind === 'wiring' || kind === 'proof')) screen.say(`\n${start}`)
+  if (adopted && adoption.isStoreInWorkTree === true) screen.say(`\n${IN_WORK_TREE}`)
   if (adopted) return
   const title = status === 'planned' ? 'Without --dry-run, this would be left:' : bad('Not adopted:')
   screen.insist(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)

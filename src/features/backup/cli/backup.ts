@@ -1,6 +1,7 @@
 /** `plenum backup` and its subcommands: calls the operations, and says what came of them. */
 import { listChecked, type ListedBackup, placeOf } from '../find.ts'
 import { warnIfGone } from '../gone.ts'
+import { originNoun } from '../model/choice.ts'
 import { proveBackup } from '../restore-test.ts'
 import type { BackupRestored } from '../restore-options.ts'
 import { restoreBackup } from '../restore.ts'
@@ -92,7 +93,7 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
   for (const one of backups) {
     const isForeign = running !== undefined && one.origin !== running
     const cluster =
-      isForeign || hasSeveral ? `; of ${isForeign ? 'ANOTHER ' : ''}cluster ${one.origin.slice(0, 8)}` : ''
+      isForeign || hasSeveral ? `; of ${isForeign ? 'ANOTHER ' : ''}${originNoun(one)} ${one.origin.slice(0, 8)}` : ''
     screen.print(`${one.name}  ${sizeOf(one).padStart(9)}  ${stateOf(one)}${cluster}`)
   }
   screen.document({ backups: backups.map(published), runningOrigin: running ?? null })
@@ -206,9 +207,13 @@ function sizeOf({ bytes }: Backup): string {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`
 }
 
-function proofOf({ proof }: Backup): string {
-  if (proof === undefined) return 'unproven'
+function proofOf({ proof, declared }: Backup): string {
+  const lacks =
+    declared === undefined || declared.missing === 0
+      ? ''
+      : `; LACKS ${declared.missing} of ${declared.total} declared entries`
+  if (proof === undefined) return `unproven${lacks}`
   const { at, entries, versions, changedSince } = proof
   const since = changedSince === 0 ? '' : `, ${changedSince} gone from Vault since`
-  return `proven ${isoMinute(at)}: ${entries} entries, ${versions} versions equal${since}`
+  return `proven ${isoMinute(at)}: ${entries} entries, ${versions} versions equal${since}${lacks}`
 }

@@ -4,6 +4,8 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { bucketUrl } from '../../../core/backups/s3.ts'
 import { isWhole } from '../../../core/backups/archive.ts'
+import type { Backup } from '../../../core/backups/stored.ts'
+import { doubtAbout } from './choice.ts'
 import { coverageOf } from './coverage.ts'
 import { versionsToWrite } from './history.ts'
 import { isProofDue, surplus } from './retention.ts'
@@ -74,4 +76,17 @@ it('names a bucket as its server expects it', () => {
   expect(bucketUrl('a.b', 'eu-west-1', '')).toBe('https://s3.eu-west-1.amazonaws.com/a.b')
   expect(bucketUrl('safe', 'auto', 'https://s3.example.com/')).toBe('https://s3.example.com/safe')
   expect(() => bucketUrl('safe', 'auto', 'https://id:key@s3.example.com')).toThrow('without credentials')
+})
+
+it('doubts the running store if it may have replaced a lost one', () => {
+  const of = (server: Backup['server'], origin: string, missing?: number) => ({
+    server,
+    origin,
+    declared: missing === undefined ? undefined : { total: 4, missing },
+  })
+  expect(doubtAbout('new', [of('raft', 'new', 4), of('raft', 'old', 0)])).toContain('lacks declared entries')
+  expect(doubtAbout('new', [of('raft', 'new', 0), of('raft', 'old', 0)])).toBeUndefined()
+  expect(doubtAbout('new', [of('raft', 'new'), of('raft', 'old')])).toBeUndefined()
+  expect(doubtAbout('new', [of('plenum', 'new'), of('plenum', 'old')])).toContain('not the first')
+  expect(doubtAbout('old', [of('plenum', 'new', 4), of('plenum', 'old', 0)])).toBeUndefined()
 })

@@ -1,0 +1,45 @@
+/** Checks whether a backup has the entries that plenum.yaml declares. A faithful copy of an empty store has none. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { reasonOf } from '../../core/backups/errors.ts'
+import type { Backup } from '../../core/backups/stored.ts'
+import { isLive } from '../../core/entries/entry.ts'
+import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { readSecretVersions, type VaultClient, VaultError } from '../../vault/index.ts'
+
+export interface Declared extends NonNullable<Backup['declared']> {
+  /** Of the missing entries. A backup's description, which is plaintext, has only their number. */
+  readonly ids?: readonly string[]
+}
+
+/** Undefined, with a warning, if Vault does not tell: that must not prevent a backup. */
+export async function readDeclared(
+  { hub }: OpenHub,
+  client: VaultClient,
+  { observer, signal }: OperationOptions,
+): Promise<Declared | undefined> {
+  try {
+    const missing = await mapBounded(hub.entries, client.pace, async ({ id, path }) =>
+      isLive(await readSecretVersions(client, hub.vault.mount, path, signal)) ? [] : id,
+    )
+    const ids = missing.flat()
+    return { total: hub.entries.length, missing: ids.length, ids }
+  } catch (error) {
+    if (!(error instanceof VaultError)) throw error
+    warn(observer, `not checked whether the backup has the declared entries: ${reasonOf(error)}`)
+    return undefined
+  }
+}
+
+export function warnIfIncomplete(observer: Observer, name: string, declared: Declared | undefined): void {
+  if (declared === undefined || declared.missing === 0) return
+  const { total, missing, ids } = declared
+  observer.tell({
+    kind: 'warning',
+    code: 'backup-incomplete',
+    text: `${name} lacks ${missing} of ${total} declared entries${ids === undefined ? '' : `: ${abridged(ids, 8)}`}`,
+    hint: 'another backup may have them: see `plenum backup list`. `plenum status` says how to add them',
+    isUrgent: true,
+  })
+}
