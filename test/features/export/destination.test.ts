@@ -43,9 +43,9 @@ it('canary: writes the secrets to a 0600 file and nowhere else, and leaves no se
   expect(existsSync(join(own.run, 'server.json'))).toBe(false)
 })
 
-it('names every entry of a hub that was never applied', async () => {
+it('refuses a hub that has no store on this machine', async () => {
   const { status, stdout, stderr } = await plenum(newPlace(), ['export', 'variables'])
-  expect([status, stdout, stderr.match(/it has no value in Vault/g)?.length]).toEqual([1, '', 2])
+  expect([status, stdout, stderr]).toEqual([1, '', expect.stringContaining('[embedded-not-running]')])
 })
 
 it('replaces a file only with --overwrite', async () => {

@@ -264,14 +264,15 @@ describe('plenum test', () => {
     hub.declare(connections())
   })
 
-  it('works on a hub that was never up: before the first connection, and right after add', async () => {
+  it('creates no store in a hub that was never up, and works right after add', async () => {
     const fresh = new TestedHub().declare({ declared: pg() })
-    expect(await fresh.outcomes(['--all'])).toEqual({ declared: 'failed none lookup' })
-    expect((await fresh.run(['test', 'added'])).stderr).toContain('[entry-unknown]')
+    const refused = { status: 1, stderr: expect.stringContaining('[embedded-not-running]') }
+    expect(await fresh.run(['test', '--all'])).toMatchObject(refused)
     expect(existsSync(fresh.place.vault)).toBe(false)
     const input = `postgres://etl:${PASSWORD}@${host}:${postgres.port}/postgres`
     expect(await plenum(fresh.place, ['add', 'connection', 'added', '--yes'], { input })).toMatchObject({ status: 0 })
-    expect(await fresh.outcomes(['added', '--no-airflow'])).toEqual({ added: 'ok builtin' })
+    const outcomes = await fresh.outcomes(['--all', '--no-airflow'])
+    expect(outcomes).toEqual({ added: 'ok builtin', declared: 'failed none lookup' })
   })
 
   it('presents a client certificate of this machine only with consent', async () => {
