@@ -21,7 +21,7 @@ export async function readDeclared(
 ): Promise<Declared | undefined> {
   try {
     const missing = await mapBounded(hub.entries, client.pace, async ({ id, path }) =>
-      isLive(await readSecretVersions(client, hub.vault.mount, path, signal)) ? [] : id,
+      (await hasValue(client, hub.vault.mount, path, signal)) ? [] : id,
     )
     const ids = missing.flat()
     return { total: hub.entries.length, missing: ids.length, ids }
@@ -29,6 +29,16 @@ export async function readDeclared(
     if (!(error instanceof VaultError)) throw error
     warn(observer, `not checked whether the backup has the declared entries: ${reasonOf(error)}`)
     return undefined
+  }
+}
+
+async function hasValue(client: VaultClient, mount: string, path: string, signal: AbortSignal): Promise<boolean> {
+  try {
+    return isLive(await readSecretVersions(client, mount, path, signal))
+  } catch (error) {
+    // A new store has no mount yet.
+    if (error instanceof VaultError && error.code === 'vault-not-found') return false
+    throw error
   }
 }
 

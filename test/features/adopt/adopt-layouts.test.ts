@@ -62,7 +62,7 @@ it('adopts a hub with a dev server that is built, and lists what the repository 
   expect(ending).toContain('plenum add connection project_trading_broker --project trading -e compose')
   expect(ending).toContain('plenum add connection market_analysis_feed --project market_analysis -e compose')
   expect(ending).toContain('plenum add variable exchange_key')
-  expect(ending).toMatch(/docker compose up -d --build\n$/)
+  expect(ending).toMatch(/docker compose up -d --build\n\nThe only copy of the values is in \.plenum/)
   expect(Object.keys(yamlOf(folder, 'plenum.yaml').projects).toSorted()).toEqual([
     'analytics',
     'market_analysis',

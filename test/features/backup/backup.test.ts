@@ -111,8 +111,7 @@ it('chooses among the backups of the running store, and asks for a name if it ha
   renameSync(hub.run.vault, `${hub.run.vault}.real`)
   await withVault({ hub, port: 0, observer: silent, work: async () => undefined })
   const mistake = await take()
-  expect(warnings.at(-1)).toMatchObject({
-    code: 'backup-incomplete',
+  expect(warnings.find(({ code }) => code === 'backup-incomplete')).toMatchObject({
     text: expect.stringMatching(/lacks (\d) of \1 declared entries: .*project_trading_key/),
   })
   await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toMatchObject({
