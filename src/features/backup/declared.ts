@@ -9,7 +9,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readSecretVersions, type VaultClient, VaultError } from '../../vault/index.ts'
 
 export interface Declared extends NonNullable<Backup['declared']> {
-  /** Of the missing entries. A backup's description, which is plaintext, has only their number. */
+  /** The ids of the missing entries. A backup's description is plaintext, so it stores only their count. */
   readonly ids?: readonly string[]
 }
 
