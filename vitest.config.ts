@@ -175,8 +175,8 @@ const config: ViteUserConfig = defineConfig({
         withOwn('vault'),
       ),
       pooled('openbao', ['test/openbao/**/*.test.ts', ...ALSO_ON_OPENBAO], withOwn('openbao')),
-      pooled('web', ['test/web/{journeys,states}.test.ts']),
-      pooled('web-vault', ['test/web/{journeys,oidc}.test.ts'], withOwn('vault')),
+      pooled('web', ['test/web/*.test.ts', '!test/web/oidc.test.ts']),
+      pooled('web-vault', ['test/web/*.test.ts', '!test/web/states.test.ts'], withOwn('vault')),
       pooled('python', ['test/python/**/*.test.ts']),
       // Go compiles its standard library first, once on a machine.
       pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),

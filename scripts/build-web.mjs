@@ -2,14 +2,14 @@
  * Builds the web page into the folder that is given: one script, one style sheet, three fonts, and the licences of what
  * others wrote. It fails if the page needs Node or another package than Preact, or has grown beyond its limits.
  */
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'rolldown'
 import { root } from './setup.mjs'
 
 /** In bytes, after gzip. */
-const LIMITS = { 'page.js': 64_000, 'page.css': 10_000 }
+const LIMITS = { 'page.js': 96_000, 'page.css': 10_000 }
 const FONTS = [
   ['sans', 400],
   ['sans', 600],
@@ -39,7 +39,14 @@ mkdirSync(folder, { recursive: true })
 writeFileSync(join(folder, 'page.js'), script.code)
 writeFileSync(
   join(folder, 'page.css'),
-  ['base.css', 'parts/parts.css', 'pages/pages.css']
+  [
+    'base.css',
+    'parts/parts.css',
+    ...readdirSync(join(root, 'web/pages'))
+      .filter((name) => name.endsWith('.css'))
+      .sort()
+      .map((name) => `pages/${name}`),
+  ]
     .map((name) => readFileSync(join(root, 'web', name), 'utf8'))
     .join('\n'),
 )

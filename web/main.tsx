@@ -24,7 +24,7 @@ function screenOf(env: string, [first = '', screen, ...rest]: readonly string[])
   if (first === env && screen === 'oidc') return <SignIn returnsTo={env} />
   if (first === env && screen === 'welcome') return <Welcome env={env} />
   if (!sessions.has(env)) return <ToSignIn env={env} />
-  if (first === '') return <Entries />
+  if (first === '' || (first === 'entries' && screen === undefined)) return <Entries />
   if (first === env) {
     const kind = KINDS.find((one) => FOLDERS[one] === screen)
     if (kind) return <EntryPage env={env} kind={kind} id={rest.join('/')} project={parameter('project')} />
@@ -37,7 +37,7 @@ function screenOf(env: string, [first = '', screen, ...rest]: readonly string[])
   return (
     <div class="empty">
       <h1>There is no such page</h1>
-      <a href="/ui/">Go to the entries</a>
+      <a href="/ui/entries">Go to the entries</a>
     </div>
   )
 }
@@ -71,7 +71,7 @@ function Page() {
         {sessions.size > 0 && (
           <>
             <nav>
-              <a href="/ui/" aria-current={tab === ''}>
+              <a href="/ui/entries" aria-current={tab === ''}>
                 Entries
               </a>
               <a href={addressOf(`${env}/look-up`)} aria-current={tab === 'look-up'} aria-keyshortcuts="l">

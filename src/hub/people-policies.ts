@@ -9,6 +9,7 @@
  */
 import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
+import { changeListPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'
 import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, vaultNameOf } from './layout.ts'
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
@@ -94,6 +95,9 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       ...entryRules(vault.mount, foldersOf(hub), rights),
       ...accessRules(hub),
       ...sharedRules(hub, { right }),
+      ...[WHOLE_HUB, ...hub.projects.map(({ name }) => vaultNameOf(hub, name))].flatMap((name) =>
+        changeListRules(hub, right, name),
+      ),
     ]
   }
   const isApart = hub.teams === 'apart'
@@ -119,7 +123,14 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       'what Airflow may read',
     ),
     ...sharedRules(hub, { right, project }),
+    ...changeListRules(hub, right, vaultNameOf(hub, project)),
   ]
+}
+
+function changeListRules(hub: Hub, role: PersonRole, vaultName: string): PolicyRule[] {
+  if (role !== 'replace' && role !== 'edit') return []
+  const exact = `${hub.vault.mount}/data/${changeListPath(hub.name, vaultName)}`
+  return [{ path: { exact }, capabilities: ['create', 'read', 'update'], why: 'tell the web UI which entries changed' }]
 }
 
 const SHARED_ENTRIES = 'shared with other projects'

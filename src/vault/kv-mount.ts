@@ -75,6 +75,8 @@ export interface KvMount {
   readonly patchesMarks: boolean
   /** Describes who writes through this mount. Without it, no change records are written. */
   readonly author?: (() => Promise<Readonly<Record<string, string | undefined>>>) | undefined
+  /** Whether a path holds a connection, whose type, host and port are recorded too. Default: none does. */
+  readonly isConnection?: ((path: string) => boolean) | undefined
   /** What is sent again when a response is lost and a read shows that the write is still due. */
   readonly resends: 'everything' | 'metadata' | 'nothing'
 }

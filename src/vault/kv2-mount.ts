@@ -18,17 +18,21 @@ import {
   writeCustomMetadata,
 } from './kv2.ts'
 
-export interface KvMountOptions extends Pick<KvMount, 'author'> {
+/** What a mount needs to write change records. */
+export type Recording = Pick<KvMount, 'author' | 'isConnection'>
+
+export interface KvMountOptions extends Recording {
   /** Default false. */
   readonly patchesMarks?: boolean
   readonly signal?: AbortSignal | undefined
 }
 
 export function kvMount(client: VaultClient, mount: string, options: KvMountOptions = {}): KvMount {
-  const { patchesMarks = false, author, signal } = options
+  const { patchesMarks = false, author, isConnection, signal } = options
   return {
     patchesMarks,
     author,
+    isConnection,
     resends: client.repeatsCheckedWrites ? 'everything' : 'metadata',
     readState: async (path) => kvState(path, await readSecretVersions(client, mount, path, signal)),
     async readValue(path, version) {

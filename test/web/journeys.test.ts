@@ -23,7 +23,7 @@ async function start(teams: string): Promise<void> {
   ui = await serve((await hub.up()).open())
 }
 
-async function as(policy: string, path = '') {
+async function as(policy: string, path = 'entries') {
   const body = { policies: [`plenum-${hub.name}-${policy}`], display_name: policy }
   const token = String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
   return visit(`${ui.address}/ui/${path}`, { token })

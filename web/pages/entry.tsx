@@ -142,11 +142,11 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
       <div class="tools title">
         <div>
           <p class="quiet">
-            <a href="/ui/">Entries</a>
+            <a href="/ui/entries">Entries</a>
             {project && (
               <>
                 {' '}
-                / <a href={addressOf('', { find: project })}>{project}</a>
+                / <a href={addressOf('entries', { find: project })}>{project}</a>
               </>
             )}{' '}
             / {entry.kind}

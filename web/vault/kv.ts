@@ -98,6 +98,7 @@ export function kvMount(env: string): KvMount {
     patchesMarks: true,
     resends: 'nothing',
     author: async () => ({ via: 'ui', ...sessions.get(env)?.identity }),
+    isConnection: (path) => site.layout !== undefined && path.startsWith(`${site.layout.vault.connections}/`),
     readState: (path) => readState(env, path),
     async readValue(path, wanted) {
       const metadata = await readMetadata(env, path)

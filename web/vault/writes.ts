@@ -159,7 +159,8 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
   const { env, entry, history } = seen
   const kv = kvMount(env)
   const cas = history?.number ?? 0
-  const before = { path: entry.path, version: cas, marks: history?.marks ?? {} }
+  const writes = history?.versions.map(({ number, at }) => ({ version: number, at })) ?? []
+  const before = { path: entry.path, version: cas, marks: history?.marks ?? {}, writes }
   const change = { kind, data: sensitive(data), fields: changedFields(current && sensitive(current), sensitive(data)) }
   const marks = marksAfter(seen)
   const copies = copySteps(seen, change)

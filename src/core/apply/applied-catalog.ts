@@ -7,6 +7,7 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { appliedCatalogName, type CatalogEntry, catalogFolder, catalogPath, type Hub } from '../../hub/index.ts'
+import { isIndexName } from '../../hub/entry-index.ts'
 import { listAllSecrets, readSecret, type VaultClient } from '../../vault/index.ts'
 import { z } from 'zod'
 import { unlessDenied } from './unreadable.ts'
@@ -76,7 +77,7 @@ export async function readDeclaredPaths(client: VaultClient, hub: Hub, signal?: 
   const { mount } = hub.vault
   const folder = catalogFolder(hub.name)
   const listed = await unlessDenied(() => listAllSecrets(client, mount, folder, { concurrency: client.pace, signal }))
-  const names = listed === 'hidden' ? [] : listed
+  const names = listed === 'hidden' ? [] : listed.filter((name) => !isIndexName(name))
   const own = names.filter((name) => !name.startsWith(appliedCatalogName('')))
   const paths = new Set<string>()
   await mapBounded(own, client.pace, async (name) => {

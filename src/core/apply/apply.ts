@@ -10,8 +10,8 @@ import { type Bound, mapBounded } from '../../base/concurrency/index.ts'
 import { type Hub, type HubAccess, isPipelineRole, type ResolvedEntry, rolePlaceOf } from '../../hub/index.ts'
 import { type Address, addressOf, type Change, idOf, type Plan, type ResourceKind } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import { kvMount } from '../../vault/kv2-mount.ts'
-import { type KvMount, relocate } from '../store/index.ts'
+import { kvMount, type Recording } from '../../vault/kv2-mount.ts'
+import { relocate } from '../store/index.ts'
 import { deleteObject } from './delete.ts'
 import { Gate } from './gate.ts'
 import { placesOf } from './locate.ts'
@@ -28,7 +28,7 @@ export interface ApplyOptions extends PromptOptions {
   /** The resolved entries of the hub that the plan was made for. */
   readonly resolved: readonly ResolvedEntry[]
   /** Who applies, for the change records. Default: none are written. */
-  readonly author?: KvMount['author']
+  readonly recording?: Recording
   /** Changes under way at once. */
   readonly concurrency: Bound
   /** Bytes of a cryptographic generator, for `generate`. */
@@ -93,8 +93,8 @@ function executor(
   resolved: ReadonlyMap<Address, ResolvedEntry>,
   answers: ReadonlyMap<Address, Answers>,
 ): (change: Change) => Promise<Outcome> {
-  const { client, hub, random, author } = options
-  const kv = kvMount(client, hub.vault.mount, { author })
+  const { client, hub, random, recording } = options
+  const kv = kvMount(client, hub.vault.mount, recording)
   const entries: EntryWriter = { kv, client, hub, mount: hub.vault.mount, places: placesOf(hub), random }
   /** The version that each moved entry has at its new path. A change of its fields follows that one. */
   const moved = new Map<Address, number>()

@@ -15,6 +15,7 @@ import {
   vaultNameOf,
   withoutCopies,
 } from '../../hub/index.ts'
+import { isIndexName, WHOLE_HUB } from '../../hub/entry-index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import {
   againAfterLostAnswer,
@@ -78,8 +79,10 @@ export async function publishCatalogs(
   const folder = catalogFolder(hub.name)
   const skipped = [...leftOut].map((name) => vaultNameOf(hub, name))
   const kept = [...skipped, ...[...skipped, ...handingOver].map(appliedCatalogName)]
+  const indexed = new Set([WHOLE_HUB, ...hub.projects.map(({ name }) => vaultNameOf(hub, name))])
   for (const name of await listAllSecrets(client, mount, folder, { concurrency: client.pace, signal })) {
     if (!isApplied && name.startsWith(appliedCatalogName(''))) continue
+    if (isIndexName(name) && indexed.has(name.slice(0, name.indexOf('/')))) continue
     if (kept.some((one) => `${name}/`.startsWith(`${one}/`))) continue
     const path = `${folder}/${name}`
     if (!wanted.has(path) && (await readSecret(client, mount, path, { signal })).kind === 'found')

@@ -1,7 +1,7 @@
 /** Reads the metadata of all entries that the token may see, with as few requests as the server and its rights allow. */
 import { placesOf, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { foldersOfProject } from '../../hub/index.ts'
+import { foldersOfProject, isCopy } from '../../hub/index.ts'
 import {
   listAllSecrets,
   listSecretVersions,
@@ -21,6 +21,8 @@ export interface Survey {
   readonly entries: Entry[]
   /** The paths that are declared or listed, and whose metadata the token may not read. */
   readonly hidden: readonly string[]
+  /** The paths that hold copies of shared entries. */
+  readonly copies: readonly string[]
   /** Whether the token may list this folder. Elsewhere only declared entries are found. */
   isListed(folder: string): boolean
 }
@@ -70,7 +72,8 @@ export async function surveyEntries(reading: Reading): Promise<Survey> {
     ),
   ]
   const hidden = [...seen.keys()].filter((path) => !shown.has(path))
-  return { entries, hidden, isListed: (folder) => isListed(`${folder}/`) }
+  const copies = [...shown].flatMap(([path, stored]) => (stored && isCopy(stored.customMetadata) ? path : []))
+  return { entries, hidden, copies, isListed: (folder) => isListed(`${folder}/`) }
 }
 
 /** For commands that only read: a copy stands in for each shared entry that is hidden. @throws {CommandError | VaultError} */

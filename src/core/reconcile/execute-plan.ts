@@ -6,7 +6,7 @@ import { addressOf, type Plan } from '../plan/index.ts'
 import { recordLeftBehind } from '../replaced/index.ts'
 import { disableLockoutCommand, type VaultClient } from '../../vault/index.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
-import { authorOf } from '../runtime/author.ts'
+import { recordingOf } from '../runtime/author.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import type { NotDone, ApplyResult } from '../apply/result.ts'
@@ -28,7 +28,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       hub: hub.hub,
       access: withoutCopiesAt(hub.hub, access, plan.occupied),
       resolved,
-      author: authorOf(hub, client),
+      recording: recordingOf(hub, client),
       concurrency: client.pace,
       random: randomBytes,
       prompt: observer.person?.askSecret,

@@ -20,7 +20,7 @@ import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { resolveIncluded, withoutBrokenReferences } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
 import { warnOfOutdatedJobs } from '../schedule/outdated.ts'
-import { publishAfter } from './publish.ts'
+import { isComplete, publishAfter } from './publish.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
 import { type VaultWork, withVault } from '../runtime/with-vault.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
@@ -97,6 +97,14 @@ export interface ApplyHubOptions extends PlanHubOptions {
   readonly enter?: VaultWork<Applied>['enter']
   /** Runs with the same login, if something was changed. */
   readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
+  /** Runs last with the same login, unless the plan was declined or failed. It gets the hub as it was applied. */
+  readonly afterApply?: (session: OpenHub & OperationOptions & AtServer) => Promise<void>
+}
+
+interface AtServer {
+  readonly endpoint: Endpoint
+  readonly client: VaultClient
+  readonly mount: string
 }
 
 export interface Applied {
@@ -127,6 +135,8 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
       warnOfOutdatedJobs(open, endpoint, observer)
       await warnOfNewExpiry(hub, applied, { ...wanted, client })
       if (applied.done.length > 0 && !signal.aborted) await options.afterChanges?.(endpoint, client)
+      if (isComplete(plan, applied, signal))
+        await options.afterApply?.({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount })
       return { plan, applied }
     },
   })

@@ -58,11 +58,16 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
     )
 }
 
-/** Does nothing after an apply that failed or was interrupted, whose own report counts. @throws {VaultError} */
-export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
+/** False after an apply that failed or was interrupted. */
+export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal): boolean {
   const hasFailed =
     applied.notDone.some(({ status }) => status === 'failed') || plan.blocked.some(({ kind }) => kind === 'mount')
-  if (hasFailed || options.signal.aborted) return
+  return !hasFailed && !signal.aborted
+}
+
+/** Does nothing after an apply that failed or was interrupted, whose own report counts. @throws {VaultError} */
+export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
+  if (!isComplete(plan, applied, options.signal)) return
   await settleArrivals(hub, plan, applied, options)
   // The applied catalog is what shows the next run that a team has given the entry up.
   const done = new Set(applied.done.map(({ address }) => address))

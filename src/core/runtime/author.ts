@@ -5,7 +5,8 @@ import type { EnvSource } from '../../hub/index.ts'
 import { operatorName } from '../../hub/confinement.ts'
 import { lookupSelf, type TokenInfo, type VaultClient, VaultError } from '../../vault/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
-import { kvMount, type KvMountOptions } from '../../vault/kv2-mount.ts'
+import { kvMount, type KvMountOptions, type Recording } from '../../vault/kv2-mount.ts'
+import { locate, placesOf } from '../apply/locate.ts'
 import { holderOf } from './identity.ts'
 import type { OpenHub } from './open-hub.ts'
 
@@ -13,11 +14,16 @@ const tokens = new WeakMap<VaultClient, Promise<TokenInfo | undefined>>()
 
 /** The hub's KV mount, for writes that are to have change records. */
 export function authoredMount(hub: OpenHub, client: VaultClient, options: KvMountOptions = {}): KvMount {
-  return kvMount(client, hub.hub.vault.mount, { ...options, author: authorOf(hub, client) })
+  return kvMount(client, hub.hub.vault.mount, { ...options, ...recordingOf(hub, client) })
+}
+
+export function recordingOf(hub: OpenHub, client: VaultClient): Recording {
+  const places = placesOf(hub.hub)
+  return { author: authorOf(hub, client), isConnection: (path) => locate(places, path)?.kind === 'connection' }
 }
 
 /** Looks the token up on the first call, and once for each client. */
-export function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
+function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
   let author: Author | undefined
   return async () => {
     if (author !== undefined) return author

@@ -3,6 +3,7 @@
  * Node. Callers decide what to write and which marks it gets. test/single-writers.test.ts lists the exceptions.
  */
 export type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
+export { noteChanges, parseChangeList } from './change-list.ts'
 export { changedFields } from './changed-fields.ts'
 export { type CopyChange, copyUpdate, syncCopies } from './copies.ts'
 export * from './history.ts'

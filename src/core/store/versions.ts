@@ -9,6 +9,7 @@
  * `saveRecords`.
  */
 import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
+import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
 import { type CustomMetadata, isChangeRecord, isCopy } from '../../hub/marks.ts'
 import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
 import { MAX_ATTEMPTS } from '../../vault/lost-answer.ts'
@@ -26,18 +27,32 @@ export interface DataChange {
 /** `isLive` is compared only if it is given. */
 type Expected = Pick<KvVersion, 'path' | 'version'> & { readonly isLive?: boolean }
 
-export async function writeVersion(
-  kv: KvMount,
-  { path, version: cas, marks, unsaved }: Omit<KvVersion, 'isLive'>,
-  { kind, data, fields, origin }: DataChange,
-): Promise<KvVersion> {
+/** `summary` is that of a connection whose version has no record of it, if the caller knows it. */
+type Seen = Omit<KvVersion, 'isLive'> &
+  Partial<Pick<KvState, 'writes'>> & { readonly summary?: ConnectionSummary | undefined }
+
+export async function writeVersion(kv: KvMount, seen: Seen, change: DataChange): Promise<KvVersion> {
+  const { path, version: cas, marks, unsaved } = seen
+  const { kind, data, fields, origin } = change
   const author = await kv.author?.()
   const written = await (kind === 'put' ? writeChecked(kv, path, data, cas) : kv.patchData(path, data, cas))
   if (written === undefined) throw kv.conflict(path)
   const { version, createdAt: at } = written
-  const record =
-    author && at !== undefined ? changeRecord({ action: 'write', version, at }, author, fields, origin) : {}
-  return { path, version, isLive: true, marks, unsaved: { ...unsaved, ...record } }
+  if (author === undefined || at === undefined) return { path, version, isLive: true, marks, unsaved: { ...unsaved } }
+  const summary = kv.isConnection?.(path) === true ? summaryAfter(seen, change) : undefined
+  const records = {
+    ...changeRecord({ action: 'write', version, at }, author, fields, origin),
+    ...(summary && summaryRecord({ version, at }, summary)),
+  }
+  return { path, version, isLive: true, marks, unsaved: { ...unsaved, ...records } }
+}
+
+/** A patch has a summary only if the version before it had one. */
+function summaryAfter({ version, marks, writes, summary }: Seen, { kind, data }: DataChange) {
+  if (kind === 'put') return summarize(data)
+  const previous = writes?.find((one) => one.version === version)
+  const before = (previous && readSummaryRecord(marks, previous)) ?? summary
+  return before && summarize(data, before)
 }
 
 /**

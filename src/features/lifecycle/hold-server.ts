@@ -38,7 +38,13 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
   const { observer, signal } = options
   const resolved = resolveIncluded(hub)
   const prepare = async (endpoint: Endpoint, client: VaultClient): Promise<UpReport> => {
-    const fixed = { overwrite: false, keepsEntries: true, skipsAdvice: true, approve: async () => true }
+    const fixed = {
+      overwrite: false,
+      keepsEntries: true,
+      skipsAdvice: true,
+      skipsIndex: true,
+      approve: async () => true,
+    }
     const report = await makeReady(hub, { ...fixed, resolved, endpoint, client, observer, signal })
     if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
     return report

@@ -19,7 +19,7 @@ import { writeReaderCredentials } from '../../core/credentials/issue-reader-file
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { checkNamespace } from '../../core/runtime/ignored-namespace.ts'
 import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
-import { publishAfter } from '../../core/reconcile/publish.ts'
+import { isComplete, publishAfter } from '../../core/reconcile/publish.ts'
 import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
 import { warnOfEndings } from '../../core/credentials/expiry-warnings.ts'
 import { leftAloneOf, type UpReport } from '../../core/reconcile/up-report.ts'
@@ -27,6 +27,7 @@ import { withValuesAsWarnings } from '../../core/verify/index.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type Approve, wantedOf } from '../../core/reconcile/plan-and-apply.ts'
+import { publishIndexes } from '../publish/index.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]
@@ -38,6 +39,8 @@ export interface ReadyOptions extends OperationOptions {
   readonly keepsEntries?: boolean | undefined
   /** Leaves out the warnings about versions, which are the same at each start. Default false. */
   readonly skipsAdvice?: boolean | undefined
+  /** Does not publish the index, which takes reading all DAG code. Default false. */
+  readonly skipsIndex?: boolean | undefined
   readonly approve: Approve
 }
 
@@ -64,6 +67,8 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   for (const warning of settings.warnings) if (!skipped.includes(warning)) warn(observer, warning)
   await warnOfEndings(hub, access, endpoint.storeId, observer)
   const verify = withValuesAsWarnings(await verifyWithCredentials(hub, { access, endpoint, observer, signal }))
+  if (options.skipsIndex !== true && isComplete(plan, apply, signal))
+    await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount })
   const { message: text, hint } = UNFINISHED_RESTORE
   const to = airflowCredentialsDir(hub)
   const from = shown(dirname(hub.run.credentials(hub.environment, 'airflow').folder))

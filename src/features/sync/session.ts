@@ -7,9 +7,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { Fernet } from '../../airflow/index.ts'
-import { authorOf } from '../../core/runtime/author.ts'
+import { authoredMount, recordingOf } from '../../core/runtime/author.ts'
 import { syncCopies } from '../../core/store/index.ts'
-import { kvMount } from '../../vault/kv2-mount.ts'
 import { classifyName } from '../../airflow/detect/index.ts'
 import { type Hub, HubReferenceError, ownFolder } from '../../hub/index.ts'
 import { type AirflowDatabase, openAirflowDatabase } from '../../airflow/db/index.ts'
@@ -127,7 +126,7 @@ export class Session {
     const key = (await syncKey({ client, mount, path, randomBytes, signal }, isDryRun)) ?? fingerprintKey()
     return new Passes({
       following: {
-        vault: vaultOf(client, mount, Date.now, signal, authorOf(this.#options.hub, client)),
+        vault: vaultOf(client, mount, Date.now, signal, recordingOf(this.#options.hub, client)),
         hub: this.#hub.name,
         rule: options.onConflict,
         key,
@@ -166,10 +165,7 @@ export class Session {
       pathOf: (address) => this.#objects.pathOf(address),
       refreshCopies: async (address) => {
         const object = this.#objects.placeOf(address)
-        const author = authorOf(this.#options.hub, client)
-        return object === undefined
-          ? []
-          : syncCopies(kvMount(client, this.#hub.vault.mount, { author }), this.#hub.name, object)
+        return object === undefined ? [] : syncCopies(authoredMount(this.#options.hub, client), this.#hub.name, object)
       },
       isDeclaredElsewhere: (address) => this.#objects.declared.get(address)?.external === false,
     }

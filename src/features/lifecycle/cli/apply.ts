@@ -5,6 +5,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { reportApplied, mayApply } from '../../../terminal/apply-report.ts'
+import { publishIndexes } from '../../publish/index.ts'
 import type { ApplyFlags } from './options.ts'
 
 export async function apply(options: ApplyFlags, screen: Screen): Promise<number> {
@@ -19,6 +20,7 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       approve: (plan, where) => mayApply(where, plan, options, screen),
       observer: showingPlans(screen, all),
       signal,
+      afterApply: (session) => publishIndexes(session, project),
       async afterChanges(endpoint, client) {
         // A project's own login may not read the entries of others.
         if (project !== undefined || !hub.hub.entries.some(({ rotate }) => rotate !== undefined)) return

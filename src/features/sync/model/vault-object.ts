@@ -14,7 +14,7 @@ import {
   VaultError,
   type VaultClient,
 } from '../../../vault/index.ts'
-import { kvMount, type KvMountOptions } from '../../../vault/kv2-mount.ts'
+import { kvMount, type Recording } from '../../../vault/kv2-mount.ts'
 import { type MetadataChanges, recordOf, type SyncRecord } from './record.ts'
 import type { SecretVersion } from '../../../vault/kv2.ts'
 
@@ -55,9 +55,9 @@ export function vaultOf(
   mount: string,
   now: () => number,
   signal?: AbortSignal,
-  author?: KvMountOptions['author'],
+  recording?: Recording,
 ): SyncVault {
-  const kv = kvMount(client, mount, { signal, author })
+  const kv = kvMount(client, mount, { signal, ...recording })
   return {
     async look(path) {
       const read = await readSecretVersions(client, mount, path, signal)

@@ -1,0 +1,40 @@
+/** Adds entries to a project's change list, which `hub/entry-index.ts` describes. */
+import { parseRecord } from '../../base/json/record.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { type ChangeList, changeListPath, MAX_CHANGES } from '../../hub/entry-index.ts'
+import type { KvMount } from '../../vault/kv-mount.ts'
+
+const ATTEMPTS = 3
+
+/** A text that is no change list counts as an empty one. */
+export function parseChangeList(json: unknown): ChangeList['changed'] {
+  const { format, changed } = parseRecord(String(json)) ?? {}
+  if (format !== 1 || !Array.isArray(changed)) return []
+  return changed.slice(0, MAX_CHANGES).flatMap((one: unknown) => {
+    const { path, since }: Record<string, unknown> = { ...(one as object) }
+    return typeof path === 'string' && typeof since === 'number' ? [{ path, since }] : []
+  })
+}
+
+/** Returns false if the list could not be written. The change itself has succeeded even so. */
+export async function noteChanges(
+  kv: KvMount,
+  { hub, vaultName }: { readonly hub: string; readonly vaultName: string },
+  paths: readonly string[],
+): Promise<boolean> {
+  const listPath = changeListPath(hub, vaultName)
+  for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
+    try {
+      const { version, data } = await kv.readValue(listPath)
+      const older = parseChangeList(data?.reveal()['json']).filter(({ path }) => !paths.includes(path))
+      const changed = [...paths.map((path) => ({ path, since: version + 1 })), ...older].slice(0, MAX_CHANGES)
+      await kv.putData(listPath, sensitive({ json: JSON.stringify({ format: 1, changed }) }), version)
+      return true
+    } catch (error) {
+      const failure = kv.failureOf(error)
+      if (failure === undefined) throw error
+      if (failure !== 'conflict') break
+    }
+  }
+  return false
+}

@@ -1,0 +1,2 @@
+/** What other features use of `publish`. */
+export { publishIndexes } from './publish.ts'

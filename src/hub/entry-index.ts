@@ -1,0 +1,106 @@
+/**
+ * The index: what `plenum apply` last saw of a project's entries, so that a list needs neither a value nor a request for
+ * each entry. It also has what only the command line can compute. This file also runs in the browser.
+ *
+ * It is stored below the project's catalog, as `{ "json": "…" }`, so the same policy rules cover it. Unlike the catalog
+ * it has no text from plenum.yaml that could be a value. With teams apart a team writes its own, so a reader takes from
+ * it only rows for paths that it knows from elsewhere, and never acts on a row.
+ */
+import { catalogFolder } from './catalog-format.ts'
+import type { ChangeRecord } from './change-records.ts'
+import type { ConnectionSummary } from './connection-summary.ts'
+import type { DeclaredEntry, RotationRule } from './hub.ts'
+import type { LoginState } from './login-mark.ts'
+
+/** Stands for a project's name where something belongs to none. No project's name begins with `_`. */
+export const WHOLE_HUB = '_hub'
+
+/** All times are Unix ms. A large project has several parts, which differ only in `entries` and `copies`. */
+export interface EntryIndex {
+  readonly format: 1
+  /** Null for the entries that belong to no project. */
+  readonly project: string | null
+  readonly owner: string | null
+  readonly at: number
+  /** The version of the project's change list before the entries were read. */
+  readonly changesSeen: number
+  /** When `uses` was taken from the DAG code. Null if no apply has found any. */
+  readonly usesAt: number | null
+  readonly parts: number
+  readonly entries: readonly IndexedEntry[]
+  /** The paths in the project's folders that hold copies of shared entries. */
+  readonly copies: readonly string[]
+}
+
+/** Declared or not. */
+export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
+  /** Missing if Vault has never had a value. */
+  readonly newest?: IndexedVersion | undefined
+  readonly rotation?: IndexedRotation | undefined
+  readonly uses?: readonly IndexedUse[] | undefined
+}
+
+export interface IndexedVersion {
+  readonly version: number
+  readonly at: number
+  readonly state: 'there' | 'deleted' | 'destroyed'
+  /** The name that Vault recorded for the writer. */
+  readonly by?: string | undefined
+  readonly record?: ChangeRecord | undefined
+  /** Whether the mark `plenum-version` names this version. */
+  readonly isMarked: boolean
+  readonly connection?: ConnectionSummary | undefined
+  /** Why Airflow cannot use it. Null if it can, and missing if that was not checked. */
+  readonly loss?: string | null | undefined
+}
+
+export interface IndexedRotation extends Pick<RotationRule, 'by' | 'field' | 'everyMs'> {
+  /** Missing if no token that published this may read the records of rotation. */
+  readonly state?: RotationState | undefined
+}
+
+export interface RotationState {
+  readonly checkedAt: number
+  readonly rotatedAt: number | null
+  readonly dueAt: number | null
+  /** What an unfinished rotation does next. */
+  readonly stage: string | null
+  readonly isStopped: boolean
+  readonly login: LoginState | null
+}
+
+export interface IndexedUse {
+  /** Relative to the hub's folder. */
+  readonly file: string
+  readonly line: number
+  /** Empty if no DAG is known to include the file. */
+  readonly dags: readonly string[]
+  /** The id is built at run time, and may be this one. */
+  readonly isPossible?: true
+}
+
+/** Below the mount. Parts count from 1. */
+export function indexPath(hub: string, vaultName: string, part = 1): string {
+  return `${catalogFolder(hub)}/${vaultName}/index${part === 1 ? '' : `/${part}`}`
+}
+
+/**
+ * The entries that people have changed one at a time, so that a reader of the index knows which rows to request again.
+ * It is only a hint: other programs, and writes that fail halfway, leave no trace in it.
+ */
+export interface ChangeList {
+  readonly format: 1
+  /** Newest first. `since` is the version of this list that added the path. */
+  readonly changed: readonly { readonly path: string; readonly since: number }[]
+}
+
+export const MAX_CHANGES = 100
+
+export function changeListPath(hub: string, vaultName: string): string {
+  return `${catalogFolder(hub)}/${vaultName}/changes`
+}
+
+/** Whether a name below the folder of catalogs is one of these records, and no part of a catalog. */
+export function isIndexName(name: string): boolean {
+  return name.startsWith(`${WHOLE_HUB}/`) || /^[^_/][^/]*\/(?:index(?:\/\d+)?|changes)$/.test(name)
+}
