@@ -1,10 +1,8 @@
 /** The one door of all writes. It shows what will change, without a value, and afterwards what was not written. */
 import { useState } from 'preact/hooks'
-import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
-import { AT_ONCE } from '../vault/kv.ts'
 import { isRefusal } from '../vault/request.ts'
-import { executeWrite, type Write } from '../vault/writes.ts'
+import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction } from './hooks.ts'
@@ -23,13 +21,10 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   const [failures, setFailures] = useState<ReadonlyMap<Write, unknown>>(new Map())
   const { run, isBusy, error } = useAction()
   const due = writes.filter(({ steps }) => steps.length > 0)
-  const written = () => due.filter(({ steps }) => steps[0]?.isDone)
+  const written = () => due.filter(isWritten)
   const close = () => isBusy || onClose(written())
   const save = async () => {
-    const failed = new Map<Write, unknown>()
-    await mapBounded(due, AT_ONCE, (write) =>
-      executeWrite(write).catch((failure: unknown) => failed.set(write, failure)),
-    )
+    const failed = await executeWrites(due)
     if (failed.size === 0) return onClose(due)
     if (onRace && written().length === 0 && [...failed.values()].some((one) => isRefusal(one, 'race'))) return onRace()
     setFailures(failed)

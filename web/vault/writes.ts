@@ -3,18 +3,22 @@
  * that do it. The original comes first, then its marks, then the copies of other teams.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
+import { groupBy } from '../../src/base/collections/groups.ts'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import {
   changedFields,
   type CopyChange,
   copyUpdate,
   type KvVersion,
+  noteChanges,
   remove,
   saveRecords,
   undelete,
   writeMarks,
   writeVersion,
 } from '../../src/core/store/index.ts'
+import { WHOLE_HUB } from '../../src/hub/entry-index.ts'
 import { copyMarks, type CustomMetadata, isMarkedFor, marksOf, SOURCE, WRITTEN_VERSION } from '../../src/hub/marks.ts'
 import { editedIn, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
@@ -30,7 +34,7 @@ import {
 import { applyCommand } from '../words.ts'
 import { counterpart, type Seen } from './catalogs.ts'
 import { added } from './inventory.ts'
-import { kvMount, readValues } from './kv.ts'
+import { AT_ONCE, kvMount, readValues } from './kv.ts'
 import { site } from './site.ts'
 
 interface Step {
@@ -51,11 +55,39 @@ export interface Write {
   readonly steps: readonly Step[]
 }
 
-/** After a failure, a second call goes on where the first one stopped. */
-export async function executeWrite({ steps }: Write): Promise<void> {
+/** Whether the entry itself has changed. Later steps may still be left. */
+export function isWritten({ steps }: Write): boolean {
+  return steps[0]?.isDone === true
+}
+
+/** Returns the error of each write that failed. A second call continues where the first one stopped. */
+export async function executeWrites(writes: readonly Write[]): Promise<Map<Write, unknown>> {
+  const failures = new Map<Write, unknown>()
+  await mapBounded(writes, AT_ONCE, (write) => runSteps(write).catch((error: unknown) => failures.set(write, error)))
+  await addToChangeLists(writes.filter(isWritten).map(({ seen }) => seen))
+  return failures
+}
+
+async function runSteps({ steps }: Write): Promise<void> {
   for (const step of steps) {
     if (!step.isDone) await step.run()
     step.isDone = true
+  }
+}
+
+/** Other people's lists come from the index, and request only the entries that a change list names. */
+async function addToChangeLists(changed: readonly Seen[]): Promise<void> {
+  for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {
+    await mapBounded(
+      [...groupBy(inEnv, ({ entry }) => entry.catalog?.vaultName ?? WHOLE_HUB)],
+      AT_ONCE,
+      ([vaultName, ofProject]) =>
+        noteChanges(
+          kvMount(env),
+          { hub: site.hub, vaultName },
+          ofProject.map(({ entry }) => entry.path),
+        ),
+    )
   }
 }
 
