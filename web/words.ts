@@ -9,6 +9,10 @@ export function ageText(milliseconds: number): string {
   return milliseconds < DAY ? `${Math.floor(minutes / 60)} h` : `${Math.floor(milliseconds / DAY)} d`
 }
 
+export function agoText(milliseconds: number): string {
+  return milliseconds < MINUTE ? 'just now' : `${ageText(milliseconds)} ago`
+}
+
 export function timeText(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 }

@@ -97,6 +97,11 @@ function listing(
 export function readChangeRecord(marks: CustomMetadata, event: ChangeEvent): ChangeRecord | undefined {
   const stored = parse(marks[keyOf(event)])
   if (stored['v'] !== FORMAT || stored['version'] !== event.version || stored['at'] !== event.at) return undefined
+  return checkedRecord(stored, event)
+}
+
+/** Keeps only the known keys, as printable text. */
+export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: ChangeEvent): ChangeRecord {
   const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
   const { at, by } = origin
   if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)

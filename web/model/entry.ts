@@ -39,21 +39,25 @@ export interface History extends Version {
   readonly marks: CustomMetadata
 }
 
-export function declaredEntries(catalogs: readonly Catalog[]): Entry[] {
-  return catalogs.flatMap((catalog) =>
-    catalog.entries.map((declared) => ({
-      kind: declared.kind,
-      id: declared.id,
-      path: declared.path,
-      airflow: catalog.airflow,
-      catalog,
-      declared,
-    })),
-  )
+function entryOf(catalog: Catalog, declared: CatalogEntry): Entry {
+  const { kind, id, path } = declared
+  return { kind, id, path, airflow: catalog.airflow, catalog, declared }
 }
 
+export function declaredEntries(catalogs: readonly Catalog[]): Entry[] {
+  return catalogs.flatMap((catalog) => catalog.entries.map((declared) => entryOf(catalog, declared)))
+}
+
+const byId = new WeakMap<Catalog, ReadonlyMap<string, CatalogEntry>>()
+
 export function findDeclared(catalogs: Catalogs, kind: Kind, id: string): Entry | undefined {
-  return declaredEntries(catalogs).find((one) => one.kind === kind && one.id === id)
+  for (const catalog of catalogs) {
+    const entries = byId.get(catalog) ?? new Map(catalog.entries.map((one) => [`${one.kind} ${one.id}`, one]))
+    byId.set(catalog, entries)
+    const declared = entries.get(`${kind} ${id}`)
+    if (declared) return entryOf(catalog, declared)
+  }
+  return undefined
 }
 
 export function hasOwnFolder({ teams }: Catalog, kind: Kind): boolean {

@@ -1,0 +1,134 @@
+/**
+ * Validates a stored index. Pure.
+ *
+ * Invariant: the result has only paths in the folders of the project under whose name the index is stored, because
+ * with teams apart a team writes its own.
+ */
+import { parseRecord } from '../../src/base/json/record.ts'
+import type { Catalog } from '../../src/hub/catalog-format.ts'
+import { checkedRecord } from '../../src/hub/change-records.ts'
+import { checkedSummary } from '../../src/hub/connection-summary.ts'
+import type {
+  EntryIndex,
+  IndexedEntry,
+  IndexedRotation,
+  IndexedUse,
+  IndexedVersion,
+  RotationState,
+} from '../../src/hub/entry-index.ts'
+import { type Entry, entryIn, folderOf, KINDS } from './entry.ts'
+
+const MAX_PARTS = 100
+/** The last moment that a `Date` can print with a year of four digits. */
+const MAX_TIME = 253_402_300_799_000
+
+type Fields = Readonly<Record<string, unknown>>
+
+export type IndexPart = Pick<EntryIndex, 'at' | 'changesSeen' | 'usesAt' | 'parts' | 'entries'>
+
+/** Undefined if the part is damaged. A row that is invalid, or outside the folders of `catalog`, is left out. */
+export function trustIndex(json: string, catalog: Catalog, now: number): IndexPart | undefined {
+  const { format, at, changesSeen, usesAt, parts, entries } = parseRecord(json) ?? {}
+  const isValid =
+    format === 1 &&
+    isWhole(at) &&
+    isWhole(changesSeen) &&
+    (usesAt === null || isWhole(usesAt)) &&
+    isWhole(parts) &&
+    parts >= 1 &&
+    parts <= MAX_PARTS &&
+    Array.isArray(entries)
+  if (!isValid) return undefined
+  const rows = entries.flatMap((row) => rowOf(fieldsIn(row), catalog) ?? [])
+  return { at: Math.min(at, now), changesSeen, usesAt: usesAt && Math.min(usesAt, now), parts, entries: rows }
+}
+
+/** Undefined if the path is not in a folder of this project, or no request can name it. */
+export function entryAt(catalog: Catalog, path: unknown): Entry | undefined {
+  if (typeof path !== 'string' || path.length > 1024 || /\/\.{0,2}(?:\/|$)|\p{C}/u.test(path)) return undefined
+  for (const kind of KINDS) {
+    const folder = `${folderOf(catalog, kind)}/`
+    if (path.startsWith(folder)) return entryIn(catalog, kind, path.slice(folder.length))
+  }
+  return undefined
+}
+
+function rowOf({ path, newest, rotation, uses = [] }: Fields, catalog: Catalog): IndexedEntry | undefined {
+  const entry = entryAt(catalog, path)
+  if (entry === undefined || !Array.isArray(uses)) return undefined
+  const row = {
+    kind: entry.kind,
+    id: entry.id,
+    path: entry.path,
+    newest: newest === undefined ? undefined : versionOf(fieldsIn(newest)),
+    rotation: rotation === undefined ? undefined : rotationOf(fieldsIn(rotation)),
+    uses: uses.flatMap((use) => useOf(fieldsIn(use)) ?? []),
+  }
+  // Half a row would read as "no value", "no rotation" or "unused".
+  const isComplete =
+    (newest === undefined || row.newest) && (rotation === undefined || row.rotation) && row.uses.length === uses.length
+  return isComplete ? row : undefined
+}
+
+function versionOf({ version, at, state, by, record, isMarked, connection, loss }: Fields): IndexedVersion | undefined {
+  if (!isWhole(version) || !isWhole(at) || !isOneOf(state, ['there', 'deleted', 'destroyed'])) return undefined
+  return {
+    version,
+    at,
+    state,
+    by: textOf(by),
+    record: record ? checkedRecord(fieldsIn(record), { action: 'write', version, at }) : undefined,
+    isMarked: isMarked === true,
+    connection: connection ? checkedSummary(fieldsIn(connection)) : undefined,
+    loss: loss === null ? null : textOf(loss),
+  }
+}
+
+function rotationOf({ by, field, everyMs, state }: Fields): IndexedRotation | undefined {
+  if (!isOneOf(by, ['postgres', 'mysql', 'generate', 'command', 'hand'])) return undefined
+  return {
+    by,
+    field: textOf(field) ?? '',
+    everyMs: isWhole(everyMs) ? everyMs : undefined,
+    state: stateOf(fieldsIn(state)),
+  }
+}
+
+function stateOf({ checkedAt, rotatedAt, dueAt, stage, isStopped, login }: Fields): RotationState | undefined {
+  if (!isWhole(checkedAt) || (dueAt !== null && !isWhole(dueAt))) return undefined
+  return {
+    checkedAt,
+    rotatedAt: isWhole(rotatedAt) ? rotatedAt : null,
+    dueAt,
+    stage: textOf(stage) ?? null,
+    isStopped: isStopped === true,
+    login: login === null ? null : isOneOf(login, ['works', 'expiring', 'stale']) ? login : 'untested',
+  }
+}
+
+function useOf({ file, line, dags, isPossible }: Fields): IndexedUse | undefined {
+  const name = textOf(file)
+  if (name === undefined || !isWhole(line) || !Array.isArray(dags)) return undefined
+  return {
+    file: name,
+    line,
+    dags: dags.flatMap((dag) => textOf(dag) ?? []),
+    ...(isPossible === true && { isPossible }),
+  }
+}
+
+function fieldsIn(value: unknown): Fields {
+  return typeof value === 'object' && value !== null ? (value as Fields) : {}
+}
+
+function isWhole(value: unknown): value is number {
+  return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= MAX_TIME
+}
+
+function isOneOf<const Value>(value: unknown, values: readonly Value[]): value is Value {
+  return values.includes(value as Value)
+}
+
+function textOf(value: unknown): string | undefined {
+  return typeof value === 'string' && value !== '' ? value.slice(0, 300).replaceAll(/\p{C}/gu, '?') : undefined
+}

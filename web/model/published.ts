@@ -1,0 +1,114 @@
+/** What the index and the metadata say about an entry, without its value. Pure. */
+import { type ConnectionSummary, readSummaryRecord, summarize } from '../../src/hub/connection-summary.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
+import type { IndexedEntry, IndexedVersion } from '../../src/hub/entry-index.ts'
+import { ageText, agoText, MINUTE } from '../words.ts'
+import { type Entry, type History, isDecided, isWrittenByPlenum } from './entry.ts'
+
+/** What the index of an entry's project has about it. Times are Unix ms. */
+export interface Indexed {
+  /** Undefined if the entry is newer than the index. */
+  readonly row: IndexedEntry | undefined
+  readonly at: number
+  /** Null if no apply has found DAG code. */
+  readonly usesAt: number | null
+}
+
+/** The row's version, if it is the current one. A number alone is not enough: a path can be removed and created again. */
+export function indexedVersion(
+  row: IndexedEntry | undefined,
+  history: History | undefined,
+): IndexedVersion | undefined {
+  const newest = row?.newest
+  return newest?.version === history?.number && newest?.at === history?.at ? newest : undefined
+}
+
+/**
+ * The type, host and port of the current version, or undefined if they are unknown. `isPartial` means that they come
+ * from plenum.yaml, where some field is a reference: a missing one is then unknown, and not empty.
+ */
+export function summaryOf(
+  entry: Entry,
+  history: History | undefined,
+  row: IndexedEntry | undefined,
+): (ConnectionSummary & { readonly isPartial?: boolean }) | undefined {
+  if (entry.kind !== 'connection') return undefined
+  const recorded =
+    history &&
+    (readSummaryRecord(history.marks, { version: history.number, at: history.at }) ??
+      indexedVersion(row, history)?.connection)
+  if (recorded) return recorded
+  if (!isDecided(entry) || (history !== undefined && !isWrittenByPlenum(history))) return undefined
+  const sources = ['conn_type', 'host', 'port', 'uri'].flatMap((name) => {
+    const source = entry.declared?.fields[name]
+    return source ? [{ name, source }] : []
+  })
+  const literals = sources.flatMap(({ name, source }) =>
+    source.kind === 'literal' ? [[name, source.value] as const] : [],
+  )
+  const summary = literals.length === 0 ? undefined : summarize(sensitive(Object.fromEntries(literals)))
+  return summary && { ...summary, isPartial: literals.length < sources.length }
+}
+
+export interface NextRotation {
+  /** Short enough for a table cell. */
+  readonly text: string
+  /** A sentence. */
+  readonly detail: string
+  /** `quiet`: unknown or not scheduled. */
+  readonly tone?: 'quiet' | 'warn' | 'bad'
+}
+
+/** Undefined if the index knows no rotation rule. */
+export function nextRotation(
+  row: IndexedEntry | undefined,
+  history: History | undefined,
+  now: number,
+): NextRotation | undefined {
+  if (row?.rotation === undefined) return undefined
+  const { state, everyMs } = row.rotation
+  const unknown = (detail: string): NextRotation => ({ text: 'unknown', detail, tone: 'quiet' })
+  if (history?.state !== 'there') return unknown('There is no value to rotate.')
+  if (state === undefined) return unknown('No rotation state is published. plenum rotate shows it.')
+  const checked = `Checked ${agoText(now - state.checkedAt)}.`
+  const isChanged = indexedVersion(row, history) === undefined
+  // A newer version may or may not be a rotation, so it neither confirms a problem nor clears it.
+  const problem = (text: string, detail: string, tone: 'warn' | 'bad'): NextRotation =>
+    isChanged
+      ? { text: `was ${text}`, detail: `${detail} ${checked} The entry has changed since.`, tone: 'warn' }
+      : { text, detail: `${detail} ${checked}`, tone }
+  if (state.isStopped) return problem('stopped', 'A rotation stopped before it finished.', 'bad')
+  if (state.login === 'stale') return problem('rejected', 'The provider rejected the stored login.', 'bad')
+  if (state.stage !== null) return problem('in progress', `A rotation is in progress (${state.stage}).`, 'warn')
+  if (state.dueAt !== null && state.dueAt <= now)
+    return problem('overdue', `The rotation was due ${agoText(now - state.dueAt)}.`, 'warn')
+  if (state.login === 'expiring') return problem('expiring', 'The login expires before its next rotation.', 'warn')
+  if (everyMs === undefined) return { text: 'on demand', detail: 'The rule has no schedule.', tone: 'quiet' }
+  if (state.dueAt === null) return unknown(`The entry had no value at the last check. ${checked}`)
+  const left = `in ${ageText(Math.max(state.dueAt - now, MINUTE))}`
+  return isChanged
+    ? { text: `${left}?`, detail: `Due ${left}, unless the latest change was a rotation. ${checked}`, tone: 'quiet' }
+    : { text: left, detail: `Due ${left}. ${checked}` }
+}
+
+export interface DagUsage {
+  /** Distinct and sorted. */
+  readonly dags: readonly string[]
+  /** Other DAGs, which build an id at run time that may be this one. */
+  readonly possible: readonly string[]
+  /** Files that use the entry and belong to no known DAG. */
+  readonly files: readonly string[]
+}
+
+/** Undefined if the usage is unknown, which is not the same as unused. */
+export function dagsOf(indexed: Indexed | undefined): DagUsage | undefined {
+  if (indexed?.row === undefined || indexed.usesAt === null) return undefined
+  const { uses = [] } = indexed.row
+  const distinct = (names: readonly string[]) => [...new Set(names)].sort()
+  const dags = distinct(uses.flatMap((use) => (use.isPossible ? [] : use.dags)))
+  return {
+    dags,
+    possible: distinct(uses.flatMap((use) => use.dags)).filter((dag) => !dags.includes(dag)),
+    files: distinct(uses.flatMap((use) => (use.dags.length === 0 ? use.file : []))),
+  }
+}

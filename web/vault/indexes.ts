@@ -1,0 +1,121 @@
+/** Reads the indexes and change lists that the person may read. One that cannot be used costs only its own project. */
+import { mapBounded } from '../../src/base/concurrency/index.ts'
+import { parseChangeList } from '../../src/core/store/index.ts'
+import type { Catalog } from '../../src/hub/catalog-format.ts'
+import { MAX_CATALOG_SIZE } from '../../src/hub/catalog-trust.ts'
+import { changeListPath, type IndexedEntry, indexPath, MAX_CHANGES, WHOLE_HUB } from '../../src/hub/entry-index.ts'
+import { type Catalogs, declaredEntries, type Entry, hasOwnFolder } from '../model/entry.ts'
+import { entryAt, type IndexPart, trustIndex } from '../model/index-trust.ts'
+import type { Indexed } from '../model/published.ts'
+import { AT_ONCE, kv } from './kv.ts'
+import { readCatalogs } from './read-catalogs.ts'
+import { expecting, isRefusal } from './request.ts'
+import { ask, ownRights } from './session.ts'
+import { site } from './site.ts'
+
+export interface ProjectIndex extends Pick<IndexPart, 'at' | 'usesAt'> {
+  /** By path. */
+  readonly rows: ReadonlyMap<string, IndexedEntry>
+}
+
+export interface Published {
+  /** Undefined for the entries that belong to no project. */
+  readonly catalog: Catalog | undefined
+  /** `absent`: an older release applied the project. */
+  readonly index: ProjectIndex | 'absent' | 'damaged'
+  /** What people have changed since the index was published, newest first. */
+  readonly changed: readonly Entry[]
+  /** The change list is full, so `changed` may lack older changes. */
+  readonly hasOverflowed: boolean
+}
+
+/** By the project's name in Vault, or `WHOLE_HUB`. */
+export type Indexes = ReadonlyMap<string, Published>
+
+/** Kept for as long as the catalogs that they were checked against. */
+const recent = new WeakMap<Catalogs, Promise<Indexes>>()
+
+export async function readIndexes(env: string): Promise<Indexes> {
+  const catalogs = await readCatalogs(env)
+  const known = recent.get(catalogs)
+  if (known !== undefined) return known
+  const reading = readAll(env, catalogs)
+  recent.set(catalogs, reading)
+  reading.catch(() => recent.delete(catalogs))
+  return reading
+}
+
+/** Undefined if the entry's project has no usable index. */
+export async function indexedEntry(env: string, entry: Entry): Promise<Indexed | undefined> {
+  return indexedIn(await readIndexes(env), entry)
+}
+
+export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: Entry): Indexed | undefined {
+  const own = indexes.get(catalog?.vaultName ?? WHOLE_HUB)?.index
+  if (typeof own === 'object' && own.rows.has(path)) return { row: own.rows.get(path), at: own.at, usesAt: own.usesAt }
+  // The project of an undeclared entry in a common folder is a guess.
+  if (declared === undefined && !(catalog && hasOwnFolder(catalog, kind)))
+    for (const { index } of indexes.values())
+      if (typeof index === 'object' && index.rows.has(path))
+        return { row: index.rows.get(path), at: index.at, usesAt: index.usesAt }
+  return typeof own === 'object' ? { row: undefined, at: own.at, usesAt: own.usesAt } : undefined
+}
+
+async function readAll(env: string, catalogs: Catalogs): Promise<Indexes> {
+  const owners = new Map(declaredEntries(catalogs).map(({ path, catalog }) => [path, catalog]))
+  const read = async (catalog: Catalog | undefined): Promise<[string, Published]> => {
+    const name = catalog?.vaultName ?? WHOLE_HUB
+    const folders = catalog ?? catalogs[0]
+    const isOwn = ({ kind, path }: Pick<Entry, 'kind' | 'path'>) =>
+      (owners.get(path) ?? catalog) === catalog && (catalog !== undefined || kind !== 'secret')
+    const [parts, list] = await Promise.all([
+      readParts(env, name, folders),
+      readRecord(env, changeListPath(site.hub, name)),
+    ])
+    const index = typeof parts === 'string' ? parts : joined(parts, isOwn)
+    const seen = typeof parts === 'string' ? 0 : Math.min(...parts.map(({ changesSeen }) => changesSeen))
+    // A list that is behind its index was removed and begun again.
+    const newer = parseChangeList(list?.json).filter(({ since }) => since > seen || seen > (list?.version ?? 0))
+    const changed = newer.flatMap(({ path }) => entryAt(folders, path) ?? []).filter(isOwn)
+    return [name, { catalog, index, changed, hasOverflowed: newer.length >= MAX_CHANGES }]
+  }
+  const readUnowned = async () => {
+    const path = kv('data', indexPath(site.hub, WHOLE_HUB))
+    return catalogs[0].teams !== 'apart' && (await ownRights(env, [path]))('read', path) ? [await read(undefined)] : []
+  }
+  return new Map((await Promise.all([mapBounded(catalogs, AT_ONCE, read), readUnowned()])).flat())
+}
+
+/** While an apply is writing, the parts differ in age. The oldest counts. */
+function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boolean): ProjectIndex {
+  const rows = new Map<string, IndexedEntry>()
+  for (const { entries } of parts) for (const row of entries) if (isOwn(row)) rows.set(row.path, row)
+  const usesAt = Math.min(...parts.map((part) => part.usesAt ?? 0)) || null
+  return { at: Math.min(...parts.map(({ at }) => at)), usesAt, rows }
+}
+
+async function readParts(env: string, name: string, folders: Catalog): Promise<IndexPart[] | 'absent' | 'damaged'> {
+  const first = await readRecord(env, indexPath(site.hub, name))
+  if (first === undefined) return 'absent'
+  const head = trustIndex(first.json, folders, Date.now())
+  if (head === undefined) return 'damaged'
+  let size = first.json.length
+  const numbers = Array.from({ length: head.parts - 1 }, (_, index) => index + 2)
+  const rest = await mapBounded(numbers, AT_ONCE, async (part) => {
+    if (size > MAX_CATALOG_SIZE) return undefined
+    const json = (await readRecord(env, indexPath(site.hub, name, part)))?.json ?? ''
+    size += json.length
+    return trustIndex(json, folders, Date.now())
+  })
+  return size <= MAX_CATALOG_SIZE && rest.every((part) => part !== undefined) ? [head, ...rest] : 'damaged'
+}
+
+/** A record that Vault refuses to return, or that has no text, counts as an empty text. */
+async function readRecord(env: string, path: string): Promise<{ json: string; version: number } | undefined> {
+  type Stored = { data: { json?: unknown } | null; metadata?: { version: number } }
+  const found = await ask<Stored>(env, 'GET', kv('data', path)).catch((error: unknown): Stored | undefined =>
+    isRefusal(error, 'refused') ? { data: null } : expecting('absent', 'denied')(error),
+  )
+  const json = found?.data?.json
+  return found && { json: typeof json === 'string' ? json : '', version: found.metadata?.version ?? 0 }
+}
