@@ -87,6 +87,7 @@ const ALSO_ON_VAULT = [
   'tokens',
   'tools',
   'ui-hand-over',
+  'ui-local',
   'userpass',
   'vault-api',
   'wrapping',

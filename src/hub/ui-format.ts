@@ -14,6 +14,27 @@ export interface UiHub {
   readonly oidcRole: string
   /** From plenum.yaml, because a team can write anything into its catalog. A copy saved by an earlier release lacks it. */
   readonly layout?: UiLayout
+  /**
+   * Where `POST /local/<env>/<action>` answers. Origins and not a boolean, because a copy of this file may be saved for
+   * another web server.
+   */
+  readonly localOrigins?: readonly string[]
+}
+
+/** The request and the response of each action of a local `plenum ui`. */
+export interface LocalActions {
+  readonly test: { readonly request: { readonly path: string }; readonly response: UiTestResult }
+}
+
+/** The part of a result of `plenum test` that the web UI shows. */
+export interface UiTestResult {
+  readonly status: 'ok' | 'failed' | 'unverified' | 'untested'
+  readonly method: 'airflow' | 'builtin' | 'reachability' | 'none'
+  readonly message: string
+  readonly hint: string | null
+  readonly note: string | null
+  readonly address: string | null
+  readonly differs: readonly string[]
 }
 
 export interface UiLayout {

@@ -58,7 +58,7 @@ export async function visit(
   return visitor
 }
 
-const OWN_PATHS = /^(?:\/env\/\w+)?\/v1\/|^\/ui\//
+const OWN_PATHS = /^(?:\/env\/\w+)?\/v1\/|^\/(?:ui|local)\//
 
 export class Visitor {
   readonly page: Page

@@ -93,3 +93,8 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
     </div>
   ) : null
 }
+
+/** A message of the command line, in which backticks mark commands. */
+export function Prose({ text }: { text: string }) {
+  return <>{text.split('`').map((part, index) => (index % 2 === 1 ? <code>{part}</code> : part))}</>
+}

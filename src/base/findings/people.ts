@@ -4,6 +4,10 @@ export const PEOPLE = {
     happened: 'the page would be served, or a link would lead to it, in plain HTTP beyond this machine',
     mend: 'serve it with `--tls-cert`, `--tls-key` and an https `--url` ([people.md](people.md))',
   },
+  'ui-hub-changed': {
+    happened: 'plenum.yaml names another Vault, hub or mount than when `plenum ui` started',
+    mend: 'restart `plenum ui`',
+  },
   'ui-not-built': {
     happened: 'this installation lacks the files of the web page',
     mend: 'run `npm run build` in a clone; otherwise install Plenum again',

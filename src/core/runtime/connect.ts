@@ -82,6 +82,7 @@ export function connect(hub: OpenHub, options: ConnectOptions): VaultClient {
 /** The login of `connect`, for callers that need the token itself or several clients. @throws {CommandError} */
 export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider {
   const { as, endpoint, issued, env = hub.env.all() } = options
+  if (hub.onlyToken !== undefined) return staticToken(hub.onlyToken)
   if (issued !== undefined) return appRoleTokens(issued)
   if (typeof as === 'object') return roleTokens(hub, as, options)
   const own = as === 'operator' ? undefined : jobTokens(hub, as, endpoint, env)
@@ -92,7 +93,7 @@ export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider 
 export type LoginSource = 'VAULT_TOKEN' | 'session' | 'embedded' | 'auth' | 'token-file'
 
 export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): LoginSource {
-  if (readVaultEnvironment(env).token !== undefined) return 'VAULT_TOKEN'
+  if ((hub.onlyToken ?? readVaultEnvironment(env).token) !== undefined) return 'VAULT_TOKEN'
   if (readSession(hub, endpoint) !== undefined) return 'session'
   if (endpoint.storeId !== undefined) return 'embedded'
   return hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient' ? 'auth' : 'token-file'

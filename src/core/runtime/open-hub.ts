@@ -15,6 +15,7 @@ import {
   readHubText,
   type VaultTarget,
 } from '../../hub/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readBytes, textWithGaps } from '../../base/text/index.ts'
 import { type ConfigFolder, configFolder } from './config-folder.ts'
 import type { ConsentOptions } from './consent.ts'
@@ -54,6 +55,8 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'>
   /** The embedded store has the history of other environments too. Default false. */
   readonly hasMixedHistory?: boolean
   readonly config: ConfigFolder
+  /** For work on somebody else's behalf: every login is this token, and a stopped embedded server is not opened. */
+  readonly onlyToken?: Sensitive<string> | undefined
 }
 
 /** The files that `hub/` may read. A file that does not exist or cannot be read gives `undefined`. */
@@ -75,8 +78,9 @@ export function openHub(options: HubOptions, observer: Observer, references: Ref
 
 /** Reads the hub's files again, for the same environment and with the same variables. @throws {ProblemsError} */
 export function reopenHub(open: OpenHub, references: ReferenceCheck): OpenHub {
-  const { hub, environment, env, consent, commandName } = open
-  return openHub({ hub: hub.file, environment, processEnv: env.all(), consent, commandName }, silent, references)
+  const { hub, environment, env, consent, commandName, onlyToken } = open
+  const options = { hub: hub.file, environment, processEnv: env.all(), consent, commandName }
+  return { ...openHub(options, silent, references), onlyToken }
 }
 
 /** The references that a plan of this project needs, or of the whole hub when there is none. */

@@ -46,6 +46,8 @@ export interface VaultWork<T> {
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   const { hub, observer, env, isLook = false } = options
+  // Work on a server that is started here runs as root.
+  if (hub.onlyToken !== undefined) return onRunning(options)
   // A server that runs in another command's turn may stop at any moment.
   const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
   if (isServed) return onRunning(options)

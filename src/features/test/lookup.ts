@@ -1,16 +1,16 @@
 /** Selects the connections to test and reads them from Vault. A value in plenum.yaml is only compared, never used. */
 import { providerOf, readStoredConnection } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
+import { CommandError, describeFailure, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { isSame, type Values } from '../../core/entries/content.ts'
-import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { declaredEntry, type Entry, isLive, titleOf, undeclaredEntry } from '../../core/entries/entry.ts'
 import { entryNamed, findEntry, missing, nameOf, type Session } from '../../core/entries/find.ts'
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { resolveOne } from '../../core/entries/sources.ts'
-import { centralReader, fieldsOf, foldersAsked, readerOfProject, URI_FIELD } from '../../hub/index.ts'
-import { readSecret } from '../../vault/index.ts'
+import { centralReader, fieldsOf, foldersAsked, pathsOfObject, readerOfProject, URI_FIELD } from '../../hub/index.ts'
+import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { failed, untested, type Verdict } from './model/result.ts'
 import { type Subject, subjectOf } from './model/subject.ts'
 import { denied } from '../../core/entries/refusals.ts'
@@ -20,6 +20,8 @@ export interface Selection {
   /** Default: every connection that the user may see. */
   readonly ids?: readonly string[] | undefined
   readonly project?: string | undefined
+  /** Instead of `ids` and `project`: the one connection at this path below the mount. */
+  readonly path?: string | undefined
 }
 
 export interface Found {
@@ -31,14 +33,22 @@ export interface Found {
 export type Lookup = Found | { readonly entry: Entry; readonly verdict: Verdict }
 
 /** @throws {CommandError | VaultError} for an id that is not a connection of the hub, before anything is tested. */
-export async function lookUp(session: Session, { ids, project }: Selection): Promise<Lookup[]> {
+export async function lookUp(session: Session, { ids, project, path }: Selection): Promise<Lookup[]> {
+  if (path !== undefined) {
+    const entry = await connectionAt(session, path)
+    if (entry !== undefined) return [await read(session, entry)]
+    throw new CommandError(
+      'entry-unknown',
+      `${session.environment} has no connection at ${visible(path)} that you may see`,
+    )
+  }
   const { pace } = session.client
   const entries =
     ids === undefined
       ? (await surveyWithCopies(session)).entries.filter(
           ({ kind, declared, stored }) => kind === 'connection' && (declared !== undefined || isLive(stored)),
         )
-      : await mapBounded([...new Set(ids)], pace, (id) => connectionNamed(session, id))
+      : await mapBounded([...new Set(ids)], pace, (id) => connectionNamed(session, id, project))
   const isOutside = ({ project: owner, declared }: Entry): boolean =>
     project !== undefined &&
     owner !== project &&
@@ -52,7 +62,22 @@ export async function lookUp(session: Session, { ids, project }: Selection): Pro
   )
 }
 
-async function connectionNamed(session: Session, name: string): Promise<Entry> {
+async function connectionAt({ hub, client, mount, signal }: Session, path: string): Promise<Entry | undefined> {
+  if (path.split('/').some((part) => ['', '.', '..'].includes(part))) return undefined
+  const stored = await unlessDenied(() => readSecretVersions(client, mount, path, signal))
+  if (stored === 'hidden') return undefined
+  const declared = hub.entries.find((one) => one.path === path)
+  const [entry] = declared ? [declaredEntry(declared, stored)] : stored ? undeclaredEntry(hub, path, stored) : []
+  return entry?.kind === 'connection' ? entry : undefined
+}
+
+async function connectionNamed(session: Session, name: string, project: string | undefined): Promise<Entry> {
+  const { hub } = session
+  // Several teams may have this id.
+  if (project !== undefined && hub.teams === 'apart') {
+    const own = await connectionAt(session, pathsOfObject(hub, 'connection', { id: name, project }).path)
+    if (own !== undefined && isLive(own.stored)) return own
+  }
   const entry =
     (await entryNamed(session, `connection:${name}`, 'or-copy')) ?? (await findEntry(session, name, 'or-copy'))
   if (entry.kind === 'connection') return entry

@@ -27,7 +27,7 @@ export async function passOn(
   response: ServerResponse,
   { vault, kvMount, timeoutMs }: Passage,
 ): Promise<Reply> {
-  const bytes = await readBody(response.req)
+  const bytes = await readBody(response.req, MAX_BODY_BYTES)
   if (!Buffer.isBuffer(bytes)) return bytes
   if (!isUtf8(bytes)) return refusal(400, 'the body is not UTF-8')
   const ending = new AbortController()
@@ -58,14 +58,14 @@ export async function passOn(
 }
 
 /** What comes beyond the limit is read and dropped, so that the sender gets to see the refusal. */
-function readBody(request: IncomingMessage): Promise<Buffer | Reply> {
+export function readBody(request: IncomingMessage, maxBytes: number): Promise<Buffer | Reply> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = []
     let size = 0
     request.on('data', (chunk: Buffer) => {
       size += chunk.length
-      if (size <= MAX_BODY_BYTES) chunks.push(chunk)
-      else resolve(refusal(413, `a request may have at most ${MAX_BODY_BYTES} bytes`))
+      if (size <= maxBytes) chunks.push(chunk)
+      else resolve(refusal(413, `a request may have at most ${maxBytes} bytes`))
     })
     request.once('end', () => resolve(Buffer.concat(chunks)))
     request.once('error', () => resolve(refusal(400, 'the request broke off')))

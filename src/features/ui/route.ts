@@ -7,7 +7,18 @@
 import type { IncomingMessage } from 'node:http'
 import type { Relayed } from '../../vault/index.ts'
 
-export type Route = { readonly kind: 'home' } | { readonly kind: 'file'; readonly name: string } | ToVault | Refusal
+export type Route =
+  | { readonly kind: 'home' }
+  | { readonly kind: 'file'; readonly name: string }
+  | ToVault
+  | ToLocal
+  | Refusal
+
+export interface ToLocal {
+  readonly kind: 'local'
+  readonly environment: string
+  readonly action: string
+}
 
 export interface ToVault extends Pick<Relayed, 'method' | 'path' | 'query' | 'headers'> {
   readonly kind: 'vault'
@@ -37,9 +48,15 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
   const [whole = ''] = url.split('?', 1)
   if (!/^\/[!"$-~]*$/.test(url) || !staysInside(whole)) return refused(400, 'this path is not valid')
 
+  const isForeign = site === 'cross-site' || site === 'same-site'
+  const [, local, action] = /^\/local\/([^/]+)\/([^/]+)$/.exec(whole) ?? []
+  if (local !== undefined && action !== undefined) {
+    if (isForeign) return FOREIGN
+    return method === 'POST' ? { kind: 'local', environment: local, action } : WRONG_METHOD
+  }
   const { environment, path } = /^(?:\/env\/(?<environment>[^/]+))?\/v1\/(?<path>.+)$/.exec(whole)?.groups ?? {}
   if (path === undefined) return method === 'GET' || method === 'HEAD' ? pageRoute(whole) : WRONG_METHOD
-  if (site === 'cross-site' || site === 'same-site') return FOREIGN
+  if (isForeign) return FOREIGN
   const known = METHODS.find((one) => one === method)
   if (known === undefined) return WRONG_METHOD
   const passed = PASSED_ON.flatMap((name) => (typeof headers[name] === 'string' ? [[name, headers[name]]] : []))

@@ -16,6 +16,7 @@ import { type EnvironmentVault, vaultsOf } from './environment-vault.ts'
 import { readPage } from './files.ts'
 import { type HandOver, handOver, type OpenHandOver } from './hand-over.ts'
 import { listenAt } from './listen.ts'
+import { type LocalRoutes, localRoutes } from './local.ts'
 import { passOn } from './proxy.ts'
 import { originsOf, placeOf, type PlaceOptions } from '../../core/runtime/ui-address.ts'
 import { refusal, type Reply, send } from './reply.ts'
@@ -51,6 +52,8 @@ interface Site {
   readonly vaults: ReadonlyMap<string, EnvironmentVault>
   readonly handOvers: OpenHandOver[]
   readonly timeoutMs: number
+  /** Undefined if the web UI is served to others. */
+  readonly local: LocalRoutes | undefined
 }
 
 /** @throws {CommandError} also if the chosen environment is embedded and its server does not run */
@@ -64,7 +67,8 @@ export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<Se
   signal.throwIfAborted()
   const { server, port, close } = await listenAt(place)
   const origins = originsOf(place, port)
-  const site: Site = { hub, origins, page, vaults, handOvers: [], timeoutMs }
+  const local = isPublic ? undefined : localRoutes(hub, timeoutMs)
+  const site: Site = { hub, origins, page, vaults, handOvers: [], timeoutMs, local }
   const report = (what: string, error: unknown): void => {
     for (const { code, message, hint } of describeFailure(error).problems)
       if (code !== 'token-missing') warn(observer, `${what}: ${message}`, hint, code)
@@ -110,6 +114,8 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
       return { status: 302, body: '', headers: { location: '/ui/' } }
     case 'file':
       return route.name === 'hub.json' ? { status: 200, body: JSON.stringify(describe(site)) } : site.page(route.name)
+    case 'local':
+      return site.local?.(route, response) ?? refusal(404, 'only a local plenum ui runs actions')
     case 'vault': {
       const vault = site.vaults.get(route.environment ?? site.hub.environment)
       if (vault === undefined) return refusal(404, 'plenum.yaml has no such environment')
@@ -121,7 +127,7 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
   }
 }
 
-function describe({ hub: { hub, environment }, vaults }: Site): UiHub {
+function describe({ hub: { hub, environment }, vaults, local, origins }: Site): UiHub {
   return {
     hub: hub.name,
     mount: hub.vault.mount,
@@ -129,6 +135,7 @@ function describe({ hub: { hub, environment }, vaults }: Site): UiHub {
     environments: [...vaults].map(([name, vault]) => ({ name, address: vault.address() })),
     userpass: peopleMount(hub),
     oidcRole: oidcRole(hub),
+    ...(local && { localOrigins: origins }),
     layout: {
       vault: hub.vault,
       teams: hub.teams ?? 'together',

@@ -102,6 +102,7 @@ it('serves the files, hub.json, and the page for each of its own addresses', asy
     environments: expect.arrayContaining([{ name: 'local', address: 'embedded' }]),
     userpass: 'plenum-demo',
     oidcRole: 'plenum-demo',
+    localOrigins: [served.address, `http://localhost:${served.port}`],
     layout: { vault: expect.objectContaining({ projects: 'projects' }), teams: 'together', renamed: [] },
   })
 })

@@ -1,0 +1,117 @@
+/**
+ * Answers `POST /local/<env>/<action>`, within limits of size, time and concurrency.
+ *
+ * Invariant: an action runs with the token of the request and no other login. It starts no server and no program, presents
+ * no credential of this machine to the host of a connection, and never prompts.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { isDeepStrictEqual } from 'node:util'
+import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import type { Consent } from '../../core/runtime/consent.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { type OpenHub, reopenHub, runOf } from '../../core/runtime/open-hub.ts'
+import { envSourceOf } from '../../core/runtime/process-env.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
+import { lookupSelf } from '../../vault/index.ts'
+import { ACTIONS } from './actions.ts'
+import { readBody } from './proxy.ts'
+import { refusal, type Reply } from './reply.ts'
+import type { ToLocal } from './route.ts'
+
+export type LocalRoutes = (route: ToLocal, response: ServerResponse) => Promise<Reply>
+
+const MAX_BODY_BYTES = 8192
+const MAX_RUNNING = 8
+
+/** The proxy sends the same token to the same Vault, so that needs no question. Everything else is refused. */
+const ONLY_VAULT: Consent = {
+  obtain: async ({ kind }) => kind === 'server',
+  isWithheld: ({ kind }) => kind !== 'server',
+}
+
+export function localRoutes(started: OpenHub, timeoutMs: number): LocalRoutes {
+  let running = 0
+  return async ({ environment, action }, response) => {
+    const request = response.req
+    if (isForwarded(request)) return refusal(404, 'actions do not run for requests that come through a proxy')
+    const target = started.hub.environments.get(environment)
+    const prepare = ACTIONS.get(action)
+    if (target === undefined || prepare === undefined) return refusal(404, 'there is no such environment or action')
+    const token = request.headers['x-vault-token']
+    if (typeof token !== 'string' || !/^[!-~]+$/.test(token)) return refusal(403, 'sign in first')
+    const left = new AbortController()
+    response.once('close', () => left.abort())
+    const body = await readBody(request, MAX_BODY_BYTES)
+    if (!Buffer.isBuffer(body)) return body
+    const work = prepare(parseRecord(body.toString()))
+    if (work === undefined) return refusal(400, 'the body is not valid for this action')
+    if (running >= MAX_RUNNING) return refusal(429, 'too many checks are running; try again in a moment')
+
+    const signal = AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
+    const hub = asVisitor(started, { environment, target }, sensitive(token))
+    running += 1
+    // A database driver may outlast the signal by its own timeout, and keeps its place until then.
+    const done = reopenSignedIn(hub, signal)
+      .then((current) => work(current, signal))
+      .finally(() => (running -= 1))
+    try {
+      return { status: 200, body: JSON.stringify(await unlessAborted(done, signal)) }
+    } catch (error) {
+      return signal.aborted ? refusal(504, `the check did not finish within ${timeoutMs / 1000} s`) : refusalFor(error)
+    }
+  }
+}
+
+/** A reverse proxy in front of a `plenum ui` without `--url` serves other people. */
+function isForwarded({ headers }: IncomingMessage): boolean {
+  return Object.keys(headers).some((name) => /^(?:forwarded|via|x-real-ip|x-forwarded-.+)$/.test(name))
+}
+
+/** The `VAULT_*` variables describe one Vault, so they count only for the environment of `-e`. */
+function asVisitor(
+  started: OpenHub,
+  { environment, target }: Pick<OpenHub, 'environment' | 'target'>,
+  onlyToken: Sensitive<string>,
+): OpenHub {
+  const variables = Object.entries(started.env.all()).filter(
+    ([name]) => environment === started.environment || !/^(?:VAULT|BAO)_/.test(name),
+  )
+  const env = envSourceOf({ processEnv: Object.fromEntries(variables) })
+  return { ...started, environment, target, run: runOf(started, environment), env, consent: ONLY_VAULT, onlyToken }
+}
+
+/** Vault checks the token first, so that nobody else learns anything, not even the errors in plenum.yaml. */
+async function reopenSignedIn(hub: OpenHub, signal: AbortSignal): Promise<OpenHub> {
+  await withVault({ hub, observer: silent, work: (_, client) => lookupSelf(client, signal) })
+  const current = reopenHub(hub, 'unchecked')
+  // The token is for the Vault that the proxy uses. After a checkout, plenum.yaml may name a stranger's.
+  if (isDeepStrictEqual(vaultOf(current), vaultOf(hub))) return current
+  throw new CommandError('ui-hub-changed', `plenum.yaml now names another Vault, hub or mount for ${hub.environment}`, {
+    hint: 'restart `plenum ui`',
+  })
+}
+
+function vaultOf({ hub, target, run }: OpenHub): unknown[] {
+  const place =
+    target.kind === 'embedded'
+      ? [run.home]
+      : [target.address, target.otherAddresses, target.namespace, target.caCert, target.clientCert, target.clientKey]
+  return [hub.name, hub.vault.mount, ...place]
+}
+
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(new Error('aborted')), { once: true })
+    work.then(resolve, reject)
+  })
+}
+
+function refusalFor(error: unknown): Reply {
+  const [problem] = describeFailure(error).problems
+  if (problem === undefined || problem.code === 'internal') throw error
+  const { code, message, hint } = problem
+  if (code === 'vault-denied') return refusal(403, 'Vault refused your token')
+  return refusal(422, hint === undefined ? message : `${message}; ${hint}`)
+}

@@ -1,0 +1,176 @@
+/** The actions of a local `plenum ui`. The connections lead to an HTTP server of this file, on 127.0.0.1. */
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
+import { bringUpHere, openHub, type ServedUi, serveUi, type ServeUiOptions, silent } from '../../../src/index.ts'
+import { testConnections } from '../../../src/features/test/index.ts'
+import { certify } from '../../support/certificate.helper.ts'
+import { agreeing, smallPage, tokenOf } from '../../support/people.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+const PASSWORD = 'canary-local-password'
+const BROKER = 'airflow/connections/trading/broker'
+const received: IncomingMessage[] = []
+const api = createServer((asked, response) => {
+  received.push(asked)
+  const isKnown = asked.headers.authorization === `Basic ${btoa(`app:${PASSWORD}`)}`
+  if (asked.url !== '/silent') response.writeHead(isKnown ? 200 : 401).end()
+})
+let hub: TeamsHub
+let served: ServedUi
+let port: number
+let reader: string
+
+async function serve(options: Partial<ServeUiOptions> = {}, open = hub.open()): Promise<ServedUi> {
+  return serveUi(open, { ...agreeing(), port: 0, folder: smallPage(hub.folder), ...options })
+}
+
+async function another(...given: Parameters<typeof serve>): Promise<ServedUi> {
+  const one = await serve(...given)
+  onTestFinished(() => one.close())
+  return one
+}
+
+const connection = (more: object = {}) => ({ conn_type: 'http', host: '127.0.0.1', port, login: 'app', ...more })
+
+beforeAll(async () => {
+  await once(api.listen(0, '127.0.0.1'), 'listening')
+  ;({ port } = api.address() as AddressInfo)
+  const broker = JSON.stringify(connection({ password: { env: 'PASSWORD' } }))
+  hub = new TeamsHub().declare({
+    projects: `{ trading: { connections: { broker: ${broker} } }, analytics: { variables: { day: monday } } }`,
+  })
+  writeFileSync(join(hub.folder, '.env'), `PASSWORD=${PASSWORD}\n`)
+  await hub.up()
+  await hub.write('connections/trading/silent', connection({ host: `http://127.0.0.1:${port}/silent`, port: null }))
+  reader = await tokenOf(hub, `plenum-${hub.name}-read`)
+  served = await serve()
+})
+beforeEach(() => void received.splice(0))
+afterAll(async () => {
+  await served.close()
+  api.close().closeAllConnections()
+})
+
+type Asking = RequestOptions & { readonly body?: string; readonly token?: string }
+
+function send(path: string, { body = JSON.stringify({ path }), token = reader, headers, ...options }: Asking = {}) {
+  const target = { host: '127.0.0.1', port: served.port, path: '/local/dev/test', method: 'POST' }
+  return request({ ...target, headers: { 'x-vault-token': token, ...headers }, ...options }).end(body)
+}
+
+async function ask(path: string, options?: Asking) {
+  const [response] = (await once(send(path, options), 'response')) as [IncomingMessage]
+  const body = await text(response)
+  expect(body).not.toContain(PASSWORD)
+  return { code: response.statusCode, ...JSON.parse(body) }
+}
+
+it('tests the entry of that team, also if another team has its id', async () => {
+  await hub.write('connections/analytics/broker', connection({ password: `${PASSWORD}-old` }))
+  expect(await ask(BROKER)).toMatchObject({ code: 200, status: 'ok', project: 'trading' })
+  const failed = { status: 'failed', step: 'login', project: 'analytics' }
+  expect(await ask('airflow/connections/analytics/broker')).toMatchObject(failed)
+  const command = { ...agreeing(), ids: ['broker'], project: 'analytics', python: false, timeoutMs: 10_000 } as const
+  expect((await testConnections(hub.open(), command)).results).toMatchObject([failed])
+  for (const path of ['airflow/variables/analytics/day', 'airflow/connections/trading/../analytics/broker', 'other/x'])
+    expect(await ask(path)).toMatchObject({ code: 422, errors: [expect.stringContaining('has no connection at')] })
+})
+
+it("runs with the request's token, and never with the token of the process", async () => {
+  const as = async (role: string) => ask(BROKER, { token: await tokenOf(hub, `plenum-${hub.name}-${role}`) })
+  expect(await as('replace-trading')).toMatchObject({
+    status: 'untested',
+    message: expect.stringContaining('not read'),
+  })
+  expect(await as('edit-analytics')).toMatchObject({ code: 422 })
+  for (const token of ['', 'expired']) expect(await ask(BROKER, { token })).toMatchObject({ code: 403 })
+  expect(received).toEqual([])
+})
+
+it('presents no file of this machine to the host of a connection', async () => {
+  certify(hub.folder, 'client')
+  const cert = ['client.pem', 'client.key'].map((name) => join(hub.folder, name))
+  await hub.write('connections/trading/mutual', connection({ password: PASSWORD, extra: { cert } }))
+  expect(await ask('airflow/connections/trading/mutual')).toMatchObject({
+    status: 'unverified',
+    method: 'reachability',
+    note: expect.stringContaining('credentials of this machine'),
+  })
+  expect(received).toEqual([])
+})
+
+it.each<[number, Asking]>([
+  [403, { headers: { host: 'other.example.com' } }],
+  [403, { headers: { origin: 'https://other.example.com' } }],
+  [403, { headers: { 'sec-fetch-site': 'same-site' } }],
+  [403, { headers: { 'sec-fetch-site': 'cross-site' } }],
+  [404, { headers: { 'x-forwarded-for': '192.0.2.1' } }],
+  [404, { path: '/local/other/test' }],
+  [404, { path: '/local/dev/constructor' }],
+  [405, { method: 'PUT' }],
+  [400, { body: '{' }],
+  [400, { body: JSON.stringify({ path: BROKER, python: 'python3' }) }],
+  [413, { body: ' '.repeat(10_000) }],
+])('answers %i to %j', async (code, options) => {
+  expect([await ask(BROKER, options), received]).toMatchObject([{ code }, []])
+})
+
+it('has no actions when it serves others', async () => {
+  const company = await another({ url: 'https://plenum.example.com' })
+  const there = { port: company.port, headers: { host: 'plenum.example.com' } }
+  expect([await ask(BROKER, there), received]).toMatchObject([{ code: 404 }, []])
+  const site = await ask('', { ...there, method: 'GET', path: '/ui/hub.json', body: '' })
+  expect([site.hub, site.localOrigins]).toEqual([hub.name, undefined])
+})
+
+it('runs eight actions at once, and stops those whose client has left or whose time is up', async () => {
+  const silentPath = 'airflow/connections/trading/silent'
+  const waiting = Array.from({ length: 8 }, () => send(silentPath).on('error', () => {}))
+  await expect.poll(() => received.length).toBe(8)
+  expect(await ask(BROKER)).toMatchObject({ code: 429 })
+  for (const one of waiting) one.destroy()
+  // Well before the test's own timeout of 10 s.
+  await expect.poll(() => received.every(({ socket }) => socket.destroyed), { timeout: 5000 }).toBe(true)
+  await expect.poll(() => ask(BROKER)).toMatchObject({ code: 200 })
+  expect(await ask(silentPath, { port: (await another({ timeoutMs: 300 })).port })).toMatchObject({ code: 504 })
+})
+
+it('reads plenum.yaml again, but sends the token to no Vault that it names later', async () => {
+  const file = join(hub.folder, 'plenum.yaml')
+  const before = readFileSync(file, 'utf8')
+  onTestFinished(() => writeFileSync(file, before))
+  writeFileSync(file, before.replace('login: app', 'login: other'))
+  expect(await ask(BROKER)).toMatchObject({ status: 'ok', differs: ['login'] })
+  received.splice(0)
+  writeFileSync(file, before.replace(hub.target.address, `http://127.0.0.1:${port}`))
+  expect([await ask(BROKER), received]).toMatchObject([{ code: 422, errors: [expect.stringContaining('restart')] }, []])
+})
+
+it('opens no stopped embedded server, and uses VAULT_ADDR only for the chosen environment', async () => {
+  const own = new TeamsHub().declare({
+    projects: `trading: { connections: { broker: ${JSON.stringify(connection())} } }`,
+  })
+  const file = join(own.folder, 'plenum.yaml')
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replace('environments:', 'environments:\n  local: { vault: embedded }'),
+  )
+  vi.stubEnv('VAULT_ADDR', '')
+  const started = await hub.withToken('', () =>
+    bringUpHere(openHub({ hub: own.folder, environment: 'local' }, silent), 0, agreeing()),
+  )
+  await started.close()
+  const processEnv = { ...process.env, VAULT_ADDR: hub.target.address }
+  const ui = await another({}, openHub({ hub: own.folder, environment: 'dev', processEnv }, silent))
+  expect([await ask(BROKER, { port: ui.port, path: '/local/local/test' }), received]).toMatchObject([
+    { code: 422, errors: [expect.stringContaining('is not running')] },
+    [],
+  ])
+})

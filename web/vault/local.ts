@@ -1,0 +1,35 @@
+/** The actions of a local `plenum ui`: what a browser cannot do itself. They run with the person's token. */
+import { parseJsonText } from '../../src/airflow/connection.ts'
+import type { LocalActions } from '../../src/hub/ui-format.ts'
+import { Refusal } from './request.ts'
+import { ask, sessions } from './session.ts'
+import { site } from './site.ts'
+
+/** False on a server for a company. Show the command there instead. */
+export const isLocal = site.localOrigins?.includes(location.origin) === true
+
+/** Aborting `signal` also stops the action. */
+export async function runLocally<Name extends keyof LocalActions>(
+  env: string,
+  action: Name,
+  request: LocalActions[Name]['request'],
+  signal?: AbortSignal,
+): Promise<LocalActions[Name]['response']> {
+  const { status, text } = await fetch(`/local/${encodeURIComponent(env)}/${action}`, {
+    method: 'POST',
+    headers: { 'X-Vault-Token': sessions.get(env)?.token ?? '', 'Content-Type': 'application/json' },
+    body: JSON.stringify(request),
+    redirect: 'error',
+    signal: signal ?? null,
+  })
+    .then(async (response) => ({ status: response.status, text: await response.text() }))
+    .catch(() => {
+      throw new Refusal('away', 'plenum ui did not respond. Check that it is still running.')
+    })
+  const json: unknown = parseJsonText(text)?.value
+  if (status === 200 && json !== undefined) return json as LocalActions[Name]['response']
+  // If the token has expired, this throws and opens the sign-in dialog.
+  if (status === 403) await ask(env, 'GET', 'auth/token/lookup-self')
+  const reason = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? `status ${status}`
+  throw new Refusal(status === 429 ? 'away' : 'refused', `The check did not run: ${reason}.`)
+}
