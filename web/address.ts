@@ -7,7 +7,7 @@ export const FOLDERS = { connection: 'connections', variable: 'variables', secre
 
 /** The one-time token of a link. It leaves the address before the page asks for anything. */
 let wrapped = new URLSearchParams(location.hash.slice(1)).get('wrap')
-if (wrapped !== null) history.replaceState(null, '', here())
+if (wrapped !== null) history.replaceState(history.state, '', here())
 
 export function takeWrapped(): string | null {
   const taken = wrapped
@@ -44,18 +44,56 @@ export function setParameter(name: string, value: string): void {
   replace(url.href)
 }
 
+/** Each history entry has its position as its state, so that a refused Back or Forward can be undone. */
+let position: number = history.state ?? 0
+history.replaceState(position, '')
+
 export function replace(address: string): void {
-  history.replaceState(null, '', address)
+  history.replaceState(position, '', address)
   dispatchEvent(new Event('popstate'))
 }
 
-/** A form with changes may cancel the event `leave`. */
+/** Events that a form cancels if it has unsaved changes. See `useUnsaved`. */
+export const LEAVE = { screen: 'leave', dialog: 'leave-dialog' } as const
+
+export function confirmDiscard(): boolean {
+  return confirm('Discard your unsaved changes?')
+}
+
+/** Asks once, however many forms have unsaved changes. */
+export function mayLeave(events: readonly string[] = Object.values(LEAVE)): boolean {
+  return events.every((type) => dispatchEvent(new Event(type, { cancelable: true }))) || confirmDiscard()
+}
+
+/** For code. An open dialog does not object, because submitting it is what navigates. */
 export function go(address: string): void {
-  if (!dispatchEvent(new Event('leave', { cancelable: true }))) return
-  history.pushState(null, '', address)
+  if (mayLeave([LEAVE.screen])) push(address)
+}
+
+/** For links. */
+export function follow(address: string): void {
+  if (mayLeave()) push(address)
+}
+
+function push(address: string): void {
+  position += 1
+  history.pushState(position, '', address)
   scrollTo(0, 0)
   dispatchEvent(new Event('popstate'))
 }
+
+// Back and Forward cannot be cancelled. This listener is the first, so it can hide the move from the screens and undo it.
+addEventListener('popstate', (event) => {
+  if (!event.isTrusted) return
+  // An entry without a position comes from a fragment typed into the address bar.
+  if (typeof event.state !== 'number') return history.replaceState((position += 1), '')
+  if (event.state === position) return
+  if (mayLeave()) position = event.state
+  else {
+    event.stopImmediatePropagation()
+    history.go(position - event.state)
+  }
+})
 
 /** Where a sign-in leads. A link cannot make it lead out of the page. */
 export function destination(to: string): string {

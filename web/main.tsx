@@ -2,7 +2,7 @@
 import { render } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { unquote } from '../src/airflow/python-url.ts'
-import { addressOf, FOLDERS, go, here, parameter, replace } from './address.ts'
+import { addressOf, FOLDERS, follow, here, mayLeave, parameter, replace } from './address.ts'
 import { KINDS } from './model/entry.ts'
 import { Access } from './pages/access.tsx'
 import { Entries } from './pages/entries.tsx'
@@ -15,7 +15,7 @@ import { Dialog } from './parts/dialog.tsx'
 import { useAction, useNow, useRedraw, useWindowEvent } from './parts/hooks.ts'
 import { Keys } from './parts/keys.tsx'
 import { Notice, Trouble } from './parts/notices.tsx'
-import { forget, joinTabs, renewSessions, sessions, signOut, defaultEnvironment } from './vault/session.ts'
+import { renewSessions, resumeSessions, sessions, signOut, defaultEnvironment } from './vault/session.ts'
 import { ENVIRONMENTS, site } from './vault/site.ts'
 import { MINUTE } from './words.ts'
 
@@ -83,7 +83,7 @@ function Page() {
             </nav>
             <span class="who">{sessions.get(env)?.name}</span>
             <Keys />
-            <Button look="link" onClick={() => leaving.run(signOut)}>
+            <Button look="link" onClick={() => mayLeave() && leaving.run(signOut)}>
               Sign out
             </Button>
           </>
@@ -125,23 +125,24 @@ function Ending({ env, endsAt }: { env: string; endsAt: number }) {
     >
       <p>What you typed is still there.</p>
       <SignInForm env={env} />
-      <Button look="link" onClick={() => (left > 0 ? setAsked(false) : forget(env))}>
+      <Button look="link" onClick={() => (left > 0 ? setAsked(false) : mayLeave() && void signOut([env]))}>
         {left > 0 ? 'Not now' : `Leave ${env}`}
       </Button>
     </Dialog>
   )
 }
 
-// A link must not load the page anew, which would forget the tokens.
 addEventListener('click', (event) => {
   const link = event.target instanceof Element ? event.target.closest('a') : null
   if (link === null || link.target !== '' || event.ctrlKey || event.metaKey || event.shiftKey) return
   event.preventDefault()
-  go(link.href)
+  follow(link.href)
 })
 // A one-time link that is pasted into this tab may differ only in its fragment.
 addEventListener('hashchange', () => location.reload())
+// A page from the back/forward cache has missed any sign-out.
+addEventListener('pageshow', ({ persisted }) => persisted && location.reload())
 for (const use of ['keydown', 'pointerdown']) addEventListener(use, () => void renewSessions())
 
-await joinTabs()
+await resumeSessions()
 render(<Page />, document.body)

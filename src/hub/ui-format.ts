@@ -7,8 +7,9 @@ export interface UiHub {
   readonly mount: string
   /** The environment whose Vault answers at `/v1/`. */
   readonly environment: string
-  /** Each answers at `/env/<name>/v1/`. `address` is only shown, and is `embedded` for a server that does not run. */
-  readonly environments: readonly { readonly name: string; readonly address: string }[]
+  readonly environments: readonly UiEnvironment[]
+  /** IDs of sessions that were signed out although their token stays valid. Only a local `plenum ui` has them. */
+  readonly signedOut?: readonly string[] | undefined
   /** The hub's own userpass method, below `auth/`. */
   readonly userpass: string
   readonly oidcRole: string
@@ -36,6 +37,20 @@ export interface UiTestResult {
   readonly address: string | null
   readonly differs: readonly string[]
 }
+
+/** Answers at `/env/<name>/v1/`. */
+export interface UiEnvironment {
+  readonly name: string
+  /** Only shown. It is `embedded` for a server that does not run. */
+  readonly address: string
+  /** Identifies the Vault of this hub and environment across restarts. A copy saved by an earlier release lacks it. */
+  readonly id?: string
+  /** Set by a local `plenum ui` for an embedded environment. `none`: it was never started. */
+  readonly store?: 'exists' | 'none' | undefined
+}
+
+/** Carries `UiEnvironment.id`, so that a tab that outlives its `plenum ui` sends no token to the next one's Vault. */
+export const VAULT_ID_HEADER = 'x-plenum-vault'
 
 export interface UiLayout {
   readonly vault: Catalog['vault']

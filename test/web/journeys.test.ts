@@ -180,6 +180,7 @@ describe('with teams apart', () => {
       'symbols',
       'exchange',
     ])
+    await person.press('Sign out')
     await person.page.goto(`${ui.address}/ui/dev/projects/analytics/dashboards`)
     await person.type('Name', 'desk')
     await person.enter('Password', 'wrong')

@@ -60,14 +60,24 @@ export async function visit(
 
 const OWN_PATHS = /^(?:\/env\/\w+)?\/v1\/|^\/(?:ui|local)\//
 
+const SESSION_FIELD =
+  /^(?:preferred|[\da-f]{32}|id|token|isLent|name|identity|person|role|since|endsAt|renewAt|replaced)$/
+
 export class Visitor {
   readonly page: Page
   /** Such as `GET /v1/…`, with the body behind it. */
   readonly requests: string[] = []
+  /** What the browser has asked before leaving a form, and how the person answers. */
+  readonly questions: string[] = []
+  discards = true
   readonly #faults: string[] = []
 
   constructor(page: Page, origin: string, issuer: string | undefined) {
     this.page = page
+    page.on('dialog', (dialog) => {
+      this.questions.push(dialog.message() || dialog.type())
+      void (this.discards ? dialog.accept() : dialog.dismiss())
+    })
     page.on('pageerror', (error) => this.#faults.push(error.message))
     page.on('console', (message) => {
       const text = message.text()
@@ -185,11 +195,21 @@ export class Visitor {
     return (typed + (await this.page.content())).includes(CANARY)
   }
 
+  /** The names of the fields in `sessionStorage` that are no part of a session, and the canary if it is there. */
+  async #strayInStorage(): Promise<string[]> {
+    const items = await this.page.evaluate<[string, string][]>('Object.entries(sessionStorage)')
+    return items.flatMap(([key, text]) => {
+      if (key !== 'plenum-sessions' || text.includes(CANARY)) return `${key}: ${text}`
+      return [...text.matchAll(/"([^"]+)":/g)].flatMap(([, name = '']) => (SESSION_FIELD.test(name) ? [] : name))
+    })
+  }
+
   async leave(): Promise<void> {
     if (await this.holdsValue()) this.#faults.push('a value is still on the page')
     const stored = await this.page.evaluate<string[]>(
-      `Promise.all([indexedDB.databases(), caches.keys(), Object.keys(localStorage), Object.keys(sessionStorage), document.cookie, history.state, name]).then((all) => all.flat().filter(Boolean))`,
+      `Promise.all([indexedDB.databases(), caches.keys(), Object.keys(localStorage), document.cookie, typeof history.state === 'number' ? '' : history.state, name]).then((all) => all.flat().filter(Boolean))`,
     )
+    stored.push(...(await this.#strayInStorage()))
     await this.page.context().close()
     assert.deepEqual([...this.#faults, ...stored], [])
   }

@@ -15,10 +15,11 @@ import { rowsOf } from '../model/form.ts'
 import { asEnvLine, asUri, asYaml } from '../model/texts.ts'
 import { Button } from '../parts/controls.tsx'
 import { Menu } from '../parts/dialog.tsx'
-import { useAction, useLoad, useTitle, useWindowEvent } from '../parts/hooks.ts'
+import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
 import { Ignored } from '../parts/ignored.tsx'
 import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
+import { useUnsaved } from '../parts/unsaved.ts'
 import { Copied, Countdown, useValues } from '../parts/values.tsx'
 import { locate, type Seen } from '../vault/catalogs.ts'
 import { kv, readValues } from '../vault/kv.ts'
@@ -67,11 +68,7 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
   const [saved, setSaved] = useState<number>()
   const { shown, show, hide } = useValues(seen)
   const { run, error } = useAction()
-  useWindowEvent('beforeunload', (event) => edits.size > 0 && event.preventDefault())
-  useWindowEvent(
-    'leave',
-    (event) => edits.size > 0 && !confirm('Leave, and lose what you typed?') && event.preventDefault(),
-  )
+  useUnsaved(edits.size > 0)
 
   const isThere = history?.state === 'there'
   const badName = history ? undefined : nameProblem(entry.kind, nameOf(entry))

@@ -18,7 +18,7 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
   const wanted = parameter('to')
   const proceed = (to = wanted) => replace(destination(to))
   useLayoutEffect(() => {
-    if (wrapped !== null) arrival.run(() => takeOver(wrapped).then(() => proceed()))
+    if (wrapped !== null) arrival.run(() => takeOver(env, wrapped).then(() => proceed()))
     else if (returnsTo !== undefined) {
       arrival.run(() => returnFromIssuer(returnsTo, parameter('state'), parameter('code')).then(proceed))
       replace(location.pathname)

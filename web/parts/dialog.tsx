@@ -1,9 +1,12 @@
 /** What lies over the page: a modal dialog, and a menu. Both give the focus back to where they were opened. */
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { confirmDiscard, LEAVE } from '../address.ts'
 import type { Around } from './controls.tsx'
 import { useWindowEvent } from './hooks.ts'
 
-/** Without `onClose`, Esc does not close it. */
+const TEXT_FIELD = 'textarea, input:not([type=checkbox], [type=radio])'
+
+/** Without `onClose`, Esc does not close it. Once text is typed into it, Esc and leaving the screen ask first. */
 export function Dialog({ title, onClose, children }: Around & { title: string; onClose?: (() => void) | undefined }) {
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
@@ -12,11 +15,30 @@ export function Dialog({ title, onClose, children }: Around & { title: string; o
     element?.showModal()
     return () => element?.close()
   }, [])
+  const edited = useRef(new Set<HTMLInputElement>())
+  const isDirty = () => [...edited.current].some((field) => field.isConnected && field.value !== '')
+  useWindowEvent('beforeunload', (event) => isDirty() && event.preventDefault())
+  useWindowEvent(LEAVE.dialog, (event) => isDirty() && event.preventDefault())
+  const dismiss = () => onClose !== undefined && (!isDirty() || confirmDiscard()) && onClose()
   return (
     <dialog
       ref={dialog}
       aria-labelledby={id}
-      onClose={({ currentTarget }) => currentTarget.isConnected && (onClose ? onClose() : currentTarget.showModal())}
+      onInput={({ target }) => {
+        const field = target as HTMLInputElement
+        if (field.matches(TEXT_FIELD)) edited.current.add(field)
+      }}
+      onCancel={(event) => {
+        if (!event.cancelable || event.target !== event.currentTarget) return
+        event.preventDefault()
+        dismiss()
+      }}
+      // Browsers do not let a page cancel a repeated Esc.
+      onClose={({ currentTarget }) => {
+        if (!currentTarget.isConnected) return
+        currentTarget.showModal()
+        dismiss()
+      }}
     >
       <div class="stack">
         <h2 id={id}>{title}</h2>

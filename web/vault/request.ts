@@ -1,7 +1,8 @@
 /** One request to the Vault of an environment. A failure becomes a `Refusal`, whose message says what to do. */
 import { parseJsonText } from '../../src/airflow/connection.ts'
 import { exactJsonText, type Json, parseExactJson } from '../../src/base/sensitive/index.ts'
-import { site } from './site.ts'
+import { VAULT_ID_HEADER } from '../../src/hub/ui-format.ts'
+import { site, vaultIdOf } from './site.ts'
 
 export type Method = 'GET' | 'LIST' | 'POST' | 'PATCH'
 
@@ -64,6 +65,7 @@ export async function send<Data>(
     {
       method: method === 'LIST' ? 'GET' : method,
       headers: {
+        [VAULT_ID_HEADER]: vaultIdOf(env),
         ...(token === undefined ? {} : { 'X-Vault-Token': token }),
         ...(body === undefined
           ? {}
@@ -87,6 +89,7 @@ export async function send<Data>(
   const json: unknown = parseJsonText(text || '{}')?.value
   if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as Answer<Data>
   const said = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
+  if (status === 421) throw new Refusal('away', 'This address now serves another hub or Vault. Reload the page.')
   if (status === 404) throw new Refusal('absent', `The Vault of ${env} has nothing at ${path}.`)
   if (status === 403) throw new Refusal('denied', `You need the capability ${CAPABILITY[method]} on ${path} in ${env}.`)
   if (said.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)

@@ -1,21 +1,10 @@
 /**
- * The person's token for each environment. Tokens are kept in memory alone, and open tabs give them to each other. Every
- * change is announced by the event `session`.
+ * The person's token for each environment. Tokens are kept in the tab's `sessionStorage`, and open tabs share them.
+ * Every change is announced by the event `session`.
  */
-import type { Author } from '../../src/hub/change-records.ts'
 import { expecting, isRefusal, type Method, Refusal, send, type Sending } from './request.ts'
-import { ENVIRONMENTS, site } from './site.ts'
-
-interface Session {
-  readonly token: string
-  readonly name: string
-  /** For change records. */
-  readonly identity?: Author
-  readonly endsAt: number
-  /** Half of its time has passed by then. Infinite for a token that cannot be renewed. */
-  readonly renewAt: number
-  readonly hasEnded?: boolean
-}
+import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
+import { type Login, readSessions, type Session, storeSessions } from './stored-sessions.ts'
 
 interface TokenFacts {
   readonly display_name: string
@@ -27,15 +16,20 @@ interface TokenFacts {
 
 type SessionMessage = 'who-is-there' | readonly [env: string, session: Session | undefined]
 
+/** How long the first screen waits for other tabs, and at most for Vault to confirm the stored tokens. */
+const WAIT_MS = { tabs: 80, vault: 1500 }
+
 export const sessions = new Map<string, Session>()
+let preferred = site.environment
 
 // Another hub may be served on this port later. Its tabs must not get these tokens.
-const tabs = new BroadcastChannel(JSON.stringify([site.hub, site.environments]))
+const tabs = new BroadcastChannel(ENVIRONMENTS.map(vaultIdOf).join())
 const tell: (news: SessionMessage) => void = tabs.postMessage.bind(tabs)
 
 function keep(env: string, session: Session | undefined): void {
   if (session === undefined) sessions.delete(env)
   else sessions.set(env, session)
+  storeSessions(sessions, preferred)
   dispatchEvent(new Event('session'))
 }
 
@@ -44,16 +38,35 @@ function share(env: string, session: Session | undefined): void {
   tell([env, session])
 }
 
-/** Waits a moment for their answer, so that a new tab does not show the sign-in first. */
-export function joinTabs(): Promise<void> {
-  return new Promise((resolve) => {
-    tabs.addEventListener('message', ({ data }: MessageEvent<SessionMessage>) => {
-      if (data === 'who-is-there') for (const one of sessions) tell(one)
-      else keep(...data)
-    })
-    tell('who-is-there')
-    setTimeout(resolve, 80)
+/** Restores the sessions of this tab and asks the other tabs for theirs. */
+export async function resumeSessions(): Promise<void> {
+  const stored = readSessions()
+  preferred = stored.preferred ?? preferred
+  for (const [env, session] of stored.sessions) sessions.set(env, session)
+  storeSessions(sessions, preferred)
+  tabs.addEventListener('message', ({ data }: MessageEvent<SessionMessage>) => {
+    if (data === 'who-is-there') {
+      for (const [env, session] of sessions) if (!session.hasEnded) tell([env, session])
+    } else if ((data[1]?.since ?? Infinity) >= (sessions.get(data[0])?.since ?? 0)) keep(...data)
   })
+  tell('who-is-there')
+  const confirmed = Promise.all(stored.sessions.map((one) => confirmSession(...one)))
+  await Promise.all([pause(WAIT_MS.tabs), Promise.race([confirmed, pause(WAIT_MS.vault)])])
+}
+
+function pause(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms))
+}
+
+/** Another tab may have revoked or renewed the token while this one was closed. It is kept while Vault is unavailable. */
+async function confirmSession(env: string, { token }: Session): Promise<void> {
+  const facts = await describeToken(env, token).catch((error: unknown) =>
+    isRefusal(error, 'denied') ? 'invalid' : expecting('away', 'refused', 'absent')(error),
+  )
+  const current = sessions.get(env)
+  if (facts === undefined || current?.token !== token) return
+  if (facts === 'invalid') keep(env, undefined)
+  else keep(env, { ...current, ...facts, renewAt: Math.min(current.renewAt, facts.renewAt) })
 }
 
 export function signedIn(): string[] {
@@ -61,28 +74,52 @@ export function signedIn(): string[] {
 }
 
 export function defaultEnvironment(): string {
-  return sessions.has(site.environment) ? site.environment : (signedIn()[0] ?? site.environment)
+  return sessions.has(preferred) ? preferred : (signedIn()[0] ?? preferred)
 }
 
-export async function beginSession(env: string, token: string): Promise<void> {
+/** Makes it the default of this tab. */
+export function prefer(env: string): void {
+  preferred = env
+  storeSessions(sessions, preferred)
+}
+
+/** Bounds `Session.replaced`. Older logins have usually expired. */
+const MAX_REPLACED = 20
+
+export async function beginSession(env: string, token: string, isLent = false): Promise<void> {
+  const facts = await describeToken(env, token)
+  const earlier = loginsOf(sessions.get(env))
+  const wasLent = earlier.some((one) => one.token === token && one.isLent)
+  const login = { id: crypto.randomUUID(), token, isLent: isLent || wasLent }
+  const replaced = earlier.map((one) => ({ ...one, isLent: one.token === token ? login.isLent : one.isLent }))
+  share(env, { ...login, ...facts, since: Date.now(), replaced: replaced.slice(0, MAX_REPLACED) })
+}
+
+function loginsOf(session: Session | undefined): Login[] {
+  if (session === undefined) return []
+  const { id, token, isLent, replaced } = session
+  return [{ id, token, isLent }, ...replaced]
+}
+
+async function describeToken(env: string, token: string) {
   const { data } = await send<TokenFacts>(env, 'GET', 'auth/token/lookup-self', { token })
   const name = data.meta?.username ?? data.meta?.role_name ?? data.display_name
   const { username: person, role_name: role } = data.meta ?? {}
   const identity = (person ?? role) === undefined ? { token: name } : { person, role }
-  share(env, { token, name, identity, ...lifeOf(data.expire_time ? data.ttl : Infinity, data.renewable === true) })
+  return { name, identity, ...lifeOf(data.expire_time ? data.ttl : Infinity, data.renewable === true) }
 }
 
 function lifeOf(seconds: number, isRenewable: boolean) {
   return { endsAt: Date.now() + seconds * 1000, renewAt: isRenewable ? Date.now() + seconds * 500 : Infinity }
 }
 
-/** For each key and click, so that the token of a page that nobody uses ends. */
+/** Called for each key and click, so that the token of an unused tab expires. */
 export async function renewSessions(): Promise<void> {
   for (const [env, session] of sessions) {
     if (session.hasEnded || Date.now() < session.renewAt) continue
     const { token } = session
     sessions.set(env, { ...session, renewAt: Date.now() + 30_000 })
-    // Without a renewal the token keeps its end, of which the page warns.
+    // If renewal fails, the token expires as scheduled and the UI warns.
     const answer = await send(env, 'POST', 'auth/token/renew-self', { token, body: {} }).catch(
       expecting('away', 'denied', 'refused'),
     )
@@ -91,28 +128,38 @@ export async function renewSessions(): Promise<void> {
   }
 }
 
-export function forget(env: string): void {
-  share(env, undefined)
-}
-
-/** Forgets all tokens at once, then revokes them. */
-export async function signOut(): Promise<void> {
+/** Forgets the tokens at once, then revokes them. */
+export async function signOut(environments: readonly string[] = signedIn()): Promise<void> {
   await Promise.all(
-    Array.from(sessions, async ([env, { token }]) => {
-      forget(env)
-      await send(env, 'POST', 'auth/token/revoke-self', { token })
-        .catch(expecting('denied'))
-        .catch((cause: unknown) => {
-          throw new Error(
-            `You are signed out, but the Vault of ${env} did not revoke your token. It is valid until it ends.`,
-            { cause },
-          )
-        })
+    environments.flatMap((env) => {
+      const logins = loginsOf(sessions.get(env))
+      share(env, undefined)
+      return logins.map((login) => endLogin(env, login))
     }),
   )
 }
 
-/** A request as the person. Vault answers an ended token as it does a missing right, so a second request tells them apart. */
+async function endLogin(env: string, { id, token, isLent }: Login): Promise<void> {
+  try {
+    if (isLent) await noteSignOut(id)
+    else await send(env, 'POST', 'auth/token/revoke-self', { token }).catch(expecting('denied'))
+  } catch (cause) {
+    if (!isLent) await Promise.allSettled([noteSignOut(id)])
+    throw new Error(
+      isLent
+        ? `You are signed out here, but plenum ui did not respond. A closed tab may still be signed in to ${env} if you reopen it.`
+        : `You are signed out, but your token for ${env} could not be revoked. It stays valid until it expires.`,
+      { cause },
+    )
+  }
+}
+
+/** A tab that is closed or asleep misses the sign-out. If its token stays valid, it learns of it from hub.json. */
+async function noteSignOut(id: string): Promise<void> {
+  if (site.signedOut !== undefined) await fetch(`/ui/signed-out/${id}`, { method: 'POST' })
+}
+
+/** A request as the person. Vault answers an expired token as it does a missing permission, so a second request tells them apart. */
 export async function ask<Data>(env: string, method: Method, path: string, sending: Sending = {}): Promise<Data> {
   const session = sessions.get(env)
   if (session !== undefined && !session.hasEnded) {

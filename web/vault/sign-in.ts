@@ -3,7 +3,8 @@ import { AUTH_MOUNT } from '../../src/hub/access-policies.ts'
 import { addressOf } from '../address.ts'
 import { type Answer, expecting, isRefusal, send } from './request.ts'
 import { beginSession } from './session.ts'
-import { site } from './site.ts'
+import { site, vaultIdOf } from './site.ts'
+import { readStored, store } from './tab-storage.ts'
 
 export interface Way {
   readonly type: 'userpass' | 'oidc' | 'token' | 'approle'
@@ -75,16 +76,17 @@ export async function unwrap<Data>(env: string, token: string): Promise<Answer<D
   )
 }
 
-export async function takeOver(wrapped: string): Promise<void> {
-  const answer = await unwrap<{ token?: string } | null>(site.environment, wrapped)
-  await beginSession(site.environment, answer.data?.token ?? tokenOf(answer))
+/** Signs in with a link of `plenum ui`. */
+export async function takeOver(env: string, wrapped: string): Promise<void> {
+  const answer = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
+  await beginSession(env, answer.data?.token ?? tokenOf(answer), answer.data?.isLent === true)
 }
 
 const UNDER_WAY = 'plenum-sign-on'
 
 /**
- * The tab leaves for the issuer and loses its memory. A nonce waits in `sessionStorage` meanwhile, so that only this tab
- * can finish the sign-on, and no link can sign it in as somebody else.
+ * A nonce waits in `sessionStorage` while the tab is at the issuer, so that only this tab can finish the sign-in, and no
+ * link can sign it in as somebody else.
  */
 export async function leaveForIssuer(env: string, mount: string, role: string, to: string): Promise<void> {
   const nonce = crypto.randomUUID()
@@ -97,17 +99,20 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
     throw new Error(`The Vault of ${env} has no single sign-on at auth/${mount}. Choose another way.`)
   if (!/^https?:\/\//.test(answer.data.auth_url))
     throw new Error(`Ask the operator for a role ${role} that allows the redirect to ${back}.`)
-  sessionStorage.setItem(UNDER_WAY, JSON.stringify({ nonce, mount, to }))
+  if (!store(UNDER_WAY, { nonce, mount, to, vault: vaultIdOf(env) }))
+    throw new Error(
+      'SSO needs session storage, which your browser blocks for this site. Allow it, or use another method.',
+    )
   location.assign(answer.data.auth_url)
 }
 
 /** Returns the address that the person wanted. */
 export async function returnFromIssuer(env: string, state: string, code: string): Promise<string> {
-  const kept = sessionStorage.getItem(UNDER_WAY)
-  sessionStorage.removeItem(UNDER_WAY)
-  if (kept === null) throw new Error('This sign-on did not begin in this tab. Sign in again.')
+  const { nonce, mount, to, vault } = readStored(UNDER_WAY)
+  store(UNDER_WAY)
+  if (vault !== vaultIdOf(env) || typeof nonce !== 'string' || typeof mount !== 'string' || typeof to !== 'string')
+    throw new Error('This sign-in did not begin in this tab. Sign in again.')
   if (code === '') throw new Error('Your identity provider did not admit you. Sign in again, or ask the operator.')
-  const { nonce, mount, to } = JSON.parse(kept) as Record<'nonce' | 'mount' | 'to', string>
   await beginSession(
     env,
     tokenOf(await send(env, 'GET', `auth/${mount}/oidc/callback`, { query: { state, code, client_nonce: nonce } })),

@@ -9,3 +9,9 @@ export const site = await fetch('/ui/hub.json')
   })
 
 export const ENVIRONMENTS = site.environments.map(({ name }) => name)
+
+/** A token is sent only to the Vault that it came from, whichever hub is served at this address later. */
+export function vaultIdOf(env: string): string {
+  const { id, address } = site.environments.find(({ name }) => name === env) ?? {}
+  return id ?? encodeURIComponent(JSON.stringify([site.hub, env, address]))
+}

@@ -4,6 +4,7 @@
  *
  * The `VAULT_*` variables describe one Vault, so they count for the chosen environment alone.
  */
+import { createHash } from 'node:crypto'
 import { readVaultEnvironment, Relay } from '../../vault/index.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
 import { type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
@@ -25,6 +26,8 @@ export function vaultsOf(chosen: OpenHub): ReadonlyMap<string, EnvironmentVault>
 }
 
 export class EnvironmentVault {
+  /** See `UiEnvironment.id`. */
+  readonly id: string
   readonly #hub: OpenHub
   readonly #env: NodeJS.ProcessEnv
   #known: (Way & { readonly address: string }) | undefined
@@ -33,6 +36,14 @@ export class EnvironmentVault {
   constructor(hub: OpenHub, env: NodeJS.ProcessEnv) {
     this.#hub = hub
     this.#env = env
+    const { target } = hub
+    const given = readVaultEnvironment(env)
+    const declared = target.kind === 'remote' ? target : undefined
+    const place = [given.address ?? declared?.address ?? hub.run.home, given.namespace ?? declared?.namespace]
+    this.id = createHash('sha256')
+      .update(JSON.stringify([hub.hub.name, hub.environment, place]))
+      .digest('hex')
+      .slice(0, 32)
   }
 
   address(): string {

@@ -39,7 +39,12 @@ export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal
   return withClient(openClient(endpoint, tokens), async (client) => {
     const own = await tokens.token(client)
     const fresh = usesAppRole(hub, endpoint) ? own : await childOf(client, signal)
-    const wrapped = await wrapData(client, sensitive({ token: (fresh ?? own).reveal() }), VALID_SECONDS, signal)
+    const wrapped = await wrapData(
+      client,
+      sensitive({ token: (fresh ?? own).reveal(), isLent: fresh === undefined }),
+      VALID_SECONDS,
+      signal,
+    )
     const link = sensitive(`${origin}/ui/sign-in#wrap=${encodeURIComponent(wrapped.token.reveal())}`)
     const lent = fresh === undefined ? digest(own.reveal()) : undefined
     return {

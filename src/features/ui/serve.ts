@@ -9,6 +9,7 @@
  */
 import type { ServerResponse } from 'node:http'
 import { oidcRole, peopleMount, type UiHub } from '../../hub/index.ts'
+import { VAULT_ID_HEADER } from '../../hub/ui-format.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -107,6 +108,10 @@ export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<Se
 
 async function answer(site: Site, response: ServerResponse): Promise<Reply> {
   const route = routeOf(response.req, site.origins)
+  const vaultId = response.req.headers[VAULT_ID_HEADER]
+  const [intended] = [...site.vaults].find(([, { id }]) => id === vaultId) ?? []
+  if (route.kind !== 'refused' && vaultId !== undefined && intended === undefined)
+    return refusal(421, 'this address now serves another hub or Vault')
   switch (route.kind) {
     case 'refused':
       return refusal(route.status, route.why)
@@ -117,7 +122,7 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
     case 'local':
       return site.local?.(route, response) ?? refusal(404, 'only a local plenum ui runs actions')
     case 'vault': {
-      const vault = site.vaults.get(route.environment ?? site.hub.environment)
+      const vault = site.vaults.get(intended ?? route.environment ?? site.hub.environment)
       if (vault === undefined) return refusal(404, 'plenum.yaml has no such environment')
       const token = route.headers['x-vault-token'] ?? ''
       if (route.path === 'auth/token/revoke-self' && site.handOvers.some((one) => one.hasLent(token)))
@@ -132,7 +137,7 @@ function describe({ hub: { hub, environment }, vaults, local, origins }: Site): 
     hub: hub.name,
     mount: hub.vault.mount,
     environment,
-    environments: [...vaults].map(([name, vault]) => ({ name, address: vault.address() })),
+    environments: [...vaults].map(([name, vault]) => ({ name, address: vault.address(), id: vault.id })),
     userpass: peopleMount(hub),
     oidcRole: oidcRole(hub),
     ...(local && { localOrigins: origins }),

@@ -99,7 +99,7 @@ it('serves the files, hub.json, and the page for each of its own addresses', asy
     hub: 'demo',
     mount: 'secret',
     environment: 'dev',
-    environments: expect.arrayContaining([{ name: 'local', address: 'embedded' }]),
+    environments: expect.arrayContaining([expect.objectContaining({ name: 'local', address: 'embedded' })]),
     userpass: 'plenum-demo',
     oidcRole: 'plenum-demo',
     localOrigins: [served.address, `http://localhost:${served.port}`],
