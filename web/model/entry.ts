@@ -142,10 +142,12 @@ export function isWrittenByPlenum({ marks, number }: History): boolean {
 export interface Attention {
   /** `bad`: Airflow does not get it. */
   readonly tone: 'warn' | 'bad'
+  /** One word, for a table cell. */
+  readonly label: string
   readonly text: string
 }
 
-/** `loss` is the reason for which Airflow cannot use it. */
+/** `loss` is the reason why Airflow cannot use it. */
 export function attentionOf(
   env: string,
   entry: Entry,
@@ -153,14 +155,15 @@ export function attentionOf(
   loss?: string,
 ): Attention | undefined {
   if (history?.state !== 'there') {
-    const mend = isDecided(entry) ? `Run ${applyCommand(env)}.` : 'Open it to add it.'
-    return (
-      entry.declared && { tone: 'warn', text: `It is declared, but ${history?.state ?? 'missing'} in ${env}. ${mend}` }
-    )
+    const label = history?.state ?? 'missing'
+    const fix = isDecided(entry) ? `Run ${applyCommand(env)}.` : 'Open it to add it.'
+    return entry.declared && { tone: 'warn', label, text: `Declared, but ${label} in ${env}. ${fix}` }
   }
-  if (loss !== undefined)
-    return { tone: 'bad', text: `Airflow cannot use it in ${env}: ${loss.replace(/, which [^"]*$/, '')}.` }
+  if (loss !== undefined) {
+    const text = `Airflow cannot use it in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
+    return { tone: 'bad', label: 'invalid', text }
+  }
   return isDecided(entry) && !isWrittenByPlenum(history)
-    ? { tone: 'warn', text: `Somebody changed it in ${env} after the last apply.` }
+    ? { tone: 'warn', label: 'drift', text: `Changed outside Plenum in ${env} since the last apply.` }
     : undefined
 }

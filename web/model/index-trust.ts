@@ -24,11 +24,11 @@ const MAX_TIME = 253_402_300_799_000
 
 type Fields = Readonly<Record<string, unknown>>
 
-export type IndexPart = Pick<EntryIndex, 'at' | 'changesSeen' | 'usesAt' | 'parts' | 'entries'>
+export type IndexPart = Pick<EntryIndex, 'at' | 'changesSeen' | 'usesAt' | 'parts' | 'entries' | 'copies'>
 
 /** Undefined if the part is damaged. A row that is invalid, or outside the folders of `catalog`, is left out. */
 export function trustIndex(json: string, catalog: Catalog, now: number): IndexPart | undefined {
-  const { format, at, changesSeen, usesAt, parts, entries } = parseRecord(json) ?? {}
+  const { format, at, changesSeen, usesAt, parts, entries, copies } = parseRecord(json) ?? {}
   const isValid =
     format === 1 &&
     isWhole(at) &&
@@ -37,10 +37,18 @@ export function trustIndex(json: string, catalog: Catalog, now: number): IndexPa
     isWhole(parts) &&
     parts >= 1 &&
     parts <= MAX_PARTS &&
-    Array.isArray(entries)
+    Array.isArray(entries) &&
+    Array.isArray(copies)
   if (!isValid) return undefined
   const rows = entries.flatMap((row) => rowOf(fieldsIn(row), catalog) ?? [])
-  return { at: Math.min(at, now), changesSeen, usesAt: usesAt && Math.min(usesAt, now), parts, entries: rows }
+  const times = { at: Math.min(at, now), usesAt: usesAt && Math.min(usesAt, now) }
+  return {
+    ...times,
+    changesSeen,
+    parts,
+    entries: rows,
+    copies: copies.flatMap((path) => entryAt(catalog, path)?.path ?? []),
+  }
 }
 
 /** Undefined if the path is not in a folder of this project, or no request can name it. */

@@ -12,6 +12,8 @@ export interface Indexed {
   readonly at: number
   /** Null if no apply has found DAG code. */
   readonly usesAt: number | null
+  /** Whose index it is. */
+  readonly project?: string | undefined
 }
 
 /** The row's version, if it is the current one. A number alone is not enough: a path can be removed and created again. */
@@ -55,7 +57,7 @@ export interface NextRotation {
   readonly text: string
   /** A sentence. */
   readonly detail: string
-  /** `quiet`: unknown or not scheduled. */
+  /** `quiet`: no date is known, and nothing is wrong. */
   readonly tone?: 'quiet' | 'warn' | 'bad'
 }
 
@@ -73,13 +75,17 @@ export function nextRotation(
   const checked = `Checked ${agoText(now - state.checkedAt)}.`
   const isChanged = indexedVersion(row, history) === undefined
   // A newer version may or may not be a rotation, so it neither confirms a problem nor clears it.
-  const problem = (text: string, detail: string, tone: 'warn' | 'bad'): NextRotation =>
+  const problem = (text: string, detail: string, tone: 'quiet' | 'warn' | 'bad'): NextRotation =>
     isChanged
-      ? { text: `was ${text}`, detail: `${detail} ${checked} The entry has changed since.`, tone: 'warn' }
+      ? {
+          text: `was ${text}`,
+          detail: `${detail} ${checked} The entry has changed since.`,
+          tone: tone === 'bad' ? 'warn' : tone,
+        }
       : { text, detail: `${detail} ${checked}`, tone }
   if (state.isStopped) return problem('stopped', 'A rotation stopped before it finished.', 'bad')
   if (state.login === 'stale') return problem('rejected', 'The provider rejected the stored login.', 'bad')
-  if (state.stage !== null) return problem('in progress', `A rotation is in progress (${state.stage}).`, 'warn')
+  if (state.stage !== null) return problem('in progress', `A rotation is in progress (${state.stage}).`, 'quiet')
   if (state.dueAt !== null && state.dueAt <= now)
     return problem('overdue', `The rotation was due ${agoText(now - state.dueAt)}.`, 'warn')
   if (state.login === 'expiring') return problem('expiring', 'The login expires before its next rotation.', 'warn')

@@ -1,11 +1,11 @@
-/** The rows of Entries: the inventories of all environments side by side, and the filters over them. */
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { type Attention, attentionOf, declaredType, type Entry, hasOwnFolder, KINDS } from '../model/entry.ts'
-import { ASK_AGAIN_AFTER, type Loaded } from '../parts/hooks.ts'
-import { complete, type Inventory, isIncomplete, isOriginal, type Item } from '../vault/inventory.ts'
-import { AT_ONCE } from '../vault/kv.ts'
+/** The rows of the list: the inventories of all environments side by side, and the filters over them. */
+import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS } from '../model/entry.ts'
+import { dagsOf, nextRotation, summaryOf } from '../model/published.ts'
+import type { Loaded } from '../parts/hooks.ts'
+import { attentionTo, type Inventory, isOriginal, type Item } from '../vault/inventory.ts'
 import { DAY } from '../words.ts'
+
+export { attentionTo }
 
 export const OLD_DAYS = 180
 
@@ -17,14 +17,12 @@ export interface Row {
   readonly key: string
   readonly entry: Entry
   readonly project: string
-  /** What the filter searches. */
-  readonly words: string
   readonly items: Item[]
 }
 
 export function rowsOf(columns: readonly Column[]): Row[] {
   const rows = new Map<string, Row>()
-  for (const item of columns.flatMap(({ value }) => value?.items.filter(isOriginal) ?? [])) {
+  for (const item of columns.flatMap(({ value }) => value?.items.filter(isShown) ?? [])) {
     const { entry } = item
     const { kind, id, catalog } = entry
     const project = catalog?.project ?? ''
@@ -32,13 +30,7 @@ export function rowsOf(columns: readonly Column[]): Row[] {
     // Teams that are apart may each have an entry of the same id.
     const isOther = catalog && hasOwnFolder(catalog, kind) && (rows.get(common)?.project ?? project) !== project
     const key = isOther ? `${common} ${project}` : common
-    const row = rows.get(key) ?? {
-      key,
-      entry,
-      project,
-      words: [id, kind, declaredType(entry), project, catalog?.owner].join(' ').toLowerCase(),
-      items: [],
-    }
+    const row = rows.get(key) ?? { key, entry, project, items: [] }
     row.items.push(item)
     rows.set(key, row)
   }
@@ -47,42 +39,83 @@ export function rowsOf(columns: readonly Column[]): Row[] {
   )
 }
 
-export function attentionTo({ env, entry, history, loss, lacks }: Item): Attention | undefined {
-  return lacks === 'history' || lacks === 'right' ? undefined : attentionOf(env, entry, history, loss)
+/** An index or a change list may name an undeclared entry that no longer exists. */
+function isShown(item: Item): boolean {
+  return isOriginal(item) && (item.entry.declared ?? item.history ?? item.lacks) !== undefined
 }
 
-export function needsLook({ items }: Row): boolean {
-  return items.some(attentionTo)
+export function isKnown({ lacks }: Item): boolean {
+  return lacks !== 'history' && lacks !== 'right'
 }
 
-export function isOld({ items }: Row): boolean {
-  return items.some(
-    ({ history }) => history?.state === 'there' && (history.origin ?? history).at < Date.now() - OLD_DAYS * DAY,
-  )
+/** What the list shows about an entry in one environment, beside its age. */
+export function detailsOf(item: Item, now: number) {
+  const { entry, history, indexed } = item
+  const version = history?.origin ?? history
+  return {
+    // plenum.yaml must not stand in for a version that has not been seen.
+    summary: isKnown(item) ? summaryOf(entry, history, indexed?.row) : undefined,
+    by: history?.state === 'there' ? version?.by : undefined,
+    rotation: isKnown(item) ? nextRotation(indexed?.row, history, now) : undefined,
+    usage: dagsOf(indexed),
+  }
 }
 
-/** Asks for what these rows lack, a batch at a time, so that rows which have left the view are not asked for. */
-export function useCompletion(rows: readonly Row[], onLearnt: () => void): unknown {
-  const busy = useRef(new Set<string>())
-  const [failure, setFailure] = useState<{ env: string; error: unknown }>()
-  useLayoutEffect(() => {
-    const lacking = rows.flatMap(({ items }) => items.filter(isIncomplete))
-    for (const { env } of lacking) {
-      if (busy.current.has(env)) continue
-      busy.current.add(env)
-      const goOn = () => {
-        busy.current.delete(env)
-        setFailure((before) => (before?.env === env ? undefined : before))
-        onLearnt()
-      }
-      mapBounded(lacking.filter((item) => item.env === env).slice(0, 10 * AT_ONCE), AT_ONCE, complete).then(
-        goOn,
-        (error: unknown) => {
-          setFailure({ env, error })
-          setTimeout(goOn, ASK_AGAIN_AFTER)
-        },
-      )
-    }
+const texts = new WeakMap<Row, string>()
+
+/** Built at the first search, so that the list appears sooner. */
+function searchText(row: Row): string {
+  const { entry, project, items } = row
+  const text =
+    texts.get(row) ??
+    items
+      .flatMap((item) => {
+        const { summary, by, usage } = detailsOf(item, 0)
+        return [
+          isKnown(item) ? summary?.type : declaredType(item.entry),
+          summary?.host,
+          by,
+          ...(usage?.dags ?? []),
+          ...(usage?.possible ?? []),
+        ]
+      })
+      .concat(entry.id, entry.kind, project, entry.catalog?.owner ?? '')
+      .join(' ')
+      .toLowerCase()
+  texts.set(row, text)
+  return text
+}
+
+/** The rows that have every word, in any environment. */
+export function search(rows: readonly Row[], query: string): readonly Row[] {
+  const words = query.toLowerCase().split(' ').filter(Boolean)
+  return rows.filter((row) => words.every((word) => searchText(row).includes(word)))
+}
+
+/** The worst first. */
+export function issuesOf({ items }: Row): Pick<Attention, 'tone' | 'text'>[] {
+  const issues = items.flatMap((item) => {
+    const { tone, detail } = (isKnown(item) && nextRotation(item.indexed?.row, item.history, Date.now())) || {}
+    const rotation = tone === 'warn' || tone === 'bad' ? { tone, text: `In ${item.env}: ${detail}` } : []
+    return [attentionTo(item) ?? [], rotation].flat()
   })
-  return failure?.error
+  return issues.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))
+}
+
+function isDeleted({ history }: Item): boolean {
+  return history !== undefined && history.state !== 'there'
+}
+
+function isOld({ history }: Item): boolean {
+  return history?.state === 'there' && (history.origin ?? history).at < Date.now() - OLD_DAYS * DAY
+}
+
+/** By the value of `show` in the address. A declared entry that is deleted stays in the list, as an issue. */
+export function filtered(rows: readonly Row[]): Record<'' | 'issues' | 'old' | 'deleted', readonly Row[]> {
+  return {
+    '': rows.filter(({ items }) => items.some((item) => item.entry.declared || !isDeleted(item))),
+    issues: rows.filter((row) => issuesOf(row).length > 0),
+    old: rows.filter(({ items }) => items.some(isOld)),
+    deleted: rows.filter(({ items }) => items.some(isDeleted)),
+  }
 }

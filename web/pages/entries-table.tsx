@@ -1,12 +1,15 @@
-/** The table of Entries. All lines have one height, so only those near the view are in the document. */
+/** The table of the list. All lines have one height, so only those near the view are in the document. */
 import { useMemo, useRef } from 'preact/hooks'
-import { addressOf, entryAddress, here } from '../address.ts'
-import { declaredType, editedIn, nameOf } from '../model/entry.ts'
+import { addressOf, here } from '../address.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
-import { Age, Pending, Tag } from '../parts/notices.tsx'
-import { isRefusal } from '../vault/request.ts'
-import { sessions, defaultEnvironment } from '../vault/session.ts'
-import { attentionTo, type Column, type Row, useCompletion } from './entries-rows.ts'
+import { Pending, Tag } from '../parts/notices.tsx'
+import { sessions } from '../vault/session.ts'
+import { Cells } from './entries-cells.tsx'
+import { useCompletion } from './entries-loading.ts'
+import { rememberPosition, useRestoredPosition } from './entries-position.ts'
+import type { Column, Row } from './entries-rows.ts'
+
+const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', source: 'Source', by: 'Changed by' }
 
 /** Lines above and below the view, so that the keys always find a next one. */
 const MARGIN = 12
@@ -14,6 +17,9 @@ const MARGIN = 12
 interface TableProps {
   readonly columns: readonly Column[]
   readonly rows: readonly Row[]
+  /** The environment whose details are shown. */
+  readonly env: string
+  readonly showsIssues: boolean
   /** The rows whose versions a filter needs. Default: those in view. */
   readonly needed: readonly Row[] | undefined
   readonly selected: ReadonlySet<string>
@@ -22,7 +28,8 @@ interface TableProps {
   readonly onLearnt: () => void
 }
 
-export function EntriesTable({ columns, rows, needed, selected, isSelectable, onSelect, onLearnt }: TableProps) {
+export function EntriesTable(props: TableProps) {
+  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onLearnt } = props
   const lines = useMemo(
     () =>
       rows.flatMap((row, index) =>
@@ -32,6 +39,7 @@ export function EntriesTable({ columns, rows, needed, selected, isSelectable, on
   )
   const [, redraw] = useRedraw()
   for (const type of ['scroll', 'resize', 'focusin']) useWindowEvent(type, redraw)
+  useRestoredPosition(redraw)
   const frame = useRef<HTMLDivElement>(null)
   const height = Number.parseInt(getComputedStyle(document.body).getPropertyValue('--line'))
   const count = Math.ceil(innerHeight / height) + 2 * MARGIN
@@ -47,34 +55,36 @@ export function EntriesTable({ columns, rows, needed, selected, isSelectable, on
       <div
         ref={frame}
         class="entries"
+        data-environments={Math.min(columns.length, 4)}
+        onClick={rememberPosition}
         role="table"
         aria-label="Entries"
         aria-rowcount={lines.length + 1}
         style={{ '--columns': columns.length }}
       >
-        <div role="row" class="head" aria-rowindex={1}>
+        <div role="row" class="head" aria-rowindex={1} data-details={columns.length > 1 ? `In ${env}` : undefined}>
           <span role="columnheader" class="name">
             Name
           </span>
           <span role="columnheader" class="type">
             Type
           </span>
-          {columns.map(({ env }) => (
-            <span role="columnheader" class="when" key={env}>
-              {!sessions.has(env) && (
-                <a href={addressOf('sign-in', { env, to: here() })} aria-label={`Sign in to ${env}`}>
+          {Object.entries(showsIssues ? { issue: 'Issue' } : DETAILS).map(([name, title]) => (
+            <span role="columnheader" class={name} key={name}>
+              {title}
+            </span>
+          ))}
+          {columns.map(({ env: name }) => (
+            <span role="columnheader" class="when" key={name}>
+              {!sessions.has(name) && (
+                <a href={addressOf('sign-in', { env: name, to: here() })} aria-label={`Sign in to ${name}`}>
                   Sign in
                 </a>
               )}
-              <Tag env={env} />
+              <span class="unseen">Last change in </span>
+              <Tag env={name} />
             </span>
           ))}
-          <span role="columnheader" class="edited">
-            Edited in
-          </span>
-          <span role="columnheader" class="note">
-            <span class="unseen">To look at</span>
-          </span>
         </div>
         <div role="rowgroup" style={{ paddingTop: `${first * height}px`, height: `${lines.length * height}px` }}>
           {near.map(({ row, isHead }, index) => (
@@ -86,12 +96,14 @@ export function EntriesTable({ columns, rows, needed, selected, isSelectable, on
             >
               {isHead ? (
                 <span role="rowheader">
-                  <b>{row.project || 'In no project'}</b> {row.entry.catalog?.owner}
+                  <b>{row.project || 'No project'}</b> {row.entry.catalog?.owner}
                 </span>
               ) : (
                 <Cells
                   row={row}
                   columns={columns}
+                  env={env}
+                  showsIssues={showsIssues}
                   isSelected={selected.has(row.key)}
                   onSelect={isSelectable(row) ? () => onSelect(row.key) : undefined}
                 />
@@ -101,75 +113,5 @@ export function EntriesTable({ columns, rows, needed, selected, isSelectable, on
         </div>
       </div>
     </>
-  )
-}
-
-function Cells({
-  row,
-  columns,
-  isSelected,
-  onSelect,
-}: {
-  row: Row
-  columns: readonly Column[]
-  isSelected: boolean
-  onSelect: (() => void) | undefined
-}) {
-  const { entry, items } = row
-  const notes = items.flatMap((item) => attentionTo(item) ?? [])
-  const note = notes.find(({ tone }) => tone === 'bad') ?? notes[0]
-  const usual = defaultEnvironment()
-  const env = items.some((item) => item.env === usual) ? usual : (items[0]?.env ?? usual)
-  return (
-    <>
-      <span role="rowheader" class="name">
-        <input
-          type="checkbox"
-          aria-label={`Select ${entry.id}`}
-          checked={isSelected}
-          disabled={!onSelect}
-          onChange={onSelect}
-        />
-        <a data-row href={entryAddress(env, entry)} title={entry.id}>
-          {nameOf(entry)}
-        </a>
-      </span>
-      <span role="cell" class="type">
-        {declaredType(entry) ?? entry.kind}
-      </span>
-      {columns.map((column) => (
-        <span role="cell" class="when" key={column.env}>
-          {cellOf(row, column)}
-        </span>
-      ))}
-      <span role="cell" class="edited">
-        {editedIn(entry)}
-      </span>
-      <span role="cell" class={`note ${note?.tone ?? ''}`} title={notes.map(({ text }) => text).join('\n')}>
-        {note?.text}
-      </span>
-    </>
-  )
-}
-
-function cellOf({ entry, items, project }: Row, { env, value, error }: Column) {
-  if (!sessions.has(env)) return null
-  if (error !== undefined)
-    return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no answer'
-  const item = items.find((one) => one.env === env)
-  if (value === undefined || item?.lacks === 'history') return <i class="bar" />
-  const isSeen = item
-    ? item.lacks !== 'right'
-    : value.isWhole && (project === '' || value.catalogs.some((one) => one.project === project))
-  if (!isSeen) return 'no access'
-  const history = item?.history
-  return (
-    <a tabIndex={-1} class={item && attentionTo(item)?.tone} href={entryAddress(env, entry)}>
-      {history?.state === 'there' ? (
-        <Age of={history} />
-      ) : (
-        (history?.state ?? (item?.entry.declared ? 'missing' : 'none'))
-      )}
-    </a>
   )
 }

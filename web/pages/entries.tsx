@@ -4,18 +4,19 @@ import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
 import { Button, Choice, Search, Select } from '../parts/controls.tsx'
-import { useAction, useLoad, useRedraw, useTitle } from '../parts/hooks.ts'
+import { useAction, useRedraw, useTitle } from '../parts/hooks.ts'
 import { Ignored } from '../parts/ignored.tsx'
-import { Command, Notice, Pending, Trouble } from '../parts/notices.tsx'
+import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import { counterpart, type Seen } from '../vault/catalogs.ts'
-import { readInventory } from '../vault/inventory.ts'
 import { AT_ONCE } from '../vault/kv.ts'
 import { sessions, signedIn, defaultEnvironment } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { copying, deleting, takingBack, type Write } from '../vault/writes.ts'
 import { applyCommand } from '../words.ts'
-import { isOld, needsLook, OLD_DAYS, type Row, rowsOf } from './entries-rows.ts'
+import { useColumns, useRefresh } from './entries-loading.ts'
+import { filtered, OLD_DAYS, type Row, rowsOf, search } from './entries-rows.ts'
+import { Ages, Gaps } from './entries-status.tsx'
 import { EntriesTable } from './entries-table.tsx'
 import { NewEntry } from './new-entry.tsx'
 import { Paste } from './paste.tsx'
@@ -27,25 +28,32 @@ interface Batch {
 
 const PAST = { Save: 'saved', Delete: 'deleted', 'Bring back': 'brought back' }
 
+const FILTERS = [
+  ['', 'All'],
+  ['issues', 'Issues'],
+  ['old', `Older than ${OLD_DAYS} days`],
+  ['deleted', 'Deleted'],
+] as const
+
 export function Entries() {
   useTitle('Entries')
   const [done, setDone] = useState<Batch>()
-  // Each environment loads by itself, so that a slow one holds no other up.
-  const columns = ENVIRONMENTS.map((env) => ({
-    env,
-    ...useLoad(async () => (sessions.has(env) ? readInventory(env) : undefined), [sessions.get(env)?.token, done]),
-  }))
+  const { columns, isLoading, reload } = useColumns()
+  const { refresh, progress, error } = useRefresh(reload)
   const [learnt, onLearnt] = useRedraw()
   const all = useMemo(() => rowsOf(columns), [learnt, ...columns.map(({ value }) => value)])
-  const [find, show] = [parameter('find'), parameter('show')]
-  const { found, look, old } = useMemo(() => {
-    const words = find.toLowerCase().split(' ')
-    const rows = all.filter((row) => words.every((word) => row.words.includes(word)))
-    return { found: rows, look: rows.filter(needsLook), old: rows.filter(isOld) }
-  }, [all, find])
-  const rows = show === 'look' ? look : show === 'old' ? old : found
+  const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
+  const find = parameter('find')
+  // `look` is the name in links from earlier releases.
+  const show = FILTERS.find(([name]) => name === parameter('show').replace(/^look$/, 'issues'))?.[0] ?? ''
+  const found = useMemo(() => search(all, find), [all, find])
+  const views = useMemo(() => filtered(found), [found])
+  const rows = views[show]
   const lacks = (what: string) => found.some(({ items }) => items.some((item) => item.lacks === what))
-  const more = lacks('history') ? '+' : ''
+  const isPartial =
+    lacks('history') || columns.some((column) => sessions.has(column.env) && (column.error ?? !column.value))
+  const mayHaveMore = (name: string) =>
+    name !== '' && (isPartial || (name === 'issues' && (lacks('names') || lacks('right'))))
 
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set())
   const [dialog, setDialog] = useState<'new' | 'paste'>()
@@ -54,11 +62,11 @@ export function Entries() {
   const writable = new Map([...places].filter(([, one]) => one.writable.length > 0))
   const mayWrite = (where: string, { entry: { catalog } }: Row) =>
     writable.get(where)?.writable.some(({ project }) => catalog === undefined || project === catalog.project) === true
-  const env = defaultEnvironment()
   const finish = ({ verb, writes }: Batch, written: readonly Write[]) => {
     setReview(undefined)
     if (written.length === 0) return
     setDone({ verb, writes: written })
+    reload()
     if (written.length < writes.filter(({ steps }) => steps.length > 0).length) return
     setDialog(undefined)
     setSelected(new Set())
@@ -67,39 +75,21 @@ export function Entries() {
     <>
       <h1 class="unseen">Entries</h1>
       <div class="tools">
-        <Search label="Name, type, project or owner" value={find} onChange={(text) => setParameter('find', text)} />
+        <Search label="Name, type, host, person or DAG" value={find} onChange={(text) => setParameter('find', text)} />
         <Choice
           label="Show"
           value={show}
           onChange={(one) => setParameter('show', one)}
-          options={[
-            [
-              '',
-              <>
-                All <small>{found.length}</small>
-              </>,
-            ],
-            [
-              'look',
-              <>
-                To look at{' '}
-                <small>
-                  {look.length}
-                  {lacks('names') ? '+' : more}
-                </small>
-              </>,
-            ],
-            [
-              'old',
-              <>
-                Older than {OLD_DAYS} days{' '}
-                <small>
-                  {old.length}
-                  {more}
-                </small>
-              </>,
-            ],
-          ]}
+          options={FILTERS.map(([name, title]) => [
+            name,
+            <>
+              {title}{' '}
+              <small>
+                {views[name].length}
+                {mayHaveMore(name) && '+'}
+              </small>
+            </>,
+          ])}
         />
         {writable.size > 0 && (
           <div class="actions">
@@ -119,15 +109,10 @@ export function Entries() {
       {[...places.keys()].map((one) => (
         <Ignored key={one} env={one} />
       ))}
-      {columns.flatMap((column) =>
-        (column.value?.unlisted ?? []).map((folder) => (
-          <Notice key={`${column.env} ${folder}`} tone="warn">
-            <span>
-              {folder} in {column.env} cannot be listed, so its undeclared entries are not shown. Use plenum list.
-            </span>
-          </Notice>
-        )),
-      )}
+      {[...places].map(([one, inventory]) => (
+        <Gaps key={one} env={one} inventory={inventory} />
+      ))}
+      <Trouble error={error} />
       {done && (
         <Notice>
           <span>
@@ -145,16 +130,46 @@ export function Entries() {
       )}
       {selected.size > 0 && (
         <Selection
+          initial={env}
           rows={all.filter(({ key }) => selected.has(key))}
           mayWrite={mayWrite}
           onReview={setReview}
           onClear={() => setSelected(new Set())}
         />
       )}
+      {places.size > 0 && (
+        <div class="tools entries-status">
+          Details for
+          {signedIn().length > 1 ? (
+            <Choice
+              label="Details for"
+              value={env}
+              onChange={(one) => setParameter('env', one)}
+              options={signedIn().map((one) => [one, one])}
+            />
+          ) : (
+            <Tag env={env} />
+          )}
+          <div class="actions">
+            {progress ? (
+              <span role="status">
+                Checked {progress.done} of {progress.total}
+              </span>
+            ) : (
+              <Ages columns={columns} rows={found} env={env} />
+            )}
+            <Button look="link" isBusy={isLoading || progress !== undefined} onClick={() => refresh(found)}>
+              Refresh
+            </Button>
+          </div>
+        </div>
+      )}
       <EntriesTable
         columns={columns}
         rows={rows}
-        needed={rows === found ? undefined : found}
+        env={env}
+        showsIssues={show === 'issues'}
+        needed={show === '' ? undefined : found}
         selected={selected}
         isSelectable={(row) => ENVIRONMENTS.some((one) => mayWrite(one, row))}
         onLearnt={onLearnt}
@@ -164,20 +179,24 @@ export function Entries() {
       />
       {places.size > 0 && rows.length === 0 && (
         <div class="empty">
-          <h2>{all.length === 0 ? `There are no entries in ${env} yet` : `No entry matches${more && ' so far'}`}</h2>
+          <h2>
+            {all.length === 0
+              ? `No entries in ${env} yet`
+              : `No matching entries${isPartial || mayHaveMore(show) ? ' among those checked' : ''}`}
+          </h2>
           {all.length === 0 && writable.size > 0 && (
             <>
               <p>Paste the lines of a .env file, or declare entries in plenum.yaml and apply it.</p>
               <Command text={applyCommand(env)} />
             </>
           )}
-          {find && <a href={addressOf(`${env}/look-up/connection/${find.trim()}`)}>Look {find} up as Airflow does</a>}
+          {find && <a href={addressOf(`${env}/look-up/connection/${find.trim()}`)}>Look up {find} as Airflow does</a>}
         </div>
       )}
       {columns.some(({ value }) => value?.isWhole === false) && (
         <p class="quiet">
-          You may not list the folders that all projects share. Look up finds an entry there that plenum.yaml does not
-          declare.
+          You cannot list the folders that all projects share, so undeclared entries that were added outside Plenum
+          since the last apply are not shown. Look up finds them.
         </p>
       )}
       {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}
@@ -194,17 +213,19 @@ export function Entries() {
 }
 
 function Selection({
+  initial,
   rows,
   mayWrite,
   onReview,
   onClear,
 }: {
+  initial: string
   rows: readonly Row[]
   mayWrite: (env: string, row: Row) => boolean
   onReview: (batch: Batch) => void
   onClear: () => void
 }) {
-  const [env, setEnv] = useState(defaultEnvironment)
+  const [env, setEnv] = useState(initial)
   const { run, error, isBusy } = useAction()
   const isWritable = (where: string) => rows.every((row) => mayWrite(where, row))
   const prepare = (verb: Batch['verb'], writeOf: (seen: Seen) => Write | Promise<Write>) =>
@@ -220,7 +241,7 @@ function Selection({
       <span>{rows.length} selected in</span>
       <Select label="Environment" value={env} options={signedIn()} onChange={setEnv} />
       <div class="actions">
-        <Button onClick={onClear}>Select none</Button>
+        <Button onClick={onClear}>Clear selection</Button>
         {signedIn().map(
           (to) =>
             to !== env &&

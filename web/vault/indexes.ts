@@ -16,6 +16,8 @@ import { site } from './site.ts'
 export interface ProjectIndex extends Pick<IndexPart, 'at' | 'usesAt'> {
   /** By path. */
   readonly rows: ReadonlyMap<string, IndexedEntry>
+  /** The paths that hold copies of shared entries. */
+  readonly copies: readonly string[]
 }
 
 export interface Published {
@@ -51,14 +53,15 @@ export async function indexedEntry(env: string, entry: Entry): Promise<Indexed |
 }
 
 export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: Entry): Indexed | undefined {
-  const own = indexes.get(catalog?.vaultName ?? WHOLE_HUB)?.index
-  if (typeof own === 'object' && own.rows.has(path)) return { row: own.rows.get(path), at: own.at, usesAt: own.usesAt }
+  const lookUp = ({ index, catalog: owner }: Published): Indexed | undefined =>
+    typeof index === 'string'
+      ? undefined
+      : { row: index.rows.get(path), at: index.at, usesAt: index.usesAt, project: owner?.project }
+  const published = indexes.get(catalog?.vaultName ?? WHOLE_HUB)
+  const own = published && lookUp(published)
+  if (own?.row || declared || (catalog && hasOwnFolder(catalog, kind))) return own
   // The project of an undeclared entry in a common folder is a guess.
-  if (declared === undefined && !(catalog && hasOwnFolder(catalog, kind)))
-    for (const { index } of indexes.values())
-      if (typeof index === 'object' && index.rows.has(path))
-        return { row: index.rows.get(path), at: index.at, usesAt: index.usesAt }
-  return typeof own === 'object' ? { row: undefined, at: own.at, usesAt: own.usesAt } : undefined
+  return Array.from(indexes.values(), lookUp).find((one) => one?.row) ?? own
 }
 
 async function readAll(env: string, catalogs: Catalogs): Promise<Indexes> {
@@ -91,7 +94,7 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
   const rows = new Map<string, IndexedEntry>()
   for (const { entries } of parts) for (const row of entries) if (isOwn(row)) rows.set(row.path, row)
   const usesAt = Math.min(...parts.map((part) => part.usesAt ?? 0)) || null
-  return { at: Math.min(...parts.map(({ at }) => at)), usesAt, rows }
+  return { at: Math.min(...parts.map(({ at }) => at)), usesAt, rows, copies: parts.flatMap(({ copies }) => copies) }
 }
 
 async function readParts(env: string, name: string, folders: Catalog): Promise<IndexPart[] | 'absent' | 'damaged'> {

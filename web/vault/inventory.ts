@@ -1,12 +1,15 @@
 /**
- * All entries of one environment: those that are declared, and those in the folders that the person may list. Where the
- * server has no `detailed-metadata`, versions are asked for later, item by item.
+ * All entries of one environment, without a request for each. Versions come from the folder's listing where the server
+ * has `detailed-metadata`, and otherwise from the index. A bounded number of entries is then checked one by one.
+ *
+ * Invariant: an item that was not read live has `asOf` or `lacks`.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
-import { SHARED } from '../../src/hub/layout.ts'
-import { isCopy } from '../../src/hub/marks.ts'
+import { isCopy, PROJECT, WRITTEN_VERSION } from '../../src/hub/marks.ts'
 import {
+  type Attention,
+  attentionOf,
   type Catalogs,
   declaredEntries,
   type Entry,
@@ -16,21 +19,35 @@ import {
   type History,
   isWrittenByPlenum,
   KINDS,
+  nameOf,
   projectOf,
 } from '../model/entry.ts'
 import { lossByNames } from '../model/fields.ts'
-import { AT_ONCE, historyOf, kv, type Metadata, readHistory, readNames } from './kv.ts'
+import { type Indexed, indexedVersion } from '../model/published.ts'
+import { type Folder, listFolders } from './folders.ts'
+import { indexedIn, type Indexes, readIndexes } from './indexes.ts'
+import { AT_ONCE, historyOf, kv, readHistory, readNames, versionOf } from './kv.ts'
+import { memoryOf } from './memory.ts'
 import { readCatalogs } from './read-catalogs.ts'
 import { expecting, isRefusal } from './request.ts'
-import { ask, list, ownRights } from './session.ts'
+import { ownRights } from './session.ts'
+
+/** How many entries one load checks with requests of their own: one for the metadata, and one for the field names. */
+const MAX_CHECKS = 100
 
 export interface Item {
   readonly env: string
   entry: Entry
-  /** What `complete` has still to ask for, or that the person may not know. */
+  /** What `complete` still has to request, or that the person may not read it. */
   lacks: 'history' | 'names' | 'right' | undefined
+  /** From the index it has only the newest version. */
   history?: History | undefined
+  /** When `history` was true, if it comes from the index or from an earlier request. */
+  asOf?: number | undefined
   loss?: string | undefined
+  /** Undefined if its project has no usable index. */
+  indexed?: Indexed | undefined
+  readonly sources: Pick<Inventory, 'catalogs' | 'indexes'>
 }
 
 export interface Inventory {
@@ -38,32 +55,61 @@ export interface Inventory {
   /** Those of the projects in which the person may add entries. */
   readonly writable: readonly Catalog[]
   readonly items: readonly Item[]
-  /** False if a folder may not be listed, so that undeclared entries in it are unknown. */
+  /** False if a folder may not be listed. Its undeclared entries are then known only from the index. */
   readonly isWhole: boolean
   /** The folders whose listing was refused for another reason than a missing permission. */
   readonly unlisted: readonly string[]
+  readonly indexes: Indexes
+  readonly readAt: number
 }
 
-/** What this tab has added. It is listed even for those who may not list its folder. */
-export const added: Pick<Item, 'env' | 'entry'>[] = []
+export async function readInventory(env: string): Promise<Inventory> {
+  const catalogs = await readCatalogs(env)
+  const readAt = Date.now()
+  const [folders, indexes, writable] = await Promise.all([
+    listFolders(env, catalogs),
+    readIndexes(env),
+    writableOf(env, catalogs),
+  ])
+  const { written } = memoryOf(env)
+  const declared = new Map(declaredEntries(catalogs).map((entry) => [entry.path, entry]))
+  const published = [...indexes.values()]
+  const changed = new Set([...written.keys(), ...published.flatMap((one) => one.changed.map(({ path }) => path))])
+  const copies = new Set(published.flatMap(({ index }) => (typeof index === 'string' ? [] : index.copies)))
+  const items = new Map<string, Item>()
+  const sources = { catalogs, indexes }
+  const add = (entry: Entry): Item => {
+    const item: Item = { env, entry: declared.get(entry.path) ?? entry, lacks: 'history', sources }
+    items.set(entry.path, item)
+    return item
+  }
 
-type Listed = readonly [name: string, metadata: Metadata | undefined]
-
-async function listFolder(env: string, folder: string, skipped: readonly string[] = []): Promise<Listed[]> {
-  const detailed = await ask<{ keys?: string[]; key_info?: Record<string, Metadata> }>(
-    env,
-    'LIST',
-    kv('detailed-metadata', folder),
-  ).catch(expecting('absent', 'denied', 'refused'))
-  const found: Listed[] = []
-  for (const key of detailed?.keys ?? (await list(env, kv('metadata', folder)))) {
-    if (!key.endsWith('/')) found.push([key, detailed?.key_info?.[key]])
-    else if (!skipped.includes(key.slice(0, -1))) {
-      for (const [name, metadata] of await listFolder(env, `${folder}/${key.slice(0, -1)}`))
-        found.push([key + name, metadata])
+  for (const folder of folders) {
+    const { kind, catalog, listed } = folder
+    if (typeof listed === 'string') {
+      for (const entry of knownIn(folder, indexes, [...written.values()])) recall(add(entry), changed, false)
+      continue
+    }
+    for (const [name, metadata] of listed) {
+      const entry = entryIn(catalog, kind, name)
+      if (metadata !== undefined) learn(add(entry), historyOf(metadata))
+      else if (!copies.has(entry.path) || declared.has(entry.path) || changed.has(entry.path))
+        recall(add(entry), changed, true)
     }
   }
-  return found
+  const listedPaths = new Set(folders.flatMap(({ path, listed }) => (typeof listed === 'string' ? [] : path)))
+  for (const entry of declared.values()) {
+    if (items.has(entry.path)) continue
+    const item = add(entry)
+    if (entry.catalog && listedPaths.has(folderOf(entry.catalog, entry.kind))) learn(item, undefined)
+    else recall(item, changed, false)
+  }
+  const all = [...items.values()]
+  await mapBounded(dueChecks(all, changed, catalogs), AT_ONCE, complete)
+
+  const isWhole = listedPaths.size === folders.length
+  const unlisted = folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : []))
+  return { catalogs, writable, items: all, isWhole, unlisted, indexes, readAt }
 }
 
 /** A project is judged by a name that no policy singles out. */
@@ -74,53 +120,79 @@ async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
   return catalogs.filter((catalog) => pathsOf(catalog).some((path) => may('create', path)))
 }
 
-export async function readInventory(env: string): Promise<Inventory> {
-  const catalogs = await readCatalogs(env)
-  const own = added.filter(
-    (one) => one.env === env && catalogs.some(({ project }) => project === one.entry.catalog?.project),
+/** The entries of a folder that cannot be listed. */
+function knownIn({ kind, catalog, path }: Folder, indexes: Indexes, written: readonly Entry[]): Entry[] {
+  const named = [...indexes.values()].flatMap(({ index, changed }) => [
+    ...(typeof index === 'string' ? [] : index.rows.values()),
+    ...changed,
+  ])
+  return [...named, ...written].flatMap((one) =>
+    one.path.startsWith(`${path}/`) ? entryIn(catalog, kind, nameOf(one)) : [],
   )
-  const items = new Map(
-    [...own.map(({ entry }) => entry), ...declaredEntries(catalogs)].map((entry): [string, Item] => [
-      entry.path,
-      { env, entry, lacks: 'history' },
-    ]),
-  )
-  const folders = KINDS.flatMap((kind) =>
-    (hasOwnFolder(catalogs[0], kind) ? catalogs : [catalogs[0]]).map((catalog) => ({ kind, catalog })),
-  )
-  const unlisted: string[] = []
-  const areListed = await mapBounded(folders, AT_ONCE, async ({ kind, catalog }) => {
-    const ofCopies =
-      catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
-    const folder = folderOf(catalog, kind)
-    // A team can make a name that no request may have. That must not cost the other folders.
-    const listed = await listFolder(env, folder, ofCopies).catch((error: unknown) => {
-      if (isRefusal(error, 'refused')) unlisted.push(folder)
-      return expecting('denied', 'refused')(error)
-    })
-    for (const [name, metadata] of listed ?? []) {
-      const item = items.get(`${folder}/${name}`) ?? { env, entry: entryIn(catalog, kind, name), lacks: 'history' }
-      items.set(item.entry.path, item)
-      learn(catalogs, item, historyOf(metadata))
-      if (metadata === undefined) item.lacks = 'history'
-    }
-    return listed !== undefined
-  })
-  // HashiCorp Vault lists no metadata. Without it, each copy would be shown and counted as an undeclared entry.
-  const copies = declaredEntries(catalogs).flatMap(({ declared }) => declared?.copies ?? [])
-  const unknown = copies.flatMap((path) => items.get(path) ?? []).filter(({ lacks }) => lacks === 'history')
-  await mapBounded(unknown, AT_ONCE, complete)
-  const writable = await writableOf(env, catalogs)
-  return { catalogs, writable, items: [...items.values()], isWhole: areListed.every(Boolean), unlisted }
 }
 
-function learn(catalogs: Catalogs, item: Item, history: History | undefined): void {
+/** Finds the item's row in the indexes, and the project of an undeclared entry in a common folder. */
+function place(item: Item, history: History | undefined): void {
   const { entry } = item
-  item.history = history
-  item.lacks =
-    history?.state === 'there' && entry.kind !== 'secret' && !isWrittenByPlenum(history) ? 'names' : undefined
+  const { catalogs, indexes } = item.sources
   if (!entry.declared && !hasOwnFolder(catalogs[0], entry.kind))
     item.entry = { ...entry, catalog: projectOf(catalogs, entry.id, history) }
+  item.indexed = indexedIn(indexes, item.entry)
+}
+
+/** Takes the version from the index or from an earlier request, whichever is newer. */
+function recall(item: Item, changed: ReadonlySet<string>, isListed: boolean): void {
+  place(item, undefined)
+  const { env, entry, indexed } = item
+  const published =
+    indexed?.row && !changed.has(entry.path) ? { history: indexedHistory(indexed), at: indexed.at } : undefined
+  const earlier = memoryOf(env).histories.get(entry.path)
+  const known = earlier && earlier.at > (indexed?.at ?? 0) ? earlier : published
+  // A listed name was created after it was found missing.
+  if (known === undefined || (isListed && known.history === undefined)) return
+  learn(item, known.history)
+  item.asOf = known.at
+}
+
+function indexedHistory({ row, project = '' }: Indexed): History | undefined {
+  const newest = row?.newest
+  if (newest === undefined) return undefined
+  const version = versionOf(newest)
+  const marks = { [PROJECT]: project, [WRITTEN_VERSION]: newest.isMarked ? String(newest.version) : '' }
+  return { ...version, versions: [version], marks }
+}
+
+function learn(item: Item, history: History | undefined): void {
+  place(item, history)
+  const { env, entry, indexed } = item
+  const published = indexedVersion(indexed?.row, history)?.loss
+  const checked = memoryOf(env).formats.get(entry.path)
+  const isChecked = checked !== undefined && checked.number === history?.number && checked.at === history.at
+  const needsCheck = history?.state === 'there' && entry.kind !== 'secret' && !isWrittenByPlenum(history)
+  item.history = history
+  item.asOf = undefined
+  item.loss = published === undefined && isChecked ? checked.loss : (published ?? undefined)
+  item.lacks = needsCheck && published === undefined && !isChecked && isOriginal(item) ? 'names' : undefined
+}
+
+/** Most urgent first. Without an index only the copies are due, which would otherwise be counted as entries. */
+function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalogs: Catalogs): Item[] {
+  const copies = new Set(catalogs.flatMap(({ entries }) => entries.flatMap((entry) => entry.copies ?? [])))
+  const urgency = (item: Item): number => {
+    const { lacks, asOf, indexed, entry } = item
+    if (!isUnconfirmed(item)) return 0
+    if (changed.has(entry.path)) return lacks === 'history' ? 5 : 3
+    if (lacks === 'history' && copies.has(entry.path)) return 4
+    if (indexed === undefined) return 0
+    if (lacks === 'history') return 4
+    return asOf !== undefined && attentionTo(item) ? 2 : Number(lacks === 'names')
+  }
+  return items
+    .map((item) => ({ item, rank: urgency(item) }))
+    .filter(({ rank }) => rank > 0)
+    .sort((a, b) => b.rank - a.rank)
+    .slice(0, MAX_CHECKS)
+    .map(({ item }) => item)
 }
 
 export function isOriginal({ entry, history }: Item): boolean {
@@ -131,16 +203,32 @@ export function isIncomplete({ lacks }: Item): boolean {
   return lacks === 'history' || lacks === 'names'
 }
 
+/** Whether `complete` would request anything. */
+export function isUnconfirmed(item: Item): boolean {
+  return isIncomplete(item) || item.asOf !== undefined
+}
+
+/** Undefined also for an item that was not checked: see `lacks` and `asOf`. */
+export function attentionTo({ env, entry, history, loss, lacks }: Item): Attention | undefined {
+  return lacks === 'history' || lacks === 'right' ? undefined : attentionOf(env, entry, history, loss)
+}
+
+/** Requests what the item lacks, or knows only from the index. */
 export async function complete(item: Item): Promise<void> {
   const { env, entry } = item
   try {
-    if (item.lacks === 'history') learn(await readCatalogs(env), item, await readHistory(env, entry.path))
-    const names =
-      item.lacks === 'names' ? await readNames(env, entry.path, item.history).catch(expecting('absent')) : undefined
-    if (names) item.loss = lossByNames(entry, names)
+    if (item.lacks === 'history' || item.asOf !== undefined) learn(item, await readHistory(env, entry.path))
+    const { history } = item
+    if (item.lacks !== 'names' || history === undefined) return
+    const names = await readNames(env, entry.path, history).catch(expecting('absent'))
     item.lacks = undefined
+    // The version was deleted in the meantime.
+    if (names === undefined) return
+    item.loss = lossByNames(entry, names)
+    memoryOf(env).formats.set(entry.path, { number: history.number, at: history.at, loss: item.loss })
   } catch (error) {
     if (!isRefusal(error, 'denied', 'refused')) throw error
     item.lacks = 'right'
+    item.asOf = undefined
   }
 }

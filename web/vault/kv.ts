@@ -2,12 +2,15 @@
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import type { KvMount, KvState } from '../../src/core/store/index.ts'
+import { catalogFolder } from '../../src/hub/catalog-format.ts'
 import { attribute, describeAuthor } from '../../src/hub/change-authors.ts'
 import { type ChangeRecord, readChangeRecord, recordOfOrigin } from '../../src/hub/change-records.ts'
+import type { IndexedVersion } from '../../src/hub/entry-index.ts'
 import type { CustomMetadata } from '../../src/hub/marks.ts'
 import { decodeSettings, settingsBody, type WireSettings } from '../../src/vault/kv2-settings.ts'
 import type { History, Version, Written } from '../model/entry.ts'
 import { fieldsOf } from '../model/fields.ts'
+import { memoryOf } from './memory.ts'
 import { expecting, type Method, RACE, Refusal } from './request.ts'
 import { ask, sessions } from './session.ts'
 import { site } from './site.ts'
@@ -34,20 +37,29 @@ export function kv(
 export function historyOf(metadata: Metadata | undefined): History | undefined {
   const marks = metadata?.custom_metadata ?? {}
   const versions = Object.entries(metadata?.versions ?? {})
-    .map(([key, one]): Version => {
-      const [number, at] = [Number(key), Date.parse(one.created_time)]
-      const reported = readChangeRecord(marks, { action: 'write', version: number, at })
-      const origin = reported?.origin
-      return {
-        number,
-        ...written(at, one.created_by?.actor || undefined, reported),
-        origin: origin && written(origin.at, origin.by, recordOfOrigin(origin)),
+    .map(([key, one]) => {
+      const [version, at] = [Number(key), Date.parse(one.created_time)]
+      return versionOf({
+        version,
+        at,
+        by: one.created_by?.actor || undefined,
+        record: readChangeRecord(marks, { action: 'write', version, at }),
         // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
         state: one.destroyed ? 'destroyed' : Date.parse(one.deletion_time) < Date.now() + 300_000 ? 'deleted' : 'there',
-      }
+      })
     })
     .reverse()
   return versions[0] && { ...versions[0], versions, marks }
+}
+
+export function versionOf({ version, at, by, record, state }: Omit<IndexedVersion, 'isMarked'>): Version {
+  const origin = record?.origin
+  return {
+    number: version,
+    ...written(at, by, record),
+    origin: origin && written(origin.at, origin.by, recordOfOrigin(origin)),
+    state,
+  }
 }
 
 function written(at: number, actor: string | undefined, reported: ChangeRecord | undefined): Written {
@@ -61,7 +73,9 @@ function withoutMount(name: string | null): string | null {
 }
 
 export async function readHistory(env: string, path: string): Promise<History | undefined> {
-  return historyOf(await readMetadata(env, path))
+  const history = historyOf(await readMetadata(env, path))
+  memoryOf(env).histories.set(path, { history, at: Date.now() })
+  return history
 }
 
 function readMetadata(env: string, path: string): Promise<Metadata | undefined> {
@@ -101,6 +115,7 @@ export function kvMount(env: string): KvMount {
     isConnection: (path) => site.layout !== undefined && path.startsWith(`${site.layout.vault.connections}/`),
     readState: (path) => readState(env, path),
     async readValue(path, wanted) {
+      if (path.startsWith(`${catalogFolder(site.hub)}/`)) return readChangeList(env, path)
       const metadata = await readMetadata(env, path)
       const history = historyOf(metadata)
       const version = wanted ?? history?.number ?? 0
@@ -119,6 +134,22 @@ export function kvMount(env: string): KvMount {
     failureOf: (error) =>
       error instanceof Refusal ? (FAILURES[error.reason as keyof typeof FAILURES] ?? 'other') : undefined,
     conflict: () => new Refusal('race', RACE),
+  }
+}
+
+/** People may read a change list, but not its metadata. */
+async function readChangeList(env: string, path: string): ReturnType<KvMount['readValue']> {
+  const found = await ask<{ data: JsonObject; metadata: { version: number } }>(env, 'GET', kv('data', path)).catch(
+    expecting('absent'),
+  )
+  const data = found && sensitive(found.data)
+  return {
+    path,
+    version: found?.metadata.version ?? 0,
+    createdAt: undefined,
+    marks: {},
+    isLive: data !== undefined,
+    data,
   }
 }
 

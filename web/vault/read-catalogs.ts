@@ -39,6 +39,11 @@ export async function readIgnored(env: string): Promise<Read['ignored']> {
   return (await readRecent(env)).ignored
 }
 
+/** The next read goes to Vault, for the indexes too. */
+export function forgetCatalogs(env: string): void {
+  recent.delete(sessions.get(env) ?? {})
+}
+
 function readRecent(env: string): Promise<Read> {
   const session = sessions.get(env) ?? {}
   const known = recent.get(session)
@@ -59,17 +64,14 @@ function pathOf(name: string, part?: number): string {
 async function readAll(env: string): Promise<Read> {
   const closed = new Refusal(
     'denied',
-    `No project of ${env} is open to you. The hub’s operator gives access with plenum people.`,
+    `You have no access to any project in ${env}. An administrator can grant it with plenum people.`,
   )
   const names = (await list(env, kv('metadata', catalogFolder(site.hub))).catch(expecting('denied')))?.filter(
     (name) => !name.endsWith('/'),
   )
   if (names === undefined) throw closed
   if (names.length === 0)
-    throw new Refusal(
-      'absent',
-      `There are no projects in ${env} yet. The hub’s operator writes them with ${applyCommand(env)}.`,
-    )
+    throw new Refusal('absent', `There are no projects in ${env} yet. Run ${applyCommand(env)} to create them.`)
   const may = await ownRights(
     env,
     names.map((name) => pathOf(name)),

@@ -33,8 +33,8 @@ import {
 } from '../model/fields.ts'
 import { applyCommand } from '../words.ts'
 import { counterpart, type Seen } from './catalogs.ts'
-import { added } from './inventory.ts'
 import { AT_ONCE, kvMount, readValues } from './kv.ts'
+import { rememberWrite } from './memory.ts'
 import { site } from './site.ts'
 
 interface Step {
@@ -64,7 +64,9 @@ export function isWritten({ steps }: Write): boolean {
 export async function executeWrites(writes: readonly Write[]): Promise<Map<Write, unknown>> {
   const failures = new Map<Write, unknown>()
   await mapBounded(writes, AT_ONCE, (write) => runSteps(write).catch((error: unknown) => failures.set(write, error)))
-  await addToChangeLists(writes.filter(isWritten).map(({ seen }) => seen))
+  const changed = writes.filter(isWritten).map(({ seen }) => seen)
+  for (const { env, entry } of changed) rememberWrite(env, entry)
+  await addToChangeLists(changed)
   return failures
 }
 
@@ -199,7 +201,6 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
   let written: KvVersion
   const write = async () => {
     written = await writeVersion(kv, before, change)
-    if (cas === 0) added.push({ env, entry })
     if (marks === undefined) await saveRecords(kv, written)
   }
   const steps: Step[] = [

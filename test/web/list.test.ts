@@ -1,0 +1,217 @@
+/** The list of entries: what it shows, how old that is, and how many requests it takes. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, expect, it } from 'vitest'
+import { changeListPath, type EntryIndex, indexPath } from '../../src/hub/entry-index.ts'
+import { field } from '../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
+import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+
+useTeamsTarget()
+useBrowser()
+
+const SEARCH = 'Name, type, host, person or DAG'
+const POSTGRES = { conn_type: 'postgres', host: 'orders.internal', port: 5432, password: CANARY }
+const PROJECTS = `
+trading:
+  connections:
+    broker: { conn_type: http, host: broker, password: { generate: {} }, rotate: { by: hand, every: 90d } }
+    orders: { external: true }
+    ledger: { external: true }
+  variables: { symbols: AAPL }
+analytics:
+  connections:
+    warehouse: { conn_type: redshift, host: warehouse, password: { generate: {} } }
+`
+
+let hub: TeamsHub
+let address: string
+
+const post = async (path: string, body: object) =>
+  expect((await hub.target.request('POST', `${hub.name}/${path}`, { body })).status).toBeLessThan(300)
+const store = (path: string, record: unknown) => post(`data/${path}`, { data: { json: JSON.stringify(record) } })
+
+beforeAll(async () => {
+  hub = new TeamsHub().declare({ teams: 'together', projects: PROJECTS })
+  mkdirSync(join(hub.folder, 'dags'))
+  for (const dag of ['daily_load', 'hourly_sync']) {
+    const tasks = '    Operator(task_id="a", conn_id="orders")\n    Operator(task_id="b", conn_id="orders")\n'
+    writeFileSync(join(hub.folder, `dags/${dag}.py`), `from airflow.sdk import DAG\n\nwith DAG("${dag}"):\n${tasks}`)
+  }
+  await hub.apply()
+  for (const id of ['orders', 'ledger', 'project_trading_scratch', 'retired'])
+    await hub.write(`connections/${id}`, POSTGRES)
+  await post('delete/airflow/connections/retired', { versions: [1] })
+  await hub.up()
+  ;({ address } = await serve(hub.open()))
+})
+
+/** `isPlain` takes `detailed-metadata` away, so that both servers answer as HashiCorp Vault does. */
+async function as(policy: string, { isPlain = false, query = '' } = {}): Promise<Visitor> {
+  const body = { policies: [`plenum-${hub.name}-${policy}`], display_name: policy }
+  const token = String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
+  const person = await visit(`${address}/ui/entries${query}`)
+  if (isPlain) await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404 }))
+  await person.signIn(token)
+  await person.sees('Versions as of')
+  return person
+}
+
+const names = ({ page }: Visitor) => page.locator('[data-row]').allInnerTexts()
+const cell = ({ page }: Visitor, id: string, column: string) =>
+  page.locator(`[role=row]:has([data-row][title="${id}"]) .${column}`).innerText()
+/** Such as `metadata broker`. With teams apart, a folder is named after its team. */
+const perEntry = ({ requests }: Visitor) =>
+  requests.flatMap(
+    (one) => /\/(metadata|subkeys)\/airflow\/\w+\/(?:trading\/|(?!trading ))(\w+) /.exec(one)?.slice(1).join(' ') ?? [],
+  )
+
+async function storedIndex(project: string): Promise<EntryIndex> {
+  const answer = await hub.target.request('GET', `${hub.name}/data/${indexPath(hub.name, project)}`)
+  return JSON.parse(String(field(answer, 'data', 'data', 'json')))
+}
+
+it('shows types, writers, rotation and DAGs, searches them, and keeps deleted entries behind a filter', async () => {
+  const person = await as('review')
+  await person.inspects('DAGs and rotation published')
+  const live = ['warehouse', 'broker', 'ledger', 'orders', 'project_trading_scratch', 'symbols']
+  expect(await names(person)).toEqual(live)
+  await person.sees('All 6')
+  const cells = (id: string, ...columns: string[]) => Promise.all(columns.map((column) => cell(person, id, column)))
+  expect(await cells('orders', 'type', 'host', 'usage')).toEqual([
+    'postgres',
+    'orders.internal:5432',
+    '2 DAGs daily_load, hourly_sync',
+  ])
+  const [usage, rotation, writer = ''] = await cells('broker', 'usage', 'rotation', 'by')
+  expect([usage?.trim(), rotation, writer]).toEqual(['0 DAGs', 'in 89 d', expect.stringMatching(/\w/)])
+  for (const [query, found] of [
+    ['postgres', ['ledger', 'orders', 'project_trading_scratch']],
+    ['orders.internal ledger', ['ledger']],
+    ['hourly_sync', ['orders']],
+    [`${writer} redshift`, ['warehouse']],
+    ['', live],
+  ] as const) {
+    await person.page.getByLabel(SEARCH).fill(query)
+    await expect.poll(() => names(person)).toEqual(found)
+  }
+  await person.press('Deleted 1')
+  await expect.poll(() => names(person)).toEqual(['retired'])
+  expect([perEntry(person), person.reads]).toEqual([[], []])
+})
+
+it("shows a person with one project that project's undeclared entries, also those added since the apply", async () => {
+  const writer = await as('edit-trading')
+  await writer.key('n')
+  await writer.type('Name', 'project_trading_fresh')
+  await writer.enter('URI or JSON', `mysql://app:${CANARY}@fresh.internal`)
+  await writer.sees('Database')
+  await writer.key('Control+Enter')
+  await writer.save(1)
+  const person = await as('review-trading')
+  expect(await names(person)).toEqual([
+    'broker',
+    'ledger',
+    'orders',
+    'project_trading_fresh',
+    'project_trading_scratch',
+    'symbols',
+  ])
+  expect(await cell(person, 'project_trading_fresh', 'type')).toBe('mysql')
+  expect(await cell(person, 'project_trading_fresh', 'usage')).toContain('unknown')
+  expect(perEntry(person)).toEqual(['metadata project_trading_fresh', 'subkeys project_trading_fresh'])
+})
+
+it('says how old the index is, finds outside changes on Refresh, and keeps them', async () => {
+  const index = await storedIndex('trading')
+  await store(indexPath(hub.name, 'trading'), { ...index, at: index.at - 3 * 3_600_000 })
+  await hub.write('connections/broker', { conn_type: 'ftp', password: CANARY })
+  await post('delete/airflow/connections/ledger', { versions: [1] })
+  const person = await as('review', { isPlain: true })
+  await person.sees('Versions as of 3 h ago')
+  await person.sees('Issues 0')
+  await person.press('Refresh')
+  await person.sees('Versions as of just now')
+  expect(await Promise.all(['type', 'rotation', 'when'].map((column) => cell(person, 'broker', column)))).toEqual([
+    'connection',
+    'in 89 d?',
+    'drift',
+  ])
+  await person.press('orders')
+  await person.press('Entries', 'Issues 2')
+  await person.inspects('Declared, but deleted in dev')
+  expect(await names(person)).toEqual(['broker', 'ledger'])
+})
+
+it('loads again when the tab regains focus after a while', async () => {
+  const person = await as('review')
+  await hub.write('variables/late', { value: CANARY })
+  await person.page.evaluate(`Date.now = () => ${Date.now() + 120_000}; dispatchEvent(new Event('focus'))`)
+  await person.sees(/^late$/)
+})
+
+it("takes from a project's index only valid rows about its own entries, and survives a damaged one", async () => {
+  const [trading, analytics] = [await storedIndex('trading'), await storedIndex('analytics')]
+  const [own] = analytics.entries
+  const claims = trading.entries.map((row) => ({ ...row, uses: [{ file: 'forged.py', line: 1, dags: ['forged'] }] }))
+  const hostile = { ...own, uses: [{ file: 'a.py', line: 1, dags: ['<img src=x>', { toString: 1 }] }] }
+  const entries = [hostile, ...claims.filter(({ id }) => id === 'orders'), null, { path: 'sys/x' }]
+  await store(indexPath(hub.name, 'analytics'), { ...analytics, entries })
+  await store(changeListPath(hub.name, 'analytics'), { format: 1, changed: [{ path: 'sys/x', since: 9 }, 7] })
+  await store(indexPath(hub.name, 'trading'), { ...trading, entries: 'none' })
+  const person = await as('operator', { isPlain: true })
+  await person.inspects('The index of trading in dev is damaged')
+  expect(await cell(person, 'warehouse', 'usage')).toBe('1 DAG <img src=x>')
+  expect(await cell(person, 'orders', 'usage')).toContain('unknown')
+  expect(person.requests.filter((one) => one.includes('sys/x'))).toEqual([])
+})
+
+it('checks the rows in view where no index is published, and says what completes the list', async () => {
+  for (const project of ['trading', 'analytics', '_hub'])
+    await hub.target.request('DELETE', `${hub.name}/metadata/${indexPath(hub.name, project)}`)
+  const person = await as('review', { isPlain: true })
+  await person.inspects(/No index is published for analytics, trading in dev.*plenum apply -e dev/)
+  await expect.poll(() => cell(person, 'warehouse', 'type'), { timeout: 20_000 }).toBe('redshift')
+  expect([await cell(person, 'warehouse', 'rotation'), (await cell(person, 'warehouse', 'usage')).trim()]).toEqual([
+    'unknown',
+    'unknown',
+  ])
+})
+
+it('takes as many requests for 120 entries as for 4, and returns from an entry to the same place', async () => {
+  const variables = (count: number) => Array.from({ length: count }, (_, index) => `v${100 + index}: x`).join(', ')
+  const browse = async (count: number) => {
+    await hub.declare({ projects: `trading: { variables: { ${variables(count)} } }` }).up()
+    ;({ address } = await serve(hub.open()))
+    const person = await as('review')
+    await person.page.evaluate('scrollTo(0, 1e6)')
+    await person.sees(`v${99 + count}`)
+    await person.press('Issues 0', `All ${count}`)
+    await person.type(SEARCH, 'v1')
+    return { person, requests: person.requests.filter((one) => one.includes('/v1/')).length }
+  }
+  hub = new TeamsHub().declare({ teams: 'apart' })
+  const few = await browse(4)
+  const { person, requests } = await browse(120)
+  expect([requests, perEntry(person)]).toEqual([few.requests, []])
+
+  const place = () => person.page.evaluate('[location.search, scrollY, document.activeElement.textContent]')
+  await person.page.evaluate('scrollTo(0, 2000)')
+  for (const back of [() => person.page.goBack(), () => person.press('Entries')]) {
+    await person.page.getByRole('link', { name: 'v170' }).press('Enter')
+    await person.page.getByRole('heading', { name: 'v170' }).waitFor()
+    await back()
+    await expect.poll(place, { timeout: 20_000 }).toEqual(['?find=v1', 2000, 'v170'])
+  }
+})
+
+it('checks at most 100 of the entries that the index lacks, and says that the rest are unchecked', async () => {
+  await store(indexPath(hub.name, 'trading'), { ...(await storedIndex('trading')), entries: [] })
+  const person = await as('review', { isPlain: true })
+  await person.sees('Not checked in dev: 20 entries')
+  await person.sees('Issues 0+')
+  await person.page.evaluate('scrollTo(0, 1e6)')
+  await person.sees('unchecked')
+  expect(perEntry(person)).toHaveLength(100)
+  await person.press('Refresh', 'Issues 0')
+})

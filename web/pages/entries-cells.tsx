@@ -1,0 +1,125 @@
+/** The cells of one row of the list. */
+import { abridged, plural } from '../../src/base/text/plural.ts'
+import { entryAddress } from '../address.ts'
+import { editedIn, type Entry, nameOf } from '../model/entry.ts'
+import type { DagUsage } from '../model/published.ts'
+import { Age } from '../parts/notices.tsx'
+import { attentionTo, type Item } from '../vault/inventory.ts'
+import { isRefusal } from '../vault/request.ts'
+import { sessions } from '../vault/session.ts'
+import { type Column, detailsOf, isKnown, issuesOf, type Row } from './entries-rows.ts'
+
+const KIND_NAMES = { connection: 'connection', variable: 'variable', secret: 'service secret' }
+const SOURCES = { here: 'Vault', both: 'both', 'plenum.yaml': 'plenum.yaml' }
+
+interface CellsProps {
+  readonly row: Row
+  readonly columns: readonly Column[]
+  /** The environment whose details are shown. */
+  readonly env: string
+  /** The issues take the place of most details. */
+  readonly showsIssues: boolean
+  readonly isSelected: boolean
+  readonly onSelect: (() => void) | undefined
+}
+
+export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: CellsProps) {
+  const { entry, items } = row
+  const own = items.find((one) => one.env === env)
+  const hasFailed = columns.some((column) => column.env === env && column.error !== undefined)
+  const item = hasFailed ? undefined : own
+  const { summary, by, rotation, usage }: Partial<ReturnType<typeof detailsOf>> = item
+    ? detailsOf(item, Date.now())
+    : {}
+  const host = summary?.host && `${summary.host}${summary.port === undefined ? '' : `:${summary.port}`}`
+  const issues = showsIssues ? issuesOf(row) : []
+  return (
+    <>
+      <span role="rowheader" class="name">
+        <input
+          type="checkbox"
+          aria-label={`Select ${entry.id}`}
+          checked={isSelected}
+          disabled={!onSelect}
+          onChange={onSelect}
+        />
+        <a data-row href={entryAddress((own ?? items[0])?.env ?? env, entry)} title={entry.id}>
+          {nameOf(entry)}
+        </a>
+      </span>
+      <span role="cell" class={summary?.type ? 'type' : 'type quiet'} title={summary?.type}>
+        {summary?.type ?? KIND_NAMES[entry.kind]}
+      </span>
+      {showsIssues ? (
+        <span role="cell" class={`issue ${issues[0]?.tone}`} title={issues.map(({ text }) => text).join('\n')}>
+          {issues[0]?.text} {issues.length > 1 && <small>and {issues.length - 1} more</small>}
+        </span>
+      ) : (
+        <>
+          <span role="cell" class="host" title={host}>
+            {host}
+          </span>
+          <Usage entry={item?.entry} usage={usage} />
+          <span role="cell" class={`rotation ${rotation ? (rotation.tone ?? '') : 'quiet'}`} title={rotation?.detail}>
+            {rotation?.text ?? (item && mayRotate(item) && 'unknown')}
+          </span>
+          <span role="cell" class="source">
+            {item && SOURCES[editedIn(item.entry)]}
+          </span>
+          <span role="cell" class="by" title={by}>
+            {by}
+          </span>
+        </>
+      )}
+      {columns.map((column) => (
+        <span role="cell" class="when" key={column.env}>
+          {stateOf(row, column)}
+        </span>
+      ))}
+    </>
+  )
+}
+
+/** Only a declared entry can have a rule, and only its row in the index says whether it does. */
+function mayRotate(item: Item): boolean {
+  const { entry, indexed } = item
+  return entry.declared !== undefined && (indexed?.row === undefined || (!isKnown(item) && !!indexed.row.rotation))
+}
+
+function Usage({ entry, usage }: { entry: Entry | undefined; usage: DagUsage | undefined }) {
+  // DAGs do not read service secrets.
+  if (entry === undefined || entry.kind === 'secret') return <span role="cell" class="usage" />
+  const { dags = [], possible = [], files = [] } = usage ?? {}
+  const names = [...dags, ...possible.map((dag) => `${dag} (possibly)`), ...files]
+  const count =
+    dags.length === 0 && possible.length > 0
+      ? `up to ${plural(possible.length, 'DAG')}`
+      : dags.length === 0 && files.length > 0
+        ? plural(files.length, 'file')
+        : plural(dags.length, 'DAG').replace(' ', names.length > dags.length ? '+ ' : ' ')
+  return (
+    <span role="cell" class={names.length > 0 ? 'usage' : 'usage quiet'} title={abridged(names, 20) || undefined}>
+      {usage ? count : 'unknown'} <small>{names.slice(0, 5).join(', ')}</small>
+    </span>
+  )
+}
+
+function stateOf({ entry, items, project }: Row, { env, value, error }: Column) {
+  if (!sessions.has(env)) return null
+  if (error !== undefined)
+    return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no answer'
+  const item = items.find((one) => one.env === env)
+  if (value === undefined || (item?.lacks === 'history' && !item.indexed)) return <i class="bar" />
+  const isSeen = item
+    ? item.lacks !== 'right'
+    : value.isWhole && (project === '' || value.catalogs.some((one) => one.project === project))
+  if (!isSeen) return item || value.isWhole ? 'no access' : 'unknown'
+  const history = item?.history
+  const issue = item && attentionTo(item)
+  const text = issue?.label ?? (item?.lacks === 'history' ? 'unchecked' : (history?.state ?? 'none'))
+  return (
+    <a tabIndex={-1} class={issue?.tone} title={issue?.text} href={entryAddress(env, entry)}>
+      {history && text === 'there' ? <Age of={history} /> : text}
+    </a>
+  )
+}

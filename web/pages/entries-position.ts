@@ -1,0 +1,36 @@
+/** Keeps the list's filters, scroll position and focused row while the person looks at an entry. */
+import { useLayoutEffect } from 'preact/hooks'
+
+let left: { readonly path: string; readonly search: string; readonly top: number; readonly link: string } | undefined
+
+export function rememberPosition({ target, ctrlKey, metaKey, shiftKey }: MouseEvent): void {
+  const link = target instanceof Element ? target.closest('a') : null
+  // With these keys the link opens elsewhere, and the list stays.
+  if (link && !ctrlKey && !metaKey && !shiftKey)
+    left = { path: link.pathname, search: location.search, top: scrollY, link: link.href }
+}
+
+// A plain link from that entry to the list acts like Back. Any other screen ends the visit.
+addEventListener('popstate', () => {
+  if (left === undefined || location.pathname === left.path) return
+  if (location.pathname === '/ui/entries' && location.search === '')
+    history.replaceState(history.state, '', `/ui/entries${left.search}`)
+  if (!/^\/ui\/(?:entries)?$/.test(location.pathname) || location.search !== left.search) left = undefined
+})
+
+export function useRestoredPosition(redraw: () => void): void {
+  useLayoutEffect(() => {
+    if (left === undefined) return
+    const { top, link } = left
+    left = undefined
+    scrollTo(0, top)
+    redraw()
+    // After the rows at this position are rendered, and the frame has focused the screen.
+    const timer = setTimeout(() => {
+      const links = [...document.querySelectorAll<HTMLAnchorElement>('.entries a')]
+      const row = links.find(({ href }) => href === link)?.closest('[role=row]')
+      if (document.activeElement?.matches('main')) row?.querySelector('a')?.focus({ preventScroll: true })
+    })
+    return () => clearTimeout(timer)
+  }, [])
+}

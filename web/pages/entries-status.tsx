@@ -1,0 +1,65 @@
+/** Says how old and how complete the list is. */
+import { abridged, plural } from '../../src/base/text/plural.ts'
+import { useNow } from '../parts/hooks.ts'
+import { Command, Notice } from '../parts/notices.tsx'
+import { type Inventory, isIncomplete } from '../vault/inventory.ts'
+import { agoText, applyCommand, MINUTE } from '../words.ts'
+import type { Column, Row } from './entries-rows.ts'
+
+/** The age of the oldest version among `rows` in each environment, and of what was published for `env`. */
+export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
+  const now = useNow(MINUTE)
+  const oldest = new Map(columns.flatMap((column) => (column.value ? [[column.env, column.value.readAt]] : [])))
+  let published = Infinity
+  for (const { items } of rows) {
+    for (const { env: where, asOf = now, indexed } of items) {
+      oldest.set(where, Math.min(asOf, oldest.get(where) ?? now))
+      if (where === env && indexed)
+        published = Math.min(published, indexed.usesAt ?? indexed.at, indexed.row?.rotation?.state?.checkedAt ?? now)
+    }
+  }
+  const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
+  const isSame = ages.every(({ text }) => text === ages[0]?.text)
+  return (
+    <span>
+      Versions as of {isSame ? ages[0]?.text : ages.map(({ where, text }) => `${text} in ${where}`).join(', ')}
+      {published < Infinity && ` · DAGs and rotation published ${agoText(now - published)}`}
+    </span>
+  )
+}
+
+export function Gaps({ env, inventory: { indexes, items, unlisted } }: { env: string; inventory: Inventory }) {
+  const projects = (state: 'absent' | 'damaged') =>
+    [...indexes.values()].flatMap(({ catalog, index }) => (catalog && index === state ? catalog.project : []))
+  const [absent, damaged] = [projects('absent'), projects('damaged')]
+  const unchecked = items.filter((item) => item.indexed && isIncomplete(item)).length
+  const isBehind =
+    items.some(({ asOf, indexed }) => asOf !== undefined && asOf === indexed?.at) &&
+    [...indexes.values()].some(({ hasOverflowed }) => hasOverflowed)
+  const toApply = [
+    absent.length > 0 && `No index is published for ${abridged(absent, 3)} in ${env}, so some details are unknown.`,
+    damaged.length > 0 && `The index of ${abridged(damaged, 3)} in ${env} is damaged and was ignored.`,
+    unchecked > 0
+      ? `Not checked in ${env}: ${plural(unchecked, 'entry', 'entries')} that changed since the last apply. Refresh checks them.`
+      : isBehind &&
+        `Many entries in ${env} changed since the last apply, and some may be out of date. Refresh checks them.`,
+  ].filter(Boolean)
+  return (
+    <>
+      {toApply.length > 0 && (
+        <Notice {...(toApply.length > Number(absent.length > 0) && { tone: 'warn' })}>
+          <span>
+            {toApply.join(' ')} To complete the list, run <Command text={applyCommand(env)} />
+          </span>
+        </Notice>
+      )}
+      {unlisted.map((folder) => (
+        <Notice key={folder} tone="warn">
+          <span>
+            {folder} in {env} cannot be listed, so undeclared entries may be missing. Use plenum list.
+          </span>
+        </Notice>
+      ))}
+    </>
+  )
+}

@@ -1,0 +1,53 @@
+/** Lists the folders that hold entries, with each entry's metadata where the server has `detailed-metadata`. */
+import { mapBounded } from '../../src/base/concurrency/index.ts'
+import type { Catalog } from '../../src/hub/catalog-format.ts'
+import { SHARED } from '../../src/hub/layout.ts'
+import { type Catalogs, folderOf, hasOwnFolder, type Kind, KINDS } from '../model/entry.ts'
+import { AT_ONCE, kv, type Metadata } from './kv.ts'
+import { expecting, isRefusal } from './request.ts'
+import { ask, list } from './session.ts'
+
+type Listed = readonly [name: string, metadata: Metadata | undefined]
+
+export interface Folder {
+  readonly kind: Kind
+  /** For a common folder, the first. */
+  readonly catalog: Catalog
+  readonly path: string
+  /** `refused`: for another reason than a missing permission. */
+  readonly listed: readonly Listed[] | 'denied' | 'refused'
+}
+
+export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> {
+  const folders = KINDS.flatMap((kind) =>
+    (hasOwnFolder(catalogs[0], kind) ? catalogs : [catalogs[0]]).map((catalog) => ({ kind, catalog })),
+  )
+  return mapBounded(folders, AT_ONCE, async ({ kind, catalog }) => {
+    const ofCopies =
+      catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
+    const path = folderOf(catalog, kind)
+    // A team can create a name that no request may have. That must not cost the other folders.
+    const listed = await listFolder(env, path, ofCopies).catch((error: unknown) => {
+      if (!isRefusal(error, 'denied', 'refused')) throw error
+      return isRefusal(error, 'denied') ? ('denied' as const) : ('refused' as const)
+    })
+    return { kind, catalog, path, listed }
+  })
+}
+
+async function listFolder(env: string, folder: string, skipped: readonly string[] = []): Promise<Listed[]> {
+  const detailed = await ask<{ keys?: string[]; key_info?: Record<string, Metadata> }>(
+    env,
+    'LIST',
+    kv('detailed-metadata', folder),
+  ).catch(expecting('absent', 'denied', 'refused'))
+  const found: Listed[] = []
+  for (const key of detailed?.keys ?? (await list(env, kv('metadata', folder)))) {
+    if (!key.endsWith('/')) found.push([key, detailed?.key_info?.[key]])
+    else if (!skipped.includes(key.slice(0, -1))) {
+      for (const [name, metadata] of await listFolder(env, `${folder}/${key.slice(0, -1)}`))
+        found.push([key + name, metadata])
+    }
+  }
+  return found
+}
