@@ -9,7 +9,7 @@ import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { surveyEntries } from '../../core/entries/inventory.ts'
 import { WHOLE_HUB } from '../../hub/entry-index.ts'
-import { foldersOfProject, projectsLeftOut, vaultNameOf } from '../../hub/index.ts'
+import { foldersOfProject, newIdsOf, projectsLeftOut, vaultNameOf } from '../../hub/index.ts'
 import { newestOf, rotationIn } from './rows.ts'
 import { readIndex, type WholeIndex, writeIndex } from './stored.ts'
 import { findUses, type UsesOf } from './uses.ts'
@@ -31,7 +31,13 @@ export async function publishIndexes(session: Session, project?: string): Promis
   if (targets.flat().length === 0) return
   const at = Date.now()
   const survey = await surveyEntries(session)
-  const byProject = groupBy(survey.entries, (entry) => entry.project)
+  const prefixes = hub.teams === 'apart' ? [] : hub.projects.map(({ name }) => ({ name, prefix: newIdsOf(hub, name) }))
+  // A project's people may open an id with its prefix, and can find it only in their own index.
+  const byProject = groupBy(
+    survey.entries,
+    ({ project, kind, id }) =>
+      project ?? prefixes.find(({ prefix }) => kind !== 'secret' && prefix && id.startsWith(prefix))?.name,
+  )
   const usesOf = await findUses(session)
   for (const { name, vaultName, index: before, changes } of targets.flat()) {
     const folders = name === undefined || hub.teams !== 'apart' ? [] : foldersOfProject(hub, name)
