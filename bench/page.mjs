@@ -1,6 +1,8 @@
-/** Measures Entries of the web page in Chromium, with 5,000 rows beside 50. */
+/** Measures the list of the web UI in Chromium, with 5,000 entries beside 50, on the embedded server and HashiCorp Vault. */
 import { findChromium, NO_CHROMIUM, startChromium } from '../scripts/chromium.mjs'
 import { serveSample } from '../scripts/sample-page.mjs'
+import { vaultProgram } from '../scripts/vault.mjs'
+import { plenumServer, realVault } from './servers.mjs'
 
 const PROJECTS = 10
 const named = (count, make) => Object.fromEntries(Array.from({ length: count }, (_, index) => make(index)))
@@ -23,31 +25,57 @@ async function measure() {
   return { usable, key: Math.max(...keys) }
 }
 
+async function openList(context, address) {
+  const tab = await context.newPage()
+  let requests = 0
+  tab.on('request', (request) => (requests += Number(request.url().includes('/v1/'))))
+  await tab.goto(`${address}/ui/entries`)
+  const times = await tab.evaluate(measure)
+  await tab.close()
+  return { ...times, requests }
+}
+
+/** Ten projects, each with a DAG that uses 50 of its connections. */
+function hubOf(entries) {
+  const connection = { conn_type: 'postgres', host: 'db.example.com', password: { generate: {} } }
+  const projects = named(PROJECTS, (project) => [
+    `p${project}`,
+    { connections: named(entries / PROJECTS, (index) => [`project_p${project}_db_${index}`, connection]) },
+  ])
+  const dags = named(PROJECTS, (project) => [
+    `p${project}_load`,
+    Object.keys(projects[`p${project}`].connections).slice(0, 50),
+  ])
+  return { projects, dags }
+}
+
 export async function page({ quick, print, note }) {
-  if (findChromium() === undefined) return note(`the web page is not measured: ${NO_CHROMIUM}`)
+  if (findChromium() === undefined) return note(`the web UI is not measured: ${NO_CHROMIUM}`)
   const browser = await startChromium()
-  print('\n| rows of Entries | from a new tab to rows with ages, ms | slowest key in the filter, ms |\n|---|---|---|')
-  for (const rows of [50, 5000]) {
-    const connection = { conn_type: 'postgres', host: 'db.example.com', password: { generate: {} } }
-    const projects = named(PROJECTS, (project) => [
-      `p${project}`,
-      { connections: named(rows / PROJECTS, (index) => [`project_p${project}_db_${index}`, connection]) },
-    ])
-    const sample = await serveSample(projects, { dev: 1 })
-    const context = await browser.newContext()
-    await sample.signIn(context)
-    const times = []
-    for (let round = 0; round < (quick ? 1 : 5); round += 1) {
-      const tab = await context.newPage()
-      await tab.goto(`${sample.address}/ui/`)
-      times.push(await tab.evaluate(measure))
-      await tab.close()
+  print('\n| server | entries | from a new tab to a usable list, ms | requests | slowest key in the search, ms |')
+  print('|---|---|---|---|---|')
+  for (const start of [plenumServer, () => realVault([vaultProgram()])]) {
+    for (const entries of [50, 5000]) {
+      const server = await start()
+      if (server === undefined) {
+        note('the web UI is not measured on HashiCorp Vault: there is no `vault` on PATH')
+        break
+      }
+      try {
+        const { projects, dags } = hubOf(entries)
+        const sample = await serveSample(projects, { dev: 0 }, { dags, running: { dev: server } })
+        const context = await browser.newContext()
+        await sample.signIn(context)
+        const rounds = []
+        while (rounds.length < (quick ? 1 : 5)) rounds.push(await openList(context, sample.address))
+        const figures = ['usable', 'requests', 'key'].map((name) => median(rounds.map((round) => round[name])))
+        print(`| ${[server.name, entries, ...figures].map((one) => one.toLocaleString('en')).join(' | ')} |`)
+        await context.close()
+        await sample.close()
+      } finally {
+        await server.stop()
+      }
     }
-    print(
-      `| ${rows.toLocaleString('en')} | ${median(times.map(({ usable }) => usable))} | ${median(times.map(({ key }) => key))} |`,
-    )
-    await context.close()
-    await sample.close()
   }
   await browser.close()
 }

@@ -124,9 +124,9 @@ export async function plenumServer() {
   return server
 }
 
-/** Starts an OpenBao or Vault. Returns undefined when neither `bao` nor `vault` is on PATH. */
-export async function realVault() {
-  const binary = ['bao', 'vault'].find((name) => spawnSync(name, ['version']).status === 0)
+/** Starts an OpenBao or Vault. Returns undefined when none of `programs` can be run. */
+export async function realVault(programs = ['bao', 'vault']) {
+  const binary = programs.find((name) => spawnSync(name, ['version']).status === 0)
   if (binary === undefined) return undefined
   const version = spawnSync(binary, ['version'], { encoding: 'utf8' })
     .stdout.trim()

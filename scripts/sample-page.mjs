@@ -1,5 +1,5 @@
 /** Serves the web page for a sample hub with a past, on one test server for each environment. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -9,19 +9,26 @@ import { root } from './setup.mjs'
 const DAY = 86_400_000
 const built = (file) => import(pathToFileURL(join(root, 'dist', file)).href)
 
-/** `ages` has, for each environment, how many days ago the hub was applied there. */
-export async function serveSample(projects, ages) {
+/**
+ * `ages` has, for each environment, how many days ago the hub was applied there. `dags` has the connections of each DAG.
+ * `running` has the address and token of a server to use for an environment, whose clock is then the real one.
+ */
+export async function serveSample(projects, ages, { dags = {}, running = {} } = {}) {
   const { applyHub, openHub, serveUi, silent } = await built('index.js')
   const { startTestServer } = await built('testing/index.js')
   const { changeRecord } = await built('hub/change-records.js')
+  const { publishIndexes } = await built('features/publish/index.js')
   const folder = mkdtempSync(join(tmpdir(), 'plenum-page-'))
   const servers = {}
   let daysAgo = 0
-  for (const env of Object.keys(ages))
-    servers[env] = await startTestServer({ audit: false, now: () => Date.now() - daysAgo * DAY })
+  const start = async () => {
+    const server = await startTestServer({ audit: false, now: () => Date.now() - daysAgo * DAY })
+    return { address: server.address, token: server.rootToken.reveal(), close: () => server.close() }
+  }
+  for (const env of Object.keys(ages)) servers[env] = running[env] ?? (await start())
   const environments = {}
-  for (const [env, { address, rootToken }] of Object.entries(servers)) {
-    writeFileSync(join(folder, env), rootToken.reveal(), { mode: 0o600 })
+  for (const [env, { address, token }] of Object.entries(servers)) {
+    writeFileSync(join(folder, env), token, { mode: 0o600 })
     environments[env] = { vault: { address, auth: { token: { file: env } } } }
   }
   const hub = {
@@ -34,9 +41,14 @@ export async function serveSample(projects, ages) {
   }
   writeFileSync(join(folder, 'plenum.yaml'), stringify(hub, { aliasDuplicateObjects: false }))
   writeFileSync(join(folder, '.env'), 'SERVICE_PASSWORD=only-an-example\n')
+  mkdirSync(join(folder, 'dags'))
+  for (const [dag, ids] of Object.entries(dags)) {
+    const tasks = ids.map((id) => `    SQLExecuteQueryOperator(task_id="${id}", conn_id="${id}")\n`).join('')
+    writeFileSync(join(folder, `dags/${dag}.py`), `from airflow.sdk import DAG\n\nwith DAG("${dag}"):\n${tasks}`)
+  }
   const how = { observer: silent, signal: new AbortController().signal, approve: async () => true }
   const open = (environment) => openHub({ hub: folder, environment }, silent)
-  const post = async (env, path, body, token = servers[env].rootToken.reveal(), isPatch = false) => {
+  const post = async (env, path, body, token = servers[env].token, isPatch = false) => {
     const answer = await fetch(`${servers[env].address}/v1/${path}`, {
       method: isPatch ? 'PATCH' : 'POST',
       headers: {
@@ -52,7 +64,7 @@ export async function serveSample(projects, ages) {
   const password = crypto.randomUUID()
   for (const [env, days] of Object.entries(ages)) {
     daysAgo = days
-    await applyHub(open(env), how)
+    await applyHub(open(env), { ...how, afterApply: publishIndexes })
     await post(env, `sys/${users}`, { type: 'userpass' })
     for (const [name, policy] of [
       ['platform', 'operator'],
@@ -87,7 +99,7 @@ export async function serveSample(projects, ages) {
     },
     async close() {
       await ui.close()
-      for (const server of Object.values(servers)) await server.close()
+      for (const server of Object.values(servers)) await server.close?.()
       rmSync(folder, { recursive: true })
     },
   }
