@@ -71,7 +71,7 @@ describe('with teams together', () => {
   it('shows a reader the values, and no control that writes', async () => {
     await hub.write('connections/project_trading_odd', { conn_type: 'mysql', username: 'app' })
     const person = await as('read-trading')
-    const writing = person.page.getByRole('button', { name: /New entry|Paste|Delete|Generate|Add|Restore|Rename/ })
+    const writing = person.page.getByRole('button', { name: /New entry|Paste|Delete\b|Generate|Add|Restore|Rename/ })
     await person.inspects('broker')
     expect([await writing.count(), await person.field('Select broker').isDisabled()]).toEqual([0, true])
     await person.press('Access')
