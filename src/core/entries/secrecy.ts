@@ -1,9 +1,7 @@
-/** Decides which values may be shown, and which may stand in a file that others read. What is in doubt is a secret. Pure. */
-import { formOf, isSecretField } from '../../airflow/index.ts'
-import { classifyName, findSecrets, isSecretHost } from '../../airflow/detect/index.ts'
-import { splitFieldPath, textOf } from '../../hub/index.ts'
-import { sensitive } from '../../base/sensitive/index.ts'
-import { isSame, UNREAD, type Value, type Values } from './content.ts'
+/** Applies `hub/field-secrecy.ts` to the entries that commands work with. Pure. */
+import { type FieldOfEntry, isPublishable, isSecretValue, isShowable } from '../../hub/field-secrecy.ts'
+import { textOf } from '../../hub/index.ts'
+import { UNREAD, type Value, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 
 type Known = Pick<Entry, 'kind' | 'id' | 'declared'>
@@ -16,42 +14,18 @@ export function typeOf({ declared }: Known, fields: Values): string {
   return written?.kind === 'literal' && typeof written.value === 'string' ? written.value : ''
 }
 
-/** True for what stands in plenum.yaml anyway, and for the settings of a connection. */
 export function mayShow(entry: Known, type: string, field: string, value: Value): boolean {
-  if (value === UNREAD) return false
-  const source = entry.declared?.fields.get(field)
-  if (source?.kind === 'literal' && isSame(sensitive(source.value), value)) return true
-  if (source !== undefined && source.kind !== 'literal' && !['host', 'port', 'schema'].includes(field)) return false
-  return isSetting(entry, type, field, value) && !looksSecret(entry, type, field, value)
+  return value !== UNREAD && isShowable(fieldOf(entry, type, field), value)
 }
 
-/** Whether the value may go into plenum.yaml, or into another file that git tracks. */
 export function mayPublish(entry: Known, type: string, field: string, value: Value): boolean {
-  if (looksSecret(entry, type, field, value)) return false
-  if (entry.declared?.fields.get(field)?.kind === 'literal' || isSetting(entry, type, field, value)) return true
-  return classifyName(telling(entry, field), textOf(value)).kind === 'configuration'
+  return isPublishable(fieldOf(entry, type, field), value)
 }
 
 export function looksSecret(entry: Known, type: string, field: string, value: Value): boolean {
-  const clear = value.reveal()
-  if (entry.kind === 'secret') return true
-  if (typeof clear === 'boolean') return false
-  if (entry.kind === 'connection' && isSecretField(type, splitFieldPath(field))) return true
-  if (field === 'host' && typeof clear === 'string') return isSecretHost(clear)
-  return findSecrets(telling(entry, field), clear).length > 0
+  return isSecretValue(fieldOf(entry, type, field), value)
 }
 
-function isSetting({ kind }: Known, type: string, field: string, value: Value): boolean {
-  if (kind !== 'connection') return false
-  const [, key] = splitFieldPath(field)
-  return (
-    key === undefined ||
-    ['boolean', 'number'].includes(typeof value.reveal()) ||
-    formOf(type).extra.some(({ name }) => name === key)
-  )
-}
-
-/** The name that tells most about a value. */
-function telling({ kind, id }: Known, field: string): string {
-  return kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
+function fieldOf({ kind, id, declared }: Known, type: string, field: string): FieldOfEntry {
+  return { kind, id, type, field, source: declared?.fields.get(field) }
 }

@@ -1,0 +1,58 @@
+/**
+ * Decides which values may be shown, and which may be written to a file that others read. What is in doubt is a secret.
+ * Pure, and also runs in the browser.
+ */
+import { formOf, isSecretField } from '../airflow/connection-types.ts'
+import { classifyName, findSecrets, isSecretHost } from '../airflow/detect/index.ts'
+import { canonicalJson, type Json, type Sensitive } from '../base/sensitive/index.ts'
+import { splitFieldPath } from './field-path.ts'
+import type { DeclaredEntry, Reference } from './hub.ts'
+import { textOf } from './stored-fields.ts'
+
+export interface FieldOfEntry extends Pick<DeclaredEntry, 'kind' | 'id'> {
+  /** The type of a connection, or `''` if it is not known. */
+  readonly type: string
+  readonly field: string
+  /** Undefined if plenum.yaml does not declare the field. */
+  readonly source?: Reference | undefined
+}
+
+/** True for what is written in plenum.yaml anyway, and for the settings of a connection. */
+export function isShowable(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
+  const { source, field } = subject
+  if (source?.kind === 'literal' && canonicalJson(source.value) === canonicalJson(value.reveal())) return true
+  if (source !== undefined && source.kind !== 'literal' && !['host', 'port', 'schema'].includes(field)) return false
+  return isSetting(subject, value) && !isSecretValue(subject, value)
+}
+
+/** Whether the value may go into plenum.yaml, or into another file that git tracks. */
+export function isPublishable(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
+  if (isSecretValue(subject, value)) return false
+  if (subject.source?.kind === 'literal' || isSetting(subject, value)) return true
+  return classifyName(telling(subject), textOf(value)).kind === 'configuration'
+}
+
+export function isSecretValue(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
+  const { kind, type, field } = subject
+  const clear = value.reveal()
+  if (kind === 'secret') return true
+  if (typeof clear === 'boolean') return false
+  if (kind === 'connection' && isSecretField(type, splitFieldPath(field))) return true
+  if (field === 'host' && typeof clear === 'string') return isSecretHost(clear)
+  return findSecrets(telling(subject), clear).length > 0
+}
+
+function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>): boolean {
+  if (kind !== 'connection') return false
+  const [, key] = splitFieldPath(field)
+  return (
+    key === undefined ||
+    ['boolean', 'number'].includes(typeof value.reveal()) ||
+    formOf(type).extra.some(({ name }) => name === key)
+  )
+}
+
+/** The name that tells most about a value. */
+function telling({ kind, id, field }: FieldOfEntry): string {
+  return kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
+}
