@@ -12,7 +12,7 @@ projects:
   ships:
     vault_name: barges
     connections: { wire: { conn_type: http, password: { generate: {} }, share_with: [cranes] } }
-    variables: { day: { value: monday, shared: true }, note: { prompt: a } }
+    variables: { day: { value: monday, shared: true }, note: { prompt: a, rotate: { by: hand, every: 9d } } }
     secrets: { radio: { key: { vault: { path: other/radio, field: key } } } }
   cranes: {}
 `)
@@ -33,6 +33,15 @@ it.each(['together', 'moving', 'apart'] as const)('keeps all that an apply wrote
   const honest = stored(teams)
   expect(honest.trusted({})).toMatchObject({ catalog: JSON.parse(JSON.stringify(honest.catalog)), ignored: [] })
 })
+
+it.each<object>([{ by: 'magic' }, { field: 7 }, { everyMs: '9d' }, { users: [{}] }])(
+  'drops a rotation rule with %j',
+  (changes) => {
+    const rotate = { by: 'hand', field: 'password', graceMs: 0, users: [], command: [] }
+    const ruleOf = (rule: object) => trusted({ entries: [{ ...WIRE, rotate: rule }] }).catalog.entries[0]?.rotate
+    expect([ruleOf(rotate), ruleOf({ ...rotate, ...changes })]).toEqual([rotate, undefined])
+  },
+)
 
 it('takes names, folders and the mode from its place', () => {
   const vault = { mount: 'a', connections: 'b', variables: 'c', projects: 'd' }

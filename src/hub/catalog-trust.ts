@@ -9,7 +9,7 @@
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
-import type { Reference } from './hub.ts'
+import type { Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
 
 /** What no team can write. */
@@ -86,7 +86,7 @@ export function trustCatalog(
 
 function ownEntry(stored: unknown, place: Omit<CatalogPlace, 'vaultNames'>): CatalogEntry | undefined {
   const { project, vaultName, vault, teams } = place
-  const { kind, id, path, external, sharedWith, isFernetKey, fields } = fieldsIn(stored)
+  const { kind, id, path, external, sharedWith, isFernetKey, rotate, fields } = fieldsIn(stored)
   if ((kind !== 'connection' && kind !== 'variable' && kind !== 'secret') || !isText(id)) return undefined
   const name = kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
   if ((kind === 'variable' ? checkVariableKey : checkConnectionId)(name)?.severity === 'error') return undefined
@@ -106,6 +106,7 @@ function ownEntry(stored: unknown, place: Omit<CatalogPlace, 'vaultNames'>): Cat
     fields: Object.fromEntries(references),
     ...(isSharing ? { sharedWith } : {}),
     ...(isFernetKey === true ? { isFernetKey } : {}),
+    ...(isRotationRule(rotate) ? { rotate } : {}),
   }
 }
 
@@ -132,6 +133,18 @@ function isReference(stored: unknown): boolean {
     default:
       return kind === 'prompt'
   }
+}
+
+function isRotationRule(stored: unknown): stored is RotationRule {
+  const { by, field, everyMs, graceMs, admin, users, command } = fieldsIn(stored)
+  return (
+    ['postgres', 'mysql', 'generate', 'command', 'hand'].some((one) => one === by) &&
+    isText(field) &&
+    (everyMs === undefined || isInRange(everyMs, 1, Number.MAX_SAFE_INTEGER)) &&
+    isInRange(graceMs, 0, Number.MAX_SAFE_INTEGER) &&
+    (admin === undefined || isText(admin)) &&
+    [users, command].every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string'))
+  )
 }
 
 function parseJson(text: string): unknown {

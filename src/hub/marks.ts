@@ -30,6 +30,9 @@ export const IMPORT_VERSIONS = 'plenum-import-versions'
 /** `rename 3 7`: that command is writing older versions after version 3, and has the current value at version 7. */
 export const HISTORY_OPEN = 'plenum-history-open'
 
+/** The fields that `plenum set` changed in one checkout's files; `core/replaced/pending-set.ts` has the format. */
+export const PENDING_SET = 'plenum-set'
+
 /** The id that an entry had before its last rename. */
 export const RENAMED_FROM = 'plenum-renamed-from'
 

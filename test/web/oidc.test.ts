@@ -29,14 +29,14 @@ it('signs a member of a group in, only in the tab that asked, and goes on to the
   issuer.signInAs('member@example.com', ['desk'])
   await person.page.goto(`${address}/ui/dev/connections/broker`)
   await person.press('SSO', 'Sign in')
-  await person.sees('Show values')
+  await person.sees('Secrets hidden')
   await person.sees('member@example.com')
   expect(person.page.url()).toBe(`${address}/ui/dev/connections/broker`)
 
   // A second sign-on goes through a new tab, so that this one keeps its form.
   await person.type('Password', 'typed before')
   await hub.target.request('PUT', 'sys/leases/revoke-prefix/auth/oidc', { body: { sync: true } })
-  await person.press('Show values', 'SSO')
+  await person.press('Copy as', 'JSON', 'SSO')
   const [tab] = await Promise.all([person.page.context().waitForEvent('page'), person.press('Sign in in a new tab')])
   await tab.getByRole('button', { name: 'Sign in' }).press('Enter')
   await person.page.getByRole('dialog').waitFor({ state: 'detached' })

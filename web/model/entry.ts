@@ -4,7 +4,7 @@ import { checkConnectionId, checkVariableKey } from '../../src/airflow/ids.ts'
 import type { Catalog, CatalogEntry } from '../../src/hub/catalog-format.ts'
 import type { Reference } from '../../src/hub/hub.ts'
 import { objectFolder } from '../../src/hub/layout.ts'
-import { type CustomMetadata, PROJECT, writtenVersion } from '../../src/hub/marks.ts'
+import { type CustomMetadata, PENDING_SET, PROJECT, writtenVersion } from '../../src/hub/marks.ts'
 import { applyCommand } from '../words.ts'
 
 export type Kind = CatalogEntry['kind']
@@ -31,6 +31,8 @@ export interface Version extends Written {
   /** Who first wrote it, if it was copied here. */
   readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
+  /** Who deleted it, and when. */
+  readonly deletion?: Written | undefined
 }
 
 /** The current version, with all versions from the newest on. */
@@ -137,6 +139,11 @@ export function declaredType({ kind, declared }: Entry): string | undefined {
 
 export function isWrittenByPlenum({ marks, number }: History): boolean {
   return writtenVersion(marks) === number
+}
+
+/** False after drift, and after `plenum set` has changed a declared value, which does not update the catalog. */
+export function matchesCatalog(history: History): boolean {
+  return isWrittenByPlenum(history) && history.marks[PENDING_SET] === undefined
 }
 
 export interface Attention {

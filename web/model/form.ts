@@ -21,7 +21,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
       name,
       label: splitFieldPath(name).join('.'),
       isExtra: false,
-      isSecret: kind === 'secret' || isSensitiveName(id),
+      isSecret: kind === 'secret' || isSensitiveName(id) || entry.declared?.isFernetKey === true,
       isJson: false,
     }))
   }
@@ -32,6 +32,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
     { name: 'description', label: 'Description', kind: 'text', isUsual: true },
     ...form.fields,
     ...form.hidden,
+    ...['conn_uri', 'uri'].map((name) => ({ name, label: 'URI', kind: 'text', isUsual: false })),
     {
       name: 'extra',
       label: `${form.extraLabel} as JSON`,

@@ -3,7 +3,7 @@ import { type ConnectionSummary, readSummaryRecord, summarize } from '../../src/
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import type { IndexedEntry, IndexedVersion } from '../../src/hub/entry-index.ts'
 import { ageText, agoText, MINUTE } from '../words.ts'
-import { type Entry, type History, isDecided, isWrittenByPlenum } from './entry.ts'
+import { type Entry, type History, isDecided, matchesCatalog } from './entry.ts'
 
 /** What the index of an entry's project has about it. Times are Unix ms. */
 export interface Indexed {
@@ -40,7 +40,7 @@ export function summaryOf(
     (readSummaryRecord(history.marks, { version: history.number, at: history.at }) ??
       indexedVersion(row, history)?.connection)
   if (recorded) return recorded
-  if (!isDecided(entry) || (history !== undefined && !isWrittenByPlenum(history))) return undefined
+  if (!isDecided(entry) || (history !== undefined && !matchesCatalog(history))) return undefined
   const sources = ['conn_type', 'host', 'port', 'uri'].flatMap((name) => {
     const source = entry.declared?.fields[name]
     return source ? [{ name, source }] : []

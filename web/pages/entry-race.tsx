@@ -43,7 +43,7 @@ export function RaceDialog({
   if (history?.state !== 'there') {
     return (
       <Dialog title="Nothing was saved" onClose={settle}>
-        <p>Somebody deleted the entry meanwhile. Take the deletion back, and review your changes again.</p>
+        <p>Someone deleted this entry while you were editing. Undelete it, then review your changes again.</p>
         <div class="actions">
           <Button look="main" onClick={settle}>
             Back to the entry
@@ -55,16 +55,16 @@ export function RaceDialog({
   return (
     <Dialog title="Nothing was saved" onClose={onClose}>
       <p>
-        {history.by ?? 'Somebody'} wrote version {history.number} at {timeText(history.at)}.{' '}
-        {!theirs && 'You cannot see what changed. Your fields would replace theirs, and all others stay.'}{' '}
-        {contested.length > 0 && 'Choose for each field that you both changed.'}
+        {history.by ?? 'Someone'} saved version {history.number} at {timeText(history.at)}.{' '}
+        {!theirs && 'You cannot see what changed. Only the fields that you edited will be overwritten.'}{' '}
+        {contested.length > 0 && 'Choose which value to keep where you both changed a field.'}
       </p>
       <table>
         <thead>
           <tr>
             <th>Field</th>
-            <th>They</th>
-            <th>You</th>
+            <th>Their change</th>
+            <th>Your change</th>
             <th>Keep</th>
           </tr>
         </thead>
@@ -79,7 +79,7 @@ export function RaceDialog({
               <td>
                 {contested.includes(name) ? (
                   <Choice<'theirs' | 'mine' | undefined>
-                    label={`Keep of ${name}`}
+                    label={`Value to keep for ${name}`}
                     value={choices.get(name)}
                     options={[
                       ['theirs', 'Theirs'],
@@ -100,7 +100,7 @@ export function RaceDialog({
       <div class="actions">
         <Button onClick={onClose}>Back</Button>
         <Button look="main" isBusy={isOpen} onClick={settle}>
-          Go on from version {history.number}
+          Continue from version {history.number}
         </Button>
       </div>
     </Dialog>

@@ -1,10 +1,12 @@
-/** Beside the form: what Airflow makes of the entry, the same entry in other environments, and its versions. */
+/** Beside the form: whether the entry works, who uses it, its rotation and history, and other environments. */
 import { useState } from 'preact/hooks'
-import { describeFields, describeVia } from '../../src/hub/change-authors.ts'
 import { addressOf, entryAddress, here, parameter, setParameter } from '../address.ts'
-import { declaredType, editedIn, isDecided, type Written } from '../model/entry.ts'
-import { dataOf, type Fields, lossByNames, lossOf } from '../model/fields.ts'
+import { editedIn, isDecided } from '../model/entry.ts'
+import { lossByNames } from '../model/fields.ts'
 import { rowsOf } from '../model/form.ts'
+import { type Indexed, indexedVersion } from '../model/published.ts'
+import type { Reading } from '../model/values.ts'
+import { ConnectionTest } from '../parts/connection-test.tsx'
 import { Button } from '../parts/controls.tsx'
 import { useLoad } from '../parts/hooks.ts'
 import { Age } from '../parts/notices.tsx'
@@ -14,136 +16,119 @@ import { isRefusal } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { copying, restoring, type Write } from '../vault/writes.ts'
-import { messageOf, timeText } from '../words.ts'
+import { messageOf } from '../words.ts'
+import { EntryHistory } from './entry-history.tsx'
+import { Rotation, UsedBy } from './entry-published.tsx'
+import { Section } from './entry-section.tsx'
 
 interface SideProps {
   readonly seen: Seen
-  readonly shown: Fields | undefined
+  readonly type: string
+  readonly indexed: Indexed | undefined
+  readonly reading: Reading | undefined
   readonly mayRead: boolean
   readonly mayWrite: boolean
   readonly prepare: (make: () => Promise<Write>) => void
 }
 
 export function EntrySide(props: SideProps) {
-  const { seen, shown, mayRead, mayWrite, prepare } = props
-  const { env, entry, history, names } = seen
-  const [compared, setCompared] = useState<Seen>()
-  const isThere = history?.state === 'there'
-  const loss = shown ? lossOf(entry, dataOf(shown)) : lossByNames(entry, names)
+  const { seen, indexed, mayRead, mayWrite, prepare } = props
+  const { env, entry, history } = seen
   const sharedWith = entry.declared?.sharedWith ?? []
   const restore = (number: number) => {
     setParameter('version', String(number))
     prepare(() => restoring(seen, number))
   }
   return (
-    <div class="side">
-      {entry.kind !== 'secret' && (
-        <section>
-          <div class="apart">
-            <h2>Airflow</h2>
-            <a href={addressOf(`${env}/look-up/${entry.kind}/${entry.id}`, { project: parameter('project') })}>
-              Look it up
-            </a>
+    <>
+      <div class="side">
+        {entry.kind !== 'secret' && (
+          <div>
+            <InAirflow {...props} />
+            <UsedBy seen={seen} indexed={indexed} />
           </div>
-          <p class={isThere && loss ? 'bad' : undefined}>
-            {!isThere
-              ? 'Airflow does not find it in Vault.'
-              : loss
-                ? `Airflow cannot use it: ${loss}.`
-                : `Airflow can make a ${entry.kind} of version ${history.number}.`}
-          </p>
-          {isThere && (
-            <p class="quiet">
-              Judged by {shown ? 'its values' : 'the names of its fields'}, for provider {entry.airflow.provider}
-            </p>
-          )}
-        </section>
-      )}
-      {ENVIRONMENTS.length > 1 && (
-        <section>
-          <div class="apart">
-            <h2>Other environments</h2>
-            {isThere && mayRead && sessions.size > 1 && (
-              <Button look="link" onClick={() => setCompared(seen)}>
-                Compare values
-              </Button>
-            )}
-          </div>
-          {ENVIRONMENTS.filter((other) => other !== env).map((other) =>
-            sessions.has(other) ? (
-              <Elsewhere key={other} {...props} env={other} isCompared={compared === seen} />
-            ) : (
-              <div key={other} class="apart">
-                {other}
-                <a href={addressOf('sign-in', { env: other, to: here() })}>Sign in</a>
-              </div>
-            ),
-          )}
-        </section>
-      )}
-      {history && (
-        <section>
-          <div class="apart">
-            <h2>Versions</h2>
-          </div>
-          {history.versions.map((version) => (
-            <div key={version.number} class="fact" aria-current={parameter('version') === String(version.number)}>
-              <span>{version.number}</span>
-              <span class="author">
-                {[(version.origin ?? version).by, version.state !== 'there' && version.state]
-                  .filter(Boolean)
-                  .join(', ')}
-                <span class="quiet">{changeText(version.origin ?? version)}</span>
-                {version.origin && <span class="quiet">{copyText(version)}</span>}
-              </span>
-              {mayRead &&
-                mayWrite &&
-                editedIn(entry) !== 'plenum.yaml' &&
-                version.state === 'there' &&
-                version.number < history.number && (
-                  <Button
-                    look="link"
-                    label={`Restore version ${version.number}`}
-                    onClick={() => restore(version.number)}
-                  >
-                    Restore
-                  </Button>
-                )}
-              <Age of={version} />
-            </div>
-          ))}
-          {history.versions.some((version) => (version.origin ?? version).reported === undefined) && (
-            <p class="quiet">
-              No record: written outside Plenum or by an older Plenum, or the record was not kept. See Vault's audit
-              log.
-            </p>
-          )}
-        </section>
-      )}
-      <section>
-        <div class="apart">
-          <h2>Access</h2>
-          <a href={addressOf(`${env}/access`, { find: entry.path })}>Who can read it</a>
-        </div>
-        {entry.catalog?.owner && <p class="quiet">It belongs to {entry.catalog.owner}.</p>}
-        {sharedWith.length > 0 && (
-          <p class="quiet">It is shared with {sharedWith === 'all' ? 'all teams' : sharedWith.join(', ')}.</p>
         )}
-      </section>
-    </div>
+        <div>
+          <Rotation seen={seen} indexed={indexed} />
+          {history && (
+            <EntryHistory
+              history={history}
+              onRestore={mayRead && mayWrite && editedIn(entry) !== 'plenum.yaml' ? restore : undefined}
+            />
+          )}
+        </div>
+      </div>
+      <div class="side below">
+        {ENVIRONMENTS.length > 1 && <Environments {...props} />}
+        <Section title="Access" aside={<a href={addressOf(`${env}/access`, { find: entry.path })}>Who can read it</a>}>
+          {entry.catalog?.owner && <p class="quiet">Owner: {entry.catalog.owner}</p>}
+          {sharedWith.length > 0 && (
+            <p class="quiet">Shared with {sharedWith === 'all' ? 'all teams' : sharedWith.join(', ')}</p>
+          )}
+        </Section>
+      </div>
+    </>
   )
 }
 
-function copyText({ at, by = 'unknown', reported = {} }: Written): string {
-  return `copied by ${by} via ${describeVia(reported)}, ${timeText(at)}`
+function InAirflow({ seen: { env, entry, history, names }, indexed, reading, mayRead }: SideProps) {
+  const published = indexedVersion(indexed?.row, history)?.loss
+  const loss = reading ? reading.loss : (published ?? lossByNames(entry, names))
+  const isChecked = reading !== undefined || published !== undefined
+  const lookup = addressOf(`${env}/look-up/${entry.kind}/${entry.id}`, { project: parameter('project') })
+  return (
+    <Section title="Airflow" aside={<a href={lookup}>Look it up</a>}>
+      {history?.state !== 'there' ? (
+        <p>Airflow will not find it in Vault.</p>
+      ) : (
+        <>
+          {loss ? (
+            <p class="bad">Airflow cannot use it: {loss}.</p>
+          ) : (
+            <p>
+              {isChecked ? `Valid ${entry.kind} format` : 'Valid field names, values not checked'}{' '}
+              <span class="quiet">(provider {entry.airflow.provider})</span>
+            </p>
+          )}
+          {mayRead && <ConnectionTest key={history.number} env={env} entry={entry} />}
+        </>
+      )}
+    </Section>
+  )
 }
 
-function changeText({ reported }: Written): string {
-  if (reported === undefined) return 'no record'
-  return [describeVia(reported), describeFields(reported, 4)].filter(Boolean).join(': ')
+function Environments(props: SideProps) {
+  const { seen, mayRead } = props
+  const [compared, setCompared] = useState<Seen>()
+  const compare = seen.history?.state === 'there' && mayRead && sessions.size > 1 && (
+    <Button look="link" onClick={() => setCompared(seen)}>
+      Compare values
+    </Button>
+  )
+  return (
+    <Section title="Other environments" aside={compare}>
+      {ENVIRONMENTS.filter((other) => other !== seen.env).map((other) =>
+        sessions.has(other) ? (
+          <Elsewhere key={other} {...props} env={other} isCompared={compared === seen} />
+        ) : (
+          <div key={other} class="apart">
+            {other}
+            <a href={addressOf('sign-in', { env: other, to: here() })}>Sign in</a>
+          </div>
+        ),
+      )}
+    </Section>
+  )
 }
 
-function Elsewhere({ env, seen, isCompared, mayWrite, prepare }: SideProps & { env: string; isCompared: boolean }) {
+function Elsewhere({
+  env,
+  seen,
+  type,
+  isCompared,
+  mayWrite,
+  prepare,
+}: SideProps & { env: string; isCompared: boolean }) {
   const { entry, names } = seen
   const { value, error } = useLoad(async () => {
     const other = await counterpart(env, entry)
@@ -153,7 +138,7 @@ function Elsewhere({ env, seen, isCompared, mayWrite, prepare }: SideProps & { e
     }
   }, [isCompared])
   const { other, differing } = value ?? {}
-  const same = rowsOf(entry, declaredType(entry) ?? '', names).filter(
+  const same = rowsOf(entry, type, names).filter(
     ({ name, isSecret }) => isSecret && names.includes(name) && differing?.includes(name) === false,
   )
   const history = other?.history
@@ -163,16 +148,17 @@ function Elsewhere({ env, seen, isCompared, mayWrite, prepare }: SideProps & { e
       <span class="quiet">
         {error !== undefined && (
           <span title={messageOf(error)}>
-            {isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'missing' : 'no answer'}
+            {isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'missing' : 'unavailable'}
           </span>
         )}
-        {other && history?.state !== 'there' && (history?.state ?? 'missing')}
+        {other && history?.state !== 'there' && <span class="warn">{history?.state ?? 'missing'}</span>}
+        {history?.state === 'there' && !differing && `v${history.number}`}
         {same.length > 0 && (
           <div class="warn">
             same {same.map(({ name }) => name).join(', ')} as {seen.env}
           </div>
         )}
-        {differing && (differing.length === 0 ? 'nothing differs' : `other ${differing.join(', ')}`)}
+        {differing && (differing.length === 0 ? 'identical' : `different ${differing.join(', ')}`)}
       </span>
       {other && history?.state === 'there' && (
         <>

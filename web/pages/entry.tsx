@@ -6,13 +6,26 @@
  */
 import { useState } from 'preact/hooks'
 import type { JsonObject } from '../../src/airflow/connection.ts'
+import { formOf } from '../../src/airflow/connection-types.ts'
 import { exactJsonText } from '../../src/base/sensitive/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
+import { type ConnectionSummary, LEFT_OUT } from '../../src/hub/connection-summary.ts'
 import { addressOf, setParameter } from '../address.ts'
-import { attentionOf, declaredType, isDecided, isEditable, type Kind, nameOf, nameProblem } from '../model/entry.ts'
+import {
+  attentionOf,
+  declaredType,
+  editedIn,
+  isDecided,
+  isEditable,
+  type Kind,
+  nameOf,
+  nameProblem,
+} from '../model/entry.ts'
 import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'
-import { rowsOf } from '../model/form.ts'
+import { isUri, rowsOf } from '../model/form.ts'
+import { type Indexed, indexedVersion, summaryOf } from '../model/published.ts'
 import { asEnvLine, asUri, asYaml } from '../model/texts.ts'
+import { isWhole, knownValues, mayBeSetting } from '../model/values.ts'
 import { Button } from '../parts/controls.tsx'
 import { Menu } from '../parts/dialog.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
@@ -20,13 +33,14 @@ import { Ignored } from '../parts/ignored.tsx'
 import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import { useUnsaved } from '../parts/unsaved.ts'
-import { Copied, Countdown, useValues } from '../parts/values.tsx'
+import { Copied, useValues } from '../parts/values.tsx'
 import { locate, type Seen } from '../vault/catalogs.ts'
+import { indexedEntry } from '../vault/indexes.ts'
 import { kv, readValues } from '../vault/kv.ts'
 import { type May, ownRights, sessions } from '../vault/session.ts'
 import { deleting, patching, takingBack, type Write } from '../vault/writes.ts'
 import { applyCommand } from '../words.ts'
-import { EntryFields } from './entry-fields.tsx'
+import { EntryForm } from './entry-form.tsx'
 import { type Race, RaceDialog, readRace } from './entry-race.tsx'
 import { EntrySide } from './entry-side.tsx'
 import { takeDraft } from './new-entry.tsx'
@@ -34,7 +48,10 @@ import { takeDraft } from './new-entry.tsx'
 export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind; id: string; project: string }) {
   useTitle(`${id} in ${env}`)
   const [draft] = useState(takeDraft)
-  const found = useLoad(() => locate(env, kind, id, project))
+  const found = useLoad(async () => {
+    const seen = await locate(env, kind, id, project)
+    return { ...seen, indexed: await indexedEntry(env, seen.entry) }
+  })
   const path = found.value?.entry.path
   const rights = useLoad(
     async () =>
@@ -57,7 +74,14 @@ export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind;
   )
 }
 
-function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; draft: Edits; reload: () => void }) {
+interface OpenProps {
+  readonly loaded: Seen & { readonly indexed: Indexed | undefined }
+  readonly may: May
+  readonly draft: Edits
+  readonly reload: () => void
+}
+
+function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
   const [caughtUp, setCaughtUp] = useState<{ from: Seen; to: Seen }>()
   const seen = caughtUp?.from === loaded ? caughtUp.to : loaded
   const { env, entry, history, names } = seen
@@ -66,7 +90,8 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
   const [race, setRace] = useState<Race>()
   const [copied, setCopied] = useState<string>()
   const [saved, setSaved] = useState<number>()
-  const { shown, show, hide } = useValues(seen)
+  const values = useValues(seen)
+  const { reading, settings } = values
   const { run, error } = useAction()
   useUnsaved(edits.size > 0)
 
@@ -77,7 +102,10 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
     may(isThere ? 'patch' : history ? 'update' : 'create', kv('data', entry.path)) &&
     (isThere || !isDecided(entry)) &&
     !badName
-  const type = edits.get('conn_type')?.text ?? declaredType(entry) ?? editOf(shown?.fields.get('conn_type') ?? '').text
+  const row = loaded.indexed?.row
+  const summary = reading ? reading.summary : summaryOf(entry, history, row)
+  const known = knownValues({ entry, history, names, summary, settings })
+  const type = edits.get('conn_type')?.text ?? summary?.type ?? declaredType(entry) ?? ''
 
   const reviewEdits = (base: Seen, typed: Edits) => {
     const read = Array.from(typed, ([name, edit]) => ({ name, ...readEdit(entry.kind, name, edit) }))
@@ -89,7 +117,9 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
           : [],
       ),
     )
-    if (patch.size > 0) setReview({ write: patching(base, patch), isOfForm: true })
+    // Not from plenum.yaml: what is recorded here stops `plenum apply` from looking at the value itself.
+    const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
+    if (patch.size > 0) setReview({ write: patching({ ...base, summary: before }, patch), isOfForm: true })
   }
   const prepare = (make: () => Write | Promise<Write>) => run(async () => setReview({ write: await make() }))
   const finish = ([written]: readonly Write[]) => {
@@ -121,10 +151,11 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
       ({ isSecret, isExtra }) => entry.kind === 'connection' && !isSecret && !isExtra,
     )
     const lacksType = !isDecided(entry) && names.includes('conn_type') && type === ''
-    const values = new Map(
-      [...(shown?.fields ?? [['conn_type', type] as const])].filter(([name]) => open.some((row) => row.name === name)),
-    )
-    copy(`the declaration${lacksType ? '. Fill in its conn_type' : ''}`, () => asYaml(entry, names, values), false)
+    const whole = open.flatMap(({ name }) => {
+      const one = known.get(name)
+      return isWhole(one) ? [[name, one.value] as const] : []
+    })
+    copy(`the YAML${lacksType ? '. Fill in its conn_type' : ''}`, () => asYaml(entry, names, new Map(whole)), false)
   }
   const forms: [string, () => void][] = []
   if (mayRead && entry.kind === 'connection') forms.push(['URI', () => copy('the URI', (data) => asUri(entry, data))])
@@ -133,6 +164,10 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
     forms.push(['Environment variable', () => copy('the environment variable', (data) => asEnvLine(entry, data))])
 
   const drift = isThere ? attentionOf(env, entry, history) : undefined
+  const hidden = names.filter((name) => !isWhole(known.get(name)))
+  const hasHiddenSettings =
+    entry.kind === 'connection' &&
+    hidden.some((name) => name === 'extra' || isUri([name]) || mayBeSetting(entry, type, name))
   const project = entry.catalog?.project
   return (
     <>
@@ -146,11 +181,12 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
                 / <a href={addressOf('entries', { find: project })}>{project}</a>
               </>
             )}{' '}
-            / {entry.kind}
+            / {entry.kind === 'secret' ? 'service secret' : entry.kind}
           </p>
           <h1>
             <code>{entry.id}</code> <Tag env={env} />
           </h1>
+          {isThere && entry.kind === 'connection' && <Address summary={summary} />}
         </div>
         {isThere && (
           <div class="actions">
@@ -172,55 +208,62 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
               <Command text={`plenum plan -e ${env}`} />
             </Notice>
           )}
-          {isThere ? (
+          {isThere && (hidden.length > 0 || settings) && (
             <Notice>
               <span>
-                {shown ? (
-                  <>
-                    You have read the values. They leave the page in <Countdown until={shown.until} />.
-                  </>
-                ) : mayRead ? (
-                  'The page has not read the values.'
-                ) : (
-                  `You may not read the values${mayWrite && names.some((name) => isEditable(entry, name)) ? ', but you can replace them' : ''}.`
-                )}
+                {mayRead
+                  ? values.revealed
+                    ? 'One value at a time is revealed, for 60 seconds.'
+                    : 'Secrets hidden. Revealing or copying one reads the entry from Vault.'
+                  : `You do not have permission to read the values${mayWrite && names.some((name) => isEditable(entry, name)) ? ', but you can replace them' : ''}.`}
               </span>
-              {mayRead && (
-                <Button look="link" shortcut="v" onClick={shown ? hide : () => run(show)}>
-                  {shown ? 'Hide values' : 'Show values'}
-                </Button>
-              )}
-            </Notice>
-          ) : (
-            <Notice {...(history || entry.declared ? { tone: 'warn' } : {})}>
-              <span>
-                {history ? `Version ${history.number} is ${history.state}.` : `It is not in ${env} yet.`} {badName}{' '}
-                {mayWrite && 'Fill in the fields to add it.'}
-              </span>
-              {history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (
-                <Button look="link" onClick={() => prepare(() => takingBack(seen))}>
-                  Take back
+              {mayRead && (settings || hasHiddenSettings) && (
+                <Button
+                  look="link"
+                  shortcut="s"
+                  onClick={settings ? values.hideSettings : () => run(values.showSettings)}
+                >
+                  {settings ? 'Hide settings' : 'Show settings'}
                 </Button>
               )}
             </Notice>
           )}
-          <EntryFields
+          {!isThere && (
+            <Notice {...(history || entry.declared ? { tone: 'warn' } : {})}>
+              <span>
+                {history
+                  ? `Version ${history.number} is ${history.state}.`
+                  : `This ${entry.kind} does not exist in ${env}.`}{' '}
+                {badName} {mayWrite && `Fill in the fields to ${history ? 'save a new version' : 'create it'}.`}
+              </span>
+              {history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (
+                <Button look="link" onClick={() => prepare(() => takingBack(seen))}>
+                  Undelete
+                </Button>
+              )}
+            </Notice>
+          )}
+          <EntryForm
             seen={seen}
             type={type}
-            shown={shown?.fields}
+            known={known}
+            showsSettings={settings !== undefined}
+            revealed={values.revealed}
             edits={edits}
+            mayRead={mayRead}
             mayWrite={mayWrite}
             onEdits={setEdits}
             onReview={() => reviewEdits(seen, edits)}
-            onCopy={
-              mayRead
-                ? (name) => copy(`the field ${name}`, (data) => editOf(fieldsOf(data).get(name) ?? '').text)
-                : undefined
-            }
+            onReveal={(name) => (edits.has(name) ? values.unmask(name) : run(() => values.reveal(name)))}
+            onHide={values.hide}
+            onCopy={(name) => copy(name, (data) => editOf(fieldsOf(data).get(name) ?? '').text)}
           />
-          {isDecided(entry) && (
+          {isDecided(entry) && (!isThere || editedIn(entry) !== 'here') && (
             <p class="quiet">
-              Change what plenum.yaml decides at its source. Then run <Command text={applyCommand(env)} />
+              {isThere
+                ? 'To change a field that plenum.yaml sets, edit its source and run'
+                : 'It is declared in plenum.yaml. To write it, run'}{' '}
+              <Command text={applyCommand(env)} />
             </p>
           )}
           {edits.size > 0 && (
@@ -235,7 +278,15 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
             </div>
           )}
         </div>
-        <EntrySide seen={seen} shown={shown?.fields} mayRead={mayRead} mayWrite={mayWrite} prepare={prepare} />
+        <EntrySide
+          seen={seen}
+          type={type}
+          indexed={loaded.indexed}
+          reading={reading}
+          mayRead={mayRead}
+          mayWrite={mayWrite}
+          prepare={prepare}
+        />
       </div>
       {review && <Review writes={[review.write]} onClose={finish} onRace={review.isOfForm && loseRace} />}
       {race && (
@@ -247,5 +298,18 @@ function OpenEntry({ loaded, may, draft, reload }: { loaded: Seen; may: May; dra
         />
       )}
     </>
+  )
+}
+
+function Address({ summary }: { summary: ConnectionSummary | undefined }) {
+  if (summary === undefined) return <p class="quiet">Type, host and port are not recorded for this version.</p>
+  const { type, host, port } = summary
+  const isName = host !== undefined && /^[\w.-]+$/.test(host) && !host.endsWith(LEFT_OUT)
+  const address =
+    isName && port ? `${host}:${port}` : [host !== LEFT_OUT && host, port && `port ${port}`].filter(Boolean).join(', ')
+  return (
+    <p class="address">
+      {type && <span>{formOf(type).title}</span>} {address && <code translate={false}>{address}</code>}
+    </p>
   )
 }

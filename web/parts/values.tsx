@@ -1,6 +1,8 @@
-/** Values on the page and in the clipboard. They come when the person asks for them, and leave the page after a minute. */
+/** Values on the screen and in the clipboard. They are read on request, and only one secret is kept, for a minute. */
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { type Fields, fieldsOf } from '../model/fields.ts'
+import type { Json } from '../../src/base/sensitive/index.ts'
+import { fieldsOf } from '../model/fields.ts'
+import { type Reading, readingOf } from '../model/values.ts'
 import type { Seen } from '../vault/catalogs.ts'
 import { readValues } from '../vault/kv.ts'
 import { MINUTE } from '../words.ts'
@@ -8,27 +10,50 @@ import { Button } from './controls.tsx'
 import { useAction, useNow, useWindowEvent } from './hooks.ts'
 import { Notice, Trouble } from './notices.tsx'
 
+export interface Revealed {
+  readonly name: string
+  /** Undefined if only the text that was typed is unmasked. */
+  readonly value: Json | undefined
+  readonly until: number
+}
+
 export function useValues(seen: Seen) {
-  const [kept, setKept] = useState<{ of: Seen; fields: Fields; until: number }>()
-  const hide = () => setKept(undefined)
+  const [last, setLast] = useState<{ of: Seen; reading: Reading }>()
+  const [settingsOf, setSettingsOf] = useState<Seen>()
+  const [secret, setSecret] = useState<Revealed & { of: Seen }>()
+  const hide = () => setSecret(undefined)
   useWindowEvent('pagehide', hide)
+  useLayoutEffect(hide, [seen])
   useLayoutEffect(() => {
-    // The clock decides, because a timer stands still while the machine sleeps.
-    const timer = kept && setInterval(() => Date.now() >= kept.until && hide(), 250)
+    // The clock decides, because timers stop while the machine sleeps.
+    const timer = secret && setInterval(() => Date.now() >= secret.until && hide(), 250)
     return () => clearInterval(timer)
-  }, [kept])
-  const show = async () => {
-    const fields = fieldsOf(await readValues(seen.env, seen.entry.path, seen.history?.number))
-    setKept({ of: seen, fields, until: Date.now() + MINUTE })
+  }, [secret])
+  // Vault returns all fields at once. The other secrets are dropped here.
+  const read = async (name = '') => {
+    const data = await readValues(seen.env, seen.entry.path, seen.history?.number)
+    setLast({ of: seen, reading: readingOf(seen.entry, data) })
+    return fieldsOf(data).get(name)
   }
-  return { shown: kept?.of === seen ? kept : undefined, show, hide }
+  const unmask = (name: string, value?: Json) => setSecret({ of: seen, name, value, until: Date.now() + MINUTE })
+  const reading = last?.of === seen ? last.reading : undefined
+  return {
+    reading,
+    settings: settingsOf === seen ? reading?.settings : undefined,
+    revealed: secret?.of === seen ? secret : undefined,
+    showSettings: () => read().then(() => setSettingsOf(seen)),
+    hideSettings: () => setSettingsOf(undefined),
+    reveal: (name: string) => read(name).then((value) => unmask(name, value)),
+    unmask,
+    hide,
+  }
 }
 
 export function Countdown({ until }: { until: number }) {
   return (
-    <b role="timer" aria-live="off">
+    <span role="timer" aria-live="off">
       {Math.max(0, Math.ceil((until - useNow(1000)) / 1000))} s
-    </b>
+    </span>
   )
 }
 
@@ -37,9 +62,9 @@ export function Copied({ what, onCleared }: { what: string; onCleared: () => voi
   return (
     <>
       <Notice>
-        <span>The clipboard holds {what}.</span>
+        <span>Copied {what}.</span>
         <Button look="link" onClick={() => run(() => navigator.clipboard.writeText('').then(onCleared))}>
-          Clear the clipboard
+          Clear clipboard
         </Button>
       </Notice>
       <Trouble error={error} />

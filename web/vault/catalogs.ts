@@ -2,6 +2,7 @@
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
+import type { ConnectionSummary } from '../../src/hub/connection-summary.ts'
 import { isCopy, isCopyOf } from '../../src/hub/marks.ts'
 import {
   type Entry,
@@ -27,6 +28,8 @@ export interface Seen {
   readonly names: readonly string[]
   /** The copies that a write has to reach. The catalog may name more. */
   readonly copies: readonly string[]
+  /** For a patch to keep, if the version has no record of its own. */
+  readonly summary?: ConnectionSummary | undefined
 }
 
 export async function see(env: string, entry: Entry): Promise<Seen> {

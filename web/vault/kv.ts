@@ -22,9 +22,11 @@ export interface Metadata extends WireSettings {
   readonly custom_metadata?: CustomMetadata | null
   readonly versions?: Record<
     string,
-    { created_time: string; deletion_time: string; destroyed: boolean; created_by?: { actor?: string } | null }
+    { created_time: string; deletion_time: string; destroyed: boolean; created_by?: Actor; deleted_by?: Actor }
   >
 }
+
+type Actor = { readonly actor?: string } | null
 
 export function kv(
   api: 'data' | 'metadata' | 'detailed-metadata' | 'subkeys' | 'delete' | 'undelete',
@@ -37,16 +39,23 @@ export function kv(
 export function historyOf(metadata: Metadata | undefined): History | undefined {
   const marks = metadata?.custom_metadata ?? {}
   const versions = Object.entries(metadata?.versions ?? {})
-    .map(([key, one]) => {
+    .map(([key, one]): Version => {
       const [version, at] = [Number(key), Date.parse(one.created_time)]
-      return versionOf({
-        version,
-        at,
-        by: one.created_by?.actor || undefined,
-        record: readChangeRecord(marks, { action: 'write', version, at }),
-        // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
-        state: one.destroyed ? 'destroyed' : Date.parse(one.deletion_time) < Date.now() + 300_000 ? 'deleted' : 'there',
-      })
+      const deleted = { action: 'delete', version, at: Date.parse(one.deletion_time) } as const
+      // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
+      const isDeleted = deleted.at < Date.now() + 300_000
+      return {
+        ...versionOf({
+          version,
+          at,
+          by: one.created_by?.actor || undefined,
+          record: readChangeRecord(marks, { action: 'write', version, at }),
+          state: one.destroyed ? 'destroyed' : isDeleted ? 'deleted' : 'there',
+        }),
+        deletion: isDeleted
+          ? written(deleted.at, one.deleted_by?.actor || undefined, readChangeRecord(marks, deleted))
+          : undefined,
+      }
     })
     .reverse()
   return versions[0] && { ...versions[0], versions, marks }

@@ -19,6 +19,7 @@ import {
   writeVersion,
 } from '../../src/core/store/index.ts'
 import { WHOLE_HUB } from '../../src/hub/entry-index.ts'
+import { carryLoginMark } from '../../src/hub/login-mark.ts'
 import { copyMarks, type CustomMetadata, isMarkedFor, marksOf, SOURCE, WRITTEN_VERSION } from '../../src/hub/marks.ts'
 import { editedIn, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
@@ -194,9 +195,9 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
   const kv = kvMount(env)
   const cas = history?.number ?? 0
   const writes = history?.versions.map(({ number, at }) => ({ version: number, at })) ?? []
-  const before = { path: entry.path, version: cas, marks: history?.marks ?? {}, writes }
+  const before = { path: entry.path, version: cas, marks: history?.marks ?? {}, writes, summary: seen.summary }
   const change = { kind, data: sensitive(data), fields: changedFields(current && sensitive(current), sensitive(data)) }
-  const marks = marksAfter(seen)
+  const marks = marksAfter(seen, change.fields)
   const copies = copySteps(seen, change)
   let written: KvVersion
   const write = async () => {
@@ -222,7 +223,7 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
  * Undefined leaves the marks as they are. Only an entry that can drift gets the new version as a mark: sync takes that
  * mark for what Airflow's database had too, and would write the database's old value over the new one.
  */
-function marksAfter({ entry, history }: Seen): CustomMetadata | undefined {
+function marksAfter({ entry, history }: Seen, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
     // A deleted copy may have lain at this path.
@@ -235,7 +236,8 @@ function marksAfter({ entry, history }: Seen): CustomMetadata | undefined {
   }
   // A new mark would hide an earlier change by hand, which the next apply would then overwrite without asking.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
+  const version = history.number + 1
   return isDecided(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
-    ? { ...history.marks, [WRITTEN_VERSION]: String(history.number + 1) }
+    ? { ...carryLoginMark(history.marks, entry.declared?.rotate, changed, version), [WRITTEN_VERSION]: String(version) }
     : undefined
 }

@@ -7,7 +7,8 @@
  *
  * It decides nothing about a write. The plan, `promote` and `sync` treat what it finds as drift or as a conflict.
  */
-export { checkoutId, PENDING_SET, settledSet, withPendingSet } from './pending-set.ts'
+export { PENDING_SET } from '../../hub/marks.ts'
+export { checkoutId, settledSet, withPendingSet } from './pending-set.ts'
 export { readPredecessors } from './predecessors.ts'
 export { readReturns } from './read.ts'
 export {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { PENDING_SET, pendingFields, settledSet, withPendingSet } from './pending-set.ts'
+import { PENDING_SET } from '../../hub/marks.ts'
+import { pendingFields, settledSet, withPendingSet } from './pending-set.ts'
 
 it('keeps the fields of two checkouts apart', () => {
   const marks = withPendingSet(withPendingSet({ owner: 'x' }, ['host'], 'aaaa'), ['port'], 'bbbb')

@@ -11,8 +11,7 @@ import { createHash } from 'node:crypto'
 import { hostname } from 'node:os'
 import { isJsonObject, parseJsonText } from '../../airflow/index.ts'
 import type { CustomMetadata, Hub } from '../../hub/index.ts'
-
-export const PENDING_SET = 'plenum-set'
+import { PENDING_SET } from '../../hub/marks.ts'
 
 /** Stands for all fields where their names do not fit: Vault takes 512 printable bytes. */
 const ALL = '*'

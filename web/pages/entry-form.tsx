@@ -1,0 +1,71 @@
+/** The form of an entry: its rows, and the dialog that adds one. */
+import { useState } from 'preact/hooks'
+import { formOf } from '../../src/airflow/connection-types.ts'
+import { joinFieldPath } from '../../src/hub/field-path.ts'
+import { isDecided } from '../model/entry.ts'
+import { overlap } from '../model/fields.ts'
+import { type FormRow, isUri, rowsOf } from '../model/form.ts'
+import { partsOf } from '../model/values.ts'
+import { Button, Field, Form } from '../parts/controls.tsx'
+import { Dialog } from '../parts/dialog.tsx'
+import { Notice } from '../parts/notices.tsx'
+import { FieldRow, type FormProps } from './entry-field.tsx'
+
+export function EntryForm(props: FormProps) {
+  const { seen, type, known, edits, mayWrite } = props
+  const { entry } = seen
+  const [added, setAdded] = useState([...edits.keys()])
+  const [key, setKey] = useState<string>()
+  const declared = seen.names.length === 0 ? Object.keys(entry.declared?.fields ?? {}) : []
+  const names = [...seen.names, ...declared, ...added, ...edits.keys()]
+  const parts = entry.kind === 'connection' ? partsOf(seen.names, known) : new Map<string, string>()
+  const rows = rowsOf(entry, type, [...names, ...parts.keys()])
+  const line = (row: FormRow) => <FieldRow key={row.name} {...props} row={row} partOf={parts.get(row.name)} />
+  const extra = rows.filter(({ isExtra }) => isExtra)
+  const isConnection = entry.kind === 'connection'
+  const mayAdd =
+    mayWrite &&
+    !isDecided(entry) &&
+    (isConnection ? !names.includes('extra') && !isUri(names) : entry.kind === 'secret')
+  const fresh = joinFieldPath([...(isConnection ? ['extra'] : []), key?.trim() ?? ''])
+  const isTaken = names.some((name) => overlap(name, fresh))
+  const add = () => {
+    if (isTaken || !key?.trim()) return
+    setAdded([...added, fresh])
+    setKey(undefined)
+  }
+  const form = formOf(type)
+  return (
+    <div class="fields">
+      {rows.filter(({ isExtra }) => !isExtra).map(line)}
+      {extra.length > 0 && <h2>{form.extraLabel}</h2>}
+      {extra.map(line)}
+      {mayAdd && (
+        <Button look="link" onClick={() => setKey('')}>
+          Add a field
+        </Button>
+      )}
+      {key !== undefined && (
+        <Dialog title={`Add a field${isConnection ? ' to extra' : ''}`} onClose={() => setKey(undefined)}>
+          <Form onSubmit={add}>
+            <Field
+              label="Name"
+              value={key}
+              onChange={setKey}
+              hint={
+                form.extra.length > 0
+                  ? `Known keys for ${form.title}: ${form.extra.map(({ name }) => name).join(', ')}.`
+                  : undefined
+              }
+            />
+            {isTaken && <Notice tone="warn">This field already exists.</Notice>}
+            <div class="actions">
+              <Button onClick={() => setKey(undefined)}>Cancel</Button>
+              <Button look="main">Add field</Button>
+            </div>
+          </Form>
+        </Dialog>
+      )}
+    </div>
+  )
+}

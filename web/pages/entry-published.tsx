@@ -1,0 +1,177 @@
+/** What `plenum apply` has published about an entry: the DAGs that use it, and its rotation. Both show their age. */
+import { groupBy } from '../../src/base/collections/groups.ts'
+import { plural } from '../../src/base/text/plural.ts'
+import type { IndexedRotation, IndexedUse } from '../../src/hub/entry-index.ts'
+import { entryName } from '../../src/hub/entry-name.ts'
+import { type LoginState, readLoginMark } from '../../src/hub/login-mark.ts'
+import { isDecided } from '../model/entry.ts'
+import { dagsOf, type Indexed, indexedVersion, nextRotation } from '../model/published.ts'
+import { useNow } from '../parts/hooks.ts'
+import { Command } from '../parts/notices.tsx'
+import type { Seen } from '../vault/catalogs.ts'
+import { ageText, applyCommand, MINUTE, timeText } from '../words.ts'
+import { Ago, Folded, Section } from './entry-section.tsx'
+
+interface PublishedProps {
+  readonly seen: Seen
+  readonly indexed: Indexed | undefined
+}
+
+export function UsedBy({ seen: { env }, indexed }: PublishedProps) {
+  const usage = dagsOf(indexed)
+  if (!usage || !indexed?.usesAt) {
+    return (
+      <Section title="Used by">
+        <p class="quiet">
+          Not known.{' '}
+          {indexed?.usesAt === null ? (
+            'No apply has found DAG code in the hub’s folder.'
+          ) : (
+            <>
+              The next <code>{applyCommand(env)}</code> scans the DAG code for this entry.
+            </>
+          )}
+        </p>
+      </Section>
+    )
+  }
+  const places = (indexed.row?.uses ?? []).flatMap((use) =>
+    (use.dags.length > 0 ? use.dags : ['']).map((dag) => ({ dag, ...use })),
+  )
+  const byDag = groupBy(places, ({ dag }) => dag)
+  const items = [...usage.dags, ...usage.possible, ...(usage.files.length > 0 ? [''] : [])].map((dag) => (
+    <li key={dag} class="use">
+      {dag ? <code>{dag}</code> : 'Not in a known DAG'}
+      {usage.possible.includes(dag) && <small> (possibly: the id is built at run time)</small>}
+      {placesText(byDag.get(dag) ?? []).map((text) => (
+        <small key={text}>{text}</small>
+      ))}
+    </li>
+  ))
+  return (
+    <Section
+      title="Used by"
+      aside={usage.dags.length > 0 && <span class="quiet">{plural(usage.dags.length, 'DAG')}</span>}
+    >
+      {items.length > 0 ? <Folded items={items} /> : <p>No DAG in the hub’s folder uses it.</p>}
+      <small>
+        DAG code scanned <Ago at={indexed.usesAt} />
+      </small>
+    </Section>
+  )
+}
+
+/** `dags/load.py:5, 9` for each file. */
+function placesText(uses: readonly IndexedUse[]): string[] {
+  return Array.from(
+    groupBy(uses, ({ file }) => file),
+    ([file, inFile]) => {
+      const lines = [...new Set(inFile.map(({ line }) => line))]
+      return `${file}:${lines.slice(0, 8).join(', ')}${lines.length > 8 ? ', …' : ''}`
+    },
+  )
+}
+
+const METHODS = {
+  postgres: 'in PostgreSQL',
+  mysql: 'in MySQL',
+  generate: 'generated',
+  command: 'by a command',
+  hand: 'by hand',
+} as const
+
+const LOGINS: Readonly<Record<LoginState, readonly [text: string, tone?: string]>> = {
+  works: ['Accepted at its last test'],
+  expiring: ['Expires before the next rotation', 'warn'],
+  stale: ['Rejected by the provider', 'bad'],
+  untested: ['Not tested since the last change', 'warn'],
+}
+
+export function Rotation({ seen, indexed }: PublishedProps) {
+  const { env, entry, history } = seen
+  const now = useNow(MINUTE)
+  const row = indexed?.row
+  const rule = entry.declared?.rotate ?? row?.rotation
+  if (rule === undefined) {
+    // The catalogs of releases that published no index may lack the rules.
+    const text = isDecided(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
+    return <Section title="Rotation" aside={<span class="quiet">{text}</span>} />
+  }
+  const state = row?.rotation?.state
+  const login = loginOf(seen, rule, indexed)
+  // The login has its own line, from the metadata, which is newer than the index.
+  const next = nextRotation(
+    row && { ...row, rotation: { ...rule, state: state && { ...state, login: null } } },
+    history,
+    now,
+  )
+  const isProblem = next?.tone === 'warn' || next?.tone === 'bad'
+  const isChanged = indexedVersion(row, history) === undefined
+  const needsCheck = !isProblem && (login === 'untested' || login === 'stale')
+  const name = entryName(entry.catalog?.entries ?? [], entry)
+  return (
+    <Section title="Rotation">
+      <dl>
+        <dt>Rule</dt>
+        <dd>
+          <code>{rule.field}</code>, {rule.everyMs === undefined ? 'on demand' : `every ${ageText(rule.everyMs)}`},{' '}
+          {METHODS[rule.by]}
+        </dd>
+        <dt>Last</dt>
+        <dd>{!state ? 'Not known' : state.rotatedAt === null ? 'Never' : dateText(state.rotatedAt)}</dd>
+        {rule.everyMs !== undefined && (
+          <>
+            <dt>Next</dt>
+            <dd>
+              {state?.dueAt ? dateText(state.dueAt) : 'Not known'}{' '}
+              {next && next.tone === undefined && <span class="quiet">({next.text})</span>}
+            </dd>
+          </>
+        )}
+        {isProblem && (
+          <>
+            <dt>State</dt>
+            <dd class={next.tone}>{next.detail}</dd>
+          </>
+        )}
+        {login && (
+          <>
+            <dt>Login</dt>
+            <dd class={LOGINS[login][1]}>{LOGINS[login][0]}</dd>
+          </>
+        )}
+      </dl>
+      {history?.state === 'there' && (
+        <Command
+          text={`plenum rotate ${name}${needsCheck ? ` --check${rule.by === 'hand' ? ' --tested' : ''}` : ''} -e ${env}`}
+        />
+      )}
+      {needsCheck && rule.by === 'hand' && <small>Run it after you have tested the value yourself.</small>}
+      {!isProblem && (
+        <small>
+          {state ? (
+            <>
+              Checked <Ago at={state.checkedAt} />
+              {isChanged && '. The entry has changed since, so the dates may be out of date.'}
+            </>
+          ) : (
+            'No rotation state is published yet.'
+          )}
+        </small>
+      )}
+    </Section>
+  )
+}
+
+function loginOf({ history }: Seen, { by }: IndexedRotation, indexed: Indexed | undefined): LoginState | undefined {
+  if (by === 'generate' || history?.state !== 'there') return undefined
+  const mark = readLoginMark(history.marks)
+  if (mark) return mark.version === history.number ? mark.state : 'untested'
+  // Earlier releases wrote no mark.
+  const published = indexed?.row?.rotation?.state?.login ?? undefined
+  return published && (indexedVersion(indexed?.row, history) ? published : 'untested')
+}
+
+function dateText(time: number): string {
+  return timeText(time).slice(0, 10)
+}

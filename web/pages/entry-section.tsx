@@ -1,0 +1,44 @@
+/** The building blocks of the sections beside an entry's form. */
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { type Around, Button } from '../parts/controls.tsx'
+import { useNow } from '../parts/hooks.ts'
+import { agoText, MINUTE, timeText } from '../words.ts'
+
+const FOLDED_LENGTH = 5
+
+export function Section({ title, aside, children }: Around & { title: string; aside?: ComponentChildren }) {
+  return (
+    <section aria-label={title}>
+      <div class="apart">
+        <h2>{title}</h2>
+        {aside}
+      </div>
+      {children}
+    </section>
+  )
+}
+
+/** `items` are `li` elements. */
+export function Folded({ items, isOpen = false }: { items: readonly ComponentChildren[]; isOpen?: boolean }) {
+  const [showsAll, setShowsAll] = useState(isOpen)
+  const isLong = items.length > FOLDED_LENGTH + 1
+  return (
+    <>
+      <ul>{isLong && !showsAll ? items.slice(0, FOLDED_LENGTH) : items}</ul>
+      {isLong && (
+        <Button look="link" onClick={() => setShowsAll(!showsAll)}>
+          {showsAll ? 'Show fewer' : `Show ${items.length - FOLDED_LENGTH} more`}
+        </Button>
+      )}
+    </>
+  )
+}
+
+export function Ago({ at }: { at: number }) {
+  return (
+    <time dateTime={new Date(at).toISOString()} title={timeText(at)}>
+      {agoText(useNow(MINUTE) - at)}
+    </time>
+  )
+}
