@@ -50,7 +50,7 @@ writeFileSync(
     .map((name) => readFileSync(join(root, 'web', name), 'utf8'))
     .join('\n'),
 )
-copyFileSync(join(root, 'web/index.html'), join(folder, 'index.html'))
+for (const name of ['index.html', 'icon.svg']) copyFileSync(join(root, 'web', name), join(folder, name))
 for (const [family, weight] of FONTS) {
   const file = `@fontsource/ibm-plex-${family}/files/ibm-plex-${family}-latin-${weight}-normal.woff2`
   copyFileSync(installed(file), join(folder, `${family}-${weight}.woff2`))

@@ -5,13 +5,15 @@ type Query = Readonly<Record<string, string | undefined>>
 
 export const FOLDERS = { connection: 'connections', variable: 'variables', secret: 'projects' } as const
 
-/** The one-time token of a link. It leaves the address before the page asks for anything. */
-let wrapped = new URLSearchParams(location.hash.slice(1)).get('wrap')
-if (wrapped !== null) history.replaceState(history.state, '', here())
+/** The single-use tokens of a link. They leave the address before the first request. */
+const fragment = new URLSearchParams(location.hash.slice(1))
+if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', here())
 
-export function takeWrapped(): string | null {
-  const taken = wrapped
-  wrapped = null
+/** Without `env`, the token for the environment that the address names. */
+export function takeWrapped(env?: string): string | null {
+  const name = env === undefined ? 'wrap' : `wrap.${env}`
+  const taken = fragment.get(name)
+  fragment.delete(name)
   return taken
 }
 

@@ -1,23 +1,22 @@
-/** The frame of the page: which screen an address shows, the bar above it, and the end of a sign-in. */
+/** The frame of the web UI: the header, and the screen that an address shows. */
 import { render } from 'preact'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import { unquote } from '../src/airflow/python-url.ts'
 import { addressOf, FOLDERS, follow, here, mayLeave, parameter, replace } from './address.ts'
 import { KINDS } from './model/entry.ts'
 import { Access } from './pages/access.tsx'
 import { Entries } from './pages/entries.tsx'
 import { EntryPage } from './pages/entry.tsx'
+import { Expiry } from './pages/expiry.tsx'
 import { LookupPage } from './pages/lookup.tsx'
-import { isForSignOn, SignIn, SignInForm } from './pages/sign-in.tsx'
+import { isForSignOn, SignIn } from './pages/sign-in.tsx'
 import { Welcome } from './pages/welcome.tsx'
 import { Button } from './parts/controls.tsx'
-import { Dialog } from './parts/dialog.tsx'
-import { useAction, useNow, useRedraw, useWindowEvent } from './parts/hooks.ts'
+import { useAction, useRedraw, useWindowEvent } from './parts/hooks.ts'
 import { Keys } from './parts/keys.tsx'
-import { Notice, Trouble } from './parts/notices.tsx'
+import { Trouble } from './parts/notices.tsx'
 import { renewSessions, resumeSessions, sessions, signOut, defaultEnvironment } from './vault/session.ts'
 import { ENVIRONMENTS, site } from './vault/site.ts'
-import { MINUTE } from './words.ts'
 
 function screenOf(env: string, [first = '', screen, ...rest]: readonly string[]) {
   if (first === 'sign-in' && screen === undefined) return <SignIn />
@@ -36,8 +35,8 @@ function screenOf(env: string, [first = '', screen, ...rest]: readonly string[])
   }
   return (
     <div class="empty">
-      <h1>There is no such page</h1>
-      <a href="/ui/entries">Go to the entries</a>
+      <h1>Page not found</h1>
+      <a href="/ui/entries">Go to entries</a>
     </div>
   )
 }
@@ -90,45 +89,11 @@ function Page() {
         )}
       </header>
       <main key={place} ref={main} tabIndex={-1}>
-        {sessions.size === 0 && <Trouble error={leaving.error} />}
-        {!isForSignOn() &&
-          Array.from(sessions, ([name, { token, endsAt, hasEnded }]) => (
-            <Ending key={name + token} env={name} endsAt={hasEnded ? 0 : endsAt} />
-          ))}
+        {!sessions.has(env) && <Trouble error={leaving.error} />}
+        {!isForSignOn() && <Expiry current={env} onSignOut={(names) => leaving.run(() => signOut(names))} />}
         {screenOf(env, parts)}
       </main>
     </>
-  )
-}
-
-/** The dialog lies over the screen, so that a form keeps what was typed. */
-function Ending({ env, endsAt }: { env: string; endsAt: number }) {
-  const left = endsAt - useNow(5000)
-  const [isAsked, setAsked] = useState(false)
-  if (left > 5 * MINUTE) return null
-  if (left > 0 && !isAsked) {
-    return (
-      <Notice tone="warn">
-        <span>
-          Your sign-in to {env} ends in {Math.ceil(left / MINUTE)} min.
-        </span>
-        <Button look="link" onClick={() => setAsked(true)}>
-          Sign in again
-        </Button>
-      </Notice>
-    )
-  }
-  return (
-    <Dialog
-      title={`Your sign-in to ${env} ${left > 0 ? 'ends soon' : 'has ended'}`}
-      onClose={left > 0 ? () => setAsked(false) : undefined}
-    >
-      <p>What you typed is still there.</p>
-      <SignInForm env={env} />
-      <Button look="link" onClick={() => (left > 0 ? setAsked(false) : mayLeave() && void signOut([env]))}>
-        {left > 0 ? 'Not now' : `Leave ${env}`}
-      </Button>
-    </Dialog>
   )
 }
 

@@ -17,7 +17,7 @@ import { reopenHub } from '../../src/core/runtime/open-hub.ts'
 import { saveSession } from '../../src/core/runtime/saved-session.ts'
 import { asBackup } from '../../src/features/backup/snapshot.ts'
 import { signedIn } from '../../src/features/ci/sign-in.ts'
-import { handOver } from '../../src/features/ui/hand-over.ts'
+import { withLogin } from '../../src/features/ui/login.ts'
 import { accessOf, roleOf } from '../../src/hub/index.ts'
 import * as plenum from '../../src/index.ts'
 import { startTestServer } from '../../src/testing/index.ts'
@@ -256,7 +256,7 @@ const OPERATIONS = [
   ],
   ['plan', 'declared', (hub) => plenum.planHub(hub, HOW)],
   ['up', 'declared', up],
-  ['ui', 'declared', async (hub) => (await handOver(hub, 'http://127.0.0.1:1', HOW.signal)).removeFile()],
+  ['ui', 'declared', (hub) => withLogin({ hub, server: undefined }, HOW.signal, async () => undefined)],
   [
     'ci --approle',
     'declared',

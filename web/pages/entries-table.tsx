@@ -1,8 +1,8 @@
 /** The table of the list. All lines have one height, so only those near the view are in the document. */
 import { useMemo, useRef } from 'preact/hooks'
-import { addressOf, here } from '../address.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
 import { Pending, Tag } from '../parts/notices.tsx'
+import { SignInLink } from '../parts/sign-in-link.tsx'
 import { sessions } from '../vault/session.ts'
 import { Cells } from './entries-cells.tsx'
 import { useCompletion } from './entries-loading.ts'
@@ -76,11 +76,7 @@ export function EntriesTable(props: TableProps) {
           ))}
           {columns.map(({ env: name }) => (
             <span role="columnheader" class="when" key={name}>
-              {!sessions.has(name) && (
-                <a href={addressOf('sign-in', { env: name, to: here() })} aria-label={`Sign in to ${name}`}>
-                  Sign in
-                </a>
-              )}
+              {!sessions.has(name) && <SignInLink env={name} />}
               <span class="unseen">Last change in </span>
               <Tag env={name} />
             </span>

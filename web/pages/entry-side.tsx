@@ -1,6 +1,6 @@
 /** Beside the form: whether the entry works, who uses it, its rotation and history, and other environments. */
 import { useState } from 'preact/hooks'
-import { addressOf, entryAddress, here, parameter, setParameter } from '../address.ts'
+import { addressOf, entryAddress, parameter, setParameter } from '../address.ts'
 import { editedIn, isDecided } from '../model/entry.ts'
 import { lossByNames } from '../model/fields.ts'
 import { rowsOf } from '../model/form.ts'
@@ -10,6 +10,7 @@ import { ConnectionTest } from '../parts/connection-test.tsx'
 import { Button } from '../parts/controls.tsx'
 import { useLoad } from '../parts/hooks.ts'
 import { Age } from '../parts/notices.tsx'
+import { SignInLink } from '../parts/sign-in-link.tsx'
 import { counterpart, type Seen } from '../vault/catalogs.ts'
 import { differences } from '../vault/compare.ts'
 import { isRefusal } from '../vault/request.ts'
@@ -113,7 +114,7 @@ function Environments(props: SideProps) {
         ) : (
           <div key={other} class="apart">
             {other}
-            <a href={addressOf('sign-in', { env: other, to: here() })}>Sign in</a>
+            <SignInLink env={other} />
           </div>
         ),
       )}

@@ -1,10 +1,11 @@
-/** Sign in: the form with all ways, and the arrival from `plenum ui` or from an identity provider. */
+/** Sign in: the form, and the arrival from `plenum ui` or from an identity provider. */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { addressOf, destination, parameter, replace, setParameter, takeWrapped } from '../address.ts'
 import { Button, Choice, Field, Form, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
 import { Command, Pending, Trouble } from '../parts/notices.tsx'
-import { sessions } from '../vault/session.ts'
+import { isLocal, localStoreOf } from '../vault/local.ts'
+import { prefer, sessions } from '../vault/session.ts'
 import { leaveForIssuer, returnFromIssuer, signIn, takeOver, DEFAULT_WAYS, type Way, waysOf } from '../vault/sign-in.ts'
 import { ENVIRONMENTS, site } from '../vault/site.ts'
 
@@ -13,39 +14,73 @@ const WAYS = { userpass: 'Password', oidc: 'SSO', token: 'Token', approle: 'AppR
 export function SignIn({ returnsTo }: { returnsTo?: string }) {
   useTitle('Sign in')
   const env = ENVIRONMENTS.find((one) => one === parameter('env')) ?? returnsTo ?? site.environment
-  const [wrapped] = useState(takeWrapped)
+  const [link] = useState(() =>
+    ENVIRONMENTS.flatMap((one) => {
+      const wrapped = takeWrapped(one === env ? undefined : one)
+      return wrapped === null ? [] : [[one, wrapped] as const]
+    }),
+  )
+  const [isArriving, setArriving] = useState(link.length > 0)
   const arrival = useAction()
   const wanted = parameter('to')
   const proceed = (to = wanted) => replace(destination(to))
   useLayoutEffect(() => {
-    if (wrapped !== null) arrival.run(() => takeOver(env, wrapped).then(() => proceed()))
-    else if (returnsTo !== undefined) {
+    if (link.length > 0) {
+      prefer(env)
+      arrival.run(() => takeOver(link).finally(() => setArriving(false)))
+    } else if (returnsTo !== undefined) {
       arrival.run(() => returnFromIssuer(returnsTo, parameter('state'), parameter('code')).then(proceed))
       replace(location.pathname)
     }
   }, [])
-  // Another tab may bring the token at any time. A link that failed stays in sight even so.
-  const isDone = sessions.has(env) && wrapped === null && returnsTo === undefined && !isForSignOn()
+  const hasLinkFailed = arrival.error !== undefined
+  // Another tab may bring the token at any time. The error of a link stays on screen even so.
+  const isDone =
+    sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isForSignOn()
   useLayoutEffect(() => {
     if (isDone) queueMicrotask(proceed)
   }, [isDone])
-  if (arrival.isBusy) return <Pending of={{}} />
+  if (arrival.isBusy || isArriving || isDone) return <Pending of={{}} />
+  const store = localStoreOf(env)
   return (
     <div class="door stack">
       <div>
         <h1>Sign in to {site.hub}</h1>
-        <code class="quiet">{site.environments.find(({ name }) => name === env)?.address}</code>
+        {store === undefined && (
+          <code class="quiet">{site.environments.find(({ name }) => name === env)?.address}</code>
+        )}
       </div>
-      <Trouble error={arrival.error} />
+      <Trouble error={arrival.error}>
+        {sessions.has(env) && <a href={destination(wanted)}>Continue as {sessions.get(env)?.name}</a>}
+      </Trouble>
       {ENVIRONMENTS.length > 1 && (
         <Select label="Environment" value={env} options={ENVIRONMENTS} onChange={(one) => setParameter('env', one)} />
       )}
-      <SignInForm key={env} env={env} onDone={() => proceed()} />
-      <p class="quiet above">
-        If the hub is on your machine, this signs you in:
-        <br />
-        <Command text={`plenum ui -e ${env}`} />
-      </p>
+      {store === 'none' ? (
+        <div class="by-command">
+          <p>
+            <b>{env}</b> has not been started on this machine. To start it and sign in, run:
+          </p>
+          <Command text={`plenum up -e ${env} --detach`} />
+          <Command text={`plenum ui -e ${env}`} />
+        </div>
+      ) : (
+        <>
+          <SignInCommand env={env} />
+          <SignInForm key={env} env={env} onDone={() => proceed()} />
+        </>
+      )}
+    </div>
+  )
+}
+
+/** The command opens a new tab, which shares its sessions with this one. */
+export function SignInCommand({ env }: { env: string }) {
+  if (!isLocal) return null
+  return (
+    <div class="by-command">
+      <p>To sign in with your command-line login, run:</p>
+      <Command text={`plenum ui -e ${env}`} />
     </div>
   )
 }
@@ -55,6 +90,7 @@ export function isForSignOn(): boolean {
   return parameter('way') === 'sso'
 }
 
+/** Without `onDone` it is in a dialog, above a form that a trip to the identity provider would lose. */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => waysOf(env))
   const ways = listed.value ?? DEFAULT_WAYS
@@ -78,7 +114,7 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
   return (
     <Form look="stack first" onSubmit={submit}>
       <Choice
-        label="Way to sign in"
+        label="Sign-in method"
         value={way}
         options={options}
         onChange={(one) => {
@@ -86,11 +122,11 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
           setSecret('')
         }}
       />
-      {type === 'userpass' && <Field label="Name" fill="username" value={name} onChange={setName} />}
-      {type === 'approle' && <Field label="role_id" value={name} onChange={setName} />}
+      {type === 'userpass' && <Field label="Username" fill="username" value={name} onChange={setName} />}
+      {type === 'approle' && <Field label="Role ID" value={name} onChange={setName} />}
       {type !== 'oidc' && (
         <Field
-          label={type === 'approle' ? 'secret_id' : WAYS[type]}
+          label={type === 'approle' ? 'Secret ID' : WAYS[type]}
           isSecret
           fill={type === 'userpass' ? 'current-password' : 'off'}
           value={secret}
@@ -98,12 +134,12 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
         />
       )}
       <Trouble error={error ?? listed.error} />
-      {type === 'oidc' && sessions.size > 0 && !isForSignOn() ? (
+      {type === 'oidc' && onDone === undefined ? (
         <p>
           <a target="_blank" href={addressOf('sign-in', { env, way: 'sso' })}>
             Sign in in a new tab
           </a>
-          . This tab keeps what it has, and gets the sign-in from there.
+          . This tab keeps your changes and is signed in too.
         </p>
       ) : (
         <>

@@ -1,20 +1,20 @@
-/** The keys of the page. An element claims one with `aria-keyshortcuts`, and the arrows walk over those with `data-row`. */
+/** Keyboard shortcuts. An element claims one with `aria-keyshortcuts`, and the arrows walk over those with `data-row`. */
 import { useState } from 'preact/hooks'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useWindowEvent } from './hooks.ts'
 
 const KEYS = {
-  '/': 'Go to the filter',
-  '↑ ↓': 'Go from row to row',
+  '/': 'Search',
+  '↑ ↓': 'Move between rows',
   Enter: 'Open the row',
-  n: 'Add an entry',
-  l: 'Look an id up',
-  e: 'Go to the first field that you can change',
+  n: 'New entry',
+  l: 'Look up an ID',
+  e: 'Edit the first field',
   s: 'Show or hide a connection’s settings',
   v: 'Reveal or hide the first secret field',
-  'Ctrl+Enter': 'Review the changes',
-  'Shift+Enter': 'Begin a new line in a value',
+  'Ctrl+Enter': 'Review changes',
+  'Shift+Enter': 'Insert a line break in a value',
   Esc: 'Close a dialog, or leave a field',
   '?': 'Show this list',
 }
@@ -50,10 +50,10 @@ export function Keys() {
   return (
     <>
       <Button look="link" shortcut="?" onClick={() => setOpen(true)}>
-        Keys
+        Shortcuts
       </Button>
       {isOpen && (
-        <Dialog title="Keys" onClose={() => setOpen(false)}>
+        <Dialog title="Shortcuts" onClose={() => setOpen(false)}>
           <table>
             <tbody>
               {Object.entries(KEYS).map(([key, text]) => (

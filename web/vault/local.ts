@@ -1,12 +1,17 @@
 /** The actions of a local `plenum ui`: what a browser cannot do itself. They run with the person's token. */
 import { parseJsonText } from '../../src/airflow/connection.ts'
-import type { LocalActions } from '../../src/hub/ui-format.ts'
+import { type LocalActions, type UiEnvironment, VAULT_ID_HEADER } from '../../src/hub/ui-format.ts'
 import { Refusal } from './request.ts'
 import { ask, sessions } from './session.ts'
-import { site } from './site.ts'
+import { site, vaultIdOf } from './site.ts'
 
 /** False on a server for a company. Show the command there instead. */
 export const isLocal = site.localOrigins?.includes(location.origin) === true
+
+/** Undefined unless the environment is embedded and served by a local `plenum ui`. */
+export function localStoreOf(env: string): UiEnvironment['store'] {
+  return isLocal ? site.environments.find(({ name }) => name === env)?.store : undefined
+}
 
 /** Aborting `signal` also stops the action. */
 export async function runLocally<Name extends keyof LocalActions>(
@@ -17,7 +22,11 @@ export async function runLocally<Name extends keyof LocalActions>(
 ): Promise<LocalActions[Name]['response']> {
   const { status, text } = await fetch(`/local/${encodeURIComponent(env)}/${action}`, {
     method: 'POST',
-    headers: { 'X-Vault-Token': sessions.get(env)?.token ?? '', 'Content-Type': 'application/json' },
+    headers: {
+      [VAULT_ID_HEADER]: vaultIdOf(env),
+      'X-Vault-Token': sessions.get(env)?.token ?? '',
+      'Content-Type': 'application/json',
+    },
     body: JSON.stringify(request),
     redirect: 'error',
     signal: signal ?? null,

@@ -172,7 +172,7 @@ export async function ask<Data>(env: string, method: Method, path: string, sendi
       if (sessions.get(env)?.token === token) share(env, { ...session, hasEnded: true })
     }
   }
-  throw new Refusal('ended', `Your sign-in to ${env} had ended. Try again once you are signed in.`)
+  throw new Refusal('ended', `Your session in ${env} has expired. Sign in and try again.`)
 }
 
 export async function list(env: string, path: string): Promise<string[]> {

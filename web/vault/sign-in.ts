@@ -1,4 +1,4 @@
-/** The ways to a token: password, single sign-on, token, AppRole, and the two links that work once. */
+/** The sign-in methods: password, SSO, token, AppRole, and single-use links. */
 import { AUTH_MOUNT } from '../../src/hub/access-policies.ts'
 import { addressOf } from '../address.ts'
 import { type Answer, expecting, isRefusal, send } from './request.ts'
@@ -33,14 +33,14 @@ export async function waysOf(env: string): Promise<Way[]> {
 
 export function tokenOf({ auth }: Answer<unknown>): string {
   if (!auth?.client_token)
-    throw new Error('Vault gave no token. If it wants a second factor, sign in with its CLI and use that token.')
+    throw new Error('Vault returned no token. If it requires MFA, log in with the Vault CLI and paste that token.')
   return auth.client_token
 }
 
 const WRONG = {
-  userpass: 'The name or the password is wrong.',
-  approle: 'The role_id or the secret_id is wrong.',
-  token: 'Vault does not know this token. It may have ended.',
+  userpass: 'Wrong username or password.',
+  approle: 'Wrong role ID or secret ID.',
+  token: 'This token is invalid or has expired.',
 }
 
 export async function signIn(
@@ -61,7 +61,7 @@ export async function signIn(
     const isLocked = type !== 'token' && isRefusal(cause, 'denied')
     throw new Error(
       isLocked
-        ? 'Vault refuses this sign-in. Either it is not set up, or the name is locked after failed tries, usually for 15 minutes.'
+        ? 'Vault refused the sign-in. Either this method is not set up, or the account is locked after failed attempts, usually for 15 minutes.'
         : WRONG[type],
       { cause },
     )
@@ -72,14 +72,19 @@ export async function unwrap<Data>(env: string, token: string): Promise<Answer<D
   const answer = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
   if (answer !== undefined) return answer
   throw new Error(
-    'This link has ended or was used before. Get a new one. If it was not you who used it, have the operator search the audit log for sys/wrapping/unwrap.',
+    'This link has expired or was used before. Get a new one. If you did not use it, ask an administrator to search the audit log for sys/wrapping/unwrap.',
   )
 }
 
-/** Signs in with a link of `plenum ui`. */
-export async function takeOver(env: string, wrapped: string): Promise<void> {
-  const answer = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
-  await beginSession(env, answer.data?.token ?? tokenOf(answer), answer.data?.isLent === true)
+/** Signs in with the tokens of a link of `plenum ui`. One environment that fails does not keep the others out. */
+export async function takeOver(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
+  const results = await Promise.allSettled(
+    link.map(async ([env, wrapped]) => {
+      const answer = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
+      await beginSession(env, answer.data?.token ?? tokenOf(answer), answer.data?.isLent === true)
+    }),
+  )
+  for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
 const UNDER_WAY = 'plenum-sign-on'
@@ -95,10 +100,9 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
   const answer = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
     expecting('denied', 'absent'),
   )
-  if (answer === undefined)
-    throw new Error(`The Vault of ${env} has no single sign-on at auth/${mount}. Choose another way.`)
+  if (answer === undefined) throw new Error(`The Vault of ${env} has no SSO at auth/${mount}. Choose another method.`)
   if (!/^https?:\/\//.test(answer.data.auth_url))
-    throw new Error(`Ask the operator for a role ${role} that allows the redirect to ${back}.`)
+    throw new Error(`Ask an administrator for a role ${role} that allows the redirect to ${back}.`)
   if (!store(UNDER_WAY, { nonce, mount, to, vault: vaultIdOf(env) }))
     throw new Error(
       'SSO needs session storage, which your browser blocks for this site. Allow it, or use another method.',
@@ -112,7 +116,7 @@ export async function returnFromIssuer(env: string, state: string, code: string)
   store(UNDER_WAY)
   if (vault !== vaultIdOf(env) || typeof nonce !== 'string' || typeof mount !== 'string' || typeof to !== 'string')
     throw new Error('This sign-in did not begin in this tab. Sign in again.')
-  if (code === '') throw new Error('Your identity provider did not admit you. Sign in again, or ask the operator.')
+  if (code === '') throw new Error('Your identity provider did not admit you. Try again, or ask an administrator.')
   await beginSession(
     env,
     tokenOf(await send(env, 'GET', `auth/${mount}/oidc/callback`, { query: { state, code, client_nonce: nonce } })),

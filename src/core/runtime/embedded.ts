@@ -32,7 +32,7 @@ import { type ServerErrors, watchServerErrors } from './server-errors.ts'
 import { endSharing, keepStores } from './stores.ts'
 import { readVersion } from '../../base/system/version.ts'
 import { userLockoutOf } from './user-lockout.ts'
-import { embeddedEndpoint, type Endpoint } from './endpoint.ts'
+import { embeddedEndpoint, type Endpoint, notRunning } from './endpoint.ts'
 import type { Observer } from './observer.ts'
 import { withClient } from '../../vault/with-client.ts'
 
@@ -104,6 +104,38 @@ export async function startEmbedded(
     await server.close()
     throw error
   }
+}
+
+/**
+ * Serves an existing store on a free port, without `server.json`: other commands still see a stopped server. The caller
+ * has the turn.
+ * @throws {StoreError | KeyFileError}
+ */
+export async function startUnlisted(hub: OpenHub, observer: Observer): Promise<Unlisted> {
+  const { run } = hub
+  const troubles = watchServerErrors(observer)
+  const server = await startServer({
+    ...(await settingsOf(hub, run, troubles)),
+    storage: { kind: 'lmdb', folder: run.vault },
+    port: 0,
+    async beforeListen(core) {
+      if (!core.initialized) throw notRunning(hub)
+      await withKey(hub, core.storeId, (key) => unseal(hub, core, key))
+    },
+  })
+  const { storeId } = server.core
+  const newToken = () => withKey(hub, storeId, (key) => server.core.generateRootToken(key))
+  return {
+    address: server.address,
+    storeId,
+    asRoot: rootOf(server, { troubles, auditLog: run.auditLog, newToken }),
+    close: () => server.close(),
+  }
+}
+
+export interface Unlisted extends Pick<Embedded, 'asRoot' | 'close'> {
+  readonly address: string
+  readonly storeId: string
 }
 
 /**

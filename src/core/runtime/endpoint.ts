@@ -85,7 +85,7 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
   // An address in plenum.yaml was checked when the file was read.
   if (vault.address !== undefined) requireUrl(vault.address, 'VAULT_ADDR')
   if (target.kind === 'embedded' && vault.address === undefined) {
-    const running = await findRunning(hub.run)
+    const running = hub.borrowed ?? (await findRunning(hub.run))
     if (running !== undefined) return embeddedEndpoint(running)
     requireStoreConsent(hub)
     throw notRunning(hub)

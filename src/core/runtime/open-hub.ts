@@ -57,6 +57,8 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'>
   readonly config: ConfigFolder
   /** For work on somebody else's behalf: every login is this token, and a stopped embedded server is not opened. */
   readonly onlyToken?: Sensitive<string> | undefined
+  /** The unlisted server through which this process uses a stopped store. See borrowed-store.ts. */
+  readonly borrowed?: { readonly address: string; readonly storeId: string } | undefined
 }
 
 /** The files that `hub/` may read. A file that does not exist or cannot be read gives `undefined`. */
@@ -78,9 +80,9 @@ export function openHub(options: HubOptions, observer: Observer, references: Ref
 
 /** Reads the hub's files again, for the same environment and with the same variables. @throws {ProblemsError} */
 export function reopenHub(open: OpenHub, references: ReferenceCheck): OpenHub {
-  const { hub, environment, env, consent, commandName, onlyToken } = open
+  const { hub, environment, env, consent, commandName, onlyToken, borrowed } = open
   const options = { hub: hub.file, environment, processEnv: env.all(), consent, commandName }
-  return { ...openHub(options, silent, references), onlyToken }
+  return { ...openHub(options, silent, references), onlyToken, borrowed }
 }
 
 /** The references that a plan of this project needs, or of the whole hub when there is none. */

@@ -31,11 +31,22 @@ export function isOthersTurn(hub: OpenHub): boolean {
   return !isOwnTurn(hub) && isLocked(lockOf(hub))
 }
 
+/** Whether a command is waiting for its turn. */
+export function isTurnWanted(hub: OpenHub): boolean {
+  return isLocked(wantedMarkOf(hub))
+}
+
+/** For commands that move a stopped server's files. @throws {CommandError} if the store stays in use */
+export async function waitForOthersTurn(hub: OpenHub, waiting: Waiting): Promise<void> {
+  if (isOthersTurn(hub)) await inTurn(hub, waiting, async () => undefined)
+}
+
 /** @throws {CommandError} if the turn does not come in time */
 export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Promise<T>): Promise<T> {
   if (isOwnTurn(hub)) return work()
+  waiting.signal?.throwIfAborted()
   prepareHome(hub)
-  const lock = await waitForLock(lockOf(hub), waiting)
+  const lock = tryLock(lockOf(hub)) ?? (await waitMarked(hub, waiting))
   const turn = { isOver: false }
   try {
     return await turns.run(new Map(turns.getStore()).set(lockOf(hub), turn), work)
@@ -45,8 +56,22 @@ export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Prom
   }
 }
 
-async function waitForLock(path: string, { observer, signal }: Waiting): Promise<Lock> {
-  const wait = (waitMs: number) => waitUntil({ waitMs, intervalMs: POLL_MS, signal }, () => tryLock(path))
+/** The mark tells `plenum ui`, which could keep its turn, to end it. One waiting command at a time holds the mark. */
+async function waitMarked(hub: OpenHub, waiting: Waiting): Promise<Lock> {
+  let mark: Lock | undefined
+  try {
+    return await waitForLock(lockOf(hub), waiting, () => (mark ??= tryLock(wantedMarkOf(hub))))
+  } finally {
+    mark?.release()
+  }
+}
+
+async function waitForLock(path: string, { observer, signal }: Waiting, beforeTry: () => unknown): Promise<Lock> {
+  const wait = (waitMs: number) =>
+    waitUntil({ waitMs, intervalMs: POLL_MS, signal }, () => {
+      beforeTry()
+      return tryLock(path)
+    })
   const soon = await wait(QUIET_MS)
   if (soon !== undefined) return soon
   const hint = 'it may be waiting for an answer in another terminal'
@@ -71,4 +96,8 @@ function isOwnTurn(hub: OpenHub): boolean {
 
 function lockOf({ run }: OpenHub): string {
   return join(run.home, 'starting.lock')
+}
+
+function wantedMarkOf({ run }: OpenHub): string {
+  return join(run.home, 'waiting.lock')
 }

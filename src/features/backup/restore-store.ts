@@ -13,6 +13,7 @@ import { prepareHome, requireStoreConsent } from '../../core/runtime/store-locat
 import { addressAt, readPort, rememberPort } from '../../core/runtime/ports.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { keepStores } from '../../core/runtime/stores.ts'
+import { waitForOthersTurn } from '../../core/runtime/turn.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { readUnfinishedRestore, writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -79,6 +80,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
       work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
     })
   const { restore, digests } = await beginRestore(hub, backup, options, aside === undefined ? undefined : withReplaced)
+  await waitForOthersTurn(hub, options)
   await requireStopped(hub)
   const port = readPort(run) ?? backup.port
   if (port !== undefined) rememberPort(run, addressAt(port))

@@ -9,6 +9,8 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { flush } from '../../base/system/flush.ts'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { callFor, embeddedOf, type OpenHub, runOf, shown } from '../../core/runtime/open-hub.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { waitForOthersTurn } from '../../core/runtime/turn.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { claimStore, homesIn } from '../../core/runtime/store-location.ts'
 
@@ -50,11 +52,14 @@ export async function moveStores(hub: OpenHub, name: string, to: string): Promis
 
 async function requireStopped(hub: OpenHub): Promise<void> {
   const others = homesIn(hub.run.path).slice(1)
-  for (const environment of [hub.stores.first, ...others.map((home) => basename(home))])
-    if ((await findRunning(runOf(hub, environment))) !== undefined)
+  for (const environment of [hub.stores.first, ...others.map((home) => basename(home))]) {
+    const run = runOf(hub, environment)
+    await waitForOthersTurn({ ...hub, run }, { observer: silent })
+    if ((await findRunning(run)) !== undefined)
       throw new CommandError('store-unmoved', `cannot move the store: the server of ${environment} is running`, {
         hint: `stop it with \`${callFor('down', { environment })}\`, and run \`plenum init\` again`,
       })
+  }
 }
 
 function flushTree(path: string): void {

@@ -6,7 +6,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { ResolvedEntry } from '../../hub/index.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
-import { rememberStore } from '../../core/runtime/missing-store.ts'
+import { checkStore, findMissingStore, rememberStore } from '../../core/runtime/missing-store.ts'
 import { forgetStarter } from '../../core/runtime/on-demand.ts'
 import { makeReady } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -19,6 +19,7 @@ import type { RunningServer } from '../../core/runtime/server-file.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { isTemporary } from '../../core/runtime/temporary-server.ts'
+import { inTurn } from '../../core/runtime/turn.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 /** Where a hub is brought up. */
@@ -109,7 +110,11 @@ export async function bringUpHere(
   const { startEmbedded } = await import('../../core/runtime/embedded.ts')
   // The port for containers follows from the server's own, so that one has to be known.
   const own = hub.target.containers === true ? await portFor(hub, port) : port
-  const embedded = await startEmbedded(hub, own, observer, await containerAddress(hub.target, own))
+  const listen = await containerAddress(hub.target, own)
+  // Before the turn creates folders in place of a store that has vanished.
+  if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
+  // `plenum ui` may have the store open, and gives it up for a command that waits.
+  const embedded = await inTurn(hub, { observer, signal }, () => startEmbedded(hub, own, observer, listen))
   try {
     const { endpoint } = embedded
     const report = await embedded.asRoot((client) =>

@@ -1,77 +1,137 @@
 /**
- * The way from the page to the Vault of one environment. It is found with the first request, and again when an embedded
- * server has started or stopped: another program may have that port by then.
+ * How `plenum ui` reaches the Vault of one environment. The Vault is located with the first request, and again when an
+ * embedded server has started or stopped: another program may have that port by then.
  *
- * The `VAULT_*` variables describe one Vault, so they count for the chosen environment alone.
+ * The `VAULT_*` variables describe one Vault, so they count only for the chosen environment.
  */
 import { createHash } from 'node:crypto'
 import { readVaultEnvironment, Relay } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { BorrowedStore } from '../../core/runtime/borrowed-store.ts'
+import type { Unlisted } from '../../core/runtime/embedded.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
 import { type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
+import { envSourceOf } from '../../core/runtime/process-env.ts'
 import { readServerFile } from '../../core/runtime/server-file.ts'
+import { hasStore } from '../../core/runtime/store-location.ts'
+import { usesEmbedded } from '../../core/runtime/with-vault.ts'
+import type { UiEnvironment } from '../../hub/ui-format.ts'
 
-interface Way {
+export type Vaults = ReadonlyMap<string, EnvironmentVault>
+
+interface Connection {
   readonly relay: Relay
   readonly hasCertificate: boolean
 }
 
-export function vaultsOf(chosen: OpenHub): ReadonlyMap<string, EnvironmentVault> {
+export interface ReachedVault extends Connection {
+  /** Opened for this environment. */
+  readonly hub: OpenHub
+  /** Set while the store of a stopped embedded server is borrowed. */
+  readonly server: Unlisted | undefined
+}
+
+/** Only a local `plenum ui` opens the stores of stopped embedded servers. */
+export function vaultsOf(chosen: OpenHub, isLocal: boolean, observer: Observer): Vaults {
+  const variables = Object.entries(chosen.env.all()).filter(([name]) => !/^(?:VAULT|BAO|PLENUM_VAULT)_/.test(name))
+  const env = envSourceOf({ processEnv: Object.fromEntries(variables) })
   return new Map(
     [...chosen.hub.environments].map(([environment, target]) => {
-      const run = runOf(chosen, environment)
-      const env = environment === chosen.environment ? { ...chosen.env.all() } : {}
-      return [environment, new EnvironmentVault({ ...chosen, environment, target, run }, env)]
+      const isChosen = environment === chosen.environment
+      const hub = isChosen ? chosen : { ...chosen, environment, target, run: runOf(chosen, environment), env }
+      const store = isLocal && usesEmbedded(hub) ? new BorrowedStore(hub, observer) : undefined
+      return [environment, new EnvironmentVault(hub, store)]
     }),
   )
 }
 
+export async function closeVaults(vaults: Vaults): Promise<void> {
+  await Promise.all([...vaults.values()].map((vault) => vault.close()))
+}
+
 export class EnvironmentVault {
+  readonly hub: OpenHub
   /** See `UiEnvironment.id`. */
   readonly id: string
-  readonly #hub: OpenHub
+  /** Equal in two processes if they reach the same Vault with the same TLS settings. */
+  readonly fingerprint: string
   readonly #env: NodeJS.ProcessEnv
-  #known: (Way & { readonly address: string }) | undefined
-  #search: Promise<Way> | undefined
+  readonly #store: BorrowedStore | undefined
+  #known: { readonly address: string; readonly connection: Promise<Connection> } | undefined
 
-  constructor(hub: OpenHub, env: NodeJS.ProcessEnv) {
-    this.#hub = hub
-    this.#env = env
-    const { target } = hub
-    const given = readVaultEnvironment(env)
-    const declared = target.kind === 'remote' ? target : undefined
-    const place = [given.address ?? declared?.address ?? hub.run.home, given.namespace ?? declared?.namespace]
-    this.id = createHash('sha256')
-      .update(JSON.stringify([hub.hub.name, hub.environment, place]))
-      .digest('hex')
-      .slice(0, 32)
+  constructor(hub: OpenHub, store: BorrowedStore | undefined) {
+    this.hub = hub
+    this.#store = store
+    this.#env = { ...hub.env.all() }
+    const { token: _, ...given } = readVaultEnvironment(this.#env)
+    const declared = hub.target.kind === 'remote' ? hub.target : undefined
+    const place = usesEmbedded(hub)
+      ? hub.run.home
+      : [given.address ?? declared?.address, given.namespace ?? declared?.namespace]
+    this.id = digest([hub.hub.name, hub.environment, place])
+    this.fingerprint = usesEmbedded(hub) ? this.id : digest([this.id, given])
   }
 
-  address(): string {
-    const { target, run } = this.#hub
+  describe(): UiEnvironment {
+    const store = this.#store && (hasStore(this.hub.run.home) ? 'exists' : 'none')
+    return { name: this.hub.environment, address: this.#address(), id: this.id, store }
+  }
+
+  /** @throws {CommandError | VaultUsageError} if there is no embedded server to use, or a setting cannot be used */
+  async use<T>(work: (vault: ReachedVault) => Promise<T>): Promise<T> {
+    const reach = async (server?: Unlisted): Promise<ReachedVault> => {
+      const hub = { ...this.hub, borrowed: server && { address: server.address, storeId: server.storeId } }
+      return { ...(await this.#connect(hub)), hub, server }
+    }
+    const store = hasStore(this.hub.run.home) ? this.#store : undefined
+    if (store === undefined) return work(await reach())
+    const isListed = readServerFile(this.hub.run) !== undefined
+    const running = isListed ? await reach().catch(unlessStopped) : undefined
+    return running === undefined ? store.use(async (server) => work(await reach(server))) : work(running)
+  }
+
+  async close(): Promise<void> {
+    await this.#store?.close()
+    await this.#disconnect()
+  }
+
+  #address(): string {
+    const { target, run } = this.hub
     const declared = target.kind === 'remote' ? target.address : readServerFile(run)?.address
     return readVaultEnvironment(this.#env).address ?? declared ?? 'embedded'
   }
 
-  /** @throws {CommandError | VaultUsageError} if the embedded server does not run, or a setting cannot be used */
-  async way(): Promise<Way> {
-    const address = this.address()
-    if (this.#known?.address === address) return this.#known
-    this.#search ??= this.#find(address).finally(() => {
-      this.#search = undefined
-    })
-    return this.#search
+  #connect(hub: OpenHub): Promise<Connection> {
+    const address = hub.borrowed?.address ?? this.#address()
+    if (this.#known?.address === address) return this.#known.connection
+    const connection: Promise<Connection> = this.#disconnect()
+      .then(() => locateVault(hub, this.#env))
+      .then((found) => ({
+        relay: new Relay(found.connection),
+        hasCertificate: found.connection.clientCert !== undefined,
+      }))
+      .catch((error: unknown) => {
+        if (this.#known?.connection === connection) this.#known = undefined
+        throw error
+      })
+    this.#known = { address, connection }
+    return connection
   }
 
-  async close(): Promise<void> {
+  async #disconnect(): Promise<void> {
     const known = this.#known
     this.#known = undefined
-    await known?.relay.close()
+    // A failed connection was reported to the request that made it.
+    const [result] = await Promise.allSettled([known?.connection])
+    if (result.status === 'fulfilled') await result.value?.relay.close()
   }
+}
 
-  async #find(address: string): Promise<Way> {
-    await this.close()
-    const { connection } = await locateVault(this.#hub, this.#env)
-    this.#known = { address, relay: new Relay(connection), hasCertificate: connection.clientCert !== undefined }
-    return this.#known
-  }
+function unlessStopped(error: unknown): undefined {
+  if (!(error instanceof CommandError && error.code === 'embedded-not-running')) throw error
+}
+
+function digest(parts: unknown[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 32)
 }

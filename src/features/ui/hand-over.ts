@@ -1,23 +1,24 @@
 /**
- * Signs the person who started `plenum ui` in to the page: a token is wrapped, and the wrapping token stands in the
- * fragment of a link that works once, for a minute. The browser is given a private file that leads there, because every
- * user of the machine can read command lines.
+ * Signs the person who ran `plenum ui` in to the web UI. Each environment's Vault wraps a token, and the wrapping tokens
+ * are in the fragment of a link that works once, for a minute:
  *
- * Invariant: signing out of the page never ends a token that the person had before. The page gets a fresh login or a
- * child token. Only where Vault allows neither is the person's own token lent, and `serve.ts` keeps it from being revoked.
+ *   /ui/sign-in[?env=<chosen>]#wrap=<for the chosen one>[&wrap.<other>=…]
+ *
+ * The browser is given a private file that redirects there, because every user of the machine can read command lines.
+ *
+ * Invariant: no login is made to a remote environment that `-e` did not name.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { SESSION } from '../../hub/index.ts'
+import { describeFailure } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { createChildToken, lookupSelf, type VaultClient, VaultError, wrapData } from '../../vault/index.ts'
-import { endpointOf, openClient } from '../../core/runtime/endpoint.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { wrapData } from '../../vault/index.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
-import { tokensFor, usesAppRole } from '../../core/runtime/connect.ts'
-import { withClient } from '../../vault/with-client.ts'
+import type { EnvironmentVault, Vaults } from './environment-vault.ts'
+import { withLogin, withoutConsent } from './login.ts'
 
 const VALID_SECONDS = 60
 
@@ -25,6 +26,8 @@ export interface HandOver {
   readonly link: Sensitive<string>
   /** An HTML file of mode 0600 that redirects to the link. It is removed when the link has expired. */
   readonly file: string
+  /** The environments that the link signs in to. */
+  readonly environments: readonly string[]
 }
 
 export interface OpenHandOver extends HandOver {
@@ -32,46 +35,73 @@ export interface OpenHandOver extends HandOver {
   removeFile(): void
 }
 
-/** @throws {CommandError | VaultError} if there is no token, or Vault does not take it */
-export async function handOver(hub: OpenHub, origin: string, signal: AbortSignal): Promise<OpenHandOver> {
-  const endpoint = await endpointOf(hub)
-  const tokens = tokensFor(hub, { as: 'operator', endpoint })
-  return withClient(openClient(endpoint, tokens), async (client) => {
-    const own = await tokens.token(client)
-    const fresh = usesAppRole(hub, endpoint) ? own : await childOf(client, signal)
-    const wrapped = await wrapData(
-      client,
-      sensitive({ token: (fresh ?? own).reveal(), isLent: fresh === undefined }),
-      VALID_SECONDS,
-      signal,
-    )
-    const link = sensitive(`${origin}/ui/sign-in#wrap=${encodeURIComponent(wrapped.token.reveal())}`)
-    const lent = fresh === undefined ? digest(own.reveal()) : undefined
-    return {
-      link,
-      ...writeRedirect(link),
-      hasLent: (token) => lent !== undefined && timingSafeEqual(lent, digest(token)),
-    }
-  })
+export interface HandOverTarget {
+  readonly origin: string
+  /** The environment that the server was started for. */
+  readonly environment: string
+  /** Where to write the file. Default: the system's temporary folder. */
+  readonly folder?: string
 }
 
-/** Undefined if the token's policies do not allow children, or its type has none. */
-async function childOf(client: VaultClient, signal: AbortSignal): Promise<Sensitive<string> | undefined> {
-  const { displayName } = await lookupSelf(client, signal)
-  const life = { ttl: `${SESSION.token_ttl}s`, explicit_max_ttl: `${SESSION.token_max_ttl}s` }
-  try {
-    return await createChildToken(client, { ...life, display_name: displayName }, signal)
-  } catch (error) {
-    if (error instanceof VaultError && (error.code === 'vault-denied' || error.code === 'vault-bad-request'))
-      return undefined
-    throw error
+/** The chosen environment first, then the embedded ones that have a store. */
+export function vaultsToSignIn(vaults: Vaults, chosen: string): EnvironmentVault[] {
+  const all = [...vaults.values()]
+  const isChosen = ({ hub }: EnvironmentVault): boolean => hub.environment === chosen
+  return [...all.filter(isChosen), ...all.filter((one) => !isChosen(one) && one.describe().store === 'exists')]
+}
+
+/** An environment that fails is left out with a warning. Undefined if none is left. */
+export async function handOver(
+  vaults: Vaults,
+  chosen: string,
+  target: HandOverTarget,
+  { observer, signal }: OperationOptions,
+): Promise<OpenHandOver | undefined> {
+  const results = await Promise.all(
+    vaultsToSignIn(vaults, chosen).map((vault) =>
+      wrapLogin(vault, chosen, signal).catch((error: unknown) => {
+        signal.throwIfAborted()
+        for (const { code, message, hint } of describeFailure(error).problems)
+          if (code !== 'token-missing')
+            warn(observer, `not signed in to ${vault.hub.environment}: ${message}`, hint, code)
+        return []
+      }),
+    ),
+  )
+  const logins = results.flat()
+  if (logins.length === 0) return undefined
+  const fragment = new URLSearchParams(
+    logins.map(({ env, wrapped }): [string, string] => [env === chosen ? 'wrap' : `wrap.${env}`, wrapped.reveal()]),
+  )
+  const link = sensitive(`${signInAddress(target, chosen)}#${fragment.toString()}`)
+  return {
+    link,
+    environments: logins.map(({ env }) => env),
+    ...writeRedirect(link, target.folder),
+    hasLent: (token) => logins.some(({ lent }) => lent !== undefined && timingSafeEqual(lent, digest(token))),
   }
 }
 
-function writeRedirect(link: Sensitive<string>): Pick<OpenHandOver, 'file' | 'removeFile'> {
-  const folder = mkdtempSync(join(tmpdir(), 'plenum-ui-'))
+export function signInAddress({ origin, environment }: HandOverTarget, chosen: string): string {
+  return `${origin}/ui/sign-in${chosen === environment ? '' : `?env=${encodeURIComponent(chosen)}`}`
+}
+
+/** @throws {CommandError | VaultError} */
+function wrapLogin(vault: EnvironmentVault, chosen: string, signal: AbortSignal) {
+  const env = vault.hub.environment
+  return vault.use(({ hub, server }) =>
+    withLogin({ hub: env === chosen ? hub : withoutConsent(hub), server }, signal, async (login, client) => {
+      const [token, isLent] = [login.token.reveal(), login.isLent]
+      const wrapped = await wrapData(client, sensitive({ token, isLent }), VALID_SECONDS, signal)
+      return { env, wrapped: wrapped.token, lent: isLent ? digest(token) : undefined }
+    }),
+  )
+}
+
+function writeRedirect(link: Sensitive<string>, parent = tmpdir()): Pick<OpenHandOver, 'file' | 'removeFile'> {
+  const folder = mkdtempSync(join(parent, 'plenum-ui-'))
   const file = join(folder, 'sign-in.html')
-  const refresh = `<meta http-equiv="refresh" content="0; url=${link.reveal()}">`
+  const refresh = `<meta http-equiv="refresh" content="0; url=${link.reveal().replaceAll('&', '&amp;')}">`
   writePrivateFile(file, `<!doctype html>\n<meta charset="utf-8">\n<title>Plenum</title>\n${refresh}\n`)
   const removeFile = (): void => rmSync(folder, { recursive: true, force: true })
   setTimeout(removeFile, VALID_SECONDS * 1000).unref()

@@ -18,6 +18,18 @@ interface Listening {
   readonly close: () => Promise<void>
 }
 
+/** Nearby ports come first: a tab keeps its session only if the next start gets the same address. */
+const NEARBY_PORTS = 10
+
+/** Takes one of the next ports, or any, if the port is in use. @throws {CommandError} */
+export async function listenNear(place: UiAddress, skipped = 0): Promise<Listening> {
+  if (skipped === NEARBY_PORTS) return listenAt({ ...place, port: 0 })
+  return listenAt({ ...place, port: place.port + skipped }).catch((error: unknown) => {
+    if (!(error instanceof CommandError && error.code === 'listen-port-taken')) throw error
+    return listenNear(place, skipped + 1)
+  })
+}
+
 /** @throws {CommandError} */
 export async function listenAt({ host, port, tls }: UiAddress): Promise<Listening> {
   const server = tls === undefined ? createServer(LIMITS) : withTls(tls)
@@ -33,8 +45,8 @@ export async function listenAt({ host, port, tls }: UiAddress): Promise<Listenin
     const isTaken = code === 'EADDRINUSE'
     throw new CommandError(
       isTaken ? 'listen-port-taken' : 'listen-refused',
-      `cannot listen on ${host}:${port}: ${isTaken ? 'the port is taken, perhaps by another plenum ui' : message}`,
-      { hint: 'choose another place with --port or --listen; --port 0 takes any free port', cause },
+      `cannot listen on ${host}:${port}: ${isTaken ? 'the port is in use' : message}`,
+      { hint: 'choose another port with --port or --listen; --port 0 picks a free one', cause },
     )
   }
   const close = async (): Promise<void> => {

@@ -1,21 +1,21 @@
 /**
  * Answers `POST /local/<env>/<action>`, within limits of size, time and concurrency.
  *
- * Invariant: an action runs with the token of the request and no other login. It starts no server and no program, presents
+ * Invariant: an action runs with the token of the request and no other login. It starts no program, presents
  * no credential of this machine to the host of a connection, and never prompts.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isDeepStrictEqual } from 'node:util'
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
-import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
 import type { Consent } from '../../core/runtime/consent.ts'
 import { silent } from '../../core/runtime/observer.ts'
-import { type OpenHub, reopenHub, runOf } from '../../core/runtime/open-hub.ts'
-import { envSourceOf } from '../../core/runtime/process-env.ts'
+import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { lookupSelf } from '../../vault/index.ts'
 import { ACTIONS } from './actions.ts'
+import type { Vaults } from './environment-vault.ts'
 import { readBody } from './proxy.ts'
 import { refusal, type Reply } from './reply.ts'
 import type { ToLocal } from './route.ts'
@@ -31,14 +31,14 @@ const ONLY_VAULT: Consent = {
   isWithheld: ({ kind }) => kind !== 'server',
 }
 
-export function localRoutes(started: OpenHub, timeoutMs: number): LocalRoutes {
+export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
   let running = 0
   return async ({ environment, action }, response) => {
     const request = response.req
     if (isForwarded(request)) return refusal(404, 'actions do not run for requests that come through a proxy')
-    const target = started.hub.environments.get(environment)
+    const vault = vaults.get(environment)
     const prepare = ACTIONS.get(action)
-    if (target === undefined || prepare === undefined) return refusal(404, 'there is no such environment or action')
+    if (vault === undefined || prepare === undefined) return refusal(404, 'there is no such environment or action')
     const token = request.headers['x-vault-token']
     if (typeof token !== 'string' || !/^[!-~]+$/.test(token)) return refusal(403, 'sign in first')
     const left = new AbortController()
@@ -50,11 +50,11 @@ export function localRoutes(started: OpenHub, timeoutMs: number): LocalRoutes {
     if (running >= MAX_RUNNING) return refusal(429, 'too many checks are running; try again in a moment')
 
     const signal = AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
-    const hub = asVisitor(started, { environment, target }, sensitive(token))
+    const asVisitor = { consent: ONLY_VAULT, onlyToken: sensitive(token) }
     running += 1
     // A database driver may outlast the signal by its own timeout, and keeps its place until then.
-    const done = reopenSignedIn(hub, signal)
-      .then((current) => work(current, signal))
+    const done = vault
+      .use(async ({ hub }) => work(await reopenSignedIn({ ...hub, ...asVisitor }, signal), signal))
       .finally(() => (running -= 1))
     try {
       return { status: 200, body: JSON.stringify(await unlessAborted(done, signal)) }
@@ -67,19 +67,6 @@ export function localRoutes(started: OpenHub, timeoutMs: number): LocalRoutes {
 /** A reverse proxy in front of a `plenum ui` without `--url` serves other people. */
 function isForwarded({ headers }: IncomingMessage): boolean {
   return Object.keys(headers).some((name) => /^(?:forwarded|via|x-real-ip|x-forwarded-.+)$/.test(name))
-}
-
-/** The `VAULT_*` variables describe one Vault, so they count only for the environment of `-e`. */
-function asVisitor(
-  started: OpenHub,
-  { environment, target }: Pick<OpenHub, 'environment' | 'target'>,
-  onlyToken: Sensitive<string>,
-): OpenHub {
-  const variables = Object.entries(started.env.all()).filter(
-    ([name]) => environment === started.environment || !/^(?:VAULT|BAO)_/.test(name),
-  )
-  const env = envSourceOf({ processEnv: Object.fromEntries(variables) })
-  return { ...started, environment, target, run: runOf(started, environment), env, consent: ONLY_VAULT, onlyToken }
 }
 
 /** Vault checks the token first, so that nobody else learns anything, not even the errors in plenum.yaml. */

@@ -34,19 +34,14 @@ export async function passOn(
   const timer = setTimeout(() => ending.abort(), timeoutMs)
   response.once('close', () => ending.abort())
   try {
-    const { relay, hasCertificate } = await vault.way()
-    if (hasCertificate && mayBeCertificateLogin(path, kvMount))
-      return refusal(403, 'this login is not passed on, because it could use the client certificate of plenum ui')
-    const body = bytes.length === 0 ? undefined : bytes.toString()
-    const { status, text, retryAfter, index } = await relay.pass({
-      method,
-      path,
-      query,
-      headers,
-      body,
-      signal: ending.signal,
+    return await vault.use(async ({ relay, hasCertificate }) => {
+      if (hasCertificate && mayBeCertificateLogin(path, kvMount))
+        return refusal(403, 'this login is not passed on, because it could use the client certificate of plenum ui')
+      const body = bytes.length === 0 ? undefined : bytes.toString()
+      const request = { method, path, query, headers, body, signal: ending.signal }
+      const { status, text, retryAfter, index } = await relay.pass(request)
+      return { status, body: text, headers: { 'retry-after': retryAfter, 'x-vault-index': index } }
     })
-    return { status, body: text, headers: { 'retry-after': retryAfter, 'x-vault-index': index } }
   } catch (error) {
     const [problem] = describeFailure(error).problems
     if (problem === undefined || problem.code === 'internal') throw error

@@ -10,6 +10,7 @@ import type { Relayed } from '../../vault/index.ts'
 export type Route =
   | { readonly kind: 'home' }
   | { readonly kind: 'file'; readonly name: string }
+  | { readonly kind: 'challenge' | 'signed-out'; readonly text: string }
   | ToVault
   | ToLocal
   | Refusal
@@ -54,6 +55,9 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
     if (isForeign) return FOREIGN
     return method === 'POST' ? { kind: 'local', environment: local, action } : WRONG_METHOD
   }
+  const [, kind, text] = /^\/ui\/(challenge|signed-out)\/([\da-f-]{36,64})$/.exec(whole) ?? []
+  if (method === 'POST' && text !== undefined)
+    return isForeign ? FOREIGN : { kind: kind === 'challenge' ? kind : 'signed-out', text }
   const { environment, path } = /^(?:\/env\/(?<environment>[^/]+))?\/v1\/(?<path>.+)$/.exec(whole)?.groups ?? {}
   if (path === undefined) return method === 'GET' || method === 'HEAD' ? pageRoute(whole) : WRONG_METHOD
   if (isForeign) return FOREIGN

@@ -13,13 +13,16 @@ import { VAULT_ID_HEADER } from '../../hub/ui-format.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type EnvironmentVault, vaultsOf } from './environment-vault.ts'
+import { closeVaults, type Vaults, vaultsOf } from './environment-vault.ts'
 import { readPage } from './files.ts'
 import { type HandOver, handOver, type OpenHandOver } from './hand-over.ts'
-import { listenAt } from './listen.ts'
+import { type Announcement, announce, SIGNATURE_HEADER } from './instances.ts'
+import { listenAt, listenNear } from './listen.ts'
 import { type LocalRoutes, localRoutes } from './local.ts'
 import { passOn } from './proxy.ts'
 import { originsOf, placeOf, type PlaceOptions } from '../../core/runtime/ui-address.ts'
+import { noteSignedOut, readSignedOut } from './records.ts'
+import { refreshIndexes } from './refresh.ts'
 import { refusal, type Reply, send } from './reply.ts'
 import { routeOf } from './route.ts'
 
@@ -39,8 +42,8 @@ export interface ServedUi {
   /** The port that it listens on, which may differ from the one in `url`. */
   readonly port: number
   /**
-   * Makes a link that signs in with this process's credentials. Undefined if the page is served to others, if there are
-   * no credentials, or, after a warning, if Vault does not take them. People then sign in on the page.
+   * Makes a link that signs in with this process's credentials: to the chosen environment and all embedded ones. One whose
+   * Vault refuses them is left out with a warning. Undefined if none is left, or if the web UI is served to others.
    */
   handOver(): Promise<HandOver | undefined>
   close(): Promise<void>
@@ -50,29 +53,53 @@ interface Site {
   readonly hub: OpenHub
   readonly origins: readonly string[]
   readonly page: (name: string) => Reply
-  readonly vaults: ReadonlyMap<string, EnvironmentVault>
+  readonly vaults: Vaults
   readonly handOvers: OpenHandOver[]
   readonly timeoutMs: number
   /** Undefined if the web UI is served to others. */
   readonly local: LocalRoutes | undefined
+  announcement?: Announcement
 }
 
-/** @throws {CommandError} also if the chosen environment is embedded and its server does not run */
-export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
+/** What only the command does with a local server. */
+export interface UiServer extends ServedUi {
+  /** Lets a later `plenum ui` find this one. */
+  announce(): void
+  /** Ends early with the `signal` of the options. */
+  refreshIndexes(): Promise<void>
+}
+
+/** @throws {CommandError} also if the chosen environment is embedded and was never started, or with `url` is stopped */
+export function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
+  return startUiServer(hub, options, listenAt)
+}
+
+/** Like `serveUi`, but a local server moves on from the default port if that is in use. */
+export function serveUiCommand(hub: OpenHub, options: ServeUiOptions): Promise<UiServer> {
+  return startUiServer(hub, options, (options.port ?? options.url) === undefined ? listenNear : listenAt)
+}
+
+async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: typeof listenAt): Promise<UiServer> {
   const { observer, signal, timeoutMs = 60_000 } = options
   const place = placeOf(options)
   const isPublic = place.publicOrigin !== undefined
-  const vaults = vaultsOf(hub)
-  await vaults.get(hub.environment)?.way()
   const page = readPage(options.folder)
-  signal.throwIfAborted()
-  const { server, port, close } = await listenAt(place)
+  const vaults = vaultsOf(hub, !isPublic, observer)
+  const start = async () => {
+    await vaults.get(hub.environment)?.use(async () => signal.throwIfAborted())
+    return listen(place)
+  }
+  const { server, port, close } = await start().catch(async (error: unknown) => {
+    await closeVaults(vaults)
+    throw error
+  })
   const origins = originsOf(place, port)
-  const local = isPublic ? undefined : localRoutes(hub, timeoutMs)
+  const [origin] = origins
+  const local = isPublic ? undefined : localRoutes(vaults, timeoutMs)
   const site: Site = { hub, origins, page, vaults, handOvers: [], timeoutMs, local }
   const report = (what: string, error: unknown): void => {
     for (const { code, message, hint } of describeFailure(error).problems)
-      if (code !== 'token-missing') warn(observer, `${what}: ${message}`, hint, code)
+      warn(observer, `${what}: ${message}`, hint, code)
   }
   server.on('error', (error) => report('a connection was not accepted', error))
   server.on('request', (_, response) => {
@@ -84,24 +111,28 @@ export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<Se
       })
   })
   return {
-    address: origins[0],
+    address: origin,
     port,
     async handOver() {
-      if (isPublic) return undefined
+      const { environment } = hub
+      const made = isPublic ? undefined : await handOver(vaults, environment, { origin, environment }, options)
+      if (made === undefined) return undefined
+      site.handOvers.push(made)
+      return { link: made.link, file: made.file, environments: made.environments }
+    },
+    announce() {
       try {
-        const made = await handOver(hub, origins[0], signal)
-        site.handOvers.push(made)
-        return { link: made.link, file: made.file }
+        site.announcement = announce(hub, vaults, { origin, host: place.host, port })
       } catch (error) {
-        signal.throwIfAborted()
-        report('you have to sign in on the page', error)
-        return undefined
+        report('a second plenum ui will not find this one', error)
       }
     },
+    refreshIndexes: () => refreshIndexes(vaults, hub.environment, options),
     async close() {
+      site.announcement?.withdraw()
       for (const one of site.handOvers) one.removeFile()
       await close()
-      await Promise.all([...vaults.values()].map((vault) => vault.close()))
+      await closeVaults(vaults)
     },
   }
 }
@@ -119,6 +150,11 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
       return { status: 302, body: '', headers: { location: '/ui/' } }
     case 'file':
       return route.name === 'hub.json' ? { status: 200, body: JSON.stringify(describe(site)) } : site.page(route.name)
+    case 'challenge':
+      return { status: 204, body: '', headers: { [SIGNATURE_HEADER]: site.announcement?.sign(route.text) } }
+    case 'signed-out':
+      if (site.local !== undefined) noteSignedOut(site.hub, route.text)
+      return { status: 204, body: '' }
     case 'local':
       return site.local?.(route, response) ?? refusal(404, 'only a local plenum ui runs actions')
     case 'vault': {
@@ -132,15 +168,16 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
   }
 }
 
-function describe({ hub: { hub, environment }, vaults, local, origins }: Site): UiHub {
+function describe({ hub: open, vaults, local, origins }: Site): UiHub {
+  const { hub, environment } = open
   return {
     hub: hub.name,
     mount: hub.vault.mount,
     environment,
-    environments: [...vaults].map(([name, vault]) => ({ name, address: vault.address(), id: vault.id })),
+    environments: [...vaults.values()].map((vault) => vault.describe()),
     userpass: peopleMount(hub),
     oidcRole: oidcRole(hub),
-    ...(local && { localOrigins: origins }),
+    ...(local && { localOrigins: origins, signedOut: readSignedOut(open) }),
     layout: {
       vault: hub.vault,
       teams: hub.teams ?? 'together',

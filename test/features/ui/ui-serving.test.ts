@@ -102,6 +102,7 @@ it('serves the files, hub.json, and the page for each of its own addresses', asy
     environments: expect.arrayContaining([expect.objectContaining({ name: 'local', address: 'embedded' })]),
     userpass: 'plenum-demo',
     oidcRole: 'plenum-demo',
+    signedOut: [],
     localOrigins: [served.address, `http://localhost:${served.port}`],
     layout: { vault: expect.objectContaining({ projects: 'projects' }), teams: 'together', renamed: [] },
   })
@@ -218,13 +219,15 @@ it('does not start in plain HTTP beyond this machine, or without what it needs',
     await expect(serve(options)).rejects.toMatchObject({ code })
 })
 
-it('follows an embedded server that starts and stops', async () => {
+it('follows an embedded server that starts and stops, and opens its store only for this machine', async () => {
   const down = { status: 502, body: expect.stringContaining('plenum up -e local') }
   expect(await ask('/env/local/v1/sys/health')).toMatchObject(down)
   const started = await bringUpHere(open('local'), 0, agreeing())
   expect((await ask('/env/local/v1/sys/health')).status).toBe(200)
   await started.close()
-  expect(await ask('/env/local/v1/sys/health')).toMatchObject(down)
+  expect((await ask('/env/local/v1/sys/health')).status).toBe(200)
+  const { port } = await serve({ url: 'https://plenum.example.com' })
+  expect(await ask('/env/local/v1/sys/health', { port, headers: { host: 'plenum.example.com' } })).toMatchObject(down)
 })
 
 it.each(['browser', 'no-browser'])(

@@ -5,20 +5,24 @@ import type { Flags } from '../../../terminal/globals.ts'
 
 function parseListen(text: string): ListenPlace {
   const place = /\d$/.test(text) ? parsePlace(text) : 'none'
-  if (place === 'none') throw new InvalidArgumentError('A place is HOST:PORT or PORT.')
+  if (place === 'none') throw new InvalidArgumentError('Expected HOST:PORT or PORT.')
   return place
 }
 
 export const UI_OPTIONS = {
-  '--port <port>': { help: 'port on 127.0.0.1 (default: 8190)', parse: parsePort, conflicts: ['listen'] },
-  '--no-open': 'start no browser; say what to open',
+  '--port <port>': {
+    help: 'port on 127.0.0.1 (default: 8190, or the next free one)',
+    parse: parsePort,
+    conflicts: ['listen'],
+  },
+  '--no-open': 'do not open a browser',
   '--print-link': {
-    help: 'print the link that signs you in, once and within a minute; start no browser',
+    help: 'print a single-use sign-in link (valid for a minute) instead of opening a browser',
     conflicts: ['url'],
   },
-  '--listen <place>': { help: 'HOST:PORT; beyond this machine only with TLS', parse: parseListen },
+  '--listen <place>': { help: 'HOST:PORT to listen on; other hosts than loopback need TLS', parse: parseListen },
   '--tls-cert <file>': 'PEM certificate, with its chain',
   '--tls-key <file>': 'PEM key of the certificate',
-  '--url <address>': 'the https address under which others open the page',
+  '--url <address>': 'public https address, to serve other people',
 } as const
 export type UiFlags = Flags<typeof UI_OPTIONS>

@@ -6,7 +6,7 @@ export const UI_COMMAND = defineCommand({
   name: 'ui',
   summary: 'Open the web UI',
   description:
-    "Serves the web page on this machine, opens it and signs you in. The page asks the hub's Vaults with each person's own token. With --url it serves others, behind TLS, and signs nobody in. Runs until Ctrl-C.",
+    'Serves the web UI on this machine until Ctrl-C, and opens it signed in to all embedded environments and the one named by -e. If it is already running for this hub, opens that one and exits. With --url it serves other people over TLS, and everyone signs in with their own account.',
   options: UI_OPTIONS,
   examples: [
     'plenum ui',

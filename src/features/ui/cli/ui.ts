@@ -1,51 +1,94 @@
-/** `plenum ui`: serves the page until Ctrl-C, and starts a browser or says what to open. */
+/** `plenum ui`: serves the web UI until Ctrl-C, or opens the one that is already running. */
 import { pathToFileURL } from 'node:url'
-import { openHub } from '../../../core/runtime/open-hub.ts'
+import { isUnannounced } from '../../../core/runtime/on-demand.ts'
+import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { DEFAULT_ORIGIN } from '../../../core/runtime/ui-address.ts'
 import { withServerOnDemand } from '../../lifecycle/cli/index.ts'
-import { type ServedUi, serveUi } from '../serve.ts'
+import type { HandOver } from '../hand-over.ts'
+import { openRunning } from '../open-running.ts'
+import { type ServeUiOptions, serveUiCommand } from '../serve.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { openBrowser } from '../../../terminal/browser.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { UiFlags } from './options.ts'
 
-export function ui(options: UiFlags, screen: Screen): Promise<number> {
-  // With --url the web UI serves other people, and starts no server.
-  return options.url === undefined
-    ? withServerOnDemand(options, screen, () => serve(options, screen))
-    : serve(options, screen)
-}
-
-async function serve(options: UiFlags, screen: Screen): Promise<number> {
-  const hub = openHub(options, screen, 'unchecked')
+export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
+  const hub = openHub(flags, screen, 'unchecked')
+  // In a hub made by `init` this may be the first command, and there would be nothing to show.
+  if (flags.url === undefined && isUnannounced(hub)) await withServerOnDemand(flags, screen, async () => undefined)
   const interruption = watchInterruption()
-  let served: ServedUi | undefined
   try {
-    served = await serveUi(hub, { ...options, ...options.listen, observer: screen, signal: interruption.signal })
-    screen.say(`plenum ui: ${hub.hub.name}, environment ${hub.environment}, at ${served.address}/ui/`)
-    await leadThere(served, options, screen)
-    screen.say('Ctrl-C stops it')
-    await interruption.arrived
+    const options = { ...flags, ...flags.listen, observer: screen, signal: interruption.signal }
+    const running = await openRunning(hub, options)
+    if (running === undefined) return await serve(hub, options, screen, interruption.arrived)
+    const { address, pid, signIn, handOver } = running
+    screen.say(`plenum ui: ${titleOf(hub)}, is already running at ${address}/ui/ (process ${pid})`)
+    await open({ address, fallback: signIn, handOver, alreadyRunning: true }, flags, screen)
     return 0
   } finally {
-    await served?.close()
     interruption.release()
   }
 }
 
-async function leadThere(served: ServedUi, { open, printLink, url }: UiFlags, screen: Screen): Promise<void> {
-  const page = `${served.address}/ui/`
-  const handOver = await served.handOver()
-  const link = printLink === true ? handOver?.link.reveal() : undefined
-  screen.document({ page, signInFile: handOver?.file ?? null, link })
+async function serve(
+  hub: OpenHub,
+  options: UiFlags & ServeUiOptions,
+  screen: Screen,
+  stopped: Promise<void>,
+): Promise<number> {
+  const served = await serveUiCommand(hub, options)
+  try {
+    const { address } = served
+    const isLocal = options.url === undefined
+    if (isLocal) served.announce()
+    screen.say(`plenum ui: ${titleOf(hub)}, at ${address}/ui/`)
+    if (isLocal && options.port === undefined && address !== DEFAULT_ORIGIN)
+      screen.say(
+        `The default port is in use (${DEFAULT_ORIGIN}). Invite links and SSO expect it unless they were given --url.`,
+      )
+    await open(
+      { address, fallback: `${address}/ui/`, handOver: await served.handOver(), alreadyRunning: false },
+      options,
+      screen,
+    )
+    screen.say('Press Ctrl-C to stop.')
+    await Promise.all([stopped, served.refreshIndexes()])
+    return 0
+  } finally {
+    await served.close()
+  }
+}
+
+function titleOf({ hub, environment }: OpenHub): string {
+  return `${hub.name}, environment ${environment}`
+}
+
+interface Opening {
+  readonly address: string
+  /** What to open without a link. */
+  readonly fallback: string
+  readonly handOver: HandOver | undefined
+  readonly alreadyRunning: boolean
+}
+
+async function open(
+  { address, fallback, handOver, alreadyRunning }: Opening,
+  flags: UiFlags,
+  screen: Screen,
+): Promise<void> {
+  const link = flags.printLink === true ? handOver?.link.reveal() : undefined
+  const environments = handOver?.environments ?? []
+  screen.document({ page: `${address}/ui/`, signInFile: handOver?.file ?? null, link, environments, alreadyRunning })
   if (link !== undefined) return screen.print(link)
-  if (url !== undefined) return screen.say('everybody signs in on the page; `plenum people` shows who can')
-  const target = handOver === undefined ? page : pathToFileURL(handOver.file).href
-  const isOpen = open && printLink !== true && (await openBrowser(target, screen.io.env))
-  const advice =
-    handOver === undefined
-      ? 'open it in a browser, and sign in there'
-      : `to be signed in, open ${target} within a minute`
-  screen.say(isOpen ? 'your browser opens it' : advice)
-  if (handOver !== undefined)
-    screen.say('if your browser cannot read files of this machine, use `plenum ui --print-link`')
+  if (flags.url !== undefined)
+    return screen.say('Everyone signs in with their own account; `plenum people` lists them.')
+  const target = handOver === undefined ? fallback : pathToFileURL(handOver.file).href
+  const isOpen = flags.open && flags.printLink !== true && (await openBrowser(target, screen.io.env))
+  if (handOver === undefined)
+    return screen.say(isOpen ? 'Opened your browser. Sign in there.' : `Open ${target} and sign in.`)
+  const names = environments.join(', ')
+  screen.say(
+    isOpen ? `Opened your browser, signed in to ${names}.` : `To sign in to ${names}, open ${target} within a minute.`,
+  )
+  screen.say('If your browser cannot open local files, run `plenum ui --print-link`.')
 }

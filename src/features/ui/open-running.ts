@@ -1,0 +1,40 @@
+/** Signs in to a `plenum ui` that already serves the hub. */
+import type { OperationOptions } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type PlaceOptions, placeOf } from '../../core/runtime/ui-address.ts'
+import { closeVaults, vaultsOf } from './environment-vault.ts'
+import { type HandOver, handOver, signInAddress } from './hand-over.ts'
+import { findInstance } from './instances.ts'
+
+export interface RunningUi {
+  readonly pid: number
+  readonly address: string
+  /** The sign-in screen of the chosen environment. */
+  readonly signIn: string
+  readonly handOver: HandOver | undefined
+}
+
+/** Undefined if none runs that fits the options. @throws {CommandError} */
+export async function openRunning(
+  hub: OpenHub,
+  options: PlaceOptions & OperationOptions,
+): Promise<RunningUi | undefined> {
+  if (placeOf(options).publicOrigin !== undefined) return undefined
+  const { environment } = hub
+  const vaults = vaultsOf(hub, true, options.observer)
+  try {
+    const found = await findInstance(hub, vaults, options)
+    if (found === undefined) return undefined
+    // Fails as the first `plenum ui` would, if the environment was never started.
+    await vaults.get(environment)?.use(async () => undefined)
+    const { pid, origin: address } = found
+    return {
+      pid,
+      address,
+      signIn: signInAddress(found, environment),
+      handOver: await handOver(vaults, environment, found, options),
+    }
+  } finally {
+    await closeVaults(vaults)
+  }
+}

@@ -1,0 +1,23 @@
+/** The thread of refresh.ts. It posts one message: what went wrong, or undefined. */
+import { parentPort, workerData } from 'node:worker_threads'
+import { describeFailure } from '../../base/findings/failure.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { inSession } from '../../core/entries/find.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import { type HubOptions, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
+import { publishIndexes } from '../publish/index.ts'
+
+export interface RefreshJob extends Pick<OpenHub, 'borrowed'> {
+  readonly options: HubOptions
+  readonly token: string
+}
+
+async function refresh({ options, borrowed, token }: RefreshJob): Promise<undefined> {
+  const hub = { ...openHub(options, silent, 'unchecked'), borrowed, onlyToken: sensitive(token) }
+  await inSession(hub, { observer: silent, signal: new AbortController().signal }, 'change', publishIndexes)
+}
+
+const problem = await refresh(workerData as RefreshJob).catch(
+  (error: unknown) => describeFailure(error).problems[0]?.message,
+)
+parentPort?.postMessage(problem, [])
