@@ -41,20 +41,29 @@ interface Written {
  */
 export function summarize(data: Sensitive<JsonObject>, before: ConnectionSummary = {}): ConnectionSummary | undefined {
   const record = JSON.parse(exactJsonText(data.reveal())) as JsonObject
-  const uri = ['conn_uri', 'uri'].find((key) => record[key] !== undefined)
-  if (uri !== undefined && !isFalsy(record[uri] ?? null)) {
-    const reading = readStoredConnection('', sensitive(record), 'json')
-    if (reading.kind !== 'connection') return undefined
-    const { connType, host, port } = reading.connection
-    return { type: typeOf(connType), host: hostOf(host), port: portOf(port) }
-  }
-  const kept = uri === undefined ? before : {}
+  const uris = [record['conn_uri'], record['uri']].filter((one) => one !== undefined)
+  const uri = uris.find((one) => !isFalsy(one))
+  if (uri !== undefined) return typeof uri === 'string' ? summarizeUri(uri.trim()) : undefined
+  const kept = uris.length === 0 ? before : {}
   const { conn_type: type, host, port } = record
   return {
     type: type === undefined ? kept.type : typeOf(type),
     host: host === undefined ? kept.host : hostOf(host),
     port: port === undefined ? kept.port : portOf(port),
   }
+}
+
+function summarizeUri(uri: string): ConnectionSummary | undefined {
+  const fields = parseRecord(uri)
+  if (fields !== undefined) return summarize(sensitive(fields as JsonObject))
+  // Without `://`, Airflow takes the start of `user:password@host` for a type.
+  const [, afterScheme] = /^[\w+.-]+:\/\/(?:https?:\/\/)?(.*)$/s.exec(uri) ?? []
+  const reading = readStoredConnection('', sensitive({ conn_uri: uri }), 'json')
+  if (afterScheme === undefined || reading.kind !== 'connection') return undefined
+  const { connType, host, port } = reading.connection
+  // With an `@` further on, what Airflow takes for the host may be the start of a password or token.
+  if (/^[^/?#]*[/?#].*@/s.test(afterScheme)) return { type: typeOf(connType), host: LEFT_OUT }
+  return { type: typeOf(connType), host: hostOf(host), port: portOf(port) }
 }
 
 function typeOf(value: Json | undefined): string | undefined {
