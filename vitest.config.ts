@@ -59,6 +59,7 @@ const ALSO_ON_VAULT = [
   'test-as-person',
   'teammates',
   'promote',
+  'publish',
   'replaced',
   'revoke',
   'key-rotation',

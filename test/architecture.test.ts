@@ -76,6 +76,7 @@ const TABLE = parseTable({
     'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/entries':
     'airflow airflow/detect base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
+  'core/entry-index': 'core/apply core/entries core/runtime core/store hub vault zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
   'core/plan': 'airflow hub',
@@ -83,7 +84,7 @@ const TABLE = parseTable({
     'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/plan core/replaced core/runtime core/schedule core/store core/verify hub vault node:crypto',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':
-    'airflow base/system core/apply core/plan hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',
+    'airflow base/system core/apply core/plan core/store hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
     'airflow base/system core/kubernetes core/runtime hub node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
@@ -97,7 +98,7 @@ const TABLE = parseTable({
   'features/backup': 'features/cluster features/people features/revoke features/rotate',
   'features/backup/cli': 'features/cluster/cli',
   'features/backup/model': 'core/backups vault',
-  'features/ci': 'features/publish',
+  'features/ci': 'features/lifecycle',
   'features/ci/model': 'core/plan hub node:path yaml',
   'features/cluster': 'features/credentials features/people',
   'features/cluster/cli': 'features/credentials/cli features/login/cli',
@@ -109,12 +110,13 @@ const TABLE = parseTable({
   'features/import': 'features/doctor',
   'features/init': 'features/doctor features/import',
   'features/lifecycle': 'features/publish',
-  'features/lifecycle/cli': 'features/publish features/rotate',
+  'features/lifecycle/cli': 'features/rotate',
   'features/login': 'features/people',
   'features/login/cli': 'features/people',
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
-  'features/publish': 'features/doctor features/rotate',
+  'features/promote': 'features/publish',
+  'features/publish': 'features/doctor features/rotate features/uses',
   'features/revoke': 'features/people features/rotate',
   'features/rotate/model': 'airflow/db base/system core/audit-log node:crypto zod',
   'features/server/cli': 'testing',

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest'
 /** The client's functions, and the methods of `KvMount`. */
 const WRITERS = [
   'writeSecret patchSecret deleteSecret deleteSecretVersion undeleteSecretVersion removeSecret',
-  'writeCustomMetadata createMetadata patchCustomMetadata writeSecretSettings writeChecked',
+  'writeCustomMetadata createMetadata deleteSecretVersion patchCustomMetadata writeSecretSettings writeChecked',
   'putData patchData putMarks patchMarks putSettings deleteVersions undeleteVersion',
 ].flatMap((line) => line.split(' '))
 
@@ -31,17 +31,17 @@ const DEFINITIONS = [
 const EXCEPTIONS = {
   'src/core/apply/publish.ts': ['deleteSecret writeSecret', 'catalogs are generated records, not entries'],
   'src/core/backups/vault-record.ts': ['writeSecret', 'the record of backups and the revocation log are not entries'],
+  'src/core/entry-index/stored.ts': ['writeSecret', 'the index is a generated record, not an entry'],
   'src/core/replaced/revoked.ts': [
     'undeleteSecretVersion writeSecret',
     'the digests of revoked values are not an entry',
   ],
   'src/features/access/last-review.ts': ['writeSecret', 'the record of the last access review is not an entry'],
-  'src/features/publish/stored.ts': ['writeSecret', 'the index is a generated record, not an entry'],
   'src/features/rotate/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],
   'src/features/sync/model/sync-key.ts': ['writeSecret', "the key of sync's digests is not an entry"],
   'src/sources/clean-up/undo-store.ts': ['removeSecret writeSecret', 'undo records are not entries'],
   'src/features/sync/model/vault-object.ts': [
-    'createMetadata deleteSecretVersion patchCustomMetadata',
+    'createMetadata patchCustomMetadata',
     'sync claims a version in the metadata before it writes, so that several processes can run at once',
   ],
   'src/features/sync/model/follow.ts': ['createMetadata', "part of sync's claim protocol, through vault-object.ts"],

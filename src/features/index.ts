@@ -42,6 +42,7 @@ export { restoreBackup } from './backup/restore.ts'
 export type { BackupRestored, RestoreBackupOptions } from './backup/restore-options.ts'
 export { type BackupOptions, type BackupTaken, takeBackup } from './backup/take.ts'
 export type { ApplyResult, Done, NotDone } from '../core/apply/result.ts'
+export { applyHub, type ApplyHubOptions } from './lifecycle/apply.ts'
 export { bringDown, type StoppedServer } from './lifecycle/down.ts'
 export { addEntry, type NewEntry } from './entries/add.ts'
 export { draftEntry, type EntryDraft, saveDraft } from './entries/draft.ts'
@@ -73,8 +74,6 @@ export { type Observer, type OperationEvent, type Person, silent } from '../core
 export { type HubOptions, type OpenHub, openHub } from '../core/runtime/open-hub.ts'
 export {
   type Applied,
-  applyHub,
-  type ApplyHubOptions,
   type Approve,
   isApplied,
   planHub,

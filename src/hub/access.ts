@@ -31,6 +31,7 @@ import {
   WRITERS_RULE,
   syncRules,
 } from './access-policies.ts'
+import { changeListRules, rotationDatesRule } from './index-rules.ts'
 import { confine, isConfined, ownPaths, pendingRevocationsRule, secretIdRules } from './confinement.ts'
 import type { Hub, PlatformLogin, VaultTarget } from './hub.ts'
 import { SHARED, vaultNameOf } from './layout.ts'
@@ -247,6 +248,7 @@ function textOf(
     rules.push(...platformRoleRules(hub, further, 'write'), ...REVOKING_RULES, ...LOCKOUT_RULES, WRITERS_RULE)
   if (purpose.kind === 'operator' && confinedTo !== undefined) rules.push(...secretIdRules(hub, confinedTo))
   if (['ci', 'team-ci'].includes(purpose.kind) && confinedTo !== undefined) rules.push(pendingRevocationsRule(hub))
+  if (purpose.kind === 'ci') rules.push(rotationDatesRule(hub))
   return markedPolicy(hub, readers, confine(hub, confinedTo, rules))
 }
 
@@ -280,7 +282,7 @@ function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [
     case 'sync':
       return [
         'plenum sync: what people change in Airflow',
-        [...syncRules(hub), ...layoutRules(hub), ...revokedRules(hub, ['airflow'])],
+        [...syncRules(hub), ...layoutRules(hub), ...revokedRules(hub, ['airflow']), ...changeListRules(hub)],
       ]
     case 'operator':
       return [

@@ -26,26 +26,33 @@ export interface EntryIndex {
   readonly changesSeen: number
   /** When `uses` was taken from the DAG code. Null if no apply has found any. */
   readonly usesAt: number | null
+  /** How many files of the DAG code could not be read or parsed, so that `uses` may lack something. Default 0. */
+  readonly unreadFiles?: number | undefined
   readonly parts: number
   readonly entries: readonly IndexedEntry[]
   /** The paths in the project's folders that hold copies of shared entries. */
   readonly copies: readonly string[]
 }
 
-/** Declared or not. */
+/** Declared or not. An entry that the publisher could not see has no row. */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
   /** Missing if Vault has never had a value. */
   readonly newest?: IndexedVersion | undefined
   readonly rotation?: IndexedRotation | undefined
   readonly uses?: readonly IndexedUse[] | undefined
+  /** Only if `uses` was cut short. `possibleDags` counts the DAGs that have only uses with `isPossible`. */
+  readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
 }
 
 export interface IndexedVersion {
   readonly version: number
   readonly at: number
   readonly state: 'there' | 'deleted' | 'destroyed'
+  /** When `delete_version_after` deletes it. From then on `state` is out of date. */
+  readonly expiresAt?: number | undefined
   /** The name that Vault recorded for the writer. */
   readonly by?: string | undefined
+  /** Without the `fields` of version 1 and of an origin. */
   readonly record?: ChangeRecord | undefined
   /** Whether the mark `plenum-version` names this version. */
   readonly isMarked: boolean
@@ -85,7 +92,7 @@ export function indexPath(hub: string, vaultName: string, part = 1): string {
 }
 
 /**
- * The entries that people have changed one at a time, so that a reader of the index knows which rows to request again.
+ * The entries that commands and the web UI have changed, so that a reader of the index knows which rows to request again.
  * It is only a hint: other programs, and writes that fail halfway, leave no trace in it.
  */
 export interface ChangeList {

@@ -9,8 +9,8 @@
  */
 import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
-import { changeListPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'
+import { changeListRules } from './index-rules.ts'
 import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, vaultNameOf } from './layout.ts'
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
@@ -63,6 +63,12 @@ export function newIdsOf(hub: Hub, project: string): string | null {
   return others.some((id) => id.startsWith(prefix)) ? null : prefix
 }
 
+/** Returns a function that finds the project of an id in a common folder by how it begins. */
+export function projectByPrefix(hub: Hub): (id: string) => string | undefined {
+  const prefixes = hub.projects.map(({ name }) => ({ name, prefix: newIdsOf(hub, name) }))
+  return (id) => prefixes.find(({ prefix }) => prefix && id.startsWith(prefix))?.name
+}
+
 /** With more, a policy would near Vault's limit of 1 MB. Such a project needs folders of its own. */
 const MAX_SINGLE_PATHS = 500
 
@@ -84,6 +90,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     capabilities: ['list'],
     why: 'names of the projects',
   }
+  const changeLists = right === 'replace' || right === 'edit' ? changeListRules(hub, project) : []
   if (project === undefined) {
     return [
       projects,
@@ -95,9 +102,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       ...entryRules(vault.mount, foldersOf(hub), rights),
       ...accessRules(hub),
       ...sharedRules(hub, { right }),
-      ...[WHOLE_HUB, ...hub.projects.map(({ name }) => vaultNameOf(hub, name))].flatMap((name) =>
-        changeListRules(hub, right, name),
-      ),
+      ...changeLists,
     ]
   }
   const isApart = hub.teams === 'apart'
@@ -123,14 +128,8 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       'what Airflow may read',
     ),
     ...sharedRules(hub, { right, project }),
-    ...changeListRules(hub, right, vaultNameOf(hub, project)),
+    ...changeLists,
   ]
-}
-
-function changeListRules(hub: Hub, role: PersonRole, vaultName: string): PolicyRule[] {
-  if (role !== 'replace' && role !== 'edit') return []
-  const exact = `${hub.vault.mount}/data/${changeListPath(hub.name, vaultName)}`
-  return [{ path: { exact }, capabilities: ['create', 'read', 'update'], why: 'tell the web UI which entries changed' }]
 }
 
 const SHARED_ENTRIES = 'shared with other projects'

@@ -18,8 +18,11 @@ import {
   writeCustomMetadata,
 } from './kv2.ts'
 
-/** What a mount needs to write change records. */
-export type Recording = Pick<KvMount, 'author' | 'isConnection'>
+/** What a mount needs to record changes. */
+export interface Recording extends Pick<KvMount, 'author' | 'isConnection'> {
+  /** Called after each request that has changed a path. */
+  readonly onChange?: ((path: string) => void) | undefined
+}
 
 export interface KvMountOptions extends Recording {
   /** Default false. */
@@ -28,7 +31,12 @@ export interface KvMountOptions extends Recording {
 }
 
 export function kvMount(client: VaultClient, mount: string, options: KvMountOptions = {}): KvMount {
-  const { patchesMarks = false, author, isConnection, signal } = options
+  const { patchesMarks = false, author, isConnection, onChange, signal } = options
+  const changing = async <T>(path: string, request: Promise<T>): Promise<T> => {
+    const response = await request
+    onChange?.(path)
+    return response
+  }
   return {
     patchesMarks,
     author,
@@ -43,15 +51,18 @@ export function kvMount(client: VaultClient, mount: string, options: KvMountOpti
     },
     async putData(path, data, cas) {
       const body = data.map((clear): Json => ({ data: clear, options: { cas } }))
-      const reply = await ask(client, 'POST', inMount(mount, 'data', path), { body, signal, retry: 'checked' })
+      const reply = await changing(
+        path,
+        ask(client, 'POST', inMount(mount, 'data', path), { body, signal, retry: 'checked' }),
+      )
       return decodeWritten(reply.body.at('data'))
     },
-    patchData: (path, patch, cas) => patchSecret(client, mount, path, patch, cas),
-    putMarks: (path, marks) => writeCustomMetadata(client, mount, path, marks, signal),
-    patchMarks: (path, changes) => patchCustomMetadata(client, mount, path, changes, signal),
+    patchData: (path, patch, cas) => changing(path, patchSecret(client, mount, path, patch, cas)),
+    putMarks: (path, marks) => changing(path, writeCustomMetadata(client, mount, path, marks, signal)),
+    patchMarks: (path, changes) => changing(path, patchCustomMetadata(client, mount, path, changes, signal)),
     putSettings: (path, settings) => writeSecretSettings(client, mount, path, settings),
-    deleteVersions: (path, versions) => deleteSecretVersion(client, mount, path, versions, signal),
-    undeleteVersion: (path, version) => undeleteSecretVersion(client, mount, path, version, signal),
+    deleteVersions: (path, versions) => changing(path, deleteSecretVersion(client, mount, path, versions, signal)),
+    undeleteVersion: (path, version) => changing(path, undeleteSecretVersion(client, mount, path, version, signal)),
     failureOf(error) {
       if (!(error instanceof VaultError)) return undefined
       if (error.effect === 'unknown') return 'lost'

@@ -26,7 +26,9 @@ export function useTwoVaults(): void {
   beforeAll(async () => {
     dev = await startTestServer({ mount: null, audit: false })
     prod = await openTarget()
-    proxy = await startBetween(prod.address, ({ method }) => onDone?.(method))
+    proxy = await startBetween(prod.address, ({ method, url }) =>
+      url.includes('/catalog/') ? undefined : onDone?.(method),
+    )
     work = mkdtempSync(join(tmpdir(), 'plenum-two-'))
     vi.stubEnv('DEV_TOKEN', dev.rootToken.reveal())
     vi.stubEnv('PROD_TOKEN', prod.token)

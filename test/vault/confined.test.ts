@@ -261,7 +261,7 @@ describe('a change of policies or roles', () => {
     }
     expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('do not include the role read'),
+      stderr: expect.stringContaining('lack rules of this release'),
     })
     hub.execute(await hub.ok('admin'))
     expect(await policiesOf('quay-read')).toEqual(['plenum-quay-read', 'plenum-quay-read-trading'])

@@ -14,6 +14,7 @@ import {
   withoutLeftovers,
   withoutReadRole,
 } from '../../hub/index.ts'
+import { withoutIndexRules } from '../../hub/index-rules.ts'
 import { readPolicy, readRole, type VaultClient } from '../../vault/index.ts'
 import { listHubPolicies, unlessDenied } from '../apply/index.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
@@ -95,7 +96,8 @@ function isPolicyOrRole(address: string): address is Address {
 
 /**
  * Turns each change of a mount, auth method, policy or role into a blocked one, whatever the token may do. What the token
- * cannot read is blocked too. What only the role `read` needs is a warning, so that an upgrade stops no pipeline.
+ * cannot read is blocked too. What only the role `read` or the index needs is a warning, so that an upgrade stops no
+ * pipeline.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -112,13 +114,13 @@ export async function leaveToAdministrator(
   const stored = [...actual, ...optional.actual].filter(isSettings)
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
-  /** Whether the stored policy, without its leftovers, is the wanted one after `edit`. */
-  const isStoredAs = ({ action, address }: Change, edit = (text: string) => text): boolean => {
+  /** Whether the stored policy, without its leftovers, is the wanted one after `edit`. `both` is applied to each. */
+  const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
     const [one, there] = [wanted, stored].map(
       (all) => all.find((other) => other.address === address)?.settings['rules'],
     )
     if (action !== 'update' || typeof one !== 'string' || typeof there !== 'string') return false
-    return sameSettings({ rules: edit(one) }, { rules: withoutLeftovers(there) })
+    return sameSettings({ rules: both(edit(one)) }, { rules: both(withoutLeftovers(there)) })
   }
   const changes = [
     ...unseen.map(({ kind, address }): Change => ({ action: 'create', kind, address, cas: 0, fields: [] })),
@@ -127,13 +129,15 @@ export async function leaveToAdministrator(
   const upgrades = changes.filter((one) =>
     one.kind === 'policy' && one.action === 'create'
       ? isPolicyOfRole(open.hub, 'read', idOf(one.address))
-      : isStoredAs(one, (text) => withoutReadRole(open.hub, text)),
+      : [asItIs, (text: string) => withoutReadRole(open.hub, text)].some((edit) =>
+          isStoredAs(one, edit, withoutIndexRules),
+        ),
   )
   const needed = changes.filter((one) => !upgrades.includes(one))
   if (upgrades.length > 0 && needed.length === 0)
     warn(
       options.observer,
-      "Vault's policies do not include the role read, or people's access to shared entries, yet",
+      "Vault's policies lack rules of this release: for the role read, people's access to shared entries, or the web UI's index",
       ASK_ADMINISTRATOR,
       'apply-left-to-operator',
     )
@@ -156,6 +160,10 @@ export async function leaveToAdministrator(
     hidden: plan.hidden.filter((address) => !reported.has(address)),
     administrator: { changes, desired: wanted, stored },
   }
+}
+
+function asItIs(text: string): string {
+  return text
 }
 
 const BLOCKED: Readonly<Record<Change['action'], string>> = {

@@ -80,6 +80,7 @@ export class EntryReader {
             deleted: false,
             fields: this.#fingerprints(entry, read.data),
             changedAt: read.createdAt,
+            liveSince: read.createdAt,
           }
     const keptBy = await keepers.of(entry, found, located?.team)
     if (read.kind === 'found' && !isCopy(metadata)) sources.note(keptBy === undefined ? entry.path : path, read.data)
@@ -133,6 +134,7 @@ export class EntryReader {
       metadata,
       managed,
       changedAt: read.updatedAt,
+      liveSince: isGone || deleted ? undefined : newest?.createdAt,
       // An entry that an import or sync brought is not declared, and Airflow reads it all the same.
       expiresAt: secret?.kind === 'found' && isBroughtIn(metadata) ? secret.expiresAt : undefined,
       digest,

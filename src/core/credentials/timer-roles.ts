@@ -25,6 +25,7 @@ import {
 } from '../../hub/index.ts'
 import { layoutPolicies } from '../../hub/access.ts'
 import { confine, pendingRevocationsRule } from '../../hub/confinement.ts'
+import { indexRules } from '../../hub/index-rules.ts'
 import {
   CI_ON_ENTRIES,
   entryRules,
@@ -164,6 +165,7 @@ export function rotateRole(hub: Hub): TimerRole {
     { path: { below: `${mount}/data/${catalogFolder(hub.name)}` }, capabilities: ['read'], why: 'the applied rules' },
     { path: { below: `${mount}/metadata/${catalogFolder(hub.name)}` }, capabilities: ['list'], why: 'new projects' },
     ...layoutPolicies(hub).map((policy) => mayRead(`${POLICIES}/${policy}`, 'whether entries are being moved')),
+    ...[...new Set(rotated.map(({ project }) => project))].flatMap((project) => indexRules(hub, project)),
   ]
   const policy = policyText([`Rotates the entries of the hub ${hub.name}.`], rules)
   return { name, short: TIMER.rotate, settings: { ...roleSettings('sync', [name]) }, policy }

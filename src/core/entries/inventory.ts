@@ -27,21 +27,37 @@ export interface Survey {
   isListed(folder: string): boolean
 }
 
+interface Narrowing {
+  /** Only the folders of this project, without what other projects declare there. Default: the whole hub. */
+  readonly project?: string | undefined
+  /** What the caller knows already, by path. It saves the requests for single entries. */
+  readonly known?: ReadonlyMap<string, SecretVersions> | undefined
+}
+
+interface Surveying extends Reading, Pick<Narrowing, 'known'> {
+  readonly skipped: ReadonlySet<string>
+}
+
 /** Deleted entries are among them. @throws {CommandError | VaultError} */
 export async function readInventory(reading: Reading): Promise<Entry[]> {
   return (await surveyEntries(reading)).entries
 }
 
 /** The inventory, and what may be missing from it. @throws {CommandError | VaultError} */
-export async function surveyEntries(reading: Reading): Promise<Survey> {
-  const { hub } = reading
+export async function surveyEntries(given: Reading, { project, known }: Narrowing = {}): Promise<Survey> {
+  const { hub } = given
+  const skipped = new Set(hub.entries.flatMap((one) => ((project ?? one.project) === one.project ? [] : one.path)))
+  const reading = { ...given, known, skipped }
   const seen: Seen = new Map()
   const listed: string[] = []
   const isListed = (path: string): boolean => listed.some((folder) => path.startsWith(folder))
-  const folders = [
-    ...placesOf(hub).map(({ folder }) => folder),
-    ...hub.projects.flatMap(({ name }) => foldersOfProject(hub, name)),
-  ]
+  const folders =
+    project === undefined
+      ? [
+          ...placesOf(hub).map(({ folder }) => folder),
+          ...hub.projects.flatMap(({ name }) => foldersOfProject(hub, name)),
+        ]
+      : foldersOfProject(hub, project)
   let isPartial = false
   for (const folder of new Set(folders)) {
     if (isListed(folder)) continue
@@ -65,7 +81,7 @@ export async function surveyEntries(reading: Reading): Promise<Survey> {
     })
   const entries = [
     ...hub.entries
-      .filter(({ path }) => shown.has(path) || isListed(path))
+      .filter(({ path }) => !skipped.has(path) && (shown.has(path) || isListed(path)))
       .map((one) => declaredEntry(one, shown.get(one.path))),
     ...[...shown].flatMap(([path, stored]) =>
       stored === undefined || declared.has(path) ? [] : undeclaredEntry(hub, path, stored),
@@ -102,7 +118,7 @@ const NO_DETAILS: readonly string[] = [
   'vault-malformed-answer',
 ]
 
-async function readFolder(reading: Reading, folder: string): Promise<Seen> {
+async function readFolder(reading: Surveying, folder: string): Promise<Seen> {
   const { hub, client, signal } = reading
   try {
     const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
@@ -118,9 +134,11 @@ async function readFolder(reading: Reading, folder: string): Promise<Seen> {
   )
 }
 
-async function readEach({ hub, client, signal }: Reading, paths: readonly string[]): Promise<Seen> {
-  const read = await mapBounded(paths, client.pace, async (path) => {
-    const stored = await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal))
+async function readEach({ hub, client, signal, known, skipped }: Surveying, paths: readonly string[]): Promise<Seen> {
+  const wanted = paths.filter((path) => !skipped.has(path))
+  const read = await mapBounded(wanted, client.pace, async (path) => {
+    const stored =
+      known?.get(path) ?? (await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal)))
     return [path, stored] as const
   })
   return new Map(read)

@@ -5,12 +5,11 @@
  * so that the next apply finishes the change.
  */
 import { rightsOn } from '../apply/index.ts'
-import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE, vaultNameOf } from '../../hub/index.ts'
-import { WHOLE_HUB } from '../../hub/entry-index.ts'
+import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, VaultError } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { noteChanges, requireUnchanged } from '../store/index.ts'
+import { requireUnchanged } from '../store/index.ts'
 import { shown } from '../runtime/open-hub.ts'
 import { warnOfWrittenExpiry } from '../reconcile/expiry.ts'
 import { publishHub } from '../reconcile/publish.ts'
@@ -103,10 +102,6 @@ export async function propose(
       unfinished.push(error.message)
     }
   }
-  const list = { hub: hub.name, vaultName: entry.project === undefined ? WHOLE_HUB : vaultNameOf(hub, entry.project) }
-  await withStore(session, entry, (kv) =>
-    noteChanges(kv, list, [entry.path, ...(newPath === undefined ? [] : [newPath])]),
-  )
   if (said.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
   return { ...review, status: 'saved', version, unfinished }
 }

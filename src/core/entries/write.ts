@@ -11,6 +11,7 @@ import { isSameData } from '../../vault/kv-mount.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { authoredMount } from '../runtime/author.ts'
+import { addWritten } from '../runtime/written.ts'
 import {
   changedFields,
   type CopyChange,
@@ -67,7 +68,11 @@ export async function withStore<T>(
   work: (kv: KvMount, seen: KvState) => Promise<T>,
 ): Promise<T> {
   const { client, mount } = session
-  const kv = authoredMount(session, client, { patchesMarks: true })
+  // plenum.yaml does not have the project of an entry that is being added or renamed.
+  const onChange = (path: string): void => {
+    if (entry.copies?.includes(path) !== true) addWritten(client, path, entry.project)
+  }
+  const kv = authoredMount(session, client, { patchesMarks: true, onChange })
   try {
     return await work(kv, kvState(entry.path, entry.stored))
   } catch (error) {

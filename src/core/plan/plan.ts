@@ -81,6 +81,8 @@ export interface ActualEntry {
   readonly managed: boolean
   /** Unix milliseconds of the newest version. */
   readonly changedAt: number
+  /** When the newest version was written, in Unix milliseconds. Only if it was seen to be readable. */
+  readonly liveSince?: number | undefined
   /** Unix milliseconds at which `delete_version_after` deletes the newest version, or has deleted it. */
   readonly expiresAt?: number | undefined
   /** A fingerprint of all its data. Only where teams have folders: one address can then be at several paths. */

@@ -45,6 +45,8 @@ export interface ComparisonOptions extends ExecuteOptions, Pick<ConfinedOptions,
   readonly partial?: boolean
   /** Only this project is compared. `access` and `resolved` are of it alone. */
   readonly project?: string | undefined
+  /** Gets what Vault had, which the plan is made from. */
+  readonly onRead?: (actual: readonly Actual[]) => void
 }
 
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
@@ -88,6 +90,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       onProgress,
       signal,
     })
+    options.onRead?.(actual)
     const { occupied: found, actual: related } = separateTeams(desired, actual, overwrite)
     const occupied = partial ? [...found, ...(await occupiedByTheRest(hub, actual, options))] : found
     if (occupied.length > 0) desired = desiredState(hub.hub, withoutCopiesAt(hub.hub, access, occupied), resolved, key)

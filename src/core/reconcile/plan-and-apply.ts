@@ -1,5 +1,6 @@
 /**
- * Compares a hub with its Vault, or one project of it: `planHub` shows what would change, `applyHub` changes it.
+ * Compares a hub with its Vault, or one project of it: `planHub` shows what would change. `applyHub` in
+ * `features/lifecycle` changes it.
  */
 import {
   accessOf,
@@ -12,20 +13,17 @@ import {
 import type { OptionalPart } from '../admin/state.ts'
 import { withReadableSources } from '../apply/index.ts'
 import { addressOf, isEmptyPlan, type Plan } from '../plan/index.ts'
-import { executePlan } from './execute-plan.ts'
-import { type ApplyResult, NOTHING_DONE } from '../apply/result.ts'
+import type { ApplyResult } from '../apply/result.ts'
 import { compareWithVault, type ComparisonOptions } from './compare.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { resolveIncluded, withoutBrokenReferences } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
-import { warnOfOutdatedJobs } from '../schedule/outdated.ts'
-import { isComplete, publishAfter } from './publish.ts'
 import { warnOfEndings } from '../credentials/expiry-warnings.ts'
-import { type VaultWork, withVault } from '../runtime/with-vault.ts'
+import { withVault } from '../runtime/with-vault.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import { warnOfWrittenExpiry, withOneExpiryWarning } from './expiry.ts'
+import { warnOfWrittenExpiry } from './expiry.ts'
 
 export interface PlanHubOptions extends OperationOptions {
   /**
@@ -63,7 +61,7 @@ export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<P
   })
 }
 
-function resolvedOf(open: OpenHub, project: string | undefined): ResolvedEntry[] {
+export function resolvedOf(open: OpenHub, project: string | undefined): ResolvedEntry[] {
   if (project === undefined) return resolveIncluded(open)
   requireProject(open.hub, project)
   return resolveEntries(open, hubOfProject(open.hub, project).entries)
@@ -91,55 +89,10 @@ export async function wantedOf(
 /** Asks whether a plan may be carried out on this Vault. Only called if the plan changes something. */
 export type Approve = (plan: Plan, where: Pick<Endpoint, 'kind' | 'address'>) => Promise<boolean>
 
-export interface ApplyHubOptions extends PlanHubOptions {
-  readonly approve: Approve
-  /** Makes the client. Default: the operator's. */
-  readonly enter?: VaultWork<Applied>['enter']
-  /** Runs with the same login, if something was changed. */
-  readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
-  /** Runs last with the same login, unless the plan was declined or failed. It gets the hub as it was applied. */
-  readonly afterApply?: (session: OpenHub & OperationOptions & AtServer) => Promise<void>
-}
-
-interface AtServer {
-  readonly endpoint: Endpoint
-  readonly client: VaultClient
-  readonly mount: string
-}
-
 export interface Applied {
   readonly plan: Plan
   /** Undefined when the plan was not approved. */
   readonly applied: ApplyResult | undefined
-}
-
-/** Reports the plan, asks, and carries it out. @throws {HubReferenceError | CommandError | VaultError} */
-export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise<Applied> {
-  const { overwrite = false, atOnce, handOver, project, signal, approve } = options
-  const observer = withOneExpiryWarning(options.observer)
-  const resolved = resolvedOf(open, project)
-  return withVault({
-    hub: open,
-    observer,
-    signal,
-    needsStore: 'unless-new',
-    enter: options.enter,
-    async work(endpoint, client) {
-      const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
-      const plan = await compareWithVault(hub, { ...wanted, client, overwrite, atOnce, handOver })
-      observer.tell({ kind: 'planned', plan })
-      const isIdle = plan.changes.length === 0
-      if (!isIdle && !(await approve(plan, endpoint))) return { plan, applied: undefined }
-      const applied = isIdle ? NOTHING_DONE : await executePlan(hub, plan, { ...wanted, client })
-      await publishAfter(hub.hub, plan, applied, { ...wanted, target: hub.target, isApplied: true })
-      warnOfOutdatedJobs(open, endpoint, observer)
-      await warnOfNewExpiry(hub, applied, { ...wanted, client })
-      if (applied.done.length > 0 && !signal.aborted) await options.afterChanges?.(endpoint, client)
-      if (isComplete(plan, applied, signal))
-        await options.afterApply?.({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount })
-      return { plan, applied }
-    },
-  })
 }
 
 /** After a failure Vault may be unavailable, and the report must not wait for it. */

@@ -13,6 +13,7 @@ import {
   withoutReadRole,
   withoutSharedSources,
 } from '../../hub/index.ts'
+import { withoutIndexRules } from '../../hub/index-rules.ts'
 import { type Actual, idOf, type Plan } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
@@ -77,7 +78,8 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
 
 /**
  * Takes a policy out of a plan where this token may not write it, and it only lacks rules of a newer release: any
- * further rules of CI and operator, those for revoked values or the role `read`, or those for shared entries that a team copies from.
+ * further rules of CI and operator, those for revoked values, the index or the role `read`, or those for shared entries that
+ * a team copies from.
  */
 export async function withoutOperatorsPart(
   hub: Hub,
@@ -87,11 +89,13 @@ export async function withoutOperatorsPart(
 ): Promise<Plan> {
   const names = ['ci', 'operator'].map((role) => `${namePrefix(hub)}${role}`)
   const grown = plan.changes.filter(({ kind, address }) => {
-    const wanted = kind === 'policy' ? access.policies.get(idOf(address)) : undefined
-    if (wanted === undefined) return false
+    const whole = kind === 'policy' ? access.policies.get(idOf(address)) : undefined
+    if (whole === undefined) return false
     const there = actual.find((one) => one.address === address)
-    const rules = there?.kind === 'policy' ? there.settings['rules'] : undefined
-    if (typeof rules !== 'string') return false
+    const stored = there?.kind === 'policy' ? there.settings['rules'] : undefined
+    if (typeof stored !== 'string') return false
+    const [wanted, rules] = [withoutIndexRules(whole), withoutIndexRules(stored)]
+    if (wanted === rules) return true
     const older = withoutRevokedRules(wanted)
     if (!names.includes(idOf(address))) {
       const { rest, hasOriginals } = withoutSharedSources(hub, rules)

@@ -9,17 +9,22 @@ import { kvMount, type KvMountOptions, type Recording } from '../../vault/kv2-mo
 import { locate, placesOf } from '../apply/locate.ts'
 import { holderOf } from './identity.ts'
 import type { OpenHub } from './open-hub.ts'
+import { addWritten } from './written.ts'
 
 const tokens = new WeakMap<VaultClient, Promise<TokenInfo | undefined>>()
 
 /** The hub's KV mount, for writes that are to have change records. */
 export function authoredMount(hub: OpenHub, client: VaultClient, options: KvMountOptions = {}): KvMount {
-  return kvMount(client, hub.hub.vault.mount, { ...options, ...recordingOf(hub, client) })
+  return kvMount(client, hub.hub.vault.mount, { ...recordingOf(hub, client), ...options })
 }
 
 export function recordingOf(hub: OpenHub, client: VaultClient): Recording {
   const places = placesOf(hub.hub)
-  return { author: authorOf(hub, client), isConnection: (path) => locate(places, path)?.kind === 'connection' }
+  return {
+    author: authorOf(hub, client),
+    isConnection: (path) => locate(places, path)?.kind === 'connection',
+    onChange: (path) => addWritten(client, path),
+  }
 }
 
 /** Looks the token up on the first call, and once for each client. */

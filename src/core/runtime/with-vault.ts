@@ -17,6 +17,7 @@ import { checkStore, findMissingStore } from './missing-store.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { asTemporary } from './temporary-server.ts'
 import { inTurn, isOthersTurn } from './turn.ts'
+import { noteWritten } from './written.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 export interface VaultWork<T> {
@@ -68,20 +69,29 @@ async function onStarted<T>(options: VaultWork<T>): Promise<T> {
   try {
     return await embedded.asRoot(async (client) => {
       await options.prepare?.(client)
-      return options.work(embedded.endpoint, client)
+      return doWork(options, embedded.endpoint, client)
     })
   } finally {
     await embedded.close()
   }
 }
 
-async function onRunning<T>({ hub, as, enter, work, env, observer }: VaultWork<T>): Promise<T> {
+async function onRunning<T>(options: VaultWork<T>): Promise<T> {
+  const { hub, as, enter, env, observer } = options
   const endpoint = await endpointOf(hub, env)
   const client = enter?.(endpoint) ?? connect(hub, { as: as ?? 'operator', endpoint, env })
   return withClient(client, async () => {
     await checkNamespace(hub, endpoint, client, observer)
-    return work(endpoint, client)
+    return doWork(options, endpoint, client)
   })
+}
+
+async function doWork<T>({ hub, work }: VaultWork<T>, endpoint: Endpoint, client: VaultClient): Promise<T> {
+  try {
+    return await work(endpoint, client)
+  } finally {
+    await noteWritten(hub.hub, client)
+  }
 }
 
 /** In a pipeline that forgets `-e`, the work would succeed on a new, empty store that nobody reads. */

@@ -3,8 +3,8 @@ import { brokenReference, referenceUses } from '../../hub/index.ts'
 import { variablesOf } from './model/files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type Applied, applyHub } from '../../core/reconcile/plan-and-apply.ts'
-import { publishIndexes } from '../publish/index.ts'
+import type { Applied } from '../../core/reconcile/plan-and-apply.ts'
+import { applyHub } from '../lifecycle/index.ts'
 import { requireNewest } from './repository.ts'
 import { jobBranch } from './runner.ts'
 import { type JobOptions, signedIn } from './sign-in.ts'
@@ -15,14 +15,7 @@ export async function applyMerged(open: OpenHub, options: JobOptions): Promise<A
   const hub = withVariablesChecked(open, project)
   return signedIn(hub, 'apply', options, (enter) => {
     requireNewest(hub, jobBranch(hub.env))
-    return applyHub(hub, {
-      project,
-      observer,
-      signal,
-      enter,
-      approve: () => Promise.resolve(true),
-      afterApply: (session) => publishIndexes(session, project),
-    })
+    return applyHub(hub, { project, observer, signal, enter, approve: () => Promise.resolve(true) })
   })
 }
 

@@ -27,7 +27,8 @@ import { withValuesAsWarnings } from '../../core/verify/index.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type Approve, wantedOf } from '../../core/reconcile/plan-and-apply.ts'
-import { publishIndexes } from '../publish/index.ts'
+import { noteWritten } from '../../core/runtime/written.ts'
+import { planReads, publishIndexes } from '../publish/index.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]
@@ -50,13 +51,24 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   const observer = withOneExpiryWarning(options.observer)
   await checkNamespace(open, endpoint, client, observer)
   const { hub, access, resolved } = await wantedOf(open, { resolved: options.resolved, client, observer, signal })
-  const whole = await compareWithVault(hub, { access, resolved, client, overwrite, atOnce, observer, signal })
+  const reads = planReads()
+  const whole = await compareWithVault(hub, {
+    access,
+    resolved,
+    client,
+    overwrite,
+    atOnce,
+    observer,
+    signal,
+    onRead: reads.keep,
+  })
   const kept = new Set(options.keepsEntries === true ? whole.changes.filter(deletesEntry) : [])
   const plan = { ...whole, changes: whole.changes.filter((change) => !kept.has(change)) }
   const idle = plan.changes.length === 0
   // The embedded server is this person's own, so `up` changes it without a question.
   if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
   const apply = idle ? NOTHING_DONE : await executePlan(hub, plan, { access, resolved, client, observer, signal })
+  await noteWritten(hub.hub, client)
   if (signal.aborted) throw interrupted(apply)
   await publishAfter(hub.hub, plan, apply, { client, target: hub.target, observer, signal, isApplied: kept.size === 0 })
   warnOfOutdatedJobs(hub, endpoint, observer)
@@ -68,7 +80,10 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   await warnOfEndings(hub, access, endpoint.storeId, observer)
   const verify = withValuesAsWarnings(await verifyWithCredentials(hub, { access, endpoint, observer, signal }))
   if (options.skipsIndex !== true && isComplete(plan, apply, signal))
-    await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount })
+    await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }, undefined, {
+      ...reads,
+      plan,
+    })
   const { message: text, hint } = UNFINISHED_RESTORE
   const to = airflowCredentialsDir(hub)
   const from = shown(dirname(hub.run.credentials(hub.environment, 'airflow').folder))

@@ -24,6 +24,7 @@ import { kvState } from '../../vault/kv2-mount.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireAllowedReferences } from '../../core/reconcile/new-references.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
+import { publishIndexes } from '../publish/index.ts'
 import { copyEntry } from './copy-entry.ts'
 import { planEntry, type PlannedEntry, type PromotionStep } from './plan-entry.ts'
 import { addressOfEntry, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
@@ -108,6 +109,7 @@ async function between(from: Side, to: Side, options: PromoteOptions): Promise<P
   // This comes before the entries, because a second run that finds none due writes nothing.
   if (ids.length === 0) await publishHub(to.hub, { ...to, project })
   const result = await copyAll(work, from.environment, to)
+  if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
   return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
 }
 

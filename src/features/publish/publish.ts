@@ -1,86 +1,120 @@
 /**
  * Publishes each project's index after an apply, for the web UI and the page in Airflow. Like the catalog it is no part
- * of a plan, and a token that may not write it fails nothing.
+ * of a plan.
+ *
+ * Invariant: a row without `newest` says that Vault has no value. So an entry that the token may not see gets no row, and a
+ * project whose folders it may not list keeps its earlier index.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { unlessDenied } from '../../core/apply/index.ts'
+import { locate, placesOf, unlessDenied } from '../../core/apply/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { surveyEntries } from '../../core/entries/inventory.ts'
-import { WHOLE_HUB } from '../../hub/entry-index.ts'
-import { foldersOfProject, newIdsOf, projectsLeftOut, vaultNameOf } from '../../hub/index.ts'
-import { newestOf, rotationIn } from './rows.ts'
-import { readIndex, type WholeIndex, writeIndex } from './stored.ts'
-import { findUses, type UsesOf } from './uses.ts'
+import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
+import {
+  mayPublish,
+  newestOf,
+  orWarn,
+  readChangeList,
+  readIndex,
+  updateIndex,
+  type WholeIndex,
+} from '../../core/entry-index/index.ts'
+import { noteWritten } from '../../core/runtime/written.ts'
+import { type IndexedEntry, WHOLE_HUB } from '../../hub/entry-index.ts'
+import { foldersOfProject, type Hub, projectNamed, projectsLeftOut, teamFolders, vaultNameOf } from '../../hub/index.ts'
+import { projectByPrefix } from '../../hub/people-policies.ts'
+import { type Planned, reusableReads } from './reuse.ts'
+import type { Usage } from './uses.ts'
 
-/** An index that differs only in its times is written again after this long, so that the age shown stays close. */
-const REFRESH_MS = 600_000
+/**
+ * Without `project`, those of the whole hub. It skips an index that the token may not write, and never throws: a failure is a
+ * warning.
+ */
+export async function publishIndexes(session: Session, project?: string, planned?: Planned): Promise<void> {
+  await orWarn(session, 'the index of entries', () => publish(session, project, planned))
+}
 
-/** Without `project`, those of the whole hub. @throws {CommandError | VaultError} */
-export async function publishIndexes(session: Session, project?: string): Promise<void> {
+async function publish(session: Session, project: string | undefined, planned: Planned | undefined): Promise<void> {
   const { hub, client } = session
-  const leftOut = projectsLeftOut(hub)
-  const projects = project === undefined ? [...hub.projects.map(({ name }) => name), undefined] : [project]
-  const targets = await mapBounded(projects, client.pace, async (name) => {
-    if (name !== undefined && leftOut.has(name)) return []
-    const vaultName = name === undefined ? WHOLE_HUB : vaultNameOf(hub, name)
-    const stored = await unlessDenied(() => readIndex(session, vaultName))
-    return stored === 'hidden' ? [] : [{ name, vaultName, ...stored }]
-  })
-  if (targets.flat().length === 0) return
-  const at = Date.now()
-  const survey = await surveyEntries(session)
-  const prefixes = hub.teams === 'apart' ? [] : hub.projects.map(({ name }) => ({ name, prefix: newIdsOf(hub, name) }))
-  // A project's people may open an id with its prefix, and can find it only in their own index.
-  const byProject = groupBy(
-    survey.entries,
-    ({ project, kind, id }) =>
-      project ?? prefixes.find(({ prefix }) => kind !== 'secret' && prefix && id.startsWith(prefix))?.name,
-  )
-  const usesOf = await findUses(session)
-  for (const { name, vaultName, index: before, changes } of targets.flat()) {
-    const folders = name === undefined || hub.teams !== 'apart' ? [] : foldersOfProject(hub, name)
-    const index: WholeIndex = {
+  await noteWritten(hub, client)
+  const targets = await readTargets(session, project)
+  if (targets.length === 0) return
+  const at = planned?.at ?? Date.now()
+  const known = planned && reusableReads(hub, planned, targets)
+  const survey = await surveyEntries(session, { project, known })
+  const usage = await orWarn(session, 'DAG usage', async () => (await import('./uses.ts')).findUses(session))
+  const { entries, copies } = byProject(hub, survey)
+  await mapBounded(targets, client.pace, async ({ name, what, stored, changesSeen }) => {
+    const folders = name === undefined ? placesOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, name)
+    if (!folders.every((folder) => survey.isListed(folder))) return
+    const make = async (before: WholeIndex | undefined): Promise<WholeIndex> => ({
       format: 1,
       project: name ?? null,
       owner: hub.projects.find((one) => one.name === name)?.owner ?? null,
       at,
-      changesSeen: changes,
-      usesAt: usesOf === undefined ? (before?.usesAt ?? null) : at,
-      entries: await rowsOf(session, byProject.get(name) ?? [], { before, usesOf, at }),
-      copies: survey.copies.filter((path) => folders.some((folder) => path.startsWith(`${folder}/`))),
-    }
-    const isCurrent = before !== undefined && Math.abs(at - before.at) < REFRESH_MS && isSame(before, index)
-    if (!isCurrent) await unlessDenied(() => writeIndex(session, vaultName, index))
-  }
-}
-
-function rowsOf(
-  session: Session,
-  entries: readonly Entry[],
-  { before, usesOf, at }: { before: WholeIndex | undefined; usesOf: UsesOf | undefined; at: number },
-): Promise<WholeIndex['entries']> {
-  const earlier = new Map(before?.entries.map((row) => [row.path, row]))
-  return mapBounded(entries, session.client.pace, async (entry) => {
-    const { kind, id, path } = entry
-    const row = earlier.get(path)
-    const uses = usesOf === undefined ? row?.uses : usesOf(entry)
-    return {
-      kind,
-      id,
-      path,
-      newest: await newestOf(session, entry, row?.newest),
-      rotation: await rotationIn(session, entry, row?.rotation, at),
-      uses: uses?.length === 0 ? undefined : uses,
-    }
+      changesSeen,
+      usesAt: usage === undefined ? (before?.usesAt ?? null) : at,
+      unreadFiles: (usage ?? before)?.unreadFiles || undefined,
+      entries: await rowsOf(session, entries.get(name) ?? [], before, usage),
+      copies: copies.get(name)?.sort() ?? [],
+    })
+    await orWarn(session, what, () => unlessDenied(() => updateIndex(session, stored, make)))
   })
 }
 
-function isSame(a: WholeIndex, b: WholeIndex): boolean {
-  const text = (index: WholeIndex): string =>
-    JSON.stringify({ ...index, at: 0, usesAt: index.usesAt !== null }, (key, value: unknown) =>
-      key === 'checkedAt' ? 0 : value,
-    )
-  return text(a) === text(b)
+/** The change lists are read before the entries, so that a reader requests again whatever changes meanwhile. */
+async function readTargets(session: Session, project: string | undefined) {
+  const { hub, client } = session
+  const leftOut = projectsLeftOut(hub)
+  const projects = project === undefined ? [...hub.projects.map(({ name }) => name), undefined] : [project]
+  const names = new Map(
+    projects
+      .filter((name) => name === undefined || !leftOut.has(name))
+      .map((name) => [name === undefined ? WHOLE_HUB : vaultNameOf(hub, name), name]),
+  )
+  const targets = await mapBounded(await mayPublish(session, [...names.keys()]), client.pace, async (vaultName) => {
+    const name = names.get(vaultName)
+    const what = name === undefined ? 'the index of entries without a project' : `the index of project ${name}`
+    const read = async () => {
+      const { version: changesSeen, changed } = await readChangeList(session, vaultName)
+      const stored = await readIndex(session, vaultName)
+      return { name, what, changesSeen, changed, stored, index: stored.index }
+    }
+    return orWarn(session, what, () => unlessDenied(read))
+  })
+  return targets.filter((one) => typeof one === 'object')
+}
+
+/** `undefined` stands for no project. An undeclared entry belongs to one by its folder, its mark, or the start of its id. */
+function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
+  const unseen = new Set(hidden)
+  const seen = entries.filter(({ path }) => !unseen.has(path))
+  const byPrefix = projectByPrefix(hub)
+  const places = placesOf(hub, teamFolders(hub))
+  return {
+    entries: groupBy(seen, ({ project, kind, id }) => project ?? (kind === 'secret' ? undefined : byPrefix(id))),
+    copies: groupBy(copies, (path) => projectNamed(hub, locate(places, path)?.team)),
+  }
+}
+
+/** Without DAG code, the rows keep their earlier uses. */
+function rowsOf(
+  session: Session,
+  entries: readonly Entry[],
+  before: WholeIndex | undefined,
+  usage: Usage | undefined,
+): Promise<IndexedEntry[]> {
+  const earlier = new Map(before?.entries.map((row) => [row.path, row]))
+  const sorted = entries.toSorted((a, b) => (a.path < b.path ? -1 : 1))
+  return mapBounded(sorted, session.client.pace, async (entry) => {
+    const { kind, id, path, declared } = entry
+    const row = earlier.get(path)
+    const { uses, useTotals } = usage?.of(entry) ?? row ?? {}
+    const newest = await newestOf(session, entry, row?.newest)
+    // A hub without rules need not load the database drivers.
+    const rotation =
+      declared?.rotate && (await (await import('../rotate/index.ts')).indexedRotation(session, entry, row))
+    return { kind, id, path, newest, rotation, uses, useTotals }
+  })
 }

@@ -12,6 +12,7 @@ import { rotationOf } from './list.ts'
 import { loginStateOf, mayLockAccount, recordLogin } from './login.ts'
 import { BlockedError, type Expiry, ProviderError, RejectedError } from './model/rotator.ts'
 import type { LoginCheck } from './outcome.ts'
+import { publishRotations } from './publish.ts'
 import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
 
 export interface CheckOptions extends EntryOptions {
@@ -34,7 +35,8 @@ interface How extends Pick<CheckOptions, 'names' | 'tested'> {
 /** An entry that cannot be tested does not stop the others. @throws {CommandError} for a name without a rule */
 export async function checkRotatedEntries(session: Session, how: How = {}): Promise<LoginCheck[]> {
   const checks: LoginCheck[] = []
-  for (const { declared, rule } of await chosen(session, how.names)) {
+  const entries = await chosen(session, how.names)
+  for (const { declared, rule } of entries) {
     const { kind, id, project } = declared
     const result = await checkOne(session, declared, rule, how).catch((error: unknown) => {
       session.signal.throwIfAborted()
@@ -42,15 +44,23 @@ export async function checkRotatedEntries(session: Session, how: How = {}): Prom
     })
     checks.push({ kind, id, project, by: rule.by, ...result })
   }
+  // The timer's run publishes all entries at its end.
+  if (how.isRoutine !== true)
+    await publishRotations(
+      session,
+      entries.map(({ declared }) => declared),
+    )
   return checks
 }
 
 /** Marks entries as untested without contacting a provider. The monitor reports them until a check passes. */
 export async function markUntested(session: Session, names?: readonly string[]): Promise<void> {
-  await mapBounded(await chosen(session, names), session.client.pace, async ({ declared }) => {
+  const entries = (await chosen(session, names)).map(({ declared }) => declared)
+  await mapBounded(entries, session.client.pace, async (declared) => {
     const stored = await readSecretVersions(session.client, session.mount, declared.path, session.signal)
     if (isLive(stored)) await recordLogin(session, declaredEntry(declared, stored), 'untested')
   })
+  await publishRotations(session, entries)
 }
 
 /** Whether somebody has to act on this result. */

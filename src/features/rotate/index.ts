@@ -1,7 +1,8 @@
 /** What other features use of `rotate`. */
 export { checkRotatedEntries, markUntested, expiringFix, needsAction, staleFix, untestedFix } from './check.ts'
 export { Journal } from './journal.ts'
-export { orphanFix, rotationOf, rotationsIn } from './list.ts'
+export { orphanFix, rotationsIn } from './list.ts'
 export type { LoginCheck, Rotation } from './outcome.ts'
+export { indexedRotation } from './publish.ts'
 export { rotateEntry } from './rotate.ts'
 export { warnOfSharedUsers } from './timer.ts'

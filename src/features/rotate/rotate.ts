@@ -9,12 +9,14 @@ import { usesOwnRole } from '../../core/runtime/connect.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { CRON_JOB_VARIABLE } from '../../hub/job-account.ts'
+import { VaultError } from '../../vault/index.ts'
 import { outdatedRules } from './applied-rules.ts'
 import { Journal } from './journal.ts'
 import { checkRotatedEntries, needsAction } from './check.ts'
 import { orphansIn, rotationOf } from './list.ts'
 import { mayLockAccount, recordLogin } from './login.ts'
 import type { LoginCheck, Rotated, RotateOptions, Rotation } from './outcome.ts'
+import { publishRotations } from './publish.ts'
 import { type Halt, Stages } from './stages.ts'
 import { readSubject, type Subject, testAtProvider } from './subject.ts'
 import { BlockedError, ProviderError, UnchangedError } from './model/rotator.ts'
@@ -28,7 +30,24 @@ const DECLINED: Halt = { status: 'declined', notes: [] }
 
 /** Goes on with the entry's open rotation, or begins one. @throws {CommandError | VaultError} */
 export function rotateEntry(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
-  return inSession(hub, options, 'change', (session) => rotateIn(session, name, options))
+  return inSession(hub, options, 'change', (session) =>
+    publishing(session, name, () => rotateIn(session, name, options)),
+  )
+}
+
+/** A rotation that failed has a state too. */
+async function publishing(session: Session, name: string, work: () => Promise<Rotated>): Promise<Rotated> {
+  const { kind, id } = parseName(name)
+  const named = session.hub.entries.filter((one) => one.id === id && one.kind === (kind ?? one.kind))
+  let isReachable = true
+  try {
+    return await work()
+  } catch (error) {
+    isReachable = !(error instanceof VaultError) || error.code === 'vault-denied'
+    throw error
+  } finally {
+    if (isReachable) await publishRotations(session, named)
+  }
 }
 
 function rotateIn(session: Session, name: string, options: RotateOptions): Promise<Rotated> {
@@ -99,12 +118,15 @@ async function rotateDueIn(session: Session, options: RotateOptions): Promise<Ro
   if (outdated !== undefined) errors.push(outdated)
   const isStuck = rotations.some(({ status, isDue }) => status === 'needs-person' || (status !== 'rotated' && isDue))
   const checks = await checkRotatedEntries(session, { names: toTest, isRoutine: true })
+  await publishRotations(session, session.hub.entries)
   return { rotations, errors, checks, needsAttention: isStuck || errors.length > 0 || checks.some(needsAction) }
 }
 
 /** Gives an open rotation up, if the provider accepts what the entry holds. @throws {CommandError | VaultError} */
 export function abandonRotation(hub: OpenHub, name: string, options: RotateOptions): Promise<Rotated> {
-  return inSession(hub, options, 'change', (session) => abandonIn(session, name, options))
+  return inSession(hub, options, 'change', (session) =>
+    publishing(session, name, () => abandonIn(session, name, options)),
+  )
 }
 
 /** Without a rule, nothing can be tested. */

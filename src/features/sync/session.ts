@@ -8,6 +8,7 @@
 import { randomBytes } from 'node:crypto'
 import { Fernet } from '../../airflow/index.ts'
 import { authoredMount, recordingOf } from '../../core/runtime/author.ts'
+import { noteWritten } from '../../core/runtime/written.ts'
 import { syncCopies } from '../../core/store/index.ts'
 import { classifyName } from '../../airflow/detect/index.ts'
 import { type Hub, HubReferenceError, ownFolder } from '../../hub/index.ts'
@@ -91,15 +92,23 @@ export class Session {
     const { teams } = this.#hub
     this.#reloadHub()
     if ((teams ?? this.#hub.teams) !== undefined) await requireLayoutApplied(this.#hub, client, signal)
-    return (await this.#opened()).full()
+    return this.#pass((passes) => passes.full())
   }
 
   async changes(withTroubles: boolean): Promise<PassResult> {
-    return (await this.#opened()).changes(withTroubles)
+    return this.#pass((passes) => passes.changes(withTroubles))
   }
 
   async close(): Promise<void> {
     await this.#database?.close()
+  }
+
+  async #pass(run: (passes: Passes) => Promise<PassResult>): Promise<PassResult> {
+    try {
+      return await run(await this.#opened())
+    } finally {
+      await noteWritten(this.#hub, this.#options.client)
+    }
   }
 
   async #opened(): Promise<Passes> {

@@ -12,6 +12,7 @@ import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import { addWritten } from '../../core/runtime/written.ts'
 import { SyncedObjects } from './objects.ts'
 import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
 
@@ -55,6 +56,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       if (!(await approve(found))) return { ...found, isDone: false }
       await undeleteAll(hub, endpoint, client, found.chosen, signal)
       const restored = found.chosen.flat().flatMap(({ address }) => objects.placeOf(address) ?? [])
+      for (const { path } of restored) addWritten(client, path)
       const kv = authoredMount(hub, client)
       const left = await mapBounded(restored, client.pace, (one) => syncCopies(kv, hub.hub.name, one))
       for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')

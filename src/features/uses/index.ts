@@ -1,2 +1,2 @@
 /** What other features use of `uses`. */
-export { joinUses } from './join.ts'
+export { joinUses, mayBe, type Needed } from './join.ts'

@@ -63,6 +63,11 @@ export function joinUses(all: readonly Use[], known: Known): Needed[] {
     })
 }
 
+/** Whether an id that is built at run time may be this one. One without any fixed word says nothing. */
+export function mayBe(pattern: string, id: string): boolean {
+  return pattern.includes('*') && /[^\W_]/.test(pattern) && matchesText(pattern, id)
+}
+
 /** `Variable.update` needs the variable, and `Variable.delete` makes none. */
 function isCreation({ how, by }: Use): boolean {
   return how === 'written' && !/^Variable\.(?:update|delete)$/.test(by)

@@ -4,7 +4,6 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { gatherFacts, hasAirflow, projectFiles } from '../doctor/index.ts'
 import { assembleData } from '../../hub/index.ts'
 import { duplicatesOf } from '../../sources/read/duplicates.ts'
-import { matchesText } from '../../sources/read/patterns.ts'
 import { fingerprintKey, visible } from '../../base/sensitive/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { readContent } from '../../core/entries/content.ts'
@@ -14,7 +13,7 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
-import { type Defined, joinUses, type Needed } from './join.ts'
+import { type Defined, joinUses, mayBe, type Needed } from './join.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { denied } from '../../core/entries/refusals.ts'
 
@@ -118,9 +117,7 @@ async function sameValues(session: Session, entries: readonly Entry[]): Promise<
 function narrowed(report: UsesReport, name: string): UsesReport {
   const { kind, id } = parseName(name)
   const entries = report.entries.filter(
-    (one) =>
-      (kind ?? one.kind) === one.kind &&
-      (one.id === id || (one.id.includes('*') && /[^\W_]/.test(one.id) && matchesText(one.id, id))),
+    (one) => (kind ?? one.kind) === one.kind && (one.id === id || mayBe(one.id, id)),
   )
   if (entries.length === 0) {
     const nearest = nearestWord(

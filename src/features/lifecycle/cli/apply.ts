@@ -1,11 +1,10 @@
 /** `plenum apply`: shows the plan, asks, carries it out and reports the result. */
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
-import { applyHub } from '../../../core/reconcile/plan-and-apply.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { reportApplied, mayApply } from '../../../terminal/apply-report.ts'
-import { publishIndexes } from '../../publish/index.ts'
+import { applyHub } from '../apply.ts'
 import type { ApplyFlags } from './options.ts'
 
 export async function apply(options: ApplyFlags, screen: Screen): Promise<number> {
@@ -20,7 +19,6 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       approve: (plan, where) => mayApply(where, plan, options, screen),
       observer: showingPlans(screen, all),
       signal,
-      afterApply: (session) => publishIndexes(session, project),
       async afterChanges(endpoint, client) {
         // A project's own login may not read the entries of others.
         if (project !== undefined || !hub.hub.entries.some(({ rotate }) => rotate !== undefined)) return

@@ -85,6 +85,7 @@ export function vaultOf(
     },
     async deleteVersion(path, version) {
       await deleteSecretVersion(client, mount, path, version, signal)
+      recording?.onChange?.(path)
       return (await withDeletionRecord(kv, path, version))?.unsaved ?? {}
     },
   }

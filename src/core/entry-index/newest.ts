@@ -1,0 +1,70 @@
+/** Describes the newest version of an entry for the index. */
+import type { ChangeRecord } from '../../hub/change-records.ts'
+import { readSummaryRecord, summarize } from '../../hub/connection-summary.ts'
+import type { IndexedVersion } from '../../hub/entry-index.ts'
+import { isMarked, isMarkedFor } from '../../hub/index.ts'
+import { readSecret } from '../../vault/index.ts'
+import { stateOf } from '../../vault/kv2-history.ts'
+import { unlessDenied } from '../apply/index.ts'
+import { lossOf } from '../entries/content.ts'
+import { type Entry, expiresAt, isInSync } from '../entries/entry.ts'
+import type { Session } from '../entries/find.ts'
+import { traceOfNewest } from '../entries/writers.ts'
+
+/**
+ * Reads the value only if neither its writer nor an earlier index has described it, so at most once for each version, and
+ * never that of another hub. @throws {VaultError}
+ */
+export async function newestOf(
+  { hub, client, mount, signal }: Session,
+  entry: Entry,
+  before: IndexedVersion | undefined,
+): Promise<IndexedVersion | undefined> {
+  const { kind, path, stored, declared } = entry
+  const newest = stored?.versions.at(-1)
+  if (stored === undefined || newest === undefined) return undefined
+  const { version, createdAt: at } = newest
+  const marks = stored.customMetadata
+  const { actor: by, record } = traceOfNewest(stored)
+  const state = stateOf(newest)
+  const known = before?.version === version && before.at === at ? before : undefined
+  const row: IndexedVersion = {
+    version,
+    at,
+    state: state === 'kept' ? 'there' : state,
+    expiresAt: expiresAt(stored),
+    by,
+    record: record && shortRecord(record, version),
+    isMarked: isInSync(stored),
+    connection: readSummaryRecord(marks, { version, at }) ?? known?.connection,
+    // A plan refuses what Airflow cannot use.
+    loss: known?.loss ?? (kind === 'secret' || (isInSync(stored) && declared?.external === false) ? null : known?.loss),
+  }
+  // A connection that Airflow cannot read may have no summary.
+  const lacksSummary = kind === 'connection' && row.connection === undefined && typeof row.loss !== 'string'
+  const isDue = lacksSummary || (row.loss === undefined && !row.isMarked)
+  if (state !== 'kept' || !isDue || (isMarked(marks) && !isMarkedFor(marks, hub.name))) return row
+  const read = await unlessDenied(() => readSecret(client, mount, path, { version, signal }))
+  if (read === 'hidden' || read.kind !== 'found') return row
+  const connection = kind === 'connection' ? summarize(read.data) : undefined
+  const loss = lossOf(hub, entry, { data: read.data, fields: new Map() })
+  return { ...row, connection, loss: loss === undefined ? null : withoutKeyNames(loss) }
+}
+
+/** Field names are most of a record. No list shows those of an origin, or of a first version, which has all fields. */
+function shortRecord({ origin, ...record }: ChangeRecord, version: number): ChangeRecord {
+  return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }
+}
+
+function withoutFields<T extends ChangeRecord>({
+  fields: _,
+  moreFields: __,
+  ...rest
+}: T): Omit<T, 'fields' | 'moreFields'> {
+  return rest
+}
+
+/** A value that was pasted in the wrong place may have become a key. */
+function withoutKeyNames(loss: string): string {
+  return loss.startsWith('it has the key ') ? 'it has a key that no connection has' : loss
+}

@@ -1,0 +1,68 @@
+/** Validates a stored part of an index, which a team's pipeline may have written. Unknown keys are dropped. Pure. */
+import { z } from 'zod'
+import { parseRecord } from '../../base/json/record.ts'
+import { checkedSummary } from '../../hub/connection-summary.ts'
+import type { EntryIndex } from '../../hub/entry-index.ts'
+import { MAX_PARTS } from '../apply/applied-catalog.ts'
+
+/** Small enough for a `Date`. */
+const whole = z.int().min(0).max(8e15)
+const text = z.string().max(4096)
+
+const VERSION = z.object({
+  version: whole,
+  at: whole,
+  state: z.enum(['there', 'deleted', 'destroyed']),
+  expiresAt: whole.optional(),
+  by: text.optional(),
+  record: z.record(z.string(), z.unknown()).optional(),
+  isMarked: z.boolean(),
+  connection: z.record(z.string(), z.unknown()).transform(checkedSummary).optional(),
+  loss: text.nullish(),
+})
+
+const ROTATION = z.object({
+  by: z.enum(['postgres', 'mysql', 'generate', 'command', 'hand']),
+  field: text,
+  everyMs: whole.optional(),
+  state: z
+    .object({
+      checkedAt: whole,
+      rotatedAt: whole.nullable(),
+      dueAt: whole.nullable(),
+      stage: text.nullable(),
+      isStopped: z.boolean(),
+      login: z.enum(['works', 'expiring', 'stale', 'untested']).nullable(),
+    })
+    .optional(),
+})
+
+const ENTRY = z.object({
+  kind: z.enum(['connection', 'variable', 'secret']),
+  id: text,
+  path: text,
+  newest: VERSION.optional(),
+  rotation: ROTATION.optional(),
+  uses: z
+    .array(z.object({ file: text, line: whole, dags: z.array(text), isPossible: z.literal(true).optional() }))
+    .optional(),
+  useTotals: z.object({ uses: whole, dags: whole, possibleDags: whole }).optional(),
+})
+
+const PART = z.object({
+  format: z.literal(1),
+  project: text.nullable(),
+  owner: text.nullable(),
+  at: whole,
+  changesSeen: whole,
+  usesAt: whole.nullable(),
+  unreadFiles: whole.optional(),
+  parts: z.int().min(1).max(MAX_PARTS),
+  entries: z.array(ENTRY),
+  copies: z.array(text),
+})
+
+/** Undefined for a damaged part, or one of a later format. */
+export function parsePart(json: string): EntryIndex | undefined {
+  return PART.safeParse(parseRecord(json)).data as EntryIndex | undefined
+}

@@ -1,0 +1,155 @@
+/** Reads and writes the parts of a project's index. */
+import { canonicalJson, sensitive } from '../../base/sensitive/index.ts'
+import {
+  type ChangeList,
+  changeListPath,
+  type EntryIndex,
+  type IndexedEntry,
+  indexPath,
+} from '../../hub/entry-index.ts'
+import { readSecret, VaultError, writeSecret } from '../../vault/index.ts'
+import { rightsOn } from '../apply/index.ts'
+import type { Session } from '../entries/find.ts'
+import { parseChangeList } from '../store/index.ts'
+import { parsePart } from './schema.ts'
+
+/** In characters. With escapes and UTF-8 a part still stays below Vault's 1 MB. */
+const MAX_PART_SIZE = 200_000
+/** An index that differs only in its times is written again after this long, so that the age shown stays close. */
+const REFRESH_MS = 600_000
+const ATTEMPTS = 3
+
+export type WholeIndex = Omit<EntryIndex, 'parts'>
+
+export interface StoredIndex {
+  readonly vaultName: string
+  /** Undefined if there is none, or if a part is damaged. */
+  readonly index: WholeIndex | undefined
+  /** The parts that were read, the first one first. */
+  readonly parts: readonly StoredPart[]
+}
+
+interface StoredPart {
+  readonly version: number
+  readonly json?: string
+  /** `delete_version_after` will delete it. */
+  readonly isExpiring?: boolean
+}
+
+/** Those of these indexes that the token may write. All of them if it may not ask. @throws {VaultError} */
+export async function mayPublish(
+  { client, mount, hub, signal }: Session,
+  vaultNames: readonly string[],
+): Promise<string[]> {
+  const pathOf = (name: string): string => `${mount}/data/${indexPath(hub.name, name)}`
+  const may = await rightsOn(client, vaultNames.map(pathOf), signal)
+  return vaultNames.filter((name) => may(pathOf(name), 'update') !== false)
+}
+
+/** @throws {VaultError} */
+export async function readChangeList(
+  { client, mount, hub, signal }: Session,
+  vaultName: string,
+): Promise<Pick<ChangeList, 'changed'> & { readonly version: number }> {
+  const list = await readSecret(client, mount, changeListPath(hub.name, vaultName), { signal })
+  const changed = list.kind === 'found' ? parseChangeList(list.data.reveal()['json']) : []
+  return { version: list.kind === 'absent' ? 0 : list.version, changed }
+}
+
+/** @throws {VaultError} */
+export async function readIndex(session: Session, vaultName: string): Promise<StoredIndex> {
+  const parts: StoredPart[] = []
+  const parsed: EntryIndex[] = []
+  while (parts.length < (parsed[0]?.parts ?? 1)) {
+    const stored = await readPart(session, vaultName, parts.length + 1)
+    parts.push(stored)
+    const part = parsePart(stored.json ?? '')
+    if (part === undefined) break
+    parsed.push(part)
+  }
+  const [first] = parsed
+  // Parts of different ages are left by a writer that was interrupted.
+  if (first?.parts !== parsed.length || parsed.some(({ at }) => at !== first.at))
+    return { vaultName, index: undefined, parts }
+  const { parts: _, ...head } = first
+  const entries = parsed.flatMap((part) => part.entries)
+  return { vaultName, index: { ...head, entries, copies: parsed.flatMap(({ copies }) => copies) }, parts }
+}
+
+async function readPart({ client, mount, hub, signal }: Session, vaultName: string, part: number): Promise<StoredPart> {
+  const read = await readSecret(client, mount, indexPath(hub.name, vaultName, part), { signal })
+  if (read.kind !== 'found') return { version: read.kind === 'absent' ? 0 : read.version }
+  const { json } = read.data.reveal()
+  return { version: read.version, json: typeof json === 'string' ? json : '', isExpiring: read.expiresAt !== undefined }
+}
+
+/**
+ * Stores what `make` returns for the present index, unless that is undefined or nothing has changed. After a lost race it
+ * is called again. @throws {VaultError}
+ */
+export async function updateIndex(
+  session: Session,
+  first: StoredIndex,
+  make: (before: WholeIndex | undefined) => Promise<WholeIndex | undefined>,
+): Promise<void> {
+  for (let stored = first, attempt = 1; ; attempt += 1) {
+    const index = await make(stored.index)
+    // Writing an expiring version again postpones its deletion.
+    if (index === undefined || (isCurrent(stored.index, index) && !stored.parts.some((one) => one.isExpiring))) return
+    try {
+      return await writeParts(session, stored, index)
+    } catch (error) {
+      if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch' || attempt === ATTEMPTS) throw error
+      stored = await readIndex(session, stored.vaultName)
+    }
+  }
+}
+
+function isCurrent(before: WholeIndex | undefined, after: WholeIndex): boolean {
+  if (before === undefined) return false
+  const timesOf = ({ at, usesAt, entries }: WholeIndex): number[] => [
+    at,
+    usesAt ?? 0,
+    ...entries.flatMap(({ rotation }) => rotation?.state?.checkedAt ?? []),
+  ]
+  const withoutTimes = (index: WholeIndex): string =>
+    canonicalJson(
+      JSON.parse(JSON.stringify({ ...index, at: 0, usesAt: 0 }, (key, value) => (key === 'checkedAt' ? 0 : value))),
+    )
+  const earlier = timesOf(before)
+  return (
+    timesOf(after).every((time, index) => Math.abs(time - (earlier[index] ?? 0)) < REFRESH_MS) &&
+    withoutTimes(before) === withoutTimes(after)
+  )
+}
+
+async function writeParts(session: Session, { vaultName, parts }: StoredIndex, whole: WholeIndex): Promise<void> {
+  const { client, mount, hub, signal } = session
+  for (const [index, part] of partsOf(whole).entries()) {
+    const there = parts[index] ?? (await readPart(session, vaultName, index + 1))
+    const json = JSON.stringify(part)
+    if (json === there.json && there.isExpiring !== true) continue
+    const path = indexPath(hub.name, vaultName, index + 1)
+    await writeSecret(client, mount, path, sensitive({ json }), there.version, signal)
+  }
+}
+
+function partsOf({ entries, copies, ...head }: WholeIndex): EntryIndex[] {
+  const parts: (IndexedEntry | string)[][] = [[]]
+  let size = 0
+  for (const item of [...entries, ...copies]) {
+    const { length } = JSON.stringify(item)
+    if (size > 0 && size + length > MAX_PART_SIZE) {
+      parts.push([])
+      size = 0
+    }
+    size += length
+    parts.at(-1)?.push(item)
+  }
+  return parts.map((items) => ({
+    ...head,
+    parts: parts.length,
+    entries: items.filter((item) => typeof item !== 'string'),
+    copies: items.filter((item) => typeof item === 'string'),
+  }))
+}

@@ -1,0 +1,2 @@
+/** What other features use of `lifecycle`. */
+export { applyHub } from './apply.ts'
