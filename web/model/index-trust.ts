@@ -24,11 +24,14 @@ const MAX_TIME = 253_402_300_799_000
 
 type Fields = Readonly<Record<string, unknown>>
 
-export type IndexPart = Pick<EntryIndex, 'at' | 'changesSeen' | 'usesAt' | 'parts' | 'entries' | 'copies'>
+export type IndexPart = Pick<
+  EntryIndex,
+  'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'parts' | 'entries' | 'copies'
+>
 
 /** Undefined if the part is damaged. A row that is invalid, or outside the folders of `catalog`, is left out. */
 export function trustIndex(json: string, catalog: Catalog, now: number): IndexPart | undefined {
-  const { format, at, changesSeen, usesAt, parts, entries, copies } = parseRecord(json) ?? {}
+  const { format, at, changesSeen, usesAt, unreadFiles, parts, entries, copies } = parseRecord(json) ?? {}
   const isValid =
     format === 1 &&
     isWhole(at) &&
@@ -40,11 +43,12 @@ export function trustIndex(json: string, catalog: Catalog, now: number): IndexPa
     Array.isArray(entries) &&
     Array.isArray(copies)
   if (!isValid) return undefined
-  const rows = entries.flatMap((row) => rowOf(fieldsIn(row), catalog) ?? [])
+  const rows = entries.flatMap((row) => rowOf(fieldsIn(row), catalog, now) ?? [])
   const times = { at: Math.min(at, now), usesAt: usesAt && Math.min(usesAt, now) }
   return {
     ...times,
     changesSeen,
+    unreadFiles: isWhole(unreadFiles) ? unreadFiles : undefined,
     parts,
     entries: rows,
     copies: copies.flatMap((path) => entryAt(catalog, path)?.path ?? []),
@@ -61,16 +65,21 @@ export function entryAt(catalog: Catalog, path: unknown): Entry | undefined {
   return undefined
 }
 
-function rowOf({ path, newest, rotation, uses = [] }: Fields, catalog: Catalog): IndexedEntry | undefined {
+function rowOf(
+  { path, newest, rotation, uses = [], useTotals }: Fields,
+  catalog: Catalog,
+  now: number,
+): IndexedEntry | undefined {
   const entry = entryAt(catalog, path)
   if (entry === undefined || !Array.isArray(uses)) return undefined
   const row = {
     kind: entry.kind,
     id: entry.id,
     path: entry.path,
-    newest: newest === undefined ? undefined : versionOf(fieldsIn(newest)),
+    newest: newest === undefined ? undefined : versionOf(fieldsIn(newest), now),
     rotation: rotation === undefined ? undefined : rotationOf(fieldsIn(rotation)),
     uses: uses.flatMap((use) => useOf(fieldsIn(use)) ?? []),
+    useTotals: totalsOf(fieldsIn(useTotals)),
   }
   // Half a row would read as "no value", "no rotation" or "unused".
   const isComplete =
@@ -78,12 +87,13 @@ function rowOf({ path, newest, rotation, uses = [] }: Fields, catalog: Catalog):
   return isComplete ? row : undefined
 }
 
-function versionOf({ version, at, state, by, record, isMarked, connection, loss }: Fields): IndexedVersion | undefined {
+function versionOf(fields: Fields, now: number): IndexedVersion | undefined {
+  const { version, at, state, expiresAt, by, record, isMarked, connection, loss } = fields
   if (!isWhole(version) || !isWhole(at) || !isOneOf(state, ['there', 'deleted', 'destroyed'])) return undefined
   return {
     version,
     at,
-    state,
+    state: state === 'there' && isWhole(expiresAt) && expiresAt <= now ? 'deleted' : state,
     by: textOf(by),
     record: record ? checkedRecord(fieldsIn(record), { action: 'write', version, at }) : undefined,
     isMarked: isMarked === true,
@@ -123,6 +133,10 @@ function useOf({ file, line, dags, isPossible }: Fields): IndexedUse | undefined
     dags: dags.flatMap((dag) => textOf(dag) ?? []),
     ...(isPossible === true && { isPossible }),
   }
+}
+
+function totalsOf({ uses, dags, possibleDags }: Fields): IndexedEntry['useTotals'] {
+  return isWhole(uses) && isWhole(dags) && isWhole(possibleDags) ? { uses, dags, possibleDags } : undefined
 }
 
 function fieldsIn(value: unknown): Fields {

@@ -12,6 +12,8 @@ export interface Indexed {
   readonly at: number
   /** Null if no apply has found DAG code. */
   readonly usesAt: number | null
+  /** How many files of the DAG code could not be read or parsed. */
+  readonly unreadFiles?: number | undefined
   /** Whose index it is. */
   readonly project?: string | undefined
 }
@@ -104,17 +106,23 @@ export interface DagUsage {
   readonly possible: readonly string[]
   /** Files that use the entry and belong to no known DAG. */
   readonly files: readonly string[]
+  /** The index cuts long lists short, so these can be more than `dags` and `possible` name. */
+  readonly dagCount: number
+  readonly possibleCount: number
 }
 
 /** Undefined if the usage is unknown, which is not the same as unused. */
 export function dagsOf(indexed: Indexed | undefined): DagUsage | undefined {
   if (indexed?.row === undefined || indexed.usesAt === null) return undefined
-  const { uses = [] } = indexed.row
+  const { uses = [], useTotals } = indexed.row
   const distinct = (names: readonly string[]) => [...new Set(names)].sort()
   const dags = distinct(uses.flatMap((use) => (use.isPossible ? [] : use.dags)))
+  const possible = distinct(uses.flatMap((use) => use.dags)).filter((dag) => !dags.includes(dag))
   return {
     dags,
-    possible: distinct(uses.flatMap((use) => use.dags)).filter((dag) => !dags.includes(dag)),
+    possible,
+    dagCount: useTotals?.dags ?? dags.length,
+    possibleCount: useTotals?.possibleDags ?? possible.length,
     files: distinct(uses.flatMap((use) => (use.dags.length === 0 ? use.file : []))),
   }
 }

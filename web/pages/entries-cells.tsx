@@ -89,14 +89,14 @@ function mayRotate(item: Item): boolean {
 function Usage({ entry, usage }: { entry: Entry | undefined; usage: DagUsage | undefined }) {
   // DAGs do not read service secrets.
   if (entry === undefined || entry.kind === 'secret') return <span role="cell" class="usage" />
-  const { dags = [], possible = [], files = [] } = usage ?? {}
+  const { dags = [], possible = [], files = [], dagCount = 0, possibleCount = 0 } = usage ?? {}
   const names = [...dags, ...possible.map((dag) => `${dag} (possibly)`), ...files]
   const count =
-    dags.length === 0 && possible.length > 0
-      ? `up to ${plural(possible.length, 'DAG')}`
-      : dags.length === 0 && files.length > 0
+    dagCount === 0 && possibleCount > 0
+      ? `up to ${plural(possibleCount, 'DAG')}`
+      : dagCount === 0 && files.length > 0
         ? plural(files.length, 'file')
-        : plural(dags.length, 'DAG').replace(' ', names.length > dags.length ? '+ ' : ' ')
+        : plural(dagCount, 'DAG').replace(' ', names.length > dags.length ? '+ ' : ' ')
   return (
     <span role="cell" class={names.length > 0 ? 'usage' : 'usage quiet'} title={abridged(names, 20) || undefined}>
       {usage ? count : 'unknown'} <small>{names.slice(0, 5).join(', ')}</small>

@@ -49,11 +49,16 @@ export function UsedBy({ seen: { env }, indexed }: PublishedProps) {
     </li>
   ))
   return (
-    <Section
-      title="Used by"
-      aside={usage.dags.length > 0 && <span class="quiet">{plural(usage.dags.length, 'DAG')}</span>}
-    >
+    <Section title="Used by" aside={usage.dagCount > 0 && <span class="quiet">{plural(usage.dagCount, 'DAG')}</span>}>
       {items.length > 0 ? <Folded items={items} /> : <p>No DAG in the hub’s folder uses it.</p>}
+      {indexed.row?.useTotals && (
+        <p class="quiet">
+          This list is cut short. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
+        </p>
+      )}
+      {Boolean(indexed.unreadFiles) && (
+        <p class="quiet">{plural(indexed.unreadFiles ?? 0, 'file')} could not be parsed, so uses may be missing.</p>
+      )}
       <small>
         DAG code scanned <Ago at={indexed.usesAt} />
       </small>

@@ -13,7 +13,7 @@ import { expecting, isRefusal } from './request.ts'
 import { ask, ownRights } from './session.ts'
 import { site } from './site.ts'
 
-export interface ProjectIndex extends Pick<IndexPart, 'at' | 'usesAt'> {
+export interface ProjectIndex extends Pick<IndexPart, 'at' | 'usesAt' | 'unreadFiles'> {
   /** By path. */
   readonly rows: ReadonlyMap<string, IndexedEntry>
   /** The paths that hold copies of shared entries. */
@@ -56,7 +56,13 @@ export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: E
   const lookUp = ({ index, catalog: owner }: Published): Indexed | undefined =>
     typeof index === 'string'
       ? undefined
-      : { row: index.rows.get(path), at: index.at, usesAt: index.usesAt, project: owner?.project }
+      : {
+          row: index.rows.get(path),
+          at: index.at,
+          usesAt: index.usesAt,
+          unreadFiles: index.unreadFiles,
+          project: owner?.project,
+        }
   const published = indexes.get(catalog?.vaultName ?? WHOLE_HUB)
   const own = published && lookUp(published)
   if (own?.row || declared || (catalog && hasOwnFolder(catalog, kind))) return own
@@ -94,7 +100,13 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
   const rows = new Map<string, IndexedEntry>()
   for (const { entries } of parts) for (const row of entries) if (isOwn(row)) rows.set(row.path, row)
   const usesAt = Math.min(...parts.map((part) => part.usesAt ?? 0)) || null
-  return { at: Math.min(...parts.map(({ at }) => at)), usesAt, rows, copies: parts.flatMap(({ copies }) => copies) }
+  return {
+    at: Math.min(...parts.map(({ at }) => at)),
+    usesAt,
+    unreadFiles: parts[0]?.unreadFiles,
+    rows,
+    copies: parts.flatMap(({ copies }) => copies),
+  }
 }
 
 async function readParts(env: string, name: string, folders: Catalog): Promise<IndexPart[] | 'absent' | 'damaged'> {
