@@ -38,7 +38,7 @@ export function Expiry({ current, onSignOut }: { current: string; onSignOut: (en
   const close = expired.length > 0 ? undefined : () => setRenewing(undefined)
   return (
     <Dialog key={id} title={`Your session in ${env} ${close ? 'expires soon' : 'has expired'}`} onClose={close}>
-      <p>Sign in again to continue. Your unsaved changes are kept.</p>
+      <p>Your unsaved changes are kept while you sign in again.</p>
       <SignInCommand env={env} />
       <SignInForm env={env} />
       <Button look="link" onClick={close ?? (() => mayLeave() && onSignOut(names))}>

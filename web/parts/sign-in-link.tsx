@@ -7,6 +7,7 @@ export function SignInLink({ env }: { env: string }) {
   const isNew = localStoreOf(env) === 'none'
   return (
     <a
+      class="sign-in-link"
       href={addressOf('sign-in', { env, to: here() })}
       aria-label={isNew ? `Not started: ${env}` : `Sign in to ${env}`}
       title={isNew ? `Start it with plenum up -e ${env}` : undefined}

@@ -86,13 +86,30 @@ export function prefer(env: string): void {
 /** Bounds `Session.replaced`. Older logins have usually expired. */
 const MAX_REPLACED = 20
 
-export async function beginSession(env: string, token: string, isLent = false): Promise<void> {
+export async function beginSession(env: string, token: string): Promise<void> {
+  share(env, await newSession(env, token, false))
+}
+
+/** Begins them at the same moment, so that the first screen has every environment. One that fails does not stop the others. */
+export async function beginSessions(
+  logins: readonly Promise<{ readonly env: string } & Omit<Login, 'id'>>[],
+): Promise<void> {
+  const results = await Promise.allSettled(
+    logins.map((login) =>
+      login.then(async ({ env, token, isLent }) => [env, await newSession(env, token, isLent)] as const),
+    ),
+  )
+  for (const result of results) if (result.status === 'fulfilled') share(...result.value)
+  for (const result of results) if (result.status === 'rejected') throw result.reason
+}
+
+async function newSession(env: string, token: string, isLent: boolean): Promise<Session> {
   const facts = await describeToken(env, token)
   const earlier = loginsOf(sessions.get(env))
   const wasLent = earlier.some((one) => one.token === token && one.isLent)
   const login = { id: crypto.randomUUID(), token, isLent: isLent || wasLent }
   const replaced = earlier.map((one) => ({ ...one, isLent: one.token === token ? login.isLent : one.isLent }))
-  share(env, { ...login, ...facts, since: Date.now(), replaced: replaced.slice(0, MAX_REPLACED) })
+  return { ...login, ...facts, since: Date.now(), replaced: replaced.slice(0, MAX_REPLACED) }
 }
 
 function loginsOf(session: Session | undefined): Login[] {

@@ -2,7 +2,7 @@
 import { AUTH_MOUNT } from '../../src/hub/access-policies.ts'
 import { addressOf } from '../address.ts'
 import { type Answer, expecting, isRefusal, send } from './request.ts'
-import { beginSession } from './session.ts'
+import { beginSession, beginSessions } from './session.ts'
 import { site, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
@@ -76,15 +76,14 @@ export async function unwrap<Data>(env: string, token: string): Promise<Answer<D
   )
 }
 
-/** Signs in with the tokens of a link of `plenum ui`. One environment that fails does not keep the others out. */
-export async function takeOver(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
-  const results = await Promise.allSettled(
+/** Signs in with the tokens of a link of `plenum ui`. */
+export function takeOver(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
+  return beginSessions(
     link.map(async ([env, wrapped]) => {
       const answer = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
-      await beginSession(env, answer.data?.token ?? tokenOf(answer), answer.data?.isLent === true)
+      return { env, token: answer.data?.token ?? tokenOf(answer), isLent: answer.data?.isLent === true }
     }),
   )
-  for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
 const UNDER_WAY = 'plenum-sign-on'

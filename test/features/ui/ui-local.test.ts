@@ -153,7 +153,7 @@ it('reads plenum.yaml again, but sends the token to no Vault that it names later
   expect([await ask(BROKER), received]).toMatchObject([{ code: 422, errors: [expect.stringContaining('restart')] }, []])
 })
 
-it('opens no stopped embedded server, and uses VAULT_ADDR only for the chosen environment', async () => {
+it('needs a token for a stopped embedded server too, and uses VAULT_ADDR only for the chosen environment', async () => {
   const own = new TeamsHub().declare({
     projects: `trading: { connections: { broker: ${JSON.stringify(connection())} } }`,
   })
@@ -169,8 +169,5 @@ it('opens no stopped embedded server, and uses VAULT_ADDR only for the chosen en
   await started.close()
   const processEnv = { ...process.env, VAULT_ADDR: hub.target.address }
   const ui = await another({}, openHub({ hub: own.folder, environment: 'dev', processEnv }, silent))
-  expect([await ask(BROKER, { port: ui.port, path: '/local/local/test' }), received]).toMatchObject([
-    { code: 422, errors: [expect.stringContaining('is not running')] },
-    [],
-  ])
+  expect([await ask(BROKER, { port: ui.port, path: '/local/local/test' }), received]).toMatchObject([{ code: 403 }, []])
 })

@@ -1,12 +1,14 @@
 /** `plenum ui` as a process: beside a second one, beside other commands, and on embedded servers that are stopped. */
+import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { writeRecord } from '../../../src/features/ui/records.ts'
 import { indexPath } from '../../../src/hub/entry-index.ts'
-import { bringUpHere, openHub, silent } from '../../../src/index.ts'
+import { bringUpHere, openHub, serveUi, silent } from '../../../src/index.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { runPlenum, startPlenum } from '../../support/plenum.helper.ts'
 
@@ -148,12 +150,27 @@ it('sends no link to a program that took the port of a killed one', async () => 
   const record = join(records, readdirSync(records)[0] ?? '', `${killed.port}.json`)
   expect(statSync(record).mode & 0o777).toBe(0o600)
   // As if the system had given the process ID to another program.
-  writeFileSync(record, JSON.stringify({ ...JSON.parse(readFileSync(record, 'utf8')), pid: process.pid }))
+  const vaults = JSON.stringify(JSON.parse(readFileSync(record, 'utf8')).vaults)
+  const place = `"origin":"http://127.0.0.1:${killed.port}","host":"127.0.0.1","port":${killed.port}`
+  writeFileSync(record, `{${place},"pid":${process.pid},"environment":"dev","vaults":${vaults},"key":"0f","folder":""}`)
   writeFileSync(record.replace(/\d+\.json$/, '1.json'), '{')
   const refused = await plenum('ui', '--print-link', '--port', killed.port)
   expect(refused).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('listen-port-taken') })
   expect(seen).toEqual([expect.stringMatching(/^\/ui\/challenge\/[\da-f]{64}$/)])
   rmSync(record)
+})
+
+it('tells restored tabs of the sign-outs that an earlier process has stored', async () => {
+  const open = openHub({ hub, environment: 'dev', processEnv: env }, silent)
+  writeRecord(open, 'signed-out', '7c9e6679-7425-40de-944b-e07fc1f90ae7\ndamaged\n')
+  const served = await serveUi(open, { ...agreeing(), port: 0 })
+  onTestFinished(() => served.close())
+  const note = (headers: Record<string, string>) =>
+    fetch(`${served.address}/ui/signed-out/${randomUUID()}`, { method: 'POST', headers })
+  expect((await note({ 'sec-fetch-site': 'same-site' })).status).toBe(403)
+  expect(await (await fetch(`${served.address}/ui/hub.json`)).json()).toMatchObject({
+    signedOut: ['7c9e6679-7425-40de-944b-e07fc1f90ae7'],
+  })
 })
 
 it('moves on from a default port that another hub has, and prepares a new hub that has `store`', async () => {
