@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { readSummaryRecord, summaryRecord } from '../../src/hub/connection-summary.ts'
 import { publishIndexes } from '../../src/features/publish/index.ts'
+import { indexPath } from '../../src/hub/entry-index.ts'
 import { applyHub, type ServedUi } from '../../src/index.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
@@ -111,6 +112,11 @@ it('shows the type, host and port of every kind of connection without reading it
   await person.press('Show settings')
   await person.sees('other-db')
   expect(person.reads).toHaveLength(1)
+
+  // `plenum set` changes a literal in Vault and in one checkout, but not in the catalog.
+  await addMarks('orders', { 'plenum-set': '{"login":"3fa91c07"}' })
+  await open(person, 'connections/orders')
+  expect(await row(person, 'Login')).toMatch(/^Login\s+Hidden\s+plenum.yaml declares app$/)
 })
 
 it('never saves or copies a shortened host, keeps the summary, and can correct a wrong one', async () => {
@@ -184,7 +190,7 @@ it('lists the DAGs that use an entry, and tells unused from not known', async ()
   expect(await section(person, 'Used by')).not.toContain('load_8')
   await person.press('Show 3 more')
   await person.sees('dags/load_8.py:4')
-  expect(await section(person, 'Airflow')).toMatch(/\nTest\n|plenum test -e dev orders/)
+  expect(await section(person, 'Airflow')).toContain('\nTest\n')
   await open(person, 'connections/lake')
   await person.sees('No DAG in the hub’s folder uses it')
   await hub.write('connections/newer', { conn_type: 'http' })
@@ -212,6 +218,30 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   await person.sees('The entry has changed since')
 })
 
+it('shows an unfinished rotation, and says what a hub without an index cannot know', async () => {
+  const path = indexPath(hub.name, 'trading')
+  const published = String(field(await call('GET', `data/${path}`), 'data', 'data', 'json'))
+  const publish = (json: string) => call('POST', `data/${path}`, { data: { json } })
+  const person = await as('read-trading', 'connections/feed')
+  await person.sees('Rotation')
+  await publish(published.replace('"stage":null', '"stage":"wait"'))
+  await person.page.reload()
+  await person.sees('A rotation is in progress (wait)')
+  await publish(published.replace('"stage":null,"isStopped":false', '"stage":"set","isStopped":true'))
+  await person.page.reload()
+  await person.sees('A rotation stopped before it finished')
+  await person.sees('plenum rotate feed -e dev')
+
+  await call('POST', `delete/${path}`, { versions: Array.from({ length: 10 }, (_, index) => index + 1) })
+  await open(person, 'connections/orders')
+  await person.sees('orders-db:5432')
+  expect([await section(person, 'Used by'), await section(person, 'Rotation')]).toEqual([
+    expect.stringContaining('Not known'),
+    expect.stringContaining('Not known'),
+  ])
+  await publish(published)
+})
+
 it('lists who changed which fields, and who deleted the entry', async () => {
   await hub.write('connections/brief', { conn_type: 'http' })
   const person = await as('edit', 'connections/brief')
@@ -220,7 +250,7 @@ it('lists who changed which fields, and who deleted the entry', async () => {
   await person.press('Delete', 'Delete version 2')
   await person.inspects('Deleted by token-edit')
   expect((await section(person, 'History')).replaceAll(/\s+/g, ' ')).toMatch(
-    /v2 Deleted by token-edit .+ web UI v2 token-edit .+ web UI: host \(deleted\) v1 .+ no record/,
+    /v2 Deleted by token-edit .+ web UI v2 token-edit .+ web UI: host \(version deleted\) v1 .+ no record/,
   )
 })
 

@@ -19,7 +19,8 @@ export function EntryForm(props: FormProps) {
   const declared = seen.names.length === 0 ? Object.keys(entry.declared?.fields ?? {}) : []
   const names = [...seen.names, ...declared, ...added, ...edits.keys()]
   const parts = entry.kind === 'connection' ? partsOf(seen.names, known) : new Map<string, string>()
-  const rows = rowsOf(entry, type, [...names, ...parts.keys()])
+  const present = [...names, ...parts.keys()]
+  const rows = rowsOf(entry, type, present).filter(({ name }) => mayWrite || present.includes(name))
   const line = (row: FormRow) => <FieldRow key={row.name} {...props} row={row} partOf={parts.get(row.name)} />
   const extra = rows.filter(({ isExtra }) => isExtra)
   const isConnection = entry.kind === 'connection'
@@ -36,7 +37,7 @@ export function EntryForm(props: FormProps) {
   }
   const form = formOf(type)
   return (
-    <div class="fields">
+    <div class={entry.kind === 'variable' ? 'fields wide' : 'fields'}>
       {rows.filter(({ isExtra }) => !isExtra).map(line)}
       {extra.length > 0 && <h2>{form.extraLabel}</h2>}
       {extra.map(line)}

@@ -54,7 +54,7 @@ function Change({
       <Ago at={at} />
       <span class="quiet detail">
         {reported ? [describeVia(reported), fields].filter(Boolean).join(': ') : 'no record'}
-        {state !== 'there' && ` (${state})`}
+        {state !== 'there' && ` (version ${state})`}
         {origin && <div>{copyText(version)}</div>}
       </span>
       {onRestore && (

@@ -110,9 +110,10 @@ export function Rotation({ seen, indexed }: PublishedProps) {
     history,
     now,
   )
-  const isProblem = next?.tone === 'warn' || next?.tone === 'bad'
+  const isOpen = history?.state === 'there' && typeof state?.stage === 'string'
+  const status = isOpen || next?.tone === 'warn' || next?.tone === 'bad' ? next : undefined
   const isChanged = indexedVersion(row, history) === undefined
-  const needsCheck = !isProblem && (login === 'untested' || login === 'stale')
+  const needsCheck = !status && (login === 'untested' || login === 'stale')
   const name = entryName(entry.catalog?.entries ?? [], entry)
   return (
     <Section title="Rotation">
@@ -133,10 +134,10 @@ export function Rotation({ seen, indexed }: PublishedProps) {
             </dd>
           </>
         )}
-        {isProblem && (
+        {status && (
           <>
             <dt>State</dt>
-            <dd class={next.tone}>{next.detail}</dd>
+            <dd class={status.tone}>{status.detail}</dd>
           </>
         )}
         {login && (
@@ -152,7 +153,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
         />
       )}
       {needsCheck && rule.by === 'hand' && <small>Run it after you have tested the value yourself.</small>}
-      {!isProblem && (
+      {!status && (
         <small>
           {state ? (
             <>

@@ -152,6 +152,7 @@ function Elsewhere({
             {isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'missing' : 'unavailable'}
           </span>
         )}
+        {!other && error === undefined && <span class="bar" />}
         {other && history?.state !== 'there' && <span class="warn">{history?.state ?? 'missing'}</span>}
         {history?.state === 'there' && !differing && `v${history.number}`}
         {same.length > 0 && (

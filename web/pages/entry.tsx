@@ -213,8 +213,8 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
               <span>
                 {mayRead
                   ? values.revealed
-                    ? 'One value at a time is revealed, for 60 seconds.'
-                    : 'Secrets hidden. Revealing or copying one reads the entry from Vault.'
+                    ? 'One value is revealed at a time, for 60 seconds.'
+                    : 'Secrets hidden. Revealing or copying one counts as a read.'
                   : `You do not have permission to read the values${mayWrite && names.some((name) => isEditable(entry, name)) ? ', but you can replace them' : ''}.`}
               </span>
               {mayRead && (settings || hasHiddenSettings) && (
