@@ -79,6 +79,7 @@ const TABLE = parseTable({
   'core/entry-index': 'core/apply core/entries core/runtime core/store hub vault zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
+  'core/people': 'core/admin core/apply core/backups core/credentials core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/reconcile':
     'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/plan core/replaced core/runtime core/schedule core/store core/verify hub vault node:crypto',
@@ -100,7 +101,7 @@ const TABLE = parseTable({
   'features/backup/model': 'core/backups vault',
   'features/ci': 'features/lifecycle',
   'features/ci/model': 'core/plan hub node:path yaml',
-  'features/cluster': 'features/credentials features/people',
+  'features/cluster': 'features/credentials',
   'features/cluster/cli': 'features/credentials/cli features/login/cli',
   'features/cluster/model': 'core/cluster server/hcl',
   'features/doctor/cli': 'features/adopt features/adopt/cli',
@@ -111,8 +112,6 @@ const TABLE = parseTable({
   'features/init': 'features/doctor features/import',
   'features/lifecycle': 'features/publish',
   'features/lifecycle/cli': 'features/rotate',
-  'features/login': 'features/people',
-  'features/login/cli': 'features/people',
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
   'features/promote': 'features/publish',

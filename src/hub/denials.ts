@@ -6,6 +6,7 @@
  * paths, or repeats the very patterns that allow.
  */
 import { z } from 'zod'
+import { REVOCATION_HEAD } from './denial-mark.ts'
 
 export interface Denial {
   /** What was revoked: `project:trading`, `role:ci`, `person:analyst`, `connection:broker`. */
@@ -18,7 +19,6 @@ export interface Denial {
   readonly safeAt?: number | undefined
 }
 
-export const REVOCATION_HEAD = '# revoked by plenum: '
 const END = '# end of revocation'
 const BLOCK = new RegExp(`\\n${REVOCATION_HEAD}(.*)\\n[^]*?^${END}$\\n?`, 'gm')
 const STORED = z.object({
@@ -31,10 +31,6 @@ const STORED = z.object({
 
 class DenialFormatError extends Error {
   readonly code = 'revocation-format'
-}
-
-export function hasDenial(policy: string | undefined): boolean {
-  return policy?.includes(`\n${REVOCATION_HEAD}`) === true
 }
 
 /** @throws {Error} for a block that was damaged, or written by a newer version */

@@ -166,6 +166,7 @@ export {
   sharedEntriesOf,
   withoutReadRole,
   singlePathsOf,
+  type PeopleHub,
 } from './people-policies.ts'
 export type { PersonRole } from './people-roles.ts'
 export { ADMINISTRATORS, oidcRole, personPolicy, SESSION } from './sign-in.ts'
@@ -186,6 +187,7 @@ export {
 export { isPlainName, pipelineKeys } from './rules/pipelines.ts'
 export type { RotationRule } from './hub.ts'
 export { DEFAULT_RECIPE } from './alphabets.ts'
-export { type Denial, denialsIn, hasDenial, withDenial, withoutDenials, REVOCATION_HEAD } from './denials.ts'
+export { type Denial, denialsIn, withDenial, withoutDenials } from './denials.ts'
+export { hasDenial, REVOCATION_HEAD } from './denial-mark.ts'
 export { problemsOfData, problemsOfFields, problemsOfResolved, type ValueProblem } from './value-problems.ts'
 export { isConfined, namesIn, operatorName, withLeftovers, withoutLeftovers } from './confinement.ts'

@@ -9,11 +9,17 @@
  */
 import { entryRules, foldersOf, mayRead, namePrefix, type OnEntries, POLICIES, ROLES } from './access-policies.ts'
 import { catalogFolder, catalogPath } from './catalog-format.ts'
-import type { Hub } from './hub.ts'
+import type { DeclaredEntry, Hub } from './hub.ts'
 import { changeListRules } from './index-rules.ts'
 import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, vaultNameOf } from './layout.ts'
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
+
+/** What roles depend on. The web UI has this much from the catalogs. */
+export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
+  readonly projects: readonly { readonly name: string; readonly vaultName?: string | undefined }[]
+  readonly entries: readonly Pick<DeclaredEntry, 'project' | 'kind' | 'id' | 'path' | 'copies' | 'sharedWith'>[]
+}
 
 /** Without a project, the role is for the whole hub. */
 export interface Grant {
@@ -22,22 +28,22 @@ export interface Grant {
   readonly project?: string | undefined
 }
 
-export function grantsOf({ projects }: Hub): Grant[] {
+export function grantsOf({ projects }: PeopleHub): Grant[] {
   return [undefined, ...projects.map(({ name }) => name)].flatMap((project) =>
     PERSON_ROLES.map((right) => ({ right, project })),
   )
 }
 
-export function grantPolicy(hub: Hub, { right, project }: Grant): string {
+export function grantPolicy(hub: PeopleHub, { right, project }: Grant): string {
   return `${namePrefix(hub)}${right}${project === undefined ? '' : `-${vaultNameOf(hub, project)}`}`
 }
 
 /** Also true for a project that the hub no longer has. */
-export function isGrantPolicy(hub: Hub, name: string): boolean {
+export function isGrantPolicy(hub: PeopleHub, name: string): boolean {
   return PERSON_ROLES.some((role) => isPolicyOfRole(hub, role, name))
 }
 
-export function isPolicyOfRole(hub: Hub, role: PersonRole, name: string): boolean {
+export function isPolicyOfRole(hub: PeopleHub, role: PersonRole, name: string): boolean {
   return `${name}-`.startsWith(`${namePrefix(hub)}${role}-`)
 }
 
@@ -52,7 +58,7 @@ export function peopleMount({ name }: Pick<Hub, 'name'>): string {
 }
 
 /** In a common folder a project owns the ids that begin with `project_<name>_`, unless another project could mean them. */
-export function newIdsOf(hub: Hub, project: string): string | null {
+export function newIdsOf(hub: PeopleHub, project: string): string | null {
   if (hub.teams === 'apart') return ''
   const prefixOf = (name: string): string => `project_${name.replaceAll(/[.-]/g, '_')}_`
   const others = [
@@ -73,7 +79,7 @@ export function projectByPrefix(hub: Hub): (id: string) => string | undefined {
 const MAX_SINGLE_PATHS = 500
 
 /** The paths that a project's policies have to name one by one. Undefined when they are too many, and are left out. */
-export function singlePathsOf(hub: Hub, project: string): string[] | undefined {
+export function singlePathsOf(hub: PeopleHub, project: string): string[] | undefined {
   const prefix = newIdsOf(hub, project)
   const paths = hub.entries
     .filter((entry) => entry.project === project && entry.kind !== 'secret')
@@ -135,7 +141,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
 const SHARED_ENTRIES = 'shared with other projects'
 
 /** The shared entries that policies have to name one by one. Undefined when they are too many, and are left out. */
-export function sharedEntriesOf({ teams, entries }: Hub): Hub['entries'] | undefined {
+export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entries'] | undefined {
   const shared = teams === 'apart' ? [] : entries.filter(({ sharedWith }) => sharedWith !== undefined)
   return shared.length > MAX_SINGLE_PATHS ? undefined : shared
 }

@@ -5,9 +5,9 @@
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { mapBounded } from '../base/concurrency/index.ts'
 import { ask, askForKeys, type Reply } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
 import { encodeFolder, encodeName } from './path.ts'
+import type { VaultRequester } from './requester.ts'
 
 export interface NewSecretId {
   readonly secretId: Sensitive<string>
@@ -27,13 +27,13 @@ export interface SecretIdInfo {
   readonly metadata: Readonly<Record<string, string>>
 }
 
-export async function listRoles(client: VaultClient, mount: string, signal?: AbortSignal): Promise<string[]> {
+export async function listRoles(client: VaultRequester, mount: string, signal?: AbortSignal): Promise<string[]> {
   return askForKeys(client, `auth/${encodeFolder(mount)}/role`, signal)
 }
 
 /** The role's settings in Vault's own words (`token_policies`, `secret_id_ttl`, ...). */
 export async function readRole(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   signal?: AbortSignal,
@@ -44,7 +44,7 @@ export async function readRole(
 
 /** Creates the role, or changes the given settings of it. */
 export async function writeRole(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   settings: JsonRecord,
@@ -55,7 +55,7 @@ export async function writeRole(
 
 /** Deletes the role with its secret-ids. Does nothing when there is none of that name. */
 export async function deleteRole(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   signal?: AbortSignal,
@@ -64,7 +64,7 @@ export async function deleteRole(
 }
 
 export async function readRoleId(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   signal?: AbortSignal,
@@ -75,7 +75,7 @@ export async function readRoleId(
 
 /** Logins with the old role-id fail from now on. */
 export async function writeRoleId(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   roleId: string,
@@ -89,7 +89,7 @@ export async function writeRoleId(
  * active node. Throws 'vault-not-found' when there is no such role.
  */
 export async function generateSecretId(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   options: {
@@ -118,7 +118,7 @@ export async function generateSecretId(
 
 /** Undefined when the role has no such secret-id (any more). A missing role is an error. */
 export async function lookupSecretId(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   secretId: Sensitive<string>,
@@ -130,7 +130,7 @@ export async function lookupSecretId(
 
 /** What Vault knows of every secret-id of a role. */
 export async function listSecretIds(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   signal?: AbortSignal,
@@ -144,7 +144,7 @@ export async function listSecretIds(
 }
 
 export async function destroySecretId(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   name: string,
   accessor: string,

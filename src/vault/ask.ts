@@ -2,10 +2,10 @@
  * Sends a request and wraps the answer in a `Field`, which checks types. The typed functions of this folder are built
  * on this.
  */
-import type { VaultClient } from './client.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import { Field } from './decode.ts'
 import { VaultError, type VaultMethod } from './errors.ts'
+import type { VaultRequester } from './requester.ts'
 
 export interface Reply {
   readonly status: number
@@ -14,7 +14,7 @@ export interface Reply {
 }
 
 export async function ask(
-  client: VaultClient,
+  client: VaultRequester,
   method: VaultMethod,
   path: string,
   options: VaultRequestOptions = {},
@@ -24,13 +24,13 @@ export async function ask(
 }
 
 /** Returns the keys of a list. Vault answers an empty list with 404; the result is then an empty array. */
-export async function askForKeys(client: VaultClient, path: string, signal?: AbortSignal): Promise<string[]> {
+export async function askForKeys(client: VaultRequester, path: string, signal?: AbortSignal): Promise<string[]> {
   const reply = await ask(client, 'LIST', path, { signal })
   return reply.status === 404 ? [] : reply.body.at('data').at('keys').strings()
 }
 
 /** Like `askForKeys`, for a folder of secrets: the names of its children. Names of folders end with `/`. */
-export async function askForChildren(client: VaultClient, path: string, signal?: AbortSignal): Promise<string[]> {
+export async function askForChildren(client: VaultRequester, path: string, signal?: AbortSignal): Promise<string[]> {
   const keys = await askForKeys(client, path, signal)
   const odd = keys.findIndex((key) => !/^[^/]+\/?$/.test(key))
   if (odd === -1) return keys

@@ -1,18 +1,18 @@
 /** The configuration of an auth method such as Kubernetes or JWT. */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import { encodeFolder } from './path.ts'
+import type { VaultRequester } from './requester.ts'
 
 /** Whether the method at `auth/<mount>` has a configuration. What it says is not looked at. */
-export async function isAuthConfigured(client: VaultClient, mount: string, signal?: AbortSignal): Promise<boolean> {
+export async function isAuthConfigured(client: VaultRequester, mount: string, signal?: AbortSignal): Promise<boolean> {
   const { status } = await ask(client, 'GET', `auth/${encodeFolder(mount)}/config`, { signal })
   return status !== 404
 }
 
 /** Undefined if the method at `auth/<mount>` has no configuration. Vault leaves its secrets out. */
 export async function readAuthConfig(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   signal?: AbortSignal,
 ): Promise<Readonly<Record<string, Json>> | undefined> {
@@ -22,7 +22,7 @@ export async function readAuthConfig(
 
 /** Replaces the whole configuration. */
 export async function writeAuthConfig(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   body: Sensitive<Json>,
   signal?: AbortSignal,
@@ -32,7 +32,7 @@ export async function writeAuthConfig(
 
 /** The role that an OIDC method uses for a login that names none. */
 export async function readDefaultRole(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   signal?: AbortSignal,
 ): Promise<string | undefined> {

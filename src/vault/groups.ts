@@ -3,9 +3,9 @@
  * Vault looks the group's policies up at each request, so a change counts for existing tokens too.
  */
 import { ask } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
 import { encodeName } from './path.ts'
+import type { VaultRequester } from './requester.ts'
 
 export interface IdentityGroup {
   readonly id: string
@@ -24,7 +24,7 @@ export interface GroupAlias {
 
 /** Finds a group by its name in Vault, or by its alias. */
 export async function findGroup(
-  client: VaultClient,
+  client: VaultRequester,
   by: string | GroupAlias,
   signal?: AbortSignal,
 ): Promise<IdentityGroup | undefined> {
@@ -45,7 +45,7 @@ export async function findGroup(
 
 /** Returns the id. The name has to be free: Vault would change a group that has it. */
 export async function createGroup(
-  client: VaultClient,
+  client: VaultRequester,
   group: Pick<IdentityGroup, 'name' | 'metadata'>,
   signal?: AbortSignal,
 ): Promise<string> {
@@ -58,7 +58,7 @@ export async function createGroup(
 }
 
 export async function createGroupAlias(
-  client: VaultClient,
+  client: VaultRequester,
   id: string,
   { name, accessor }: GroupAlias,
   signal?: AbortSignal,
@@ -69,7 +69,7 @@ export async function createGroupAlias(
 
 /** Replaces all policies of the group. */
 export async function writeGroupPolicies(
-  client: VaultClient,
+  client: VaultRequester,
   id: string,
   policies: readonly string[],
   signal?: AbortSignal,
@@ -78,6 +78,6 @@ export async function writeGroupPolicies(
 }
 
 /** Deletes its alias too. */
-export async function deleteGroup(client: VaultClient, id: string, signal?: AbortSignal): Promise<void> {
+export async function deleteGroup(client: VaultRequester, id: string, signal?: AbortSignal): Promise<void> {
   await ask(client, 'DELETE', `identity/group/id/${encodeName(id)}`, { signal })
 }

@@ -1,14 +1,14 @@
 /** What it takes to carry the history of a KV version 2 secret elsewhere: its versions, and the settings that keep them. */
 import { ask } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import { type SecretSettings, settingsBody } from './kv2-settings.ts'
 import { inMount, readSecret, type SecretRead, type SecretVersion } from './kv2.ts'
+import type { VaultRequester } from './requester.ts'
 
 type FoundSecret = Extract<SecretRead, { kind: 'found' }>
 
 /** Reads these versions, with their numbers as they are written. `gone` are those that are deleted or destroyed. */
 export async function readVersions(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   versions: readonly SecretVersion[],
@@ -27,7 +27,7 @@ export async function readVersions(
 
 /** Changes the settings that are given, and keeps the others. */
 export async function writeSecretSettings(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   settings: SecretSettings,

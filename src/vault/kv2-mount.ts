@@ -1,7 +1,6 @@
 /** The client's implementation of `KvMount`, and `writeSecret`, which is built on it. */
 import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 import { type KvMount, type KvState, type SecretData, writeChecked } from './kv-mount.ts'
 import { stateOf, writeSecretSettings } from './kv2-history.ts'
@@ -17,6 +16,7 @@ import {
   undeleteSecretVersion,
   writeCustomMetadata,
 } from './kv2.ts'
+import type { VaultRequester } from './requester.ts'
 
 /** What a mount needs to record changes. */
 export interface Recording extends Pick<KvMount, 'author' | 'isConnection'> {
@@ -30,7 +30,7 @@ export interface KvMountOptions extends Recording {
   readonly signal?: AbortSignal | undefined
 }
 
-export function kvMount(client: VaultClient, mount: string, options: KvMountOptions = {}): KvMount {
+export function kvMount(client: VaultRequester, mount: string, options: KvMountOptions = {}): KvMount {
   const { patchesMarks = false, author, isConnection, onChange, signal } = options
   const changing = async <T>(path: string, request: Promise<T>): Promise<T> => {
     const response = await request
@@ -103,7 +103,7 @@ export function kvState(path: string, stored: SecretVersions | undefined): KvSta
  * nothing has changed, a client with a `cluster` writes again.
  */
 export async function writeSecret(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   data: SecretData,

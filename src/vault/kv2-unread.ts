@@ -1,14 +1,14 @@
 /** What a token can do with secrets of KV version 2 without reading their values: list them, name their fields, replace some. */
 import type { Json } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
 import type { KvWritten, SecretData } from './kv-mount.ts'
 import { decodeVersions, decodeWritten, inMount, type SecretVersions } from './kv2.ts'
+import type { VaultRequester } from './requester.ts'
 
 /** The data of the newest version with null for each value. Undefined when there is none, or it is deleted. */
 export async function readSubkeys(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   signal?: AbortSignal,
@@ -22,7 +22,7 @@ export async function readSubkeys(
  * is deleted. Throws 'vault-cas-mismatch' when it is at another version.
  */
 export async function patchSecret(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   patch: SecretData,
@@ -38,7 +38,7 @@ export async function patchSecret(
  * server have this; HashiCorp Vault refuses it.
  */
 export async function listSecretVersions(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   folder: string,
   signal?: AbortSignal,

@@ -10,12 +10,12 @@
 import { type Bound, mapBounded } from '../base/concurrency/index.ts'
 import { sensitive } from '../base/sensitive/index.ts'
 import { ask, askForChildren } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
 import { VaultError } from './errors.ts'
 import type { KvWritten, SecretData } from './kv-mount.ts'
 import { decodeSettings, type SecretSettings } from './kv2-settings.ts'
 import { encodeFolder, encodePath } from './path.ts'
+import type { VaultRequester } from './requester.ts'
 
 export type SecretRead =
   | {
@@ -85,7 +85,7 @@ export interface ReadSecretOptions {
 }
 
 export async function readSecret(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   options: ReadSecretOptions = {},
@@ -114,7 +114,7 @@ export async function readSecret(
  * printed; `readSecret` keeps them wrapped.
  */
 export async function readFields<const Name extends string>(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   names: readonly Name[],
@@ -138,7 +138,7 @@ export async function readFields<const Name extends string>(
 
 /** Soft-deletes whatever version is the newest by then. Does nothing when there is none. */
 export async function deleteSecret(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   signal?: AbortSignal,
@@ -148,7 +148,7 @@ export async function deleteSecret(
 
 /** Soft-deletes exactly this version, or these: a newer one that was written meanwhile stays. */
 export async function deleteSecretVersion(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   version: number | readonly number[],
@@ -159,7 +159,7 @@ export async function deleteSecretVersion(
 
 /** Undoes a soft delete. A destroyed version stays destroyed, without an error. */
 export async function undeleteSecretVersion(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   version: number,
@@ -170,7 +170,7 @@ export async function undeleteSecretVersion(
 
 /** Removes every version of the secret and all that Vault knows of it, for good. Does nothing when there is none. */
 export async function removeSecret(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   signal?: AbortSignal,
@@ -180,7 +180,7 @@ export async function removeSecret(
 
 /** Replaces the custom metadata as a whole (at most 64 keys of 128 bytes, values of 1 to 512). */
 export async function writeCustomMetadata(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   metadata: Readonly<Record<string, string>>,
@@ -194,7 +194,7 @@ export async function writeCustomMetadata(
  * default, so that existing custom metadata stay as they are.
  */
 export async function createMetadata(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   signal?: AbortSignal,
@@ -207,7 +207,7 @@ export async function createMetadata(
  * so that two writers of different keys do not overwrite each other. Returns false when there is no such secret.
  */
 export async function patchCustomMetadata(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   changes: Readonly<Record<string, string | null>>,
@@ -219,7 +219,7 @@ export async function patchCustomMetadata(
 }
 
 export async function readMetadata(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   signal?: AbortSignal,
@@ -230,7 +230,7 @@ export async function readMetadata(
 
 /** Like `readMetadata`, with every version that Vault still knows, the oldest first. */
 export async function readSecretVersions(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   signal?: AbortSignal,
@@ -251,7 +251,7 @@ export function decodeVersions(data: Field): SecretVersions {
 
 /** Returns the direct children of a folder (`''`: of the mount). Names of folders end with `/`. */
 export async function listSecrets(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   prefix: string,
   signal?: AbortSignal,
@@ -265,7 +265,7 @@ export async function listSecrets(
  * most `concurrency` requests at once. The first failure stops it.
  */
 export async function listAllSecrets(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   prefix: string,
   options: { readonly concurrency: Bound; readonly signal?: AbortSignal | undefined },
@@ -295,7 +295,7 @@ export function inMount(
 }
 
 async function askForMetadata(
-  client: VaultClient,
+  client: VaultRequester,
   mount: string,
   path: string,
   signal: AbortSignal | undefined,

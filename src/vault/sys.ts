@@ -8,10 +8,10 @@
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
 import { VaultError, type VaultErrorCode } from './errors.ts'
 import { encodeFolder, encodeName } from './path.ts'
+import type { VaultRequester } from './requester.ts'
 
 export interface VaultHealth {
   readonly initialized: boolean
@@ -53,7 +53,7 @@ export interface EnableEngineOptions extends EnableOptions {
  * Needs no token. For a sealed, standby or uninitialised server this returns an answer, not an error, and does not
  * retry.
  */
-export async function health(client: VaultClient, signal?: AbortSignal): Promise<VaultHealth> {
+export async function health(client: VaultRequester, signal?: AbortSignal): Promise<VaultHealth> {
   const body = await askHealth(client, signal)
   return {
     initialized: body.at('initialized').boolean(),
@@ -67,7 +67,7 @@ export async function health(client: VaultClient, signal?: AbortSignal): Promise
  * Whether the server is HashiCorp Vault's community edition, which accepts any namespace and serves the root namespace.
  * Needs no token. False if a gateway hides `sys/health`.
  */
-export async function ignoresNamespaces(client: VaultClient, signal?: AbortSignal): Promise<boolean> {
+export async function ignoresNamespaces(client: VaultRequester, signal?: AbortSignal): Promise<boolean> {
   try {
     return (await askHealth(client, signal)).at('enterprise').optional()?.boolean() === false
   } catch (error) {
@@ -76,7 +76,7 @@ export async function ignoresNamespaces(client: VaultClient, signal?: AbortSigna
   }
 }
 
-export async function askHealth(client: VaultClient, signal: AbortSignal | undefined): Promise<Field> {
+export async function askHealth(client: VaultRequester, signal: AbortSignal | undefined): Promise<Field> {
   const codes = [
     'standbycode',
     'sealedcode',
@@ -91,7 +91,7 @@ export async function askHealth(client: VaultClient, signal: AbortSignal | undef
 }
 
 /** The server's own clock in Unix ms, exact to a second. */
-export async function serverTime(client: VaultClient, signal?: AbortSignal): Promise<number> {
+export async function serverTime(client: VaultRequester, signal?: AbortSignal): Promise<number> {
   const { body } = await ask(client, 'GET', 'sys/health', {
     query: { standbyok: 'true', perfstandbyok: 'true' },
     signal,
@@ -110,7 +110,7 @@ const UNTOLD: ReadonlySet<VaultErrorCode> = new Set([
 ])
 
 /** Returns the address that each node of a cluster announces. Empty when the server does not list its nodes. */
-export async function nodeAddresses(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
+export async function nodeAddresses(client: VaultRequester, signal?: AbortSignal): Promise<string[]> {
   try {
     const { status, body } = await ask(client, 'GET', 'sys/ha-status', { signal })
     if (status === 404) return []
@@ -123,7 +123,7 @@ export async function nodeAddresses(client: VaultClient, signal?: AbortSignal): 
 }
 
 /** Secret engines by path, for example `secret/`. */
-export async function readMounts(client: VaultClient, signal?: AbortSignal): Promise<Map<string, MountInfo>> {
+export async function readMounts(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, MountInfo>> {
   const { body } = await ask(client, 'GET', 'sys/mounts', { signal })
   return decodeTable(body.at('data'), decodeMount)
 }
@@ -134,7 +134,7 @@ export interface Engine {
 }
 
 /** Secret engines by the UUID under which their data is stored. */
-export async function readEngines(client: VaultClient, signal?: AbortSignal): Promise<Map<string, Engine>> {
+export async function readEngines(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, Engine>> {
   const { body } = await ask(client, 'GET', 'sys/mounts', { signal })
   const mounts = decodeTable(body.at('data'), (mount) => mount)
   return new Map(
@@ -148,7 +148,7 @@ export async function readEngines(client: VaultClient, signal?: AbortSignal): Pr
  * mount.
  */
 export async function readMount(
-  client: VaultClient,
+  client: VaultRequester,
   path: string,
   signal?: AbortSignal,
 ): Promise<MountInfo | undefined> {
@@ -162,7 +162,7 @@ export async function readMount(
 
 /** Fails with 'vault-bad-request' when the path is taken. */
 export async function enableSecretsEngine(
-  client: VaultClient,
+  client: VaultRequester,
   path: string,
   options: EnableEngineOptions,
   signal?: AbortSignal,
@@ -172,7 +172,7 @@ export async function enableSecretsEngine(
 }
 
 /** Auth methods by path, for example `approle/`. */
-export async function readAuthMounts(client: VaultClient, signal?: AbortSignal): Promise<Map<string, AuthMountInfo>> {
+export async function readAuthMounts(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, AuthMountInfo>> {
   const { body } = await ask(client, 'GET', 'sys/auth', { signal })
   return decodeTable(body.at('data'), (mount) => ({
     type: mount.at('type').string(),
@@ -186,7 +186,7 @@ export async function readAuthMounts(client: VaultClient, signal?: AbortSignal):
 
 /** Fails with 'vault-bad-request' when the path is taken. */
 export async function enableAuth(
-  client: VaultClient,
+  client: VaultRequester,
   path: string,
   options: EnableOptions,
   signal?: AbortSignal,
@@ -201,19 +201,19 @@ export async function enableAuth(
 }
 
 /** Names in order, with Vault's own `default` and `root`. */
-export async function listPolicies(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
+export async function listPolicies(client: VaultRequester, signal?: AbortSignal): Promise<string[]> {
   return askForKeys(client, 'sys/policies/acl', signal)
 }
 
 /** The policy's text; undefined when there is none of that name. */
-export async function readPolicy(client: VaultClient, name: string, signal?: AbortSignal): Promise<string | undefined> {
+export async function readPolicy(client: VaultRequester, name: string, signal?: AbortSignal): Promise<string | undefined> {
   const reply = await ask(client, 'GET', policyPath(name), { signal })
   return reply.status === 404 ? undefined : reply.body.at('data').at('policy').string()
 }
 
 /** Creates or replaces. Vault lower-cases the name. Takes effect for existing tokens at once. */
 export async function writePolicy(
-  client: VaultClient,
+  client: VaultRequester,
   name: string,
   text: string,
   signal?: AbortSignal,
@@ -222,7 +222,7 @@ export async function writePolicy(
 }
 
 /** Nothing happens when there is none of that name. */
-export async function deletePolicy(client: VaultClient, name: string, signal?: AbortSignal): Promise<void> {
+export async function deletePolicy(client: VaultRequester, name: string, signal?: AbortSignal): Promise<void> {
   await ask(client, 'DELETE', policyPath(name), { signal })
 }
 
@@ -231,7 +231,7 @@ const PATHS_PER_REQUEST = 200
 
 /** What the client's own token may do at each path (API paths, such as `secret/data/a`); `['deny']` for nothing. */
 export async function capabilitiesSelf(
-  client: VaultClient,
+  client: VaultRequester,
   paths: readonly string[],
   signal?: AbortSignal,
 ): Promise<Map<string, string[]>> {
@@ -267,7 +267,7 @@ function decodeTable<T>(data: Field, decode: (mount: Field) => T): Map<string, T
 }
 
 /** The accessors of all engines and auth methods. Another Vault has others, unless it is a restored copy. */
-export async function readMountAccessors(client: VaultClient, signal?: AbortSignal): Promise<Set<string>> {
+export async function readMountAccessors(client: VaultRequester, signal?: AbortSignal): Promise<Set<string>> {
   const accessors = new Set<string>()
   for (const path of ['sys/mounts', 'sys/auth']) {
     const mounts = (await ask(client, 'GET', path, { signal })).body.at('data')

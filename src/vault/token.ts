@@ -1,9 +1,9 @@
 /** The client's own token. */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import type { JsonRecord } from './decode.ts'
 import { type LoginResult, loginResultOf } from './login.ts'
+import type { VaultRequester } from './requester.ts'
 
 export interface TokenInfo {
   readonly accessor: string
@@ -23,7 +23,7 @@ export interface TokenInfo {
 }
 
 /** Throws 'vault-denied' when the token is not valid. Costs one use of a token with limited uses. */
-export async function lookupSelf(client: VaultClient, signal?: AbortSignal): Promise<TokenInfo> {
+export async function lookupSelf(client: VaultRequester, signal?: AbortSignal): Promise<TokenInfo> {
   const { body } = await ask(client, 'GET', 'auth/token/lookup-self', { signal })
   const data = body.at('data')
   return {
@@ -40,18 +40,18 @@ export async function lookupSelf(client: VaultClient, signal?: AbortSignal): Pro
 }
 
 /** Extends the client's token by its usual time, up to its maximum. */
-export async function renewSelf(client: VaultClient): Promise<LoginResult> {
+export async function renewSelf(client: VaultRequester): Promise<LoginResult> {
   return loginResultOf((await ask(client, 'POST', 'auth/token/renew-self', { body: {} })).body)
 }
 
 /** Revokes the client's token and its children at once. A job that has logged in should do this at its end. */
-export async function revokeSelf(client: VaultClient, signal?: AbortSignal): Promise<void> {
+export async function revokeSelf(client: VaultRequester, signal?: AbortSignal): Promise<void> {
   await ask(client, 'POST', 'auth/token/revoke-self', { signal })
 }
 
 /** Makes a token with the rights of the client's own, which ends with it. `settings` are those of `auth/token/create`. */
 export async function createChildToken(
-  client: VaultClient,
+  client: VaultRequester,
   settings: JsonRecord,
   signal?: AbortSignal,
 ): Promise<Sensitive<string>> {

@@ -1,9 +1,9 @@
 /** The users of a userpass method at `auth/<mount>`, and the tokens of their logins. */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { ask, askForKeys } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 import { encodeFolder, encodeName } from './path.ts'
+import type { VaultRequester } from './requester.ts'
 
 export interface UserPlace {
   readonly mount: string
@@ -11,13 +11,13 @@ export interface UserPlace {
   readonly name: string
 }
 
-export async function listUsers(client: VaultClient, mount: string, signal?: AbortSignal): Promise<string[]> {
+export async function listUsers(client: VaultRequester, mount: string, signal?: AbortSignal): Promise<string[]> {
   return askForKeys(client, `auth/${encodeFolder(mount)}/users`, signal)
 }
 
 /** Undefined when there is no such user, or no such mount. */
 export async function readUserPolicies(
-  client: VaultClient,
+  client: VaultRequester,
   user: UserPlace,
   signal?: AbortSignal,
 ): Promise<string[] | undefined> {
@@ -32,7 +32,7 @@ export async function readUserPolicies(
 
 /** Settings that are not given stay as they are. A new user needs a `password`. */
 export async function writeUser(
-  client: VaultClient,
+  client: VaultRequester,
   user: UserPlace,
   settings: Sensitive<Json>,
   signal?: AbortSignal,
@@ -41,12 +41,12 @@ export async function writeUser(
 }
 
 /** Needs only the permission to change this one password. */
-export async function setOwnPassword(client: VaultClient, user: UserPlace, password: Sensitive<string>): Promise<void> {
+export async function setOwnPassword(client: VaultRequester, user: UserPlace, password: Sensitive<string>): Promise<void> {
   await ask(client, 'POST', `${pathOf(user)}/password`, { body: password.map((text) => ({ password: text })) })
 }
 
 /** The user's tokens stay valid. */
-export async function deleteUser(client: VaultClient, user: UserPlace, signal?: AbortSignal): Promise<void> {
+export async function deleteUser(client: VaultRequester, user: UserPlace, signal?: AbortSignal): Promise<void> {
   await ask(client, 'DELETE', pathOf(user), { signal })
 }
 
@@ -55,7 +55,7 @@ export async function deleteUser(client: VaultClient, user: UserPlace, signal?: 
  * the spelling that was typed. So the spellings are listed first.
  */
 export async function revokeLogins(
-  client: VaultClient,
+  client: VaultRequester,
   { mount, name }: UserPlace,
   signal?: AbortSignal,
 ): Promise<void> {

@@ -1,8 +1,8 @@
 /** Response wrapping: Vault keeps data behind a token that can be used once. */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { ask } from './ask.ts'
-import type { VaultClient } from './client.ts'
 import type { Field } from './decode.ts'
+import type { VaultRequester } from './requester.ts'
 
 export interface Wrapped {
   readonly token: Sensitive<string>
@@ -12,7 +12,7 @@ export interface Wrapped {
 
 /** Vault's `default` policy allows this. The wrapping token outlives the token that made it. */
 export async function wrapData(
-  client: VaultClient,
+  client: VaultRequester,
   data: Sensitive<Json>,
   wrapSeconds: number,
   signal?: AbortSignal,
@@ -24,11 +24,11 @@ export async function wrapData(
 }
 
 /** Checks a wrapping token without using it up. One that is used or expired is a VaultError 'vault-bad-request'. */
-export async function lookupWrapped(client: VaultClient, token: Sensitive<string>, signal: AbortSignal): Promise<void> {
+export async function lookupWrapped(client: VaultRequester, token: Sensitive<string>, signal: AbortSignal): Promise<void> {
   await ask(client, 'POST', 'sys/wrapping/lookup', { body: token.map((text) => ({ token: text })), signal })
 }
 
 /** The client's token is the wrapping token. */
-export async function unwrapData(client: VaultClient): Promise<Field> {
+export async function unwrapData(client: VaultRequester): Promise<Field> {
   return (await ask(client, 'POST', 'sys/wrapping/unwrap')).body.at('data')
 }

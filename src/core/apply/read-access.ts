@@ -23,7 +23,7 @@ import { listPolicies, listRoles, readPolicy, readRole, type VaultClient } from 
 import { type Hidden, unlessDenied } from './unreadable.ts'
 import type { ReadActualOptions } from './read-options.ts'
 
-export function isMarkedPolicy(hub: Hub, text: string): boolean {
+export function isMarkedPolicy(hub: Pick<Hub, 'name'>, text: string): boolean {
   return text.trimStart().split('\n', 1)[0]?.trimEnd() === POLICY_MARK(hub)
 }
 

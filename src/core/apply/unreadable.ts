@@ -8,7 +8,7 @@
  */
 import type { Hub } from '../../hub/index.ts'
 import type { ActualHidden } from '../plan/index.ts'
-import { capabilitiesSelf, type VaultClient, VaultError } from '../../vault/index.ts'
+import { capabilitiesSelf, type VaultClient, VaultError, type VaultRequester } from '../../vault/index.ts'
 
 export class Hidden {
   readonly #addresses = new Set<ActualHidden['address']>()
@@ -52,7 +52,7 @@ export async function unreadablePaths(
  * them, or undefined if the token may not ask. @throws {VaultError}
  */
 export async function rightsOn(
-  client: VaultClient,
+  client: VaultRequester,
   paths: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<(path: string, ...wanted: readonly string[]) => boolean | undefined> {

@@ -7,15 +7,15 @@ import { randomBytes } from 'node:crypto'
 import type { VaultClient } from '../../vault/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import type { AccessStep } from '../runtime/steps.ts'
 import type { DestinationSettings } from './destination.ts'
 import { BackupError, reasonOf } from './errors.ts'
 import { readKnownDestinations } from './known-destinations.ts'
 import { openDestination } from './open-destination.ts'
-import { EVENTS, type Revocation, type RevocationEvent } from './revocation-events.ts'
-import { addToLocalLog, addToStoredLog, addToVaultLog, readLocalLog, readVaultLog } from './revocation-log.ts'
+import { newEvent, parseEvents, type Revocation, type RevocationEvent } from './revocation-events.ts'
+import { addToLocalLog, addToStoredLog, readLocalLog } from './revocation-log.ts'
 import { stateWrittenAt } from './state.ts'
 import { prefixOf } from './stored.ts'
+import { addToVaultLog, readVaultLog } from './vault-log.ts'
 
 interface LogTarget {
   readonly client: VaultClient
@@ -43,8 +43,8 @@ export async function logRevocation(
   const mayBeBlind = revocations.every(({ kind }) => kind.endsWith('-entry'))
   if (!hasBackups && (state.why === undefined || mayBeBlind)) return
 
-  const events = revocations.map((one) => ({ ...one, id: randomBytes(8).toString('hex'), at: Date.now() }))
-  if (!EVENTS.safeParse(events).success)
+  const events = revocations.map((one) => newEvent(one, Date.now(), randomBytes(8)))
+  if (parseEvents(events) === undefined)
     return warn(observer, 'this name is too long for the revocation log', undefined, 'revocation-unlogged')
   const local = await attempt(async () => {
     addToLocalLog(open, events)
@@ -70,12 +70,6 @@ export async function logRevocation(
         ? `Vault did not record it either (${inVault.why}): run \`plenum backup\` on this machine`
         : `it is recorded nowhere (${inVault.why}; ${local.why}): repeat this command after a restore`
   warn(observer, `this change is not in the revocation log beside the backups yet: ${why}`, hint, 'revocation-unlogged')
-}
-
-/** Logs before the last step, so that a run that was cut off earlier leaves work for a second run, which logs too. */
-export function withLog(steps: readonly AccessStep[], log: () => Promise<void>): AccessStep[] {
-  const last = steps.findLast(({ says }) => says.length > 0)
-  return steps.map((step) => (step === last ? { ...step, take: () => log().then(() => step.take()) } : step))
 }
 
 async function send(

@@ -1,6 +1,6 @@
 /** The role of a backup that runs with nobody there, and the fewest rights that it can work with. */
 import { AUTH_MOUNT, type Hub, policyText, TIMER, timerRoleName } from '../../hub/index.ts'
-import { statePath } from './state.ts'
+import { statePath } from './vault-record.ts'
 
 /** A scratch server listens on loopback, so the secret_id that opens it is good for no other address. */
 export const SCRATCH_CIDR = '127.0.0.1/32'

@@ -4,9 +4,7 @@
  * Invariant: no event grants anything or cancels another, so whoever can edit a log can only make a restore shut out more,
  * or hide an event. Times are shown, and decide nothing. Pure.
  */
-import { z } from 'zod'
 import { visible } from '../../base/sensitive/index.ts'
-import { listOf } from '../../base/json/stored.ts'
 
 export type Revocation =
   /** `name` is what `plenum revoke` takes: `project:trading`, `role:ci`, `person:analyst`, `connection:broker`. */
@@ -23,21 +21,45 @@ export type Revocation =
 /** `at` is Unix ms. */
 export type RevocationEvent = Revocation & { readonly id: string; readonly at: number }
 
-const text = z.string().min(1).max(1024)
-const word = text.regex(/^\w[\w.-]*$/)
-const entry = text.regex(/^(?:connection|variable|secret):./s)
-const COMMON = { id: word, at: z.number().min(0).max(8e15) }
+const TEXT = /./s
+const WORD = /^\w[\w.-]*$/
+const ENTRY = /^(?:connection|variable|secret):./s
+const MAX_LENGTH = 1024
 
-export const EVENTS: z.ZodType<RevocationEvent[]> = listOf(
-  z.discriminatedUnion('kind', [
-    z.object({ ...COMMON, kind: z.literal('revoked'), name: entry.or(text.regex(/^(?:project|role|person):./s)) }),
-    z.object({ ...COMMON, kind: z.literal('removed-person'), name: word }),
-    z.object({ ...COMMON, kind: z.literal('removed-group'), name: text, mount: text }),
-    z.object({ ...COMMON, kind: z.literal('removed-entry'), name: entry }),
-    z.object({ ...COMMON, kind: z.literal('renamed-entry'), name: entry, to: entry }),
-    z.object({ ...COMMON, kind: z.literal('retired-secret-id'), name: word, accessor: word }),
-  ]),
-)
+const FIELDS: Readonly<Record<Revocation['kind'], Readonly<Record<string, RegExp>>>> = {
+  revoked: { name: /^(?:connection|variable|secret|project|role|person):./s },
+  'removed-person': { name: WORD },
+  'removed-group': { name: TEXT, mount: TEXT },
+  'removed-entry': { name: ENTRY },
+  'renamed-entry': { name: ENTRY, to: ENTRY },
+  'retired-secret-id': { name: WORD, accessor: WORD },
+}
+
+/** Undefined unless all are valid. Unknown keys are dropped. Written without zod, which the web UI cannot bundle. */
+export function parseEvents(stored: unknown): RevocationEvent[] | undefined {
+  if (!Array.isArray(stored)) return undefined
+  const events: RevocationEvent[] = []
+  for (const one of stored) {
+    const event = parseEvent(one)
+    if (event === undefined) return undefined
+    events.push(event)
+  }
+  return events
+}
+
+function parseEvent(stored: unknown): RevocationEvent | undefined {
+  const { id, at, kind, ...rest }: Record<string, unknown> = typeof stored === 'object' ? { ...stored } : {}
+  const patterns = Object.entries(FIELDS).find(([known]) => known === kind)?.[1]
+  const fits = (text: unknown, pattern: RegExp): boolean =>
+    typeof text === 'string' && text.length <= MAX_LENGTH && pattern.test(text)
+  if (patterns === undefined || !fits(id, WORD) || typeof at !== 'number' || !(at >= 0 && at <= 8e15)) return undefined
+  if (!Object.entries(patterns).every(([key, pattern]) => fits(rest[key], pattern))) return undefined
+  return { id, at, kind, ...Object.fromEntries(Object.keys(patterns).map((key) => [key, rest[key]])) } as RevocationEvent
+}
+
+export function newEvent(revocation: Revocation, at: number, random: Uint8Array): RevocationEvent {
+  return { ...revocation, id: Array.from(random, (byte) => byte.toString(16).padStart(2, '0')).join(''), at }
+}
 
 /** Each event once. */
 export function mergeEvents(...lists: readonly (readonly RevocationEvent[])[]): RevocationEvent[] {

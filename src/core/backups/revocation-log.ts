@@ -1,5 +1,5 @@
 /**
- * The three copies of the revocation log.
+ * The three copies of the revocation log. `vault-log.ts` reads and writes the first.
  *
  *   in Vault, `plenum/HUB/revocation-log`   the events that this store reflects; a snapshot has those before it
  *   `HUB.ENV.revocations.json`              beside the backups: all events, also after Vault and the machine are lost
@@ -9,40 +9,23 @@
  * lacks are those after its backup, whatever the clocks said.
  */
 import { z } from 'zod'
-import { ownFolder } from '../../hub/index.ts'
 import { MAX_FILE_SIZE, sizeText, textWithGaps } from '../../base/text/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { sha256 } from './archive.ts'
 import type { Destination } from './destination.ts'
 import { readLocal, writeLocal } from './local-files.ts'
-import { EVENTS, mergeEvents, type RevocationEvent } from './revocation-events.ts'
+import { mergeEvents, parseEvents, type RevocationEvent } from './revocation-events.ts'
 import type { Owner } from './stored.ts'
-import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from './vault-record.ts'
 import { BackupError } from './errors.ts'
 import { parseStoredJson } from '../../base/json/stored.ts'
 
 type Events = readonly RevocationEvent[]
 
-/** Keeps Vault's copy far below the size limit of an entry. A retirement that drops out is at worst looked up again. */
-const MAX_RETIREMENTS = 1000
-
-const IN_VAULT: VaultRecord<{ events: Events }> = {
-  pathOf: (hub) => `${ownFolder(hub)}/revocation-log`,
-  schema: z.object({ events: EVENTS }),
-  empty: { events: [] },
-}
-
-export async function readVaultLog(at: RecordTarget): Promise<Events> {
-  return (await readRecord(IN_VAULT, at)).content.events
-}
-
-export function addToVaultLog(at: RecordTarget, added: Events): Promise<void> {
-  return changeRecord(IN_VAULT, at, ({ events }) => {
-    const all = mergeEvents(events, added)
-    const dropped = new Set(all.filter(({ kind }) => kind === 'retired-secret-id').slice(0, -MAX_RETIREMENTS))
-    return { events: all.filter((one) => !dropped.has(one)) }
-  })
-}
+export const EVENTS: z.ZodType<RevocationEvent[]> = z.unknown().transform((stored, context) => {
+  const events = parseEvents(stored)
+  if (events === undefined) context.addIssue('expected a list of revocation events')
+  return events ?? z.NEVER
+})
 
 const LOCAL = z.object({ version: z.literal(1), events: EVENTS })
 
@@ -109,7 +92,7 @@ export async function addToStoredLog(
 function decode(bytes: Buffer | undefined): StoredLog {
   if (bytes === undefined) return { state: 'missing', events: [] }
   const { data } = STORED.safeParse(parseStoredJson(textWithGaps({ bytes })))
-  const { data: events } = EVENTS.safeParse(data?.events)
+  const events = parseEvents(data?.events)
   if (events !== undefined && data?.sha256 === sumOf(data?.events))
     return { state: 'ok', events, syncedAt: data.syncedAt }
   return { state: 'damaged', events: [] }

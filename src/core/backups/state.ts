@@ -3,9 +3,9 @@
  * It holds no secret, and lets whoever watches the Vault see all this without access to the place of the backups.
  */
 import { z } from 'zod'
-import { type Hub, ownFolder } from '../../hub/index.ts'
+import type { Hub } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
-import { changeRecord, readRecord, type VaultRecord } from './vault-record.ts'
+import { changeRecord, readRecord, statePath, type VaultRecord } from './vault-record.ts'
 
 /** Times are Unix ms. */
 interface Recorded {
@@ -35,11 +35,6 @@ const RECORD: VaultRecord<BackupState> = {
     restoreUnfinished: z.literal(true).optional(),
   }),
   empty: {},
-}
-
-/** Below the hub's mount. */
-export function statePath(hub: Hub): string {
-  return `${ownFolder(hub)}/backup`
 }
 
 /** Empty before the first backup. */

@@ -7,7 +7,8 @@ import { z } from 'zod'
 import type { Problem } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { localPath, readLocal, removeLocal, writeLocal } from './local-files.ts'
-import { EVENTS, type RevocationEvent } from './revocation-events.ts'
+import type { RevocationEvent } from './revocation-events.ts'
+import { EVENTS } from './revocation-log.ts'
 
 export interface UnfinishedRestore {
   /** The backup's name. */

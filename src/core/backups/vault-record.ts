@@ -1,25 +1,29 @@
 /** Reads and changes one of Plenum's records about backups in a hub's Vault. They hold no secret. */
-import type { z } from 'zod'
-import type { Hub } from '../../hub/index.ts'
+import { type Hub, ownFolder } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
-import { readSecret, type VaultClient, VaultError, writeSecret } from '../../vault/index.ts'
+import { type JsonRecord, readSecret, VaultError, type VaultRequester, writeSecret } from '../../vault/index.ts'
 import { BackupError } from './errors.ts'
 
 export interface VaultRecord<T> {
   /** Below the hub's mount. */
-  readonly pathOf: (hub: Hub) => string
+  readonly pathOf: (hub: Pick<Hub, 'name'>) => string
   /** Without `version`, which is 1. */
-  readonly schema: z.ZodType<T>
+  readonly schema: { safeParse(stored: JsonRecord): { readonly data?: T | undefined } }
   readonly empty: T
 }
 
 export interface RecordTarget {
-  readonly client: VaultClient
-  readonly hub: Hub
+  readonly client: VaultRequester
+  readonly hub: Pick<Hub, 'name'> & { readonly vault: Pick<Hub['vault'], 'mount'> }
   readonly signal?: AbortSignal | undefined
 }
 
 const ATTEMPTS = 5
+
+/** The record of `state.ts`, below the hub's mount. It exists from the first backup on. */
+export function statePath(hub: Pick<Hub, 'name'>): string {
+  return `${ownFolder(hub)}/backup`
+}
 
 /** @throws {BackupError} if it is damaged */
 export async function readRecord<T>(

@@ -5,7 +5,7 @@
  * mark, so an older `plenum apply` deletes none.
  */
 import { backupPolicy, backupRole } from '../backups/policy.ts'
-import { statePath } from '../backups/state.ts'
+import { statePath } from '../backups/vault-record.ts'
 import {
   accessOf,
   AUTH_MOUNT,

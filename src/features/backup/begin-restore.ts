@@ -2,7 +2,8 @@
 import { visible } from '../../base/sensitive/index.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
 import { eventsAfter, mergeEvents, type RevocationEvent, targetsOf } from '../../core/backups/revocation-events.ts'
-import { readLocalLog, readStoredLog, readVaultLog } from '../../core/backups/revocation-log.ts'
+import { readLocalLog, readStoredLog } from '../../core/backups/revocation-log.ts'
+import { readVaultLog } from '../../core/backups/vault-log.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 import {
   readUnfinishedRestore,

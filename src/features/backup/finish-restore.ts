@@ -14,7 +14,8 @@ import {
   type Revocation,
   targetsOf,
 } from '../../core/backups/revocation-events.ts'
-import { addToVaultLog, logFileOf, readStoredLog, readVaultLog } from '../../core/backups/revocation-log.ts'
+import { logFileOf, readStoredLog } from '../../core/backups/revocation-log.ts'
+import { addToVaultLog, readVaultLog } from '../../core/backups/vault-log.ts'
 import { changeBackupState, readBackupState } from '../../core/backups/state.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 import { removeUnfinishedRestore, type UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'

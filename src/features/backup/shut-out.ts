@@ -11,7 +11,8 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { AUTH_MOUNT, isCopy, namePrefix, objectPath, teamFolders } from '../../hub/index.ts'
 import { destroySecretId, listSecretIds, readRole, readSecretVersions } from '../../vault/index.ts'
-import { groupRemoval, personRemoval } from '../people/index.ts'
+import { groupRemoval } from '../../core/people/group.ts'
+import { personRemoval } from '../people/index.ts'
 import { revocationSteps } from '../revoke/index.ts'
 
 /** Empty if the restored Vault does not have the thing. No step changes a file, or anything that is not the hub's. */

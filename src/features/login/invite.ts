@@ -15,7 +15,7 @@ import { noToken, staticToken, VaultError } from '../../vault/index.ts'
 import { setOwnPassword } from '../../vault/userpass.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { lookupWrapped, unwrapData } from '../../vault/wrapping.ts'
-import { loginName } from '../people/index.ts'
+import { loginName } from '../../core/people/person.ts'
 
 /** Returns the link's token. No error quotes the link. @throws {CommandError} */
 export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<string> {

@@ -1,5 +1,5 @@
 /**
- * Finds a cluster's administrators, and shuts one out.
+ * Shuts out one of a cluster's administrators. It reads the audit log, so the web UI cannot do it.
  *
  * All administrators share one policy, so a denial in it would lock them all out. One who is revoked loses that policy and
  * gets the policy of the hub's person of that name, which holds the revocation. Other users of the mount are left alone.
@@ -9,31 +9,21 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { isoSecond } from '../../base/text/time.ts'
-import { unlessDenied } from '../../core/apply/index.ts'
 import { findAuditLogs, readHubLogs } from '../../core/audit-log/find.ts'
 import type { AuditRecord } from '../../core/audit-log/index.ts'
+import type { Administrator } from '../../core/people/administrators.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessStep, AtVault } from '../../core/runtime/steps.ts'
 import { ADMINISTRATORS, personPolicy } from '../../hub/index.ts'
 import {
-  listPolicies,
   listTokens,
-  listUsers,
   lookupSelf,
-  readAuthMounts,
   readUserPolicies,
   revokeAccessor,
   revokeLogins,
   type StoredToken,
   writeUser,
 } from '../../vault/index.ts'
-
-export interface Administrator {
-  readonly name: string
-  readonly policies: readonly string[]
-  /** False after a revocation, until `plenum cluster harden` sets a new password. */
-  readonly canSignIn: boolean
-}
 
 /** The step can be taken twice. It leaves the user, without the administrators' policy. */
 export interface AdministratorRemoval extends AccessStep {
@@ -45,27 +35,6 @@ const { mount, policy: POLICY } = ADMINISTRATORS
 
 /** A token's creation time is rounded down to a second, and the response is logged after it was stored. */
 const LOGGED_WITHIN_MS = 3000
-
-export const AS_ADMINISTRATOR = 'run it as an administrator, after `plenum login --admin`'
-
-/** `hidden` if there may be some that this token cannot see. */
-export async function readAdministrators({ hub, client, signal }: AtVault): Promise<Administrator[] | 'hidden'> {
-  const found = await unlessDenied(async () => {
-    if ((await readAuthMounts(client, signal)).get(`${mount}/`)?.type !== 'userpass') return []
-    return mapBounded(await listUsers(client, mount, signal), client.pace, async (name) => {
-      const policies = (await readUserPolicies(client, { mount, name }, signal)) ?? []
-      const canSignIn = policies.includes(POLICY)
-      return canSignIn || policies.includes(personPolicy(hub, name).name) ? [{ name, policies, canSignIn }] : []
-    })
-  })
-  if (found !== 'hidden') return found.flat()
-  const policies = await unlessDenied(() => listPolicies(client, signal))
-  return policies === 'hidden' || policies.includes(POLICY) ? 'hidden' : []
-}
-
-export function notChecked(who: string): string {
-  return `could not check whether ${who} is an administrator: this token may not read auth/${mount}`
-}
 
 /** Only reads. `auditLogs` are the values of `--audit-log`. @throws {CommandError} for the last administrator, and for the caller */
 export async function planShutOut(

@@ -18,7 +18,8 @@ import type { Entry } from '../../core/entries/entry.ts'
 import { entryNamed, type Session } from '../../core/entries/find.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
-import { type Administrator, AS_ADMINISTRATOR, notChecked, requireAdministrator } from '../people/index.ts'
+import { type Administrator, AS_ADMINISTRATOR, notChecked } from '../../core/people/administrators.ts'
+import { requireAdministrator } from '../../core/people/for-administrator.ts'
 import type { Policies } from './policies.ts'
 
 /** A role or user that signs in, with the policy that holds its revocation. Every token has it, but an administrator's. */
@@ -103,7 +104,7 @@ export async function findSubject(
   // The name is not repeated: in a hurry it may be the leaked value itself.
   const hint = `give an id of \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`
   const [, person] = /^person:([\w.-]+)$/.exec(name.toLowerCase()) ?? []
-  if (person !== undefined) await requireAdministrator(session, person, { kind: 'remove' })
+  if (person !== undefined && isConfined(session.target)) await requireAdministrator(session, person, { kind: 'remove' })
   if (administrators === 'hidden' && !isConfined(session.target) && /^(?:person:)?[^:]*$/.test(name))
     throw new CommandError('people-needs-administrator', notChecked('this'), {
       hint: `${AS_ADMINISTRATOR}; or ${hint}`,

@@ -6,7 +6,7 @@ import { openHub } from '../../../core/runtime/open-hub.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { describeGrant } from '../../people/index.ts'
+import { describeGrant } from '../../../core/people/grants.ts'
 import { whoAmI } from '../whoami.ts'
 
 const METHODS = { password: 'password', oidc: 'OIDC', approle: 'AppRole', jwt: 'JWT', token: 'token' } as const

@@ -24,9 +24,8 @@ import {
   writeRole,
 } from '../../vault/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
-import { logRevocation, withLog } from '../../core/backups/log-revocation.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { originOf, DEFAULT_ORIGIN } from '../../core/runtime/ui-address.ts'
+import type { AccessStep } from '../runtime/steps.ts'
+import { type LogRemoval, type PeopleVault, withLog } from './context.ts'
 import {
   type AccessChange,
   changedMeanwhile,
@@ -39,21 +38,17 @@ import {
 } from './grants.ts'
 import { requireAdministrator } from './for-administrator.ts'
 import { admitting, callbacksOf, describeClaims, groupsOf, newRole } from './oidc-role.ts'
-import {
-  type AccessChanged,
-  type AccessOptions,
-  type AccessStep,
-  type AtVault,
-  atVault,
-  takeSteps,
-} from '../../core/runtime/steps.ts'
 
-export interface GroupOptions extends AccessOptions {
+export interface GroupSettings {
+  readonly isConfined: boolean
+  /** The web UI of the environment, such as `https://plenum.example.com/ui/prod`. */
+  readonly page: string
   /** Below `auth/`. Default: the Vault's only method of type `oidc`. */
   readonly oidcMount?: string | undefined
+  readonly log: LogRemoval
 }
 
-interface GroupState extends AtVault {
+interface GroupState extends PeopleVault {
   readonly mount: string
   readonly alias: GroupAlias
   /** The group in messages. */
@@ -62,43 +57,44 @@ interface GroupState extends AtVault {
   readonly group: IdentityGroup | undefined
 }
 
-/** `name` is spelt as the provider reports it. @throws {CommandError | VaultError} */
-export async function changeGroup(
-  hub: OpenHub,
+/** @throws {CommandError} */
+export function checkGroupName(name: string): void {
+  if (/^[^\p{C}*]{1,256}$/u.test(name) && name.trim() === name) return
+  const hint = 'write it as your OIDC provider reports it, without *'
+  throw wrongCall(`${JSON.stringify(name)} cannot be the name of a group`, hint)
+}
+
+/** Only reads. `name` has passed `checkGroupName`. @throws {CommandError | VaultError} */
+export async function planGroup(
+  at: PeopleVault,
   name: string,
   change: AccessChange,
-  options: GroupOptions,
-): Promise<AccessChanged> {
-  if (!/^[^\p{C}*]{1,256}$/u.test(name) || name.trim() !== name) {
-    const hint = 'write it as your OIDC provider reports it, without *'
-    throw wrongCall(`${JSON.stringify(name)} cannot be the name of a group`, hint)
-  }
-  const callback = `${originOf(options.url ?? DEFAULT_ORIGIN)}/ui/${hub.environment}/oidc/callback`
-  return atVault(hub, options, async (at) => {
-    await requireAdministrator({ ...hub, ...at }, undefined, change)
-    const { mount, accessor } = await findMethod(at, options.oidcMount)
-    try {
-      const found = await find(at, mount, { name, accessor })
-      const steps = await decide(found, change, callback)
-      const log = () => logRevocation(hub, at, { kind: 'removed-group', name, mount })
-      return await takeSteps(at, change.kind === 'remove' ? withLog(steps, log) : steps, options)
-    } catch (cause) {
-      if (!(cause instanceof VaultError) || cause.code !== 'vault-denied') throw cause
-      throw new CommandError('people-needs-administrator', `this token may not ${cause.method} ${cause.path}`, {
-        hint: "groups belong to the whole Vault: run it with an administrator's token in VAULT_TOKEN",
-        cause,
-      })
-    }
+  { isConfined, page, oidcMount, log }: GroupSettings,
+): Promise<AccessStep[]> {
+  if (isConfined) await requireAdministrator(at, undefined, change)
+  const { mount, accessor } = await findMethod(at, oidcMount)
+  const decided = await find(at, mount, { name, accessor })
+    .then((found) => decide(found, change, `${page}/oidc/callback`))
+    .catch(explainDenial)
+  const steps = decided.map((step) => ({ ...step, take: () => step.take().catch(explainDenial) }))
+  return change.kind === 'remove' ? withLog(steps, () => log({ kind: 'removed-group', name, mount })) : steps
+}
+
+function explainDenial(cause: unknown): never {
+  if (!(cause instanceof VaultError) || cause.code !== 'vault-denied') throw cause
+  throw new CommandError('people-needs-administrator', `this token may not ${cause.method} ${cause.path}`, {
+    hint: "groups belong to the whole Vault: run it with an administrator's token in VAULT_TOKEN",
+    cause,
   })
 }
 
 /** The steps of `plenum people remove --group`. @throws {CommandError | VaultError} */
-export async function groupRemoval(at: AtVault, name: string, oidcMount: string): Promise<AccessStep[]> {
+export async function groupRemoval(at: PeopleVault, name: string, oidcMount: string): Promise<AccessStep[]> {
   const { mount, accessor } = await findMethod(at, oidcMount)
   return decide(await find(at, mount, { name, accessor }), { kind: 'remove' }, '')
 }
 
-async function findMethod({ client, signal }: AtVault, named: string | undefined) {
+async function findMethod({ client, signal }: PeopleVault, named: string | undefined) {
   const methods = [...(await readAuthMounts(client, signal))]
     .map(([path, method]) => ({ ...method, mount: path.slice(0, -1) }))
     .filter(({ type, mount }) => type === 'oidc' && (named === undefined || mount === named))
@@ -109,7 +105,7 @@ async function findMethod({ client, signal }: AtVault, named: string | undefined
   throw wrongCall('this Vault has several OIDC methods', hint)
 }
 
-async function find(at: AtVault, mount: string, alias: GroupAlias): Promise<GroupState> {
+async function find(at: PeopleVault, mount: string, alias: GroupAlias): Promise<GroupState> {
   const { hub, client, signal } = at
   if (!(await isAuthConfigured(client, mount, signal))) throw noOidc(`has no provider configured at auth/${mount}`)
   const role = await readRole(client, mount, oidcRole(hub), signal)

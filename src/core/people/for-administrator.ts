@@ -1,22 +1,20 @@
 /** A confined token may not write users, groups or policies. This says what Vault's administrator runs instead. */
 import { CommandError } from '../../base/findings/failure.ts'
-import { command } from '../../core/admin/shell.ts'
-import { rightsOn } from '../../core/apply/index.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import type { AtVault } from '../../core/runtime/steps.ts'
-import { grantPolicy, isConfined, peopleMount, personPolicy } from '../../hub/index.ts'
+import { command } from '../admin/shell.ts'
+import { rightsOn } from '../apply/index.ts'
+import { grantPolicy, peopleMount, personPolicy } from '../../hub/index.ts'
+import type { PeopleVault } from './context.ts'
 import { type AccessChange, grantsAsked } from './grants.ts'
 
 /**
- * `name` is that of a person in Vault, and undefined for a group. An administrator's token passes.
+ * For a confined hub. `name` is that of a person in Vault, and undefined for a group. An administrator's token passes.
  * @throws {CommandError | VaultError}
  */
 export async function requireAdministrator(
-  { target, hub, client, signal }: AtVault & Pick<OpenHub, 'target'>,
+  { hub, client, signal }: PeopleVault,
   name: string | undefined,
   change: AccessChange | { readonly kind: 'link' },
 ): Promise<void> {
-  if (!isConfined(target)) return
   const mount = peopleMount(hub)
   const path = name === undefined ? 'identity/group' : `auth/${mount}/users/${name}`
   if ((await rightsOn(client, [path], signal))(path, 'create', 'update') === true) return

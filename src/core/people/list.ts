@@ -1,21 +1,19 @@
 /** Lists the people, administrators and groups that have been given access to a hub, as Vault has them now. */
-import { unlessDenied } from '../../core/apply/index.ts'
+import { unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
   ADMINISTRATORS,
   type Grant,
-  type Hub,
-  isConfined,
   oidcRole,
+  type PeopleHub,
   peopleMount,
   personPolicyPrefix,
 } from '../../hub/index.ts'
 import { findGroup, listUsers, readAuthMounts, readRole, readUserPolicies, VaultError } from '../../vault/index.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readAdministrators } from './administrators.ts'
 import { grantNamed } from './grants.ts'
 import { groupsOf } from './oidc-role.ts'
-import { type AtVault, atVault, type PeopleOptions } from '../../core/runtime/steps.ts'
+import type { PeopleVault } from './context.ts'
 
 export interface Holder {
   readonly kind: 'person' | 'administrator' | 'group'
@@ -34,10 +32,9 @@ export interface People {
 }
 
 /** @throws {CommandError | VaultError} */
-export function listPeople(hub: OpenHub, options: PeopleOptions): Promise<People> {
-  return atVault(hub, options, async (at) => {
+export async function readPeople(at: PeopleVault, isConfined: boolean): Promise<People> {
     const read = () => readAuthMounts(at.client, at.signal)
-    const methods = await (isConfined(hub.target) ? unlessDenied(read) : read())
+    const methods = await (isConfined ? unlessDenied(read) : read())
     if (methods === 'hidden') return { holders: await persons(at).catch(noneWithoutMount), hidden: ['*'] }
     const holders = methods.get(`${peopleMount(at.hub)}/`)?.type === 'userpass' ? await persons(at) : []
     const hidden: string[] = []
@@ -56,7 +53,6 @@ export function listPeople(hub: OpenHub, options: PeopleOptions): Promise<People
       else holders.push(...seen)
     }
     return { holders, hidden }
-  })
 }
 
 function noneWithoutMount(error: unknown): Holder[] {
@@ -64,7 +60,7 @@ function noneWithoutMount(error: unknown): Holder[] {
   throw error
 }
 
-async function persons({ hub, client, signal }: AtVault): Promise<Holder[]> {
+async function persons({ hub, client, signal }: PeopleVault): Promise<Holder[]> {
   const mount = peopleMount(hub)
   return mapBounded(await listUsers(client, mount, signal), client.pace, async (name): Promise<Holder> => {
     const all = (await readUserPolicies(client, { mount, name }, signal)) ?? []
@@ -73,7 +69,7 @@ async function persons({ hub, client, signal }: AtVault): Promise<Holder[]> {
   })
 }
 
-async function groups({ hub, client, signal }: AtVault, mount: string, accessor: string): Promise<Holder[]> {
+async function groups({ hub, client, signal }: PeopleVault, mount: string, accessor: string): Promise<Holder[]> {
   const role = await readRole(client, mount, oidcRole(hub), signal)
   return mapBounded(groupsOf(role ?? {}).sort(), client.pace, async (name): Promise<Holder> => {
     const group = await findGroup(client, { name, accessor }, signal)
@@ -81,7 +77,7 @@ async function groups({ hub, client, signal }: AtVault, mount: string, accessor:
   })
 }
 
-function rightsOf(hub: Hub, policies: readonly string[]): Pick<Holder, 'grants' | 'otherPolicies'> {
+function rightsOf(hub: PeopleHub, policies: readonly string[]): Pick<Holder, 'grants' | 'otherPolicies'> {
   return {
     grants: policies.toSorted().flatMap((name) => grantNamed(hub, name) ?? []),
     otherPolicies: policies.filter((name) => grantNamed(hub, name) === undefined),

@@ -2,19 +2,18 @@
  * Gives, changes and takes the access of one person, who is a user of the hub's own userpass method. A removal also
  * covers the cluster's administrator of that name.
  *
- * Nobody else learns a password: the first one is random, and leaves this process only for Vault, which keeps it behind
+ * Nobody else learns a password: the first one is random, and is sent only to Vault, which keeps it behind
  * the one-time link. A token keeps the policies of its login, so every change ends the person's sessions.
  */
-import { randomBytes } from 'node:crypto'
-import { isMarkedPolicy, unlessDenied } from '../../core/apply/index.ts'
-import { logRevocation, withLog } from '../../core/backups/log-revocation.ts'
-import { ADMINISTRATORS, hasDenial, peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { hasDenial, peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
 import {
   deletePolicy,
   deleteUser,
   enableAuth,
   type JsonRecord,
+  lookupSelf,
   readAuthMounts,
   readPolicy,
   readUserPolicies,
@@ -25,13 +24,13 @@ import {
   writePolicy,
   writeUser,
 } from '../../vault/index.ts'
-import { CommandError, wrongCall } from '../../base/findings/failure.ts'
-import { warn } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { liftHint } from '../../core/credentials/revocation-guards.ts'
-import { listHubSecretIds } from '../../core/credentials/secret-ids.ts'
-import { originOf, DEFAULT_ORIGIN } from '../../core/runtime/ui-address.ts'
-import { type Administrator, AS_ADMINISTRATOR, notChecked, planShutOut, readAdministrators } from './administrators.ts'
+import { isMarkedPolicy, unlessDenied } from '../apply/index.ts'
+import { liftHint } from '../credentials/revocation-guards.ts'
+import { warn } from '../runtime/observer.ts'
+import type { AccessStep } from '../runtime/steps.ts'
+import { type Administrator, AS_ADMINISTRATOR, notChecked, readAdministrators } from './administrators.ts'
+import { type LogRemoval, type PeopleVault, withLog } from './context.ts'
+import { requireAdministrator } from './for-administrator.ts'
 import {
   type AccessChange,
   changedMeanwhile,
@@ -41,26 +40,24 @@ import {
   notPlenums,
   policiesAfter,
 } from './grants.ts'
-import { requireAdministrator } from './for-administrator.ts'
-import { planLinkRemoval } from './links.ts'
-import {
-  type AccessChanged,
-  type AccessOptions,
-  type AccessStep,
-  type AtVault,
-  atVault,
-  takeSteps,
-} from '../../core/runtime/steps.ts'
 
 /** `link` replaces a forgotten password. */
 export type PersonChange = AccessChange | { readonly kind: 'link' }
 
-export interface PersonOptions extends AccessOptions {
+/** Plans the removal of the administrator who has the person's name. `all` includes that one. */
+export type AdministratorSteps = (all: readonly Administrator[], name: string) => Promise<AccessStep[]>
+
+export interface PersonSettings {
+  readonly isConfined: boolean
+  /** The web UI of the environment, such as `https://plenum.example.com/ui/prod`. */
+  readonly page: string
   /** How long a link is valid. Default: a day. */
   readonly validMs?: number | undefined
+  readonly log: LogRemoval
+  readonly administratorSteps: AdministratorSteps
 }
 
-export interface PersonChanged extends AccessChanged {
+export interface PersonOutcome {
   /** Whoever opens it first sets the person's password. `expiresAt` is in Unix ms. */
   readonly link:
     | { readonly url: Sensitive<string>; readonly expiresAt: number; readonly vaultAddress: string }
@@ -69,38 +66,64 @@ export interface PersonChanged extends AccessChanged {
   readonly sessions: 'ended' | 'left' | undefined
 }
 
-const DAY_MS = 86_400_000
-
-/** @throws {CommandError | VaultError} */
-export async function changePerson(
-  hub: OpenHub,
-  name: string,
-  change: PersonChange,
-  options: PersonOptions,
-): Promise<PersonChanged> {
-  const user = { mount: peopleMount(hub.hub), name: loginName(name) }
-  const welcome = `${originOf(options.url ?? DEFAULT_ORIGIN)}/ui/${hub.environment}/welcome`
-  return atVault(hub, options, async (at) => {
-    await requireAdministrator({ ...hub, ...at }, user.name, change)
-    const person = new PersonSteps({ ...hub, ...at }, user, Math.ceil((options.validMs ?? DAY_MS) / 1000))
-    const log = () => logRevocation(hub, at, { kind: 'removed-person', name: user.name })
-    const steps = await person.decide(change).catch(async (error: unknown) => {
-      // After the restore of an old backup, a later one may still have this person.
-      const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
-      if (isUnknown && change.kind === 'remove') await log()
-      throw error
-    })
-    const changed = await takeSteps(at, change.kind === 'remove' ? withLog(steps, log) : steps, options)
-    const { wrapped, sessions } = person
-    if (wrapped === undefined) return { ...changed, sessions, link: undefined }
-    const url = sensitive(`${welcome}#wrap=${encodeURIComponent(wrapped.token.reveal())}`)
-    return { ...changed, sessions, link: { url, expiresAt: wrapped.expiresAt, vaultAddress: at.client.address } }
-  })
+export interface PersonPlan {
+  readonly steps: readonly AccessStep[]
+  /** Valid once all steps are taken. */
+  outcome(): PersonOutcome
 }
 
-/** The steps of `plenum people remove`. @throws {CommandError | VaultError} */
-export function personRemoval(at: OpenHub & AtVault, name: string): Promise<AccessStep[]> {
-  return new PersonSteps(at, { mount: peopleMount(at.hub), name: loginName(name) }, 0).decide({ kind: 'remove' })
+const DAY_MS = 86_400_000
+
+/** Changes nobody's access. `name` is from `loginName`. @throws {CommandError | VaultError} */
+export async function planPerson(
+  at: PeopleVault,
+  name: string,
+  change: PersonChange,
+  { isConfined, page, validMs = DAY_MS, log, administratorSteps }: PersonSettings,
+): Promise<PersonPlan> {
+  if (isConfined) await requireAdministrator(at, name, change)
+  const person = new PersonSteps(at, name, Math.ceil(validMs / 1000))
+  const logRemoval = () => log({ kind: 'removed-person', name })
+  const steps = await person.decide(change, administratorSteps).catch(async (error: unknown) => {
+    // After the restore of an old backup, a later one may still have this person.
+    const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
+    if (isUnknown && change.kind === 'remove') await logRemoval()
+    throw error
+  })
+  return {
+    steps: change.kind === 'remove' ? withLog(steps, logRemoval) : steps,
+    outcome() {
+      const { wrapped, sessions } = person
+      if (wrapped === undefined) return { sessions, link: undefined }
+      const url = wrapped.token.map((token) => `${page}/welcome#wrap=${encodeURIComponent(token)}`)
+      return { sessions, link: { url, expiresAt: wrapped.expiresAt, vaultAddress: at.client.address } }
+    },
+  }
+}
+
+/** The steps of a removal that is in the revocation log already. @throws {CommandError | VaultError} */
+export function planLoggedRemoval(
+  at: PeopleVault,
+  name: string,
+  administratorSteps: AdministratorSteps,
+): Promise<AccessStep[]> {
+  return new PersonSteps(at, loginName(name), 0).decide({ kind: 'remove' }, administratorSteps)
+}
+
+/** Whether the token is a session of this person, or the child of one that `plenum ui` made. */
+export async function isOwnName({ hub, client, signal }: PeopleVault, name: string): Promise<boolean> {
+  const own = await unlessDenied(() => lookupSelf(client, signal))
+  if (own === 'hidden') return false
+  const mount = peopleMount(hub)
+  // Vault puts `token-` before the display name of a child, and replaces other characters than these.
+  const ofChild = `token-${mount}-${name}`.replaceAll(/[^a-z0-9-]/g, '-')
+  return own.path.toLowerCase() === `auth/${mount}/login/${name}` || own.displayName.toLowerCase() === ofChild
+}
+
+/** A password that nobody knows. */
+function randomPassword(): string {
+  const base64 = btoa(String.fromCodePoint(...crypto.getRandomValues(new Uint8Array(32))))
+  return base64.replaceAll('+', '-').replaceAll('/', '_').replace('=', '')
 }
 
 /** The name as Vault keeps it. @throws {CommandError} */
@@ -112,7 +135,7 @@ export function loginName(name: string): string {
   )
 }
 
-export function passwordSignInStep({ hub, client, signal }: AtVault): AccessStep {
+export function passwordSignInStep({ hub, client, signal }: PeopleVault): AccessStep {
   const mount = peopleMount(hub)
   return {
     says: [`enable sign-in by password at auth/${mount}`],
@@ -123,18 +146,18 @@ export function passwordSignInStep({ hub, client, signal }: AtVault): AccessStep
 /** The steps for one person, and what came of them once they are taken. */
 class PersonSteps {
   wrapped: Wrapped | undefined
-  sessions: PersonChanged['sessions']
-  readonly #at: OpenHub & AtVault
+  sessions: PersonOutcome['sessions']
+  readonly #at: PeopleVault
   readonly #user: UserPlace
   readonly #validSeconds: number
 
-  constructor(at: OpenHub & AtVault, user: UserPlace, validSeconds: number) {
+  constructor(at: PeopleVault, name: string, validSeconds: number) {
     this.#at = at
-    this.#user = user
+    this.#user = { mount: peopleMount(at.hub), name }
     this.#validSeconds = validSeconds
   }
 
-  async decide(change: PersonChange): Promise<AccessStep[]> {
+  async decide(change: PersonChange, administratorSteps: AdministratorSteps): Promise<AccessStep[]> {
     const { hub, client, observer, signal } = this.#at
     const { mount, name } = this.#user
     const method = (await readAuthMounts(client, signal)).get(`${mount}/`)
@@ -158,8 +181,8 @@ class PersonSteps {
       const isPerson = present !== undefined || (method !== undefined && !isAdministrator)
       const says = isPerson ? [...taken, `remove the user ${name}`] : []
       return [
-        ...(isAdministrator ? await this.#administratorSteps(administrators) : []),
-        this.#endingSessions(says, () => deleteUser(client, this.#user, signal)),
+        ...(isAdministrator ? await administratorSteps(administrators, name) : []),
+        await this.#endingSessions(says, () => deleteUser(client, this.#user, signal)),
         { says: hasOwn ? [`remove policy ${own.name}`] : [], take: () => deletePolicy(client, own.name, signal) },
       ]
     }
@@ -185,30 +208,6 @@ class PersonSteps {
     ]
   }
 
-  /** The user is deleted last, so that a second run still finds it. */
-  async #administratorSteps(all: readonly Administrator[]): Promise<AccessStep[]> {
-    const { client, observer, signal } = this.#at
-    const { name } = this.#user
-    const shutOut = await planShutOut(this.#at, all, name)
-    const links = await planLinkRemoval(this.#at, { kind: 'person', name })
-    for (const gap of [...shutOut.gaps, ...links.gaps]) warn(observer, gap)
-    const { secretIds, hidden } = await listHubSecretIds(this.#at)
-    if (hidden.length > 0 || secretIds.some(({ issuer }) => issuer === `person:${name}`))
-      warn(
-        observer,
-        `the secret IDs that ${name} issued keep working`,
-        `\`plenum credentials\` shows who issued each, and \`plenum credentials retire --issuer ${name}\` ends them`,
-      )
-    return [
-      shutOut,
-      links,
-      {
-        says: [`remove the administrator ${name}`],
-        take: () => deleteUser(client, { mount: ADMINISTRATORS.mount, name }, signal),
-      },
-    ]
-  }
-
   async #userStep(change: PersonChange, present: readonly string[] | undefined, own: string): Promise<AccessStep> {
     const { hub, client, signal } = this.#at
     const { name } = this.#user
@@ -231,7 +230,7 @@ class PersonSteps {
   /** The link is made first: if Vault refuses it, the old password still works. */
   async #invite(settings: JsonRecord): Promise<void> {
     const { client, signal } = this.#at
-    const password = randomBytes(32).toString('base64url')
+    const password = randomPassword()
     this.wrapped = await wrapData(
       client,
       sensitive({ username: this.#user.name, password }),
@@ -242,9 +241,13 @@ class PersonSteps {
   }
 
   /** Sessions end before the write, because one could set the password back, and after it, for a login in between. */
-  #endingSessions(says: readonly string[], write: () => Promise<void>): AccessStep {
+  async #endingSessions(says: readonly string[], write: () => Promise<void>): Promise<AccessStep> {
     const { client, observer, signal } = this.#at
     const { mount, name } = this.#user
+    if (says.length > 0 && (await isOwnName(this.#at, name)))
+      throw new CommandError('revocation-of-self', `you are signed in as ${name}, and would be locked out halfway`, {
+        hint: 'ask another administrator, or sign in with the `operator` role',
+      })
     const end = () => unlessDenied(() => revokeLogins(client, this.#user, signal))
     return {
       says: says.length === 0 ? [] : [...says, `end the sessions of ${name}`],

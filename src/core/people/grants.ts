@@ -3,12 +3,12 @@
  *
  * Invariant: only policies for people that Plenum wrote for this hub are given or taken. All others stay.
  */
-import { isMarkedPolicy } from '../../core/apply/index.ts'
+import { isMarkedPolicy } from '../apply/index.ts'
 import {
   type Grant,
   grantPolicy,
   grantsOf,
-  type Hub,
+  type PeopleHub,
   isGrantPolicy,
   type PersonRole,
   sharedEntriesOf,
@@ -16,9 +16,8 @@ import {
 } from '../../hub/index.ts'
 import { readPolicy } from '../../vault/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
-import { warn } from '../../core/runtime/observer.ts'
-import { requireProject } from '../../core/runtime/open-hub.ts'
-import type { AtVault } from '../../core/runtime/steps.ts'
+import { warn } from '../runtime/observer.ts'
+import type { PeopleVault } from './context.ts'
 
 /** `add` sets the role for the named projects and leaves the others; `change` takes every other role away. */
 export type AccessChange =
@@ -30,9 +29,9 @@ export interface PolicyChange {
   readonly taken: readonly string[]
 }
 
-/** @throws {CommandError} for a project that the hub does not have, or a policy that cannot be given */
+/** @throws {CommandError} for a policy that cannot be given */
 export async function decidePolicies(
-  at: AtVault,
+  at: PeopleVault,
   present: readonly string[],
   change: AccessChange,
 ): Promise<PolicyChange> {
@@ -57,7 +56,7 @@ export function policiesAfter(present: readonly string[], { given, taken }: Poli
 }
 
 /** One line for each role that is given or taken. */
-export function describePolicies(hub: Hub, who: string, { given, taken }: PolicyChange): string[] {
+export function describePolicies(hub: PeopleHub, who: string, { given, taken }: PolicyChange): string[] {
   const words = (name: string): string => {
     const grant = grantNamed(hub, name)
     return grant === undefined ? `policy ${name}` : `${describeGrant(grant)} (policy ${name})`
@@ -72,7 +71,7 @@ export function describeGrant({ right, project }: Grant): string {
   return `${right} in ${project ?? 'all projects'}`
 }
 
-export function grantNamed(hub: Hub, policy: string): Grant | undefined {
+export function grantNamed(hub: PeopleHub, policy: string): Grant | undefined {
   return grantsOf(hub).find((grant) => grantPolicy(hub, grant) === policy)
 }
 
@@ -94,7 +93,7 @@ export function changedMeanwhile(who: string): CommandError {
   })
 }
 
-export function grantsAsked(hub: Hub, change: AccessChange): Grant[] {
+export function grantsAsked(hub: PeopleHub, change: AccessChange): Grant[] {
   if (change.kind === 'remove') return []
   const { right, projects } = change
   if (projects === 'all') return [{ right }]
@@ -102,11 +101,10 @@ export function grantsAsked(hub: Hub, change: AccessChange): Grant[] {
     const hint = `add --all-projects, or --project with one of: ${hub.projects.map(({ name }) => name).join(', ')}`
     throw wrongCall('missing the projects that the role is for', hint)
   }
-  for (const project of projects) requireProject(hub, project)
   return [...new Set(projects)].map((project) => ({ right, project }))
 }
 
-async function checkGrant({ hub, client, observer, signal }: AtVault, grant: Grant): Promise<void> {
+async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant: Grant): Promise<void> {
   const name = grantPolicy(hub, grant)
   const text = await readPolicy(client, name, signal)
   if (text === undefined)

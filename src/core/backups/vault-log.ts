@@ -1,0 +1,32 @@
+/** Vault's copy of the revocation log. It needs no Node, because the web UI adds to it too. */
+import { ownFolder } from '../../hub/index.ts'
+import { mergeEvents, parseEvents, type RevocationEvent } from './revocation-events.ts'
+import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from './vault-record.ts'
+
+type Events = readonly RevocationEvent[]
+
+/** Keeps the record far below the size limit of an entry. A retirement that drops out is at worst looked up again. */
+const MAX_RETIREMENTS = 1000
+
+const IN_VAULT: VaultRecord<{ events: Events }> = {
+  pathOf: (hub) => `${ownFolder(hub)}/revocation-log`,
+  schema: {
+    safeParse(stored) {
+      const events = parseEvents(stored['events'])
+      return { data: events && { events } }
+    },
+  },
+  empty: { events: [] },
+}
+
+export async function readVaultLog(at: RecordTarget): Promise<Events> {
+  return (await readRecord(IN_VAULT, at)).content.events
+}
+
+export function addToVaultLog(at: RecordTarget, added: Events): Promise<void> {
+  return changeRecord(IN_VAULT, at, ({ events }) => {
+    const all = mergeEvents(events, added)
+    const dropped = new Set(all.filter(({ kind }) => kind === 'retired-secret-id').slice(0, -MAX_RETIREMENTS))
+    return { events: all.filter((one) => !dropped.has(one)) }
+  })
+}

@@ -1,0 +1,35 @@
+/** Finds a cluster's administrators, including those who were shut out. Other users of their mount are left out. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { ADMINISTRATORS, personPolicy } from '../../hub/index.ts'
+import { listPolicies, listUsers, readAuthMounts, readUserPolicies } from '../../vault/index.ts'
+import { unlessDenied } from '../apply/index.ts'
+import type { PeopleVault } from './context.ts'
+
+export interface Administrator {
+  readonly name: string
+  readonly policies: readonly string[]
+  /** False after a revocation, until `plenum cluster harden` sets a new password. */
+  readonly canSignIn: boolean
+}
+
+export const AS_ADMINISTRATOR = 'run it as an administrator, after `plenum login --admin`'
+
+/** `hidden` if there may be some that this token cannot see. */
+export async function readAdministrators({ hub, client, signal }: PeopleVault): Promise<Administrator[] | 'hidden'> {
+  const { mount, policy } = ADMINISTRATORS
+  const found = await unlessDenied(async () => {
+    if ((await readAuthMounts(client, signal)).get(`${mount}/`)?.type !== 'userpass') return []
+    return mapBounded(await listUsers(client, mount, signal), client.pace, async (name) => {
+      const policies = (await readUserPolicies(client, { mount, name }, signal)) ?? []
+      const canSignIn = policies.includes(policy)
+      return canSignIn || policies.includes(personPolicy(hub, name).name) ? [{ name, policies, canSignIn }] : []
+    })
+  })
+  if (found !== 'hidden') return found.flat()
+  const policies = await unlessDenied(() => listPolicies(client, signal))
+  return policies === 'hidden' || policies.includes(policy) ? 'hidden' : []
+}
+
+export function notChecked(who: string): string {
+  return `could not check whether ${who} is an administrator: this token may not read auth/${ADMINISTRATORS.mount}`
+}

@@ -1,0 +1,122 @@
+/** Runs the steps of `core/people` for a hub on this machine, with what needs its files: the audit log and the backups. */
+import { logRevocation } from '../../core/backups/log-revocation.ts'
+import { listHubSecretIds } from '../../core/credentials/secret-ids.ts'
+import type { Administrator } from '../../core/people/administrators.ts'
+import type { AccessChange } from '../../core/people/grants.ts'
+import { checkGroupName, planGroup } from '../../core/people/group.ts'
+import { type People, readPeople } from '../../core/people/list.ts'
+import { loginName, type PersonChange, type PersonOutcome, planLoggedRemoval, planPerson } from '../../core/people/person.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import {
+  type AccessChanged,
+  type AccessOptions,
+  type AccessStep,
+  type AtVault,
+  atVault,
+  type PeopleOptions,
+  takeSteps,
+} from '../../core/runtime/steps.ts'
+import { DEFAULT_ORIGIN, originOf } from '../../core/runtime/ui-address.ts'
+import { ADMINISTRATORS, isConfined } from '../../hub/index.ts'
+import { deleteUser } from '../../vault/index.ts'
+import { planShutOut } from './administrators.ts'
+import { planLinkRemoval } from './links.ts'
+
+export interface PersonOptions extends AccessOptions {
+  /** How long a link is valid. Default: a day. */
+  readonly validMs?: number | undefined
+}
+
+export interface PersonChanged extends AccessChanged, PersonOutcome {}
+
+export interface GroupOptions extends AccessOptions {
+  /** Below `auth/`. Default: the Vault's only method of type `oidc`. */
+  readonly oidcMount?: string | undefined
+}
+
+/** @throws {CommandError | VaultError} */
+export function listPeople(hub: OpenHub, options: PeopleOptions): Promise<People> {
+  return atVault(hub, options, (at) => readPeople(at, isConfined(hub.target)))
+}
+
+/** @throws {CommandError | VaultError} */
+export async function changePerson(
+  hub: OpenHub,
+  name: string,
+  change: PersonChange,
+  options: PersonOptions,
+): Promise<PersonChanged> {
+  const login = loginName(name)
+  const page = pageOf(hub, options)
+  requireProjects(hub, change)
+  return atVault(hub, options, async (at) => {
+    const plan = await planPerson(at, login, change, {
+      isConfined: isConfined(hub.target),
+      page,
+      validMs: options.validMs,
+      log: (removal) => logRevocation(hub, at, removal),
+      administratorSteps: (...whom) => administratorSteps({ ...hub, ...at }, ...whom),
+    })
+    return { ...(await takeSteps(at, plan.steps, options)), ...plan.outcome() }
+  })
+}
+
+/** `name` is spelt as the provider reports it. @throws {CommandError | VaultError} */
+export async function changeGroup(
+  hub: OpenHub,
+  name: string,
+  change: AccessChange,
+  options: GroupOptions,
+): Promise<AccessChanged> {
+  checkGroupName(name)
+  const page = pageOf(hub, options)
+  requireProjects(hub, change)
+  return atVault(hub, options, async (at) => {
+    const steps = await planGroup(at, name, change, {
+      isConfined: isConfined(hub.target),
+      page,
+      oidcMount: options.oidcMount,
+      log: (removal) => logRevocation(hub, at, removal),
+    })
+    return takeSteps(at, steps, options)
+  })
+}
+
+/** The steps of `plenum people remove`. @throws {CommandError | VaultError} */
+export function personRemoval(at: OpenHub & AtVault, name: string): Promise<AccessStep[]> {
+  return planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom))
+}
+
+function pageOf({ environment }: OpenHub, { url = DEFAULT_ORIGIN }: AccessOptions): string {
+  return `${originOf(url)}/ui/${environment}`
+}
+
+function requireProjects({ hub }: OpenHub, change: PersonChange): void {
+  if ('projects' in change && change.projects !== 'all')
+    for (const project of change.projects) requireProject(hub, project)
+}
+
+  /** The user is deleted last, so that a second run still finds it. */
+async function administratorSteps(at: OpenHub & AtVault, all: readonly Administrator[], name: string): Promise<AccessStep[]> {
+    const { client, observer, signal } = at
+    const shutOut = await planShutOut(at, all, name)
+    const links = await planLinkRemoval(at, { kind: 'person', name })
+    for (const gap of [...shutOut.gaps, ...links.gaps]) warn(observer, gap)
+    const { secretIds, hidden } = await listHubSecretIds(at)
+    if (hidden.length > 0 || secretIds.some(({ issuer }) => issuer === `person:${name}`))
+      warn(
+        observer,
+        `the secret IDs that ${name} issued keep working`,
+        `\`plenum credentials\` shows who issued each, and \`plenum credentials retire --issuer ${name}\` ends them`,
+      )
+    return [
+      shutOut,
+      links,
+      {
+        says: [`remove the administrator ${name}`],
+        take: () => deleteUser(client, { mount: ADMINISTRATORS.mount, name }, signal),
+      },
+    ]
+  }
+
