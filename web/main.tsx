@@ -9,6 +9,7 @@ import { Entries } from './pages/entries.tsx'
 import { EntryPage } from './pages/entry.tsx'
 import { Expiry } from './pages/expiry.tsx'
 import { LookupPage } from './pages/lookup.tsx'
+import { People } from './pages/people.tsx'
 import { isForSignOn, SignIn } from './pages/sign-in.tsx'
 import { Welcome } from './pages/welcome.tsx'
 import { Button } from './parts/controls.tsx'
@@ -32,6 +33,7 @@ function screenOf(env: string, [first = '', screen, ...rest]: readonly string[])
         <LookupPage env={env} kind={rest[0] === 'variable' ? 'variable' : 'connection'} id={rest.slice(1).join('/')} />
       )
     if (screen === 'access') return <Access env={env} />
+    if (screen === 'people') return <People env={env} />
   }
   return (
     <div class="empty">
@@ -53,7 +55,7 @@ function Page() {
   const leaving = useAction()
   const parts = location.pathname.split('/').slice(2).map(unquote)
   const env = ENVIRONMENTS.find((one) => one === parts[0]) ?? defaultEnvironment()
-  const tab = parts[1] === 'look-up' || parts[1] === 'access' ? parts[1] : ''
+  const tab = parts[1] === 'look-up' || parts[1] === 'access' || parts[1] === 'people' ? parts[1] : ''
   const place = tab === 'look-up' ? tab : location.pathname
   const main = useRef<HTMLElement>(null)
   useLayoutEffect(
@@ -78,6 +80,9 @@ function Page() {
               </a>
               <a href={addressOf(`${env}/access`)} aria-current={tab === 'access'}>
                 Access
+              </a>
+              <a href={addressOf(`${env}/people`)} aria-current={tab === 'people'}>
+                People
               </a>
             </nav>
             <span class="who">{sessions.get(env)?.name}</span>

@@ -86,7 +86,14 @@ export { promote, type PromoteOptions, type Promotion, type PromotionPlan } from
 export type { AccessChange } from '../core/people/grants.ts'
 export type { Holder, People } from '../core/people/list.ts'
 export type { PersonChange } from '../core/people/person.ts'
-export { changeGroup, changePerson, type GroupOptions, listPeople, type PersonChanged, type PersonOptions } from './people/people.ts'
+export {
+  changeGroup,
+  changePerson,
+  type GroupOptions,
+  listPeople,
+  type PersonChanged,
+  type PersonOptions,
+} from './people/people.ts'
 export type { AccessChanged, AccessOptions, PeopleOptions } from '../core/runtime/steps.ts'
 export { type CheckedFiles, checkClusterFiles } from './cluster/check-files.ts'
 export {

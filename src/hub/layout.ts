@@ -58,7 +58,10 @@ export function teamFolders({ teams, projects }: Layout): string[] {
   return teams === undefined ? [] : [SHARED, ...projects.map(({ name, vaultName = name }) => vaultName)]
 }
 
-export function vaultNameOf({ projects }: { readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[] }, project: string): string {
+export function vaultNameOf(
+  { projects }: { readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[] },
+  project: string,
+): string {
   return projects.find(({ name }) => name === project)?.vaultName ?? project
 }
 

@@ -17,7 +17,7 @@ import type { PolicyRule } from './policy-text.ts'
 
 /** What roles depend on. The web UI has this much from the catalogs. */
 export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
-  readonly projects: readonly { readonly name: string; readonly vaultName?: string | undefined }[]
+  readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[]
   readonly entries: readonly Pick<DeclaredEntry, 'project' | 'kind' | 'id' | 'path' | 'copies' | 'sharedWith'>[]
 }
 

@@ -45,6 +45,8 @@ export interface UiEnvironment {
   readonly address: string
   /** Identifies the Vault of this hub and environment across restarts. A copy saved by an earlier release lacks it. */
   readonly id?: string
+  /** A copy saved by an earlier release lacks it. */
+  readonly kind?: 'embedded' | 'remote' | 'confined'
   /** Set by a local `plenum ui` for an embedded environment. `none`: it was never started. */
   readonly store?: 'exists' | 'none' | undefined
 }

@@ -142,7 +142,15 @@ export {
   type TokenProvider,
 } from './token-providers.ts'
 export { Relay, type Relayed } from './relay.ts'
-export { deleteUser, listUsers, readUserPolicies, revokeLogins, type UserPlace, writeUser } from './userpass.ts'
+export {
+  deleteUser,
+  listSignedIn,
+  listUsers,
+  readUserPolicies,
+  revokeLogins,
+  type UserPlace,
+  writeUser,
+} from './userpass.ts'
 export type { VaultRequester } from './requester.ts'
 export { wrapData, type Wrapped } from './wrapping.ts'
 export { listAccessors, listTokens, type StoredToken, policiesOfAccessor, revokeAccessor } from './accessors.ts'

@@ -172,7 +172,10 @@ export async function enableSecretsEngine(
 }
 
 /** Auth methods by path, for example `approle/`. */
-export async function readAuthMounts(client: VaultRequester, signal?: AbortSignal): Promise<Map<string, AuthMountInfo>> {
+export async function readAuthMounts(
+  client: VaultRequester,
+  signal?: AbortSignal,
+): Promise<Map<string, AuthMountInfo>> {
   const { body } = await ask(client, 'GET', 'sys/auth', { signal })
   return decodeTable(body.at('data'), (mount) => ({
     type: mount.at('type').string(),
@@ -206,7 +209,11 @@ export async function listPolicies(client: VaultRequester, signal?: AbortSignal)
 }
 
 /** The policy's text; undefined when there is none of that name. */
-export async function readPolicy(client: VaultRequester, name: string, signal?: AbortSignal): Promise<string | undefined> {
+export async function readPolicy(
+  client: VaultRequester,
+  name: string,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
   const reply = await ask(client, 'GET', policyPath(name), { signal })
   return reply.status === 404 ? undefined : reply.body.at('data').at('policy').string()
 }

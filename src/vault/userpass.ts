@@ -41,7 +41,11 @@ export async function writeUser(
 }
 
 /** Needs only the permission to change this one password. */
-export async function setOwnPassword(client: VaultRequester, user: UserPlace, password: Sensitive<string>): Promise<void> {
+export async function setOwnPassword(
+  client: VaultRequester,
+  user: UserPlace,
+  password: Sensitive<string>,
+): Promise<void> {
   await ask(client, 'POST', `${pathOf(user)}/password`, { body: password.map((text) => ({ password: text })) })
 }
 
@@ -67,6 +71,12 @@ export async function revokeLogins(
       signal,
     })
   }
+}
+
+/** The users who have a token that has not expired; needs `sudo`. */
+export async function listSignedIn(client: VaultRequester, mount: string): Promise<string[]> {
+  const folders = await askForKeys(client, `sys/leases/lookup/auth/${encodeFolder(mount)}/login`)
+  return folders.map((folder) => folder.slice(0, -1).toLowerCase())
 }
 
 function pathOf({ mount, name }: UserPlace): string {

@@ -24,7 +24,11 @@ export async function wrapData(
 }
 
 /** Checks a wrapping token without using it up. One that is used or expired is a VaultError 'vault-bad-request'. */
-export async function lookupWrapped(client: VaultRequester, token: Sensitive<string>, signal: AbortSignal): Promise<void> {
+export async function lookupWrapped(
+  client: VaultRequester,
+  token: Sensitive<string>,
+  signal: AbortSignal,
+): Promise<void> {
   await ask(client, 'POST', 'sys/wrapping/lookup', { body: token.map((text) => ({ token: text })), signal })
 }
 

@@ -147,7 +147,7 @@ describe('with teams together', () => {
     await person.press('Access')
     await person.inspects('Secrets of trading')
     await person.sees(/-project-tradingAppRoleread/)
-    await person.type('Who, or the id or path of an entry', 'broker')
+    await person.type('Search by name, or by an entry’s id or path', 'broker')
     await person.sees(`-airflowAppRolereadplenum-${hub.name}-airflow`)
     expect(await person.page.getByText('-project-trading').count()).toBe(0)
     const late = await visit(link)
@@ -168,9 +168,9 @@ describe('with teams apart', () => {
     )
     const person = await visit(link?.url.reveal() ?? '')
     await person.type('New password', `${CANARY}-mine`)
-    await person.enter('The same again', 'another')
-    await person.inspects('passwords differ')
-    await person.enter('The same again', `${CANARY}-mine`)
+    await person.enter('Confirm password', 'another')
+    await person.inspects('passwords do not match')
+    await person.enter('Confirm password', `${CANARY}-mine`)
     await person.sees('prices')
     expect(await person.page.locator('[data-row]').allInnerTexts()).toEqual([
       'broker',

@@ -1,4 +1,4 @@
-/** Access: the strongest right of each role, person and group, on the hub's folders or on one entry. */
+/** Access: the strongest permission of each role, person and group, on the hub's folders or on one entry. */
 import { useMemo } from 'preact/hooks'
 import { grantedBy, rightOn, RIGHTS, ROLE_OF } from '../../src/core/access/rights.ts'
 import { addressOf, go, parameter, setParameter } from '../address.ts'
@@ -7,7 +7,8 @@ import { Search, Select } from '../parts/controls.tsx'
 import { useLoad, useTitle } from '../parts/hooks.ts'
 import { Ignored } from '../parts/ignored.tsx'
 import { Command, Notice, Pending } from '../parts/notices.tsx'
-import { type Holder, readAccess } from '../vault/access.ts'
+import { RoleLegend } from '../parts/roles.tsx'
+import { type Holder, PREFIX, readAccess } from '../vault/access.ts'
 import { readCatalogs } from '../vault/read-catalogs.ts'
 import { kv } from '../vault/kv.ts'
 import { type May, ownRights, sessions } from '../vault/session.ts'
@@ -17,7 +18,7 @@ import { ageText } from '../words.ts'
 interface Area {
   readonly title: string
   readonly paths: readonly string[]
-  /** One entry with its copies: a right on any of these paths is a right on the entry. */
+  /** One entry with its copies: access to any of these paths is access to the entry. */
   readonly isEntry?: true
 }
 
@@ -48,7 +49,7 @@ function entryArea(catalogs: Catalogs, find: string): Area | undefined {
 function strongest(may: May, { paths, isEntry }: Area): string {
   const rights = new Set(paths.map((path) => rightOn(may, site.mount, path)))
   const right = RIGHTS.find((one) => rights.has(one))
-  return right === undefined ? '' : rights.size === 1 || isEntry ? ROLE_OF[right] : `${ROLE_OF[right]} some`
+  return right === undefined ? '' : rights.size === 1 || isEntry ? ROLE_OF[right] : `${ROLE_OF[right]} (some)`
 }
 
 export function Access({ env }: { env: string }) {
@@ -63,7 +64,7 @@ export function Access({ env }: { env: string }) {
       <h1 class="unseen">Access</h1>
       <div class="tools">
         <Search
-          label="Who, or the id or path of an entry"
+          label="Search by name, or by an entry’s id or path"
           value={find}
           onChange={(text) => setParameter('find', text)}
         />
@@ -78,27 +79,29 @@ export function Access({ env }: { env: string }) {
       {catalogs && <Ignored env={env} />}
       {catalogs && (
         <>
+          {access && access.closed.length > 0 && (
+            <Notice tone="warn">This table may be incomplete: you cannot read {access.closed.join(', ')}.</Notice>
+          )}
           {access ? (
             <Holders holders={access.holders} areas={areas} find={find} />
           ) : (
             <OwnRights env={env} areas={areas} />
           )}
+          <RoleLegend />
           <p class="quiet">
-            <b>edit</b> reads and writes. <b>read</b> only reads. <b>replace</b> writes without reading. <b>review</b>{' '}
-            sees versions and no value. Tokens and entities with policies of their own are not listed.
+            Computed from Vault’s policies. “(some)” means that the role covers only some of these entries. Policies
+            attached to single tokens or entities are not covered. Roles are given in{' '}
+            <a href={addressOf(`${env}/people`)}>People</a>.
           </p>
-          {access && access.closed.length > 0 && (
-            <p class="quiet">The table lacks what you may not read: {access.closed.join(', ')}.</p>
-          )}
           <p class="quiet">
-            To see who has read, search Vault’s audit log for{' '}
+            To see who has read a secret, search Vault’s audit log for{' '}
             {(entry?.paths ?? ['']).map((path) => (
               <Command key={path} text={kv('data', path)} />
             ))}
           </p>
           {access?.unparsed.map(({ name, text }) => (
             <details key={name}>
-              <summary class="warn">The page cannot parse the policy {name}.</summary>
+              <summary class="warn">The policy {name} could not be parsed, and is not counted.</summary>
               <pre>{text}</pre>
             </details>
           ))}
@@ -124,8 +127,8 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
   if (rows.length === 0)
     return (
       <div class="empty">
-        <h2>Nobody matches</h2>
-        <p>For an entry, type its whole id, or follow “Who can read it” on its page.</p>
+        <h2>No matches</h2>
+        <p>To see who can access an entry, type its full id.</p>
       </div>
     )
   const through = ({ acl }: Holder) =>
@@ -143,39 +146,48 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
       <table>
         <thead>
           <tr>
-            <th>Who</th>
-            <th>Kind</th>
+            <th>Name</th>
+            <th>Type</th>
             {areas.map(({ title }) => (
               <th key={title}>{title}</th>
             ))}
-            {entry && <th>Through</th>}
-            <th class="end">Oldest secret_id</th>
+            {entry && <th>Granted by</th>}
+            <th class="end">Oldest secret ID</th>
           </tr>
         </thead>
         <tbody>
           {rows.map((row) => (
             <tr>
               <th scope="row">
-                <code>{row.name}</code>
+                <code>
+                  {row.name.startsWith(PREFIX) ? (
+                    <>
+                      <span class="quiet">{PREFIX}</span>
+                      {row.name.slice(PREFIX.length)}
+                    </>
+                  ) : (
+                    row.name
+                  )}
+                </code>
               </th>
               <td class="quiet">
                 {row.kind}
-                {!row.isPlenums && ', not by this hub'}
+                {!row.isPlenums && ', managed outside Plenum'}
               </td>
               {row.rights.map((right, index) => (
                 <td data-title={areas[index]?.title}>
                   {right}
-                  {!row.isKnown && <span class="warn">{right ? ', perhaps more' : 'unknown'}</span>}
+                  {!row.isKnown && <span class="warn">{right ? ', possibly more' : 'unknown'}</span>}
                 </td>
               ))}
               {entry && (
-                <td data-title="Through">
+                <td data-title="Granted by">
                   <code>{[...through(row)].join(', ')}</code>
                 </td>
               )}
-              <td class="end quiet" data-title="Oldest secret_id">
+              <td class="end quiet" data-title="Oldest secret ID">
                 {row.oldest &&
-                  `${ageText(Date.now() - row.oldest.madeAt)}, ${row.oldest.endsAt > 0 ? `ends in ${ageText(Math.max(60_000, row.oldest.endsAt - Date.now()))}` : 'never ends'}`}
+                  `${ageText(Math.max(60_000, Date.now() - row.oldest.madeAt))} old, ${row.oldest.endsAt > 0 ? `expires in ${ageText(Math.max(60_000, row.oldest.endsAt - Date.now()))}` : 'no expiry'}`}
               </td>
             </tr>
           ))}
@@ -206,8 +218,8 @@ function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
   return (
     <>
       <Notice>
-        These are your own roles, as {sessions.get(env)?.name}. The operator, and people with access to all projects,
-        see everybody’s.
+        Showing only your own access, as {sessions.get(env)?.name}. Seeing everyone’s needs a role in all projects, or
+        the operator role.
       </Notice>
       <Pending of={loaded} />
       <table>

@@ -1,10 +1,10 @@
-/** A new person's one-time link. It is opened only once the password is chosen, so that a look at the page does not use it up. */
+/** An invite link. It is unwrapped only after a password is chosen, so that opening the page does not use it up. */
 import { useRef, useState } from 'preact/hooks'
 import { addressOf, replace, takeWrapped } from '../address.ts'
 import { Button, Field, Form } from '../parts/controls.tsx'
 import { useAction, useTitle } from '../parts/hooks.ts'
-import { Trouble } from '../parts/notices.tsx'
-import { ask } from '../vault/session.ts'
+import { Notice, Trouble } from '../parts/notices.tsx'
+import { ask, sessions } from '../vault/session.ts'
 import { signIn, unwrap } from '../vault/sign-in.ts'
 import { site } from '../vault/site.ts'
 
@@ -19,24 +19,25 @@ export function Welcome({ env }: { env: string }) {
   const [wrapped] = useState(takeWrapped)
   const [password, setPassword] = useState('')
   const [again, setAgain] = useState('')
-  // It is kept for a second try, because the link does not open twice.
+  // Kept for a second try, because the link can be unwrapped only once.
   const first = useRef<FirstLogin>(null)
   const { run, isBusy, error } = useAction()
   if (wrapped === null) {
     return (
       <div class="door stack">
-        <h1>This link is not complete</h1>
+        <h1>This invite link is incomplete</h1>
         <p>
-          Open the whole link that you were sent. If you have a password already,{' '}
+          Open the full link that you were sent. If you already have a password,{' '}
           <a href={addressOf('sign-in', { env })}>sign in</a>.
         </p>
       </div>
     )
   }
   const submit = async () => {
-    if (password.length < SHORTEST || new TextEncoder().encode(password).length > MAX_PASSWORD_BYTES)
-      throw new Error(`Choose a password of ${SHORTEST} to ${MAX_PASSWORD_BYTES} characters.`)
-    if (password !== again) throw new Error('The two passwords differ.')
+    if (password.length < SHORTEST) throw new Error(`The password must have at least ${SHORTEST} characters.`)
+    if (new TextEncoder().encode(password).length > MAX_PASSWORD_BYTES)
+      throw new Error(`The password is too long: the limit is ${MAX_PASSWORD_BYTES} bytes.`)
+    if (password !== again) throw new Error('The passwords do not match.')
     first.current ??= (await unwrap<FirstLogin>(env, wrapped)).data
     const { username } = first.current
     await signIn(env, 'userpass', site.userpass, username, first.current.password)
@@ -47,20 +48,26 @@ export function Welcome({ env }: { env: string }) {
     <Form look="door stack first" onSubmit={() => run(submit)}>
       <div>
         <h1>Welcome to {site.hub}</h1>
-        <p class="quiet">Choose your password for {env}. This link works once.</p>
+        <p class="quiet">Choose a password to finish setting up your account in {env}. This link works only once.</p>
       </div>
+      {sessions.has(env) && first.current === null && (
+        <Notice tone="warn">
+          You are signed in as {sessions.get(env)?.name}. If this invite is for someone else, do not continue: it would
+          use up their link.
+        </Notice>
+      )}
       <Field
         label="New password"
         isSecret
         fill="new-password"
-        hint={`It needs at least ${SHORTEST} characters.`}
+        hint={`At least ${SHORTEST} characters.`}
         value={password}
         onChange={setPassword}
       />
-      <Field label="The same again" isSecret fill="new-password" value={again} onChange={setAgain} />
+      <Field label="Confirm password" isSecret fill="new-password" value={again} onChange={setAgain} />
       <Trouble error={error} />
       <Button look="main" isBusy={isBusy}>
-        Set the password
+        Set password
       </Button>
     </Form>
   )

@@ -4,17 +4,20 @@ import { exactJsonText, type Json, parseExactJson } from '../../src/base/sensiti
 import { VAULT_ID_HEADER } from '../../src/hub/ui-format.ts'
 import { site, vaultIdOf } from './site.ts'
 
-export type Method = 'GET' | 'LIST' | 'POST' | 'PATCH'
+export type Method = 'GET' | 'LIST' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 
 /** `away`: Vault is sealed, slow or gone, and it is worth asking again. `ended`: the token has. */
 type Reason = 'absent' | 'denied' | 'ended' | 'race' | 'away' | 'refused'
 
 export class Refusal extends Error {
   readonly reason: Reason
+  /** Of a 404, if it is JSON. */
+  readonly body: { readonly errors?: string[] } | undefined
 
-  constructor(reason: Reason, message: string) {
+  constructor(reason: Reason, message: string, body?: Refusal['body']) {
     super(message)
     this.reason = reason
+    this.body = body
   }
 }
 
@@ -31,8 +34,10 @@ export function expecting(...reasons: Reason[]): (error: unknown) => undefined {
 
 export interface Sending {
   readonly token?: string
-  readonly body?: Json
-  readonly query?: Readonly<Record<string, string>>
+  readonly body?: Json | undefined
+  readonly query?: Readonly<Record<string, string>> | undefined
+  /** Asks for a single-use token in place of the response, which is valid for this long. */
+  readonly wrapSeconds?: number | undefined
   /** Numbers of the answer keep their text, so that `1.0` is written back as `1.0`. */
   readonly exact?: boolean
 }
@@ -45,7 +50,14 @@ export interface Answer<Data> {
 export const RACE = 'Somebody else wrote it meanwhile. Look at it again.'
 
 const PATIENCE = 20_000
-const CAPABILITY = { GET: 'read', LIST: 'list', POST: 'create or update', PATCH: 'patch' }
+const CAPABILITY = {
+  GET: 'read',
+  LIST: 'list',
+  POST: 'create or update',
+  PUT: 'create or update',
+  PATCH: 'patch',
+  DELETE: 'delete',
+}
 
 export async function send<Data>(
   env: string,
@@ -53,7 +65,7 @@ export async function send<Data>(
   path: string,
   sending: Sending = {},
 ): Promise<Answer<Data>> {
-  const { token, body, query, exact } = sending
+  const { token, body, query, exact, wrapSeconds } = sending
   const segments = path.split('/')
   // The browser would resolve these, and a link could then aim the token at any path.
   if (segments.some((one) => /^\.{0,2}$/.test(one)))
@@ -67,6 +79,7 @@ export async function send<Data>(
       headers: {
         [VAULT_ID_HEADER]: vaultIdOf(env),
         ...(token === undefined ? {} : { 'X-Vault-Token': token }),
+        ...(wrapSeconds === undefined ? {} : { 'X-Vault-Wrap-TTL': `${wrapSeconds}s` }),
         ...(body === undefined
           ? {}
           : { 'Content-Type': `application/${method === 'PATCH' ? 'merge-patch+' : ''}json` }),
@@ -90,7 +103,12 @@ export async function send<Data>(
   if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as Answer<Data>
   const said = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
   if (status === 421) throw new Refusal('away', 'This address now serves another hub or Vault. Reload the page.')
-  if (status === 404) throw new Refusal('absent', `The Vault of ${env} has nothing at ${path}.`)
+  if (status === 404)
+    throw new Refusal(
+      'absent',
+      `The Vault of ${env} has nothing at ${path}.`,
+      text === '' ? undefined : (json as Refusal['body']),
+    )
   if (status === 403) throw new Refusal('denied', `You need the capability ${CAPABILITY[method]} on ${path} in ${env}.`)
   if (said.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
   if (status >= 400 && status < 500 && status !== 429) throw new Refusal('refused', `Vault refused: ${said || status}`)

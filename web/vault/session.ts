@@ -2,7 +2,7 @@
  * The person's token for each environment. Tokens are kept in the tab's `sessionStorage`, and open tabs share them.
  * Every change is announced by the event `session`.
  */
-import { expecting, isRefusal, type Method, Refusal, send, type Sending } from './request.ts'
+import { type Answer, expecting, isRefusal, type Method, Refusal, send, type Sending } from './request.ts'
 import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
 import { type Login, readSessions, type Session, storeSessions } from './stored-sessions.ts'
 
@@ -177,12 +177,17 @@ async function noteSignOut(id: string): Promise<void> {
 }
 
 /** A request as the person. Vault answers an expired token as it does a missing permission, so a second request tells them apart. */
-export async function ask<Data>(env: string, method: Method, path: string, sending: Sending = {}): Promise<Data> {
+export async function askWhole<Data>(
+  env: string,
+  method: Method,
+  path: string,
+  sending: Sending = {},
+): Promise<Answer<Data>> {
   const session = sessions.get(env)
   if (session !== undefined && !session.hasEnded) {
     const { token } = session
     try {
-      return (await send<Data>(env, method, path, { ...sending, token })).data
+      return await send<Data>(env, method, path, { ...sending, token })
     } catch (error) {
       if (!isRefusal(error, 'denied')) throw error
       if (await send(env, 'GET', 'auth/token/lookup-self', { token }).catch(expecting('denied'))) throw error
@@ -190,6 +195,10 @@ export async function ask<Data>(env: string, method: Method, path: string, sendi
     }
   }
   throw new Refusal('ended', `Your session in ${env} has expired. Sign in and try again.`)
+}
+
+export async function ask<Data>(env: string, method: Method, path: string, sending: Sending = {}): Promise<Data> {
+  return (await askWhole<Data>(env, method, path, sending)).data
 }
 
 export async function list(env: string, path: string): Promise<string[]> {

@@ -3,7 +3,7 @@
  * the listener that containers use, and the nodes of a cluster. A library does the X.509 part.
  */
 import 'reflect-metadata'
-import { createPublicKey, generateKeyPairSync, webcrypto } from 'node:crypto'
+import { createPublicKey, generateKeyPairSync } from 'node:crypto'
 import { isIP } from 'node:net'
 import {
   AuthorityKeyIdentifierExtension,
@@ -71,9 +71,9 @@ export async function issueCa(order: Omit<CertificateOrder, 'names'>): Promise<A
   const extensions = [
     new BasicConstraintsExtension(true, 0, true),
     new KeyUsagesExtension(KeyUsageFlags.keyCertSign, true),
-    await SubjectKeyIdentifierExtension.create(fields.publicKey, false, webcrypto),
+    await SubjectKeyIdentifierExtension.create(fields.publicKey, false, crypto),
   ]
-  const made = await X509CertificateGenerator.create({ ...fields, issuer: fields.subject, extensions }, webcrypto)
+  const made = await X509CertificateGenerator.create({ ...fields, issuer: fields.subject, extensions }, crypto)
   return { certificate: `${made.toString('pem')}\n`, key: order.key }
 }
 
@@ -86,11 +86,11 @@ export async function issueCertificate(authority: Authority, order: CertificateO
     new SubjectAlternativeNameExtension(
       order.names.map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value })),
     ),
-    await AuthorityKeyIdentifierExtension.create(await publicKeyOf(authority.key), false, webcrypto),
-    await SubjectKeyIdentifierExtension.create(fields.publicKey, false, webcrypto),
+    await AuthorityKeyIdentifierExtension.create(await publicKeyOf(authority.key), false, crypto),
+    await SubjectKeyIdentifierExtension.create(fields.publicKey, false, crypto),
   ]
   const issuer = new X509Certificate(authority.certificate).subjectName
-  const made = await X509CertificateGenerator.create({ ...fields, issuer, extensions }, webcrypto)
+  const made = await X509CertificateGenerator.create({ ...fields, issuer, extensions }, crypto)
   return `${made.toString('pem')}\n`
 }
 
@@ -101,7 +101,7 @@ async function fieldsOf({ commonName, key, now, days, random }: Omit<Certificate
     serialNumber: serial(random),
     subject: named(commonName),
     publicKey: await publicKeyOf(key),
-    signingKey: await webcrypto.subtle.importKey('pkcs8', PemConverter.decodeFirst(signer), EC, false, ['sign']),
+    signingKey: await crypto.subtle.importKey('pkcs8', PemConverter.decodeFirst(signer), EC, false, ['sign']),
     signingAlgorithm: EC,
   }
 }
@@ -110,9 +110,9 @@ function named(commonName: string): Name {
   return new Name([{ CN: [commonName] }])
 }
 
-function publicKeyOf(key: string): Promise<webcrypto.CryptoKey> {
+function publicKeyOf(key: string): ReturnType<typeof crypto.subtle.importKey> {
   const spki = createPublicKey(key).export({ type: 'spki', format: 'der' })
-  return webcrypto.subtle.importKey('spki', spki, EC, true, ['verify'])
+  return crypto.subtle.importKey('spki', spki, EC, true, ['verify'])
 }
 
 /** A serial number that is always positive and 16 bytes long, because its first byte is 1. */

@@ -54,7 +54,12 @@ function parseEvent(stored: unknown): RevocationEvent | undefined {
     typeof text === 'string' && text.length <= MAX_LENGTH && pattern.test(text)
   if (patterns === undefined || !fits(id, WORD) || typeof at !== 'number' || !(at >= 0 && at <= 8e15)) return undefined
   if (!Object.entries(patterns).every(([key, pattern]) => fits(rest[key], pattern))) return undefined
-  return { id, at, kind, ...Object.fromEntries(Object.keys(patterns).map((key) => [key, rest[key]])) } as RevocationEvent
+  return {
+    id,
+    at,
+    kind,
+    ...Object.fromEntries(Object.keys(patterns).map((key) => [key, rest[key]])),
+  } as RevocationEvent
 }
 
 export function newEvent(revocation: Revocation, at: number, random: Uint8Array): RevocationEvent {

@@ -33,26 +33,26 @@ export interface People {
 
 /** @throws {CommandError | VaultError} */
 export async function readPeople(at: PeopleVault, isConfined: boolean): Promise<People> {
-    const read = () => readAuthMounts(at.client, at.signal)
-    const methods = await (isConfined ? unlessDenied(read) : read())
-    if (methods === 'hidden') return { holders: await persons(at).catch(noneWithoutMount), hidden: ['*'] }
-    const holders = methods.get(`${peopleMount(at.hub)}/`)?.type === 'userpass' ? await persons(at) : []
-    const hidden: string[] = []
-    const administrators = await readAdministrators(at)
-    if (administrators === 'hidden') hidden.push(ADMINISTRATORS.mount)
-    else
-      for (const { name, policies } of administrators) {
-        const held = policies.filter((policy) => policy !== `${personPolicyPrefix(at.hub)}${name}`)
-        holders.push({ kind: 'administrator', name, mount: ADMINISTRATORS.mount, ...rightsOf(at.hub, held) })
-      }
-    for (const [path, { type, accessor }] of methods) {
-      if (type !== 'oidc') continue
-      const mount = path.slice(0, -1)
-      const seen = await unlessDenied(() => groups(at, mount, accessor))
-      if (seen === 'hidden') hidden.push(mount)
-      else holders.push(...seen)
+  const read = () => readAuthMounts(at.client, at.signal)
+  const methods = await (isConfined ? unlessDenied(read) : read())
+  if (methods === 'hidden') return { holders: await persons(at).catch(noneWithoutMount), hidden: ['*'] }
+  const holders = methods.get(`${peopleMount(at.hub)}/`)?.type === 'userpass' ? await persons(at) : []
+  const hidden: string[] = []
+  const administrators = await readAdministrators(at)
+  if (administrators === 'hidden') hidden.push(ADMINISTRATORS.mount)
+  else
+    for (const { name, policies } of administrators) {
+      const held = policies.filter((policy) => policy !== `${personPolicyPrefix(at.hub)}${name}`)
+      holders.push({ kind: 'administrator', name, mount: ADMINISTRATORS.mount, ...rightsOf(at.hub, held) })
     }
-    return { holders, hidden }
+  for (const [path, { type, accessor }] of methods) {
+    if (type !== 'oidc') continue
+    const mount = path.slice(0, -1)
+    const seen = await unlessDenied(() => groups(at, mount, accessor))
+    if (seen === 'hidden') hidden.push(mount)
+    else holders.push(...seen)
+  }
+  return { holders, hidden }
 }
 
 function noneWithoutMount(error: unknown): Holder[] {

@@ -68,6 +68,8 @@ export interface PersonOutcome {
 
 export interface PersonPlan {
   readonly steps: readonly AccessStep[]
+  /** Whether the steps end in a link. */
+  readonly invites: boolean
   /** Valid once all steps are taken. */
   outcome(): PersonOutcome
 }
@@ -92,6 +94,7 @@ export async function planPerson(
   })
   return {
     steps: change.kind === 'remove' ? withLog(steps, logRemoval) : steps,
+    invites: person.invites,
     outcome() {
       const { wrapped, sessions } = person
       if (wrapped === undefined) return { sessions, link: undefined }
@@ -110,14 +113,15 @@ export function planLoggedRemoval(
   return new PersonSteps(at, loginName(name), 0).decide({ kind: 'remove' }, administratorSteps)
 }
 
-/** Whether the token is a session of this person, or the child of one that `plenum ui` made. */
-export async function isOwnName({ hub, client, signal }: PeopleVault, name: string): Promise<boolean> {
+/** The result tells whether the token is a session of a person, or the child of one that `plenum ui` made. */
+export async function readOwnName({ hub, client, signal }: PeopleVault): Promise<(name: string) => boolean> {
   const own = await unlessDenied(() => lookupSelf(client, signal))
-  if (own === 'hidden') return false
   const mount = peopleMount(hub)
-  // Vault puts `token-` before the display name of a child, and replaces other characters than these.
-  const ofChild = `token-${mount}-${name}`.replaceAll(/[^a-z0-9-]/g, '-')
-  return own.path.toLowerCase() === `auth/${mount}/login/${name}` || own.displayName.toLowerCase() === ofChild
+  // Vault puts `token-` before the display name of a child, and keeps only these characters.
+  const ofChild = (name: string): string => `token-${mount}-${name}`.replaceAll(/[^a-z0-9-]/g, '-')
+  return (name) =>
+    own !== 'hidden' &&
+    (own.path.toLowerCase() === `auth/${mount}/login/${name}` || own.displayName.toLowerCase() === ofChild(name))
 }
 
 /** A password that nobody knows. */
@@ -145,6 +149,7 @@ export function passwordSignInStep({ hub, client, signal }: PeopleVault): Access
 
 /** The steps for one person, and what came of them once they are taken. */
 class PersonSteps {
+  invites = false
   wrapped: Wrapped | undefined
   sessions: PersonOutcome['sessions']
   readonly #at: PeopleVault
@@ -221,6 +226,7 @@ class PersonSteps {
       return { ...SESSION, token_policies: policiesAfter([own, ...(now ?? [])], policies) }
     }
     const invite = async (): Promise<void> => this.#invite(await settings())
+    this.invites = present === undefined || change.kind === 'link'
     if (present === undefined) return { says: [`add the user ${name}, with a one-time link`, ...rights], take: invite }
     if (change.kind === 'link')
       return this.#endingSessions([`replace the password of ${name}, and any earlier link, by a one-time link`], invite)
@@ -244,7 +250,7 @@ class PersonSteps {
   async #endingSessions(says: readonly string[], write: () => Promise<void>): Promise<AccessStep> {
     const { client, observer, signal } = this.#at
     const { mount, name } = this.#user
-    if (says.length > 0 && (await isOwnName(this.#at, name)))
+    if (says.length > 0 && (await readOwnName(this.#at))(name))
       throw new CommandError('revocation-of-self', `you are signed in as ${name}, and would be locked out halfway`, {
         hint: 'ask another administrator, or sign in with the `operator` role',
       })

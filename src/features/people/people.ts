@@ -5,7 +5,13 @@ import type { Administrator } from '../../core/people/administrators.ts'
 import type { AccessChange } from '../../core/people/grants.ts'
 import { checkGroupName, planGroup } from '../../core/people/group.ts'
 import { type People, readPeople } from '../../core/people/list.ts'
-import { loginName, type PersonChange, type PersonOutcome, planLoggedRemoval, planPerson } from '../../core/people/person.ts'
+import {
+  loginName,
+  type PersonChange,
+  type PersonOutcome,
+  planLoggedRemoval,
+  planPerson,
+} from '../../core/people/person.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import {
@@ -97,26 +103,29 @@ function requireProjects({ hub }: OpenHub, change: PersonChange): void {
     for (const project of change.projects) requireProject(hub, project)
 }
 
-  /** The user is deleted last, so that a second run still finds it. */
-async function administratorSteps(at: OpenHub & AtVault, all: readonly Administrator[], name: string): Promise<AccessStep[]> {
-    const { client, observer, signal } = at
-    const shutOut = await planShutOut(at, all, name)
-    const links = await planLinkRemoval(at, { kind: 'person', name })
-    for (const gap of [...shutOut.gaps, ...links.gaps]) warn(observer, gap)
-    const { secretIds, hidden } = await listHubSecretIds(at)
-    if (hidden.length > 0 || secretIds.some(({ issuer }) => issuer === `person:${name}`))
-      warn(
-        observer,
-        `the secret IDs that ${name} issued keep working`,
-        `\`plenum credentials\` shows who issued each, and \`plenum credentials retire --issuer ${name}\` ends them`,
-      )
-    return [
-      shutOut,
-      links,
-      {
-        says: [`remove the administrator ${name}`],
-        take: () => deleteUser(client, { mount: ADMINISTRATORS.mount, name }, signal),
-      },
-    ]
-  }
-
+/** The user is deleted last, so that a second run still finds it. */
+async function administratorSteps(
+  at: OpenHub & AtVault,
+  all: readonly Administrator[],
+  name: string,
+): Promise<AccessStep[]> {
+  const { client, observer, signal } = at
+  const shutOut = await planShutOut(at, all, name)
+  const links = await planLinkRemoval(at, { kind: 'person', name })
+  for (const gap of [...shutOut.gaps, ...links.gaps]) warn(observer, gap)
+  const { secretIds, hidden } = await listHubSecretIds(at)
+  if (hidden.length > 0 || secretIds.some(({ issuer }) => issuer === `person:${name}`))
+    warn(
+      observer,
+      `the secret IDs that ${name} issued keep working`,
+      `\`plenum credentials\` shows who issued each, and \`plenum credentials retire --issuer ${name}\` ends them`,
+    )
+  return [
+    shutOut,
+    links,
+    {
+      says: [`remove the administrator ${name}`],
+      take: () => deleteUser(client, { mount: ADMINISTRATORS.mount, name }, signal),
+    },
+  ]
+}

@@ -104,7 +104,8 @@ export async function findSubject(
   // The name is not repeated: in a hurry it may be the leaked value itself.
   const hint = `give an id of \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`
   const [, person] = /^person:([\w.-]+)$/.exec(name.toLowerCase()) ?? []
-  if (person !== undefined && isConfined(session.target)) await requireAdministrator(session, person, { kind: 'remove' })
+  if (person !== undefined && isConfined(session.target))
+    await requireAdministrator(session, person, { kind: 'remove' })
   if (administrators === 'hidden' && !isConfined(session.target) && /^(?:person:)?[^:]*$/.test(name))
     throw new CommandError('people-needs-administrator', notChecked('this'), {
       hint: `${AS_ADMINISTRATOR}; or ${hint}`,

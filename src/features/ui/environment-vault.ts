@@ -5,6 +5,7 @@
  * The `VAULT_*` variables describe one Vault, so they count only for the chosen environment.
  */
 import { createHash } from 'node:crypto'
+import { isConfined } from '../../hub/index.ts'
 import { readVaultEnvironment, Relay } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { BorrowedStore } from '../../core/runtime/borrowed-store.ts'
@@ -75,7 +76,8 @@ export class EnvironmentVault {
 
   describe(): UiEnvironment {
     const store = this.#store && (hasStore(this.hub.run.home) ? 'exists' : 'none')
-    return { name: this.hub.environment, address: this.#address(), id: this.id, store }
+    const kind = isConfined(this.hub.target) ? 'confined' : this.hub.target.kind
+    return { name: this.hub.environment, address: this.#address(), id: this.id, kind, store }
   }
 
   /** @throws {CommandError | VaultUsageError} if there is no embedded server to use, or a setting cannot be used */

@@ -55,9 +55,11 @@ async function logIn(hub: OpenHub, endpoint: Endpoint, signal: AbortSignal): Pro
 
 /** Undefined if the token's policies do not allow children, or its type has none. */
 async function childOf(client: VaultClient, signal: AbortSignal): Promise<Sensitive<string> | undefined> {
-  const { displayName } = await lookupSelf(client, signal)
+  const { displayName, metadata } = await lookupSelf(client, signal)
+  // The audit log names the caller by these, and `plenum revoke` finds a person's invite links there.
+  const meta = Object.fromEntries(Object.entries(metadata).filter(([key]) => ['username', 'role_name'].includes(key)))
   try {
-    return await createChildToken(client, { ...LIFE, display_name: displayName }, signal)
+    return await createChildToken(client, { ...LIFE, display_name: displayName, meta }, signal)
   } catch (error) {
     if (isRefusal(error)) return undefined
     throw error

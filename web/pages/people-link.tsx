@@ -1,0 +1,68 @@
+/** A new invite link. Whoever has it gets the account, so it is shown as text only, and for two minutes. */
+import { useState } from 'preact/hooks'
+import { isLoopbackHost } from '../../src/base/text/loopback.ts'
+import type { PersonOutcome } from '../../src/core/people/person.ts'
+import { Button } from '../parts/controls.tsx'
+import { useAction, useNow, useWindowEvent } from '../parts/hooks.ts'
+import { Command, Notice, Trouble } from '../parts/notices.tsx'
+import { Copied, Countdown } from '../parts/values.tsx'
+import { kindOf } from '../vault/people.ts'
+import { MINUTE, timeText } from '../words.ts'
+
+const SHOWN_FOR = 2 * MINUTE
+
+interface LinkProps {
+  readonly env: string
+  readonly name: string
+  readonly link: NonNullable<PersonOutcome['link']>
+}
+
+export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
+  const [until, setUntil] = useState(() => Date.now() + SHOWN_FOR)
+  const [isCopied, setCopied] = useState(false)
+  const { run, error } = useAction()
+  useWindowEvent('pagehide', () => setUntil(0))
+  // The clock decides, because a timer stands still while the machine sleeps.
+  const isShown = useNow(1000) < until
+  const isLocal = isLoopbackHost(location.hostname)
+  const isEmbedded = kindOf(env) === 'embedded'
+  return (
+    <>
+      <p>
+        Send <b>{name}</b> this invite link privately. It works once, and expires {timeText(expiresAt)}.
+      </p>
+      {isShown ? (
+        <div class="invite-link">
+          <code translate={false}>{url.reveal()}</code>
+          <Button
+            look="main"
+            onClick={() => run(() => navigator.clipboard.writeText(url.reveal()).then(() => setCopied(true)))}
+          >
+            Copy link
+          </Button>
+          <small>
+            Hidden in <Countdown until={until} />, and not shown again.
+          </small>
+        </div>
+      ) : (
+        <Notice>The link is no longer shown, and still works. If you did not copy it, use “New link”.</Notice>
+      )}
+      <Trouble error={error} />
+      {isCopied && <Copied what="the invite link" onCleared={() => setCopied(false)} />}
+      {isLocal && (
+        <Notice tone="warn">
+          This link points at {location.hostname}, so a colleague cannot open it on another machine.{' '}
+          {isEmbedded
+            ? `The Vault of ${env} runs on this machine too: they need an SSH tunnel to port ${location.port}.`
+            : 'They can use it with the command below.'}
+        </Notice>
+      )}
+      <div class="field">
+        <p class="quiet">Without a browser, they run this in a clone of the hub and paste the link:</p>
+        <Command
+          text={`${isEmbedded ? `export VAULT_ADDR=${location.origin}/env/${env}; ` : ''}plenum login --invite -e ${env}`}
+        />
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,206 @@
+/** People: who has which role in an environment, and the way to invite, change and remove them. */
+import { useState } from 'preact/hooks'
+import type { Holder } from '../../src/core/people/list.ts'
+import { PERSON_ROLES } from '../../src/hub/people-roles.ts'
+import { ADMINISTRATORS } from '../../src/hub/sign-in.ts'
+import { addressOf, go } from '../address.ts'
+import { Button, Search, Select } from '../parts/controls.tsx'
+import { useLoad, useTitle } from '../parts/hooks.ts'
+import { Ignored } from '../parts/ignored.tsx'
+import { Notice, Pending } from '../parts/notices.tsx'
+import { RoleLegend } from '../parts/roles.tsx'
+import { kindOf, readPeopleScreen } from '../vault/people.ts'
+import { ENVIRONMENTS } from '../vault/site.ts'
+import { ChangeDialog } from './people-change.tsx'
+import type { Task } from './people-form.tsx'
+
+type Screen = Awaited<ReturnType<typeof readPeopleScreen>>
+
+const TYPES = { person: 'Person', administrator: 'Cluster administrator', group: 'SSO group' }
+
+export function People({ env }: { env: string }) {
+  useTitle('People')
+  const loaded = useLoad(() => readPeopleScreen(env))
+  const [find, setFind] = useState('')
+  const [task, setTask] = useState<Task>()
+  const screen = loaded.value
+  // In a confined hub the same dialogs end in what to ask Vault's administrator for.
+  const start = screen && (screen.mayManage || kindOf(env) === 'confined') ? setTask : undefined
+  return (
+    <>
+      <h1 class="unseen">People</h1>
+      <div class="tools">
+        <Search label="Search by name, role or project" value={find} onChange={setFind} />
+        <Select
+          label="Environment"
+          value={env}
+          options={ENVIRONMENTS}
+          onChange={(to) => go(addressOf(`${to}/people`))}
+        />
+        {start && (
+          <div class="actions">
+            {screen?.oidcMounts[0] && <Button onClick={() => start({ action: 'add-group' })}>Add group</Button>}
+            <Button look="main" onClick={() => start({ action: 'invite' })}>
+              Invite
+            </Button>
+          </div>
+        )}
+      </div>
+      <Pending of={loaded} />
+      {screen && (
+        <>
+          <Ignored env={env} />
+          <Limits env={env} screen={screen} />
+          {screen.people !== 'hidden' && (
+            <Holders env={env} screen={screen} holders={screen.people.holders} find={find} start={start} />
+          )}
+          <RoleLegend />
+          <p class="quiet">
+            {screen.people !== 'hidden' &&
+              'Open invites are not marked, because Vault does not report whether a link was used. '}
+            <a href={addressOf(`${env}/access`)}>Access</a> also covers Airflow, pipelines and policies given outside
+            Plenum.
+          </p>
+          {task && (
+            <ChangeDialog
+              env={env}
+              task={task}
+              choices={screen}
+              onWritten={loaded.reload}
+              onClose={() => setTask(undefined)}
+            />
+          )}
+        </>
+      )}
+    </>
+  )
+}
+
+function Limits({ env, screen: { people, mayManage } }: { env: string; screen: Screen }) {
+  const unlisted = (mount: string) =>
+    mount === '*'
+      ? 'SSO groups and cluster administrators'
+      : `${mount === ADMINISTRATORS.mount ? 'cluster administrators' : 'SSO groups'} (auth/${mount})`
+  return (
+    <>
+      {people === 'hidden' && (
+        <Notice>You cannot list the people of {env}. That needs a role in all projects, or the operator role.</Notice>
+      )}
+      {!mayManage &&
+        (kindOf(env) === 'confined' ? (
+          <Notice>
+            {env} is confined: only Vault’s administrator can change who has access. Prepare a change here to see what
+            to ask them for.
+          </Notice>
+        ) : (
+          people !== 'hidden' && (
+            <Notice>Read-only: inviting, changing and removing people needs the operator role.</Notice>
+          )
+        ))}
+      {people !== 'hidden' && people.hidden.length > 0 && (
+        <Notice tone="warn">
+          This list may be incomplete: only Vault’s administrator can see {people.hidden.map(unlisted).join(' and ')}.
+        </Notice>
+      )}
+    </>
+  )
+}
+
+interface HoldersProps {
+  readonly env: string
+  readonly screen: Screen
+  readonly holders: readonly Holder[]
+  readonly find: string
+  readonly start: ((task: Task) => void) | undefined
+}
+
+function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: HoldersProps) {
+  const rows = holders.filter((holder) =>
+    [holder.name, TYPES[holder.kind], ...rolesOf(holder).flat()]
+      .join(' ')
+      .toLowerCase()
+      .includes(find.trim().toLowerCase()),
+  )
+  if (rows.length === 0)
+    return (
+      <div class="empty">
+        <h2>{holders.length === 0 ? `No people in ${env} yet` : 'No matches'}</h2>
+        <p>
+          {holders.length === 0
+            ? 'An invite gives a teammate their own sign-in, with a role in some projects or in all.'
+            : 'Try another name, role or project.'}
+        </p>
+      </div>
+    )
+  return (
+    <table class="people">
+      <thead>
+        <tr>
+          <th>Name</th>
+          <th>Type</th>
+          <th>Roles</th>
+          {signedIn !== 'hidden' && <th>Session</th>}
+          {start && (
+            <th>
+              <span class="unseen">Actions</span>
+            </th>
+          )}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((holder) => {
+          const { kind, mount, name } = holder
+          const isSelf = kind === 'person' && isOwn(name)
+          const roles = rolesOf(holder)
+          const action = (text: string, label: string, what: 'change' | 'link' | 'remove') => (
+            <Button look="link" label={label} onClick={() => start?.({ action: what, holder })}>
+              {text}
+            </Button>
+          )
+          return (
+            <tr key={`${mount}/${name}`}>
+              <th scope="row">
+                <code>{name}</code> {isSelf && <span class="tag">you</span>}
+              </th>
+              <td class="quiet">{TYPES[kind]}</td>
+              <td class="roles">
+                {roles.map(([role, where]) => (
+                  <span key={role + where}>
+                    <span class="tag">{role}</span> {where}
+                  </span>
+                ))}
+                {roles.length === 0 && <span class="quiet">No role</span>}
+              </td>
+              {signedIn !== 'hidden' && (
+                <td class="quiet">{kind === 'person' && (signedIn.includes(name) ? 'Signed in' : 'Not signed in')}</td>
+              )}
+              {start && (
+                <td class="end">
+                  {isSelf ? (
+                    <span class="quiet">Another administrator can change you</span>
+                  ) : (
+                    <>
+                      {kind !== 'administrator' && action('Change roles', `Change roles of ${name}`, 'change')}
+                      {kind === 'person' && action('New link', `New link for ${name}`, 'link')}
+                      {action('Remove', `Remove ${name}`, 'remove')}
+                    </>
+                  )}
+                </td>
+              )}
+            </tr>
+          )
+        })}
+      </tbody>
+    </table>
+  )
+}
+
+function rolesOf({ grants, otherPolicies }: Holder): (readonly [role: string, where: string])[] {
+  return [
+    ...PERSON_ROLES.toReversed().flatMap((role) => {
+      const projects = grants.filter(({ right }) => right === role).map(({ project }) => project ?? 'all projects')
+      return projects.length === 0 ? [] : [[role, projects.join(', ')] as const]
+    }),
+    ...otherPolicies.map((name) => ['policy', name] as const),
+  ]
+}

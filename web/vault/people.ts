@@ -1,0 +1,124 @@
+/** Lists people and plans changes of their access with the steps of `plenum people`, as the signed-in person. */
+import { CommandError } from '../../src/base/findings/failure.ts'
+import { unlessDenied } from '../../src/core/apply/index.ts'
+import { newEvent, type Revocation } from '../../src/core/backups/revocation-events.ts'
+import { addToVaultLog } from '../../src/core/backups/vault-log.ts'
+import { statePath } from '../../src/core/backups/vault-record.ts'
+import type { PeopleVault } from '../../src/core/people/context.ts'
+import { checkGroupName, planGroup } from '../../src/core/people/group.ts'
+import { readPeople } from '../../src/core/people/list.ts'
+import { loginName, type PersonPlan, planPerson, readOwnName } from '../../src/core/people/person.ts'
+import { warn } from '../../src/core/runtime/observer.ts'
+import { listSignedIn, lookupSelf, readAuthMounts, readSecret } from '../../src/vault/index.ts'
+import { commandOf, type PeopleRequest } from '../model/people.ts'
+import { messageOf } from '../words.ts'
+import { readCatalogs } from './read-catalogs.ts'
+import { requesterOf } from './requester.ts'
+import { ownRights } from './session.ts'
+import { site } from './site.ts'
+
+export interface Warning {
+  readonly text: string
+  readonly hint?: string | undefined
+}
+
+export interface PeoplePlan extends PersonPlan {
+  /** Grows while the steps are taken. */
+  readonly warnings: readonly Warning[]
+}
+
+export function kindOf(env: string) {
+  return site.environments.find(({ name }) => name === env)?.kind
+}
+
+async function peopleVault(env: string, warnings: Warning[] = []): Promise<PeopleVault> {
+  const catalogs = await readCatalogs(env)
+  const { teams } = catalogs[0]
+  return {
+    hub: {
+      name: site.hub,
+      teams: teams === 'together' ? undefined : teams,
+      projects: catalogs.map(({ project, vaultName }) => ({ name: project, vaultName })),
+      entries: catalogs.flatMap(({ project, entries }) => entries.map((entry) => ({ ...entry, project }))),
+    },
+    client: requesterOf(env),
+    observer: { tell: (event) => event.kind === 'warning' && warnings.push(event) },
+    signal: new AbortController().signal,
+  }
+}
+
+/** `people` and `signedIn` are `hidden` without the permission to list them. */
+export async function readPeopleScreen(env: string) {
+  const at = await peopleVault(env)
+  const anyUser = `auth/${site.userpass}/users/~`
+  const [people, signedIn, methods, may, isOwn] = await Promise.all([
+    unlessDenied(() => readPeople(at, kindOf(env) === 'confined')),
+    unlessDenied(() => listSignedIn(at.client, site.userpass)),
+    unlessDenied(() => readAuthMounts(at.client)),
+    ownRights(env, [anyUser]),
+    readOwnName(at),
+  ])
+  return {
+    people,
+    signedIn,
+    isOwn,
+    mayManage: may('update', anyUser),
+    projects: at.hub.projects.map(({ name }) => name),
+    oidcMounts: [...(methods === 'hidden' ? [] : methods)].flatMap(([path, { type }]) =>
+      type === 'oidc' ? path.slice(0, -1) : [],
+    ),
+  }
+}
+
+/** Changes nobody's access. */
+export async function planRequest(env: string, request: PeopleRequest): Promise<PeoplePlan> {
+  const warnings: Warning[] = []
+  const at = await peopleVault(env, warnings)
+  const settings = {
+    isConfined: kindOf(env) === 'confined',
+    page: `${location.origin}/ui/${env}`,
+    log: (removal: Revocation) => logRemoval(env, at, removal, commandOf(env, request, undefined)),
+  }
+  if (request.of === 'person') {
+    const validMs = request.validHours && request.validHours * 3_600_000
+    const how = { ...settings, validMs, administratorSteps: refuseAdministrator }
+    return { ...(await planPerson(at, loginName(request.name), request.change, how)), warnings }
+  }
+  checkGroupName(request.name)
+  const steps = await planGroup(at, request.name, request.change, { ...settings, oidcMount: request.mount })
+  const { path } = await lookupSelf(at.client)
+  if (request.change.kind !== 'add' && path.startsWith(`auth/${request.mount}/`))
+    warn(at.observer, 'you signed in with SSO: if you are a member of this group, you may lose your own access')
+  return { steps, warnings, invites: false, outcome: () => ({ link: undefined, sessions: undefined }) }
+}
+
+function refuseAdministrator(_: unknown, name: string): never {
+  throw new CommandError('people-needs-administrator', `${name} is a cluster administrator`, {
+    hint: 'their tokens and invite links are found in the audit log, which the web UI cannot read',
+  })
+}
+
+/** Unlike the command, it also logs if Vault knows of no backup: a browser cannot ask the machine that takes them. */
+async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
+  const { client, observer } = at
+  const hub = { name: site.hub, vault: { mount: site.mount } }
+  try {
+    await addToVaultLog({ client, hub }, [newEvent(removal, Date.now(), crypto.getRandomValues(new Uint8Array(8)))])
+  } catch (error) {
+    return warn(
+      observer,
+      `the removal is not in the revocation log, so restoring a backup would undo it. ${messageOf(error)}`,
+      removal.kind === 'removed-person'
+        ? `record it with \`${command}\`, although that no longer finds the person`
+        : `after a restore, run \`${command}\``,
+    )
+  }
+  // If that cannot be read, there may be backups.
+  const state = await readSecret(client, site.mount, statePath(hub)).catch(() => undefined)
+  if (state?.kind !== 'absent')
+    warn(
+      observer,
+      'the removal is recorded in Vault, but not yet beside the backups. If Vault is lost before the next backup, a restore would undo it',
+      `run \`plenum backup -e ${env}\` to record it there now`,
+    )
+}
