@@ -127,7 +127,7 @@ const TABLE = parseTable({
   'features/ui/cli': 'features/lifecycle/cli',
   'features/uses': 'features/doctor',
   // The build of the web UI fails if the code that it takes from these parts needs Node.
-  web: 'airflow core/access core/apply core/store hub server/policy vault preact',
+  web: 'airflow core/access core/apply core/backups core/people core/runtime core/store hub server/policy vault preact',
 })
 
 const BASE = [
