@@ -123,7 +123,7 @@ const TABLE = parseTable({
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db core/store hub sources/read sources/read/airflow-db vault node:crypto',
   'features/test/model': 'airflow airflow/db airflow/detect hub',
-  'features/ui': 'features/publish features/test',
+  'features/ui': 'features/entries features/publish features/test',
   'features/ui/cli': 'features/lifecycle/cli',
   'features/uses': 'features/doctor',
   // The build of the web UI fails if the code that it takes from these parts needs Node.

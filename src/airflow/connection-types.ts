@@ -177,7 +177,7 @@ const WRITTEN: Readonly<Record<string, Written>> = {
 export const CONNECTION_TYPES: readonly string[] = Object.keys(WRITTEN)
 
 /** The other types for which a provider of Airflow 3.3 has a hook. */
-const WITHOUT_FORM: readonly string[] = `
+export const OTHER_CONNECTION_TYPES: readonly string[] = `
   adb_spark adls alibaba_cloud apprise arangodb asana athena azure_batch azure_container_instance azure_container_registry
   azure_container_volume azure_cosmos azure_data_explorer azure_data_factory azure_data_lake azure_fileshare
   azure_service_bus azure_synapse cassandra chime clickhouse cloudant cohere datadog dataprep dingding discord drill druid
@@ -190,7 +190,7 @@ const WITHOUT_FORM: readonly string[] = `
 
 /** Whether one of Airflow's own providers is known to have a hook for exactly this type. */
 export function hasHook(connType: string): boolean {
-  return connType !== 'generic' && (CONNECTION_TYPES.includes(connType) || WITHOUT_FORM.includes(connType))
+  return connType !== 'generic' && (CONNECTION_TYPES.includes(connType) || OTHER_CONNECTION_TYPES.includes(connType))
 }
 
 /** An unknown type has all standard fields. */

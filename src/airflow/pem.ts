@@ -38,7 +38,10 @@ export function pemDamage(text: string): PemDamage | undefined {
 
 function isWholeSequence(base64: string): boolean {
   if (!/^[A-Za-z\d+/]+={0,2}$/.test(base64)) return false
-  const bytes = Buffer.from(base64, 'base64')
+  // `atob` also runs in the browser. It throws for wrong padding, and for a last character that makes no byte.
+  const digitsOnly = base64.replaceAll('=', '')
+  const whole = digitsOnly.length % 4 === 1 ? digitsOnly.slice(0, -1) : digitsOnly
+  const bytes = Uint8Array.from(atob(whole), (byte) => byte.charCodeAt(0))
   const [tag, length = 0] = bytes
   if (tag !== 0x30) return false
   if (length < 0x80) return bytes.length === 2 + length

@@ -83,7 +83,7 @@ export function dropsFernetKey(before: Sensitive<string>, after: Sensitive<strin
 /** Python's decoder takes both base64 alphabets, skips other characters, and stops at the padding. */
 function fernetKeyIn(text: string): string | undefined {
   const key = /^[\w+/-]{43}=/.exec(text.replaceAll(/[^\w+/=-]/g, ''))?.[0]
-  return key && Buffer.from(key, 'base64').toString('hex')
+  return key && atob(key.replaceAll('-', '+').replaceAll('_', '/'))
 }
 
 /** Airflow looks the hook up by the exact text. A custom provider may have capitals, so only known types count. */

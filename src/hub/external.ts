@@ -29,3 +29,7 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
       : [`copy it from another environment: \`plenum promote --from ${from} --to ${environment}\``],
   )
 }
+
+/** For an entry that a company's web UI has created, which cannot edit the repository. */
+export const NOT_DECLARED = 'created in the web UI, not in plenum.yaml yet'
+export const DECLARE_HINT = '`plenum declare` adds such entries to plenum.yaml, and changes no value'

@@ -81,6 +81,13 @@ export function isBroughtIn(metadata: CustomMetadata): boolean {
   return metadata[SOURCE] !== undefined
 }
 
+export const UI_SOURCE = 'ui'
+
+/** Whether the entry was created in this hub's web UI. */
+export function isFromUi(metadata: CustomMetadata, hub: string): boolean {
+  return metadata[SOURCE] === UI_SOURCE && isMarkedFor(metadata, hub)
+}
+
 /** The version that Plenum wrote last; undefined when there is no mark or it is no number. */
 export function writtenVersion(metadata: CustomMetadata): number | undefined {
   const text = metadata[WRITTEN_VERSION]

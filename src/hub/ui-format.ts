@@ -1,5 +1,5 @@
 /** What the web page is told about a hub before anybody has signed in: `/ui/hub.json`. The browser imports this file too. */
-import type { Catalog } from './catalog-format.ts'
+import type { Catalog, CatalogEntry } from './catalog-format.ts'
 
 export interface UiHub {
   readonly hub: string
@@ -25,6 +25,23 @@ export interface UiHub {
 /** The request and the response of each action of a local `plenum ui`. */
 export interface LocalActions {
   readonly test: { readonly request: { readonly path: string }; readonly response: UiTestResult }
+  readonly declarations: { readonly request: DeclarationRequest; readonly response: DeclarationResponse }
+}
+
+/** In one request, so that it stays below the limit for a body. */
+export const MAX_DECLARATIONS = 20
+
+export interface DeclarationRequest {
+  /** `restore` declares again only what a removal on this machine took out. */
+  readonly change: 'add' | 'remove' | 'restore'
+  readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & { readonly project: string })[]
+  readonly isDryRun: boolean
+}
+
+export interface DeclarationResponse {
+  /** The files that are edited. Empty if they need no change. */
+  readonly files: readonly string[]
+  readonly notes: readonly string[]
 }
 
 /** The part of a result of `plenum test` that the web UI shows. */

@@ -4,9 +4,11 @@ import {
   fernetKeyProblems,
   type FormatProblem,
   type JsonObject,
+  nearIds,
   readStoredConnection,
   valueProblems,
 } from '../airflow/index.ts'
+import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../airflow/connection-types.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
 import { assembleData } from './entry-data.ts'
 import { joinFieldPath } from './field-path.ts'
@@ -54,6 +56,18 @@ export function problemsOfResolved(
   )
   return problemsOfFields(entry, new Map(values), answers && [...answers.keys()])
 }
+
+/** This is only a note, because a provider that Plenum does not know may have the type. */
+export function misspeltType(type: string): string[] {
+  const known = [...CONNECTION_TYPES, ...OTHER_CONNECTION_TYPES]
+  const [near] = known.includes(type) ? [] : nearIds(type, known)
+  return near === undefined ? [] : [`Plenum does not know this type: did you mean ${near.id}?`]
+}
+
+export const FERNET_KEY_WARNINGS: readonly string[] = [
+  "this replaces Airflow's Fernet key: whatever a removed key still encrypts in Airflow's database becomes unreadable",
+  'to rotate it without losing data: set NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set NEW alone',
+]
 
 function formatProblems({ kind, id, isFernetKey }: Subject, data: Sensitive<JsonObject>): FormatProblem[] {
   if (kind === 'connection') {

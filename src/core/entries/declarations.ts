@@ -4,6 +4,7 @@ import {
   type DeclaredEntry,
   type Hub,
   overridePaths,
+  setValue,
   type WrittenPlace,
   writtenAt,
 } from '../../hub/index.ts'
@@ -31,6 +32,12 @@ export function writtenPlaces(open: OpenHub, edits: FileEdits, declared: Declare
   return possiblePlaces(open, declared, declared.override?.isOnlyHere === true).filter(
     ({ file, keys, environment }) => environment === undefined || writtenAt(edits.text(file), keys) !== undefined,
   )
+}
+
+/** How `plenum add` and the web UI declare an entry: only Vault has its values. @throws {CommandError} */
+export function declareExternal(open: OpenHub, edits: FileEdits, entry: Named): void {
+  const { file, keys } = declarationPath(open.hub, entry)
+  edits.edit(file, (text) => setValue(text, keys, { external: true }))
 }
 
 /** The fields that copy their value from the entry, in every environment that shares its declaration. */

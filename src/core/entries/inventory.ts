@@ -13,6 +13,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { declaredEntry, type Entry, isLive, undeclaredEntry } from './entry.ts'
 import { type Reading, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
+import { unlistedPaths } from './undeclared.ts'
 
 /** By path. */
 type Seen = Map<string, SecretVersions | 'hidden' | undefined>
@@ -74,6 +75,12 @@ export async function surveyEntries(given: Reading, { project, known }: Narrowin
     [...declared].filter((one) => !isListed(one)),
   ))
     seen.set(path, stored)
+  const unlisted = isPartial ? await unlistedPaths(reading) : []
+  for (const [path, stored] of await readEach(
+    reading,
+    unlisted.filter((one) => !seen.has(one) && !isListed(one)),
+  ))
+    if (stored !== 'hidden') seen.set(path, stored)
   const shown = new Map([...seen].flatMap(([path, stored]) => (stored === 'hidden' ? [] : [[path, stored] as const])))
   if (listed.length === 0 && shown.size === 0)
     throw new CommandError('entry-denied', `this token may see nothing of hub ${hub.name}`, {

@@ -31,7 +31,7 @@ export const NOT_COVERED_HINT =
 const policiesOf = new WeakMap<VaultClient, Promise<readonly string[] | 'hidden'>>()
 
 /** The roles that `plenum people` gave the login. None if it has expired. */
-async function readGrants({ hub, client, signal }: Reading): Promise<Grant[]> {
+export async function readGrants({ hub, client, signal }: Reading): Promise<Grant[]> {
   const asked = policiesOf.get(client) ?? unlessDenied(async () => (await lookupSelf(client, signal)).policies)
   policiesOf.set(client, asked)
   const policies = await asked

@@ -177,7 +177,8 @@ async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Pro
   }
 }
 
-function commonNotes({ hub, target, environment }: Session, { stored }: Entry, edits: FileEdits): string[] {
+function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): string[] {
+  const { hub, target, environment } = session
   const notes =
     stored?.customMetadata[SOURCE] === 'sync'
       ? ["sync brought it from Airflow's database, whose row stays as it is"]
@@ -192,8 +193,12 @@ function commonNotes({ hub, target, environment }: Session, { stored }: Entry, e
     notes.push(
       `Airflow's containers read the environment compose, not ${environment}: add -e compose to change what they get`,
     )
-  if (!edits.changesDeclarations) return notes
+  return [...notes, ...policyNotes(session, edits)]
+}
+
+export function policyNotes({ hub, target }: Session, edits: FileEdits): string[] {
+  if (!edits.changesDeclarations) return []
   const before = accessOf(hub, target).policies
   const changed = [...accessOf(edits.result().hub, target).policies].filter(([name, text]) => before.get(name) !== text)
-  return [...notes, ...changed.map(([name]) => `policy ${name} has to follow: run \`plenum apply\` afterwards`)]
+  return changed.map(([name]) => `policy ${name} has to follow: run \`plenum apply\` afterwards`)
 }

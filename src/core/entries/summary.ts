@@ -10,6 +10,7 @@ import {
   SOURCE,
   URI_FIELD,
 } from '../../hub/index.ts'
+import { isFromUi } from '../../hub/marks.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import { type Entry, expiresAt, isInSync, isLive, type Kind } from './entry.ts'
 import { type Authorship, authorshipOf, type Trace, type Writer, writerOf } from './writers.ts'
@@ -20,6 +21,8 @@ export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly project: string | null
   readonly path: string
   readonly isDeclared: boolean
+  /** Set if it was created in the web UI and `plenum declare` has yet to declare it. That is no problem. */
+  readonly awaitsDeclaration?: true
   /** `plenum.yaml`, `$NAME`, `generated`, `Vault` and so on, each once. */
   readonly sources: readonly string[]
   readonly version: number | null
@@ -45,6 +48,9 @@ export function summaryOf(
     project,
     path,
     isDeclared: declared !== undefined,
+    ...(declared === undefined &&
+      isLive(stored) &&
+      isFromUi(stored?.customMetadata ?? {}, hub.name) && { awaitsDeclaration: true }),
     sources: [...new Set(fields.map((field) => sourceOf(hub, entry, field)))],
     version: newest?.version ?? null,
     ...(stored && newest ? authorshipOf(stored, newest, identify) : { writtenAt: null, ...identify({}) }),

@@ -3,6 +3,7 @@ import { dropsFernetKey } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { problemsOfFields, textOf, type ValueProblem } from '../../hub/index.ts'
+import { FERNET_KEY_WARNINGS } from '../../hub/value-problems.ts'
 import { differences, UNREAD, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 
@@ -23,10 +24,7 @@ export function fernetKeyWarnings({ declared }: Entry, before: Values, after: Va
   const [old, next] = [before.get('value'), after.get('value')]
   if (declared?.isFernetKey !== true || old === undefined || next === undefined || next === UNREAD) return []
   if (old !== UNREAD && !dropsFernetKey(textOf(old), textOf(next))) return []
-  return [
-    "this replaces Airflow's Fernet key: whatever a removed key still encrypts in Airflow's database becomes unreadable",
-    'to rotate it without losing data: set NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set NEW alone',
-  ]
+  return [...FERNET_KEY_WARNINGS]
 }
 
 /** Names the `prompt` fields that are still to be set. `name` is the entry as commands take it. */

@@ -7,6 +7,7 @@
  * and auth methods are never deleted, because others may use them.
  */
 import { isBroughtIn, restoreHint, rolePlaceOf } from '../../hub/index.ts'
+import { SOURCE, UI_SOURCE } from '../../hub/marks.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import { type EntryChanges, judgeEntries } from './entries.ts'
 import { heldDeletions } from './held-back.ts'
@@ -35,13 +36,19 @@ export function makePlan(declared: readonly Desired[], stored: readonly Actual[]
   const plan = planEntries(desired, actual, { ...options, usedByOthers })
   const addresses = new Set(declared.map(({ address }) => address))
   const plans = [plan, ...separate.map((ofTeam) => planEntries([], ofTeam, { ...options, usedByOthers }))]
+  const unmanaged = [...new Set(plans.flatMap((one) => one.unmanaged))].filter((one) => !addresses.has(one))
+  const ofUi = new Set(
+    stored.filter(isEntry).flatMap((one) => (one.managed && one.metadata[SOURCE] === UI_SOURCE ? one.address : [])),
+  )
+  const fromUi = unmanaged.filter((one) => ofUi.has(one))
   return {
     ...plan,
     ...restoreHintsOf(plan, declared, actual),
     ...(handingOver.length === 0 ? {} : { handingOver }),
     changes: inExecutionOrder(plans.flatMap(({ changes }) => changes)),
     blocked: inOrder([...plans.flatMap((one) => one.blocked), ...blocked]),
-    unmanaged: [...new Set(plans.flatMap(({ unmanaged }) => unmanaged))].filter((one) => !addresses.has(one)),
+    unmanaged,
+    ...(fromUi.length === 0 ? {} : { fromUi }),
   }
 }
 

@@ -261,6 +261,8 @@ export interface Plan {
    * or sync brought them, or because a reader still logs in with them.
    */
   readonly unmanaged: readonly Address[]
+  /** Those of `unmanaged` that were created in the web UI. Default: none. */
+  readonly fromUi?: readonly Address[]
   /** `external` entries that do not exist. */
   readonly missing: readonly Address[]
   /** The advice for those of `missing` that `plenum restore` brings back. */

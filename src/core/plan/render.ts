@@ -8,7 +8,17 @@ import { visible } from '../../base/sensitive/index.ts'
 import { isEmptyPlan } from './make.ts'
 import type { Change, Plan } from './plan.ts'
 import { summaryOf } from './summary.ts'
-import { blockedRow, changeRow, driftRow, hiddenRow, missingRow, type Row, shadowRow, unmanagedRow } from './wording.ts'
+import {
+  blockedRow,
+  changeRow,
+  driftRow,
+  fromUiRow,
+  hiddenRow,
+  missingRow,
+  type Row,
+  shadowRow,
+  unmanagedRow,
+} from './wording.ts'
 import { table } from '../../base/text/table.ts'
 import { plural } from '../../base/text/plural.ts'
 
@@ -61,6 +71,7 @@ export function renderRows(
 function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
   const changes = (action: Change['action']): Row[] =>
     plan.changes.filter((change) => change.action === action).map((change) => changeRow(change, all))
+  const fromUi = new Set(plan.fromUi)
   return [
     changes('update'),
     changes('create'),
@@ -70,7 +81,8 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
     plan.blocked.map(blockedRow),
     plan.missing.map((address) => missingRow(address, plan)),
     plan.shadowing.map(shadowRow),
-    plan.unmanaged.map(unmanagedRow),
+    plan.unmanaged.filter((address) => !fromUi.has(address)).map(unmanagedRow),
+    [...fromUi].map(fromUiRow),
     plan.hidden.map(hiddenRow),
   ]
 }

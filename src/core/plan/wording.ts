@@ -1,5 +1,6 @@
 /** The words of each line of a plan. `render.ts` aligns and colours the rows. */
 import { EXTERNAL_HINT, MANAGED_BY, WRITTEN_VERSION } from '../../hub/index.ts'
+import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { returnsHint, returnsText } from './held-back.ts'
 import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Plan, Shadow } from './plan.ts'
@@ -103,6 +104,10 @@ export function shadowRow({ address, variable, where }: Shadow): Row {
 export function unmanagedRow(address: Address): Row {
   const text = 'plenum.yaml does not declare it: left alone'
   return { ...named(address), sign: '?', tone: 'dim', text, note: '', hint: '' }
+}
+
+export function fromUiRow(address: Address): Row {
+  return { ...unmanagedRow(address), text: NOT_DECLARED, hint: DECLARE_HINT }
 }
 
 export function hiddenRow(address: ActualHidden['address']): Row {

@@ -3,33 +3,24 @@
  * `external`: so each environment can have its own, and the web page can edit them.
  */
 import {
-  AirflowFormatError,
-  type Connection,
-  CONNECTION_TYPES,
-  nearIds,
-  numbersSurvive,
-  parseConnectionJson,
-  storedConnection,
-} from '../../airflow/index.ts'
-import {
   assembleData,
-  declarationPath,
+  type DeclaredEntry,
   flattenData,
   type Hub,
   newIdsOf,
   objectIn,
   optionKey,
   pathsOfObject,
-  setValue,
-  textOf,
 } from '../../hub/index.ts'
+import { readConnectionText } from '../../hub/connection-text.ts'
+import { misspeltType } from '../../hub/value-problems.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { badValue, inStoredForm } from '../../core/entries/change-fields.ts'
 import { type Values, withChanges } from '../../core/entries/content.ts'
-import { requireNotLeftOut } from '../../core/entries/declarations.ts'
+import { declareExternal, requireNotLeftOut } from '../../core/entries/declarations.ts'
 import { type Entry, isLive, type Kind } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { inSession, nameOf, requireFree, type Session, taken } from '../../core/entries/find.ts'
@@ -42,7 +33,6 @@ import {
 } from '../../core/entries/review.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
-import { fieldsOfUri } from './set.ts'
 import { copySteps, firstMarks, withFieldNames, writeSteps } from '../../core/entries/write.ts'
 import { roleFor } from '../../core/entries/refusals.ts'
 
@@ -78,13 +68,10 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
       project,
       declared,
       stored: undefined,
-      ...(kind === 'secret'
-        ? { path: `${hub.hub.vault.projects}/${optionKey(hub.hub, id)}` }
-        : pathsOfObject(hub.hub, kind, declared ?? { id, project })),
+      ...pathsOfNew(hub.hub, declared ?? { kind, id, project }),
     })
     const edits = new FileEdits(session)
-    const { file, keys } = declarationPath(hub.hub, { kind, id, project })
-    if (declared === undefined) edits.edit(file, (text) => setValue(text, keys, { external: true }))
+    if (declared === undefined) declareExternal(session, edits, { kind, id, project })
     // The rules of plenum.yaml are checked before anybody types a value.
     edits.result()
     const text = typeof value === 'function' ? await value() : value
@@ -114,6 +101,14 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
       options,
     )
   })
+}
+
+export function pathsOfNew(
+  hub: Hub,
+  entry: Pick<DeclaredEntry, 'kind' | 'id' | 'project'>,
+): Pick<Entry, 'path' | 'copies'> {
+  const { kind, id } = entry
+  return kind === 'secret' ? { path: `${hub.vault.projects}/${optionKey(hub, id)}` } : pathsOfObject(hub, kind, entry)
 }
 
 /** Returns the entry with the deleted versions that its path has. @throws {CommandError | VaultError} */
@@ -164,34 +159,11 @@ function secretFields(text: Sensitive<string>): Values {
   )
 }
 
-/** Reads a URI or JSON, as Airflow reads `AIRFLOW_CONN_…`. @throws {CommandError} */
+/** @throws {CommandError} */
 function connectionFields(id: string, text: Sensitive<string>): Values {
-  if (!text.reveal().trimStart().startsWith('{')) return fieldsOfUri(id, text)
-  const connection = readJson(id, text)
-  if (connection.connType === '') throw badValue('the connection has no conn_type', 'take generic when no type fits')
-  const extra = textOf(sensitive(objectIn(text.reveal())?.['extra'] ?? '')).reveal()
-  return flattenData(
-    'connection',
-    storedConnection(connection).map((data) => (numbersSurvive(extra) ? data : { ...data, extra })),
-  )
-}
-
-function readJson(id: string, text: Sensitive<string>): Connection {
-  try {
-    return parseConnectionJson(id, text)
-  } catch (error) {
-    if (!(error instanceof AirflowFormatError)) throw error
-    throw badValue(
-      error.message,
-      'a connection is like {"conn_type": "postgres", "port": 5432, "extra": {"sslmode": "require"}}',
-    )
-  }
-}
-
-/** This is only a note, because providers have many more types than those with a form. */
-function misspeltType(type: string): string[] {
-  const [near] = CONNECTION_TYPES.includes(type) ? [] : nearIds(type, CONNECTION_TYPES)
-  return near === undefined ? [] : [`Plenum does not know this type: did you mean ${near.id}?`]
+  const reading = readConnectionText(id, text)
+  if ('problem' in reading) throw badValue(reading.problem, reading.hint)
+  return reading.fields
 }
 
 function projectFor(hub: Hub, id: string): string {

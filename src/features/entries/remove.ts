@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { declarationPath, type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
+import { type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { type OpenHub, prepareRecordsFolder, recordsFolder, shown } from '../../core/runtime/open-hub.ts'
@@ -13,6 +13,7 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import {
   allCopiers,
   type DeclarationFile,
+  declareExternal,
   possiblePlaces,
   requireNotLeftOut,
   writtenPlaces,
@@ -36,59 +37,61 @@ import { oldRowNotes } from './old-row.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions): Promise<EntryChanged> {
-  return inSession(hub, options, 'change', async (session) => {
-    const entry = await findEntry(session, name)
-    const { declared, stored } = entry
-    if (declared === undefined && !isLive(stored)) throw missing(session, entry)
-    await requireChangeable(session, entry)
-    if (declared?.rotate !== undefined)
-      await (await import('../rotate/index.ts')).Journal.requireFinished(session, entry)
-    const users = [...new Set(allCopiers(hub, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
-    if (users.length > 0)
-      throw new CommandError('entry-in-use', `${titleOf(entry)} gives its value to ${users.join(', ')}`, {
-        hint: 'change or remove that first',
-      })
-    const edits = new FileEdits(session)
-    const written = declared === undefined ? [] : writtenPlaces(hub, edits, declared)
-    const places = written.map((place) => ({ ...place, before: edits.text(place.file) }))
-    for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
-    const elsewhere = (other: string): string =>
-      declared?.external === true
-        ? `${other} keeps it until \`plenum remove ${nameOf(hub, entry)} -e ${other}\``
-        : `\`plenum apply -e ${other}\` then deletes it there too`
-    return propose(
-      session,
-      {
-        action: 'remove',
-        entry,
-        edits,
-        fields: [],
-        notes: [
-          ...(stored === undefined
-            ? [`Vault has no version to restore; ${shown(keptFile(hub, entry, places[0]))} keeps the declaration`]
-            : []),
-          ...(await oldRowNotes(session, entry)),
-          ...twinsNotRemoved(session, entry),
-          ...forOtherEnvironments(session, edits, elsewhere),
-        ],
-        undo: stored === undefined ? null : `plenum restore ${nameOf(hub, entry)} ${versionOf(entry)}`,
-        save() {
-          forget(hub, declared)
-          for (const place of places) {
-            prepareRecordsFolder(hub)
-            makePrivateFolder(dirname(keptFile(hub, entry)))
-            writePrivateFile(keptFile(hub, entry, place), place.before)
-          }
-          return writeSteps(session, entry, { kind: isLive(stored) ? 'delete' : 'none' }).save()
-        },
-        finish: () => [
-          () => logRevocation(hub, session, { kind: 'removed-entry', name: `${entry.kind}:${entry.id}` }),
-          ...copySteps(session, entry, { kind: 'delete' }),
-        ],
+  return inSession(hub, options, 'change', async (session) =>
+    removeIn(session, await findEntry(session, name), options),
+  )
+}
+
+export async function removeIn(session: Session, entry: Entry, options: ChangeOptions): Promise<EntryChanged> {
+  const { declared, stored } = entry
+  if (declared === undefined && !isLive(stored)) throw missing(session, entry)
+  await requireChangeable(session, entry)
+  if (declared?.rotate !== undefined) await (await import('../rotate/index.ts')).Journal.requireFinished(session, entry)
+  const users = [...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
+  if (users.length > 0)
+    throw new CommandError('entry-in-use', `${titleOf(entry)} gives its value to ${users.join(', ')}`, {
+      hint: 'change or remove that first',
+    })
+  const edits = new FileEdits(session)
+  const written = declared === undefined ? [] : writtenPlaces(session, edits, declared)
+  const places = written.map((place) => ({ ...place, before: edits.text(place.file) }))
+  for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
+  const elsewhere = (other: string): string =>
+    declared?.external === true
+      ? `${other} keeps it until \`plenum remove ${nameOf(session, entry)} -e ${other}\``
+      : `\`plenum apply -e ${other}\` then deletes it there too`
+  return propose(
+    session,
+    {
+      action: 'remove',
+      entry,
+      edits,
+      fields: [],
+      notes: [
+        ...(stored === undefined
+          ? [`Vault has no version to restore; ${shown(keptFile(session, entry, places[0]))} keeps the declaration`]
+          : []),
+        ...(await oldRowNotes(session, entry)),
+        ...twinsNotRemoved(session, entry),
+        ...forOtherEnvironments(session, edits, elsewhere),
+      ],
+      undo: stored === undefined ? null : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
+      save() {
+        forget(session, declared)
+        for (const place of places) {
+          prepareRecordsFolder(session)
+          makePrivateFolder(dirname(keptFile(session, entry)))
+          writePrivateFile(keptFile(session, entry, place), place.before)
+        }
+        return writeSteps(session, entry, { kind: isLive(stored) ? 'delete' : 'none' }).save()
       },
-      options,
-    )
-  })
+      finish: () => [
+        () => logRevocation(session, session, { kind: 'removed-entry', name: `${entry.kind}:${entry.id}` }),
+        ...copySteps(session, entry, { kind: 'delete' }),
+      ],
+    },
+    options,
+  )
 }
 
 /** Takes back the deletion of the newest version, which needs no right to read it. */
@@ -131,9 +134,13 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
     )
   }
   if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
-  const { file, keys } = declarationPath(hub, { ...entry, project })
-  edits.edit(file, (text) => setValue(text, keys, { external: true }))
+  declareExternal(session, edits, { ...entry, project })
   return ['its old declaration is not on this machine, so it is declared as external']
+}
+
+/** Whether this machine has kept the declaration that `removeIn` took out. */
+export function hasKeptDeclaration(open: OpenHub, entry: Entry & { readonly project: string }): boolean {
+  return keptOf(open, entry).length > 0
 }
 
 /** The places from which the entry was removed, each with the text that its file had. */

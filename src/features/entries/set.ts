@@ -1,15 +1,7 @@
 /** Sets or removes one field of an entry, from a text that somebody enters. */
 import { CONNECTION_FIELDS, formOf, isJsonObject, isSecretField, parseJsonText } from '../../airflow/index.ts'
-import {
-  assembleData,
-  flattenData,
-  joinFieldPath,
-  NO_URI,
-  readUri,
-  splitFieldPath,
-  URI_FIELD,
-  URI_HINT,
-} from '../../hub/index.ts'
+import { assembleData, flattenData, joinFieldPath, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
+import { readUriText } from '../../hub/connection-text.ts'
 import { parseExactJson, type Sensitive, visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { badValue, changeFields } from '../../core/entries/change-fields.ts'
@@ -76,10 +68,9 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
 }
 
 /** @throws {CommandError} */
-export function fieldsOfUri(id: string, uri: Sensitive<string>): Values {
-  const reading = readUri(id, uri)
-  if (reading.kind !== 'fields') throw badValue(`the text ${NO_URI}`, reading.hint ?? URI_HINT)
-  if (!uri.reveal().includes('://')) throw badValue(`the text ${NO_URI}`, URI_HINT)
+function fieldsOfUri(id: string, uri: Sensitive<string>): Values {
+  const reading = readUriText(id, uri)
+  if ('problem' in reading) throw badValue(reading.problem, reading.hint)
   return reading.fields
 }
 

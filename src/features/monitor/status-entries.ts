@@ -15,6 +15,9 @@ import { wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { otherEnvironment } from '../../hub/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { awaitingDeclaration } from '../../core/entries/undeclared.ts'
+import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
 import { type EntryStates, planSettings } from './drift.ts'
 import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
@@ -47,7 +50,10 @@ export async function entriesSection(
   const own = await inOwnProjects(session, hidden)
   const foreign = hidden.filter((one) => !own.includes(one))
   const { length: all } = session.hub.entries
-  if (all === 0) return section('entries', null, [NONE_DECLARED])
+  const awaiting = (await awaitingDeclaration(session)).map(({ id }) => visible(id))
+  const undeclared =
+    awaiting.length === 0 ? [] : [note(`${awaiting.length} ${NOT_DECLARED}: ${abridged(awaiting, 3)}`, DECLARE_HINT)]
+  if (all === 0) return section('entries', null, [NONE_DECLARED, ...undeclared])
   const unwritten = missing.filter(({ declared, stored }) => declared?.external === false && stored === undefined)
   const others = missing.filter((one) => !unwritten.includes(one))
   return section('entries', `${all - missing.length - hidden.length} of ${all} in Vault`, [
@@ -64,6 +70,7 @@ export async function entriesSection(
     ),
     ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
     ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} that this login may not see`)]),
+    ...undeclared,
   ])
 }
 

@@ -2,7 +2,8 @@
 import { z } from 'zod'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import type { LocalActions } from '../../hub/ui-format.ts'
+import { type LocalActions, MAX_DECLARATIONS } from '../../hub/ui-format.ts'
+import { followUi } from '../entries/index.ts'
 import { testConnections } from '../test/index.ts'
 
 type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
@@ -22,6 +23,15 @@ function action<Request, Response>(
 
 const CONNECT_TIMEOUT_MS = 10_000
 
+const DECLARATIONS = z.strictObject({
+  change: z.enum(['add', 'remove', 'restore']),
+  entries: z
+    .array(z.strictObject({ kind: z.enum(['connection', 'variable', 'secret']), id: z.string(), project: z.string() }))
+    .min(1)
+    .max(MAX_DECLARATIONS),
+  isDryRun: z.boolean(),
+})
+
 const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name]['response']> } = {
   test: action(z.strictObject({ path: z.string() }), ({ path }) => async (hub, signal) => {
     // Airflow's hooks would run this machine's Python, and log in with Airflow's own role.
@@ -30,6 +40,10 @@ const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name][
     if (result === undefined) throw new RangeError('a test by path has one result')
     return result
   }),
+  declarations: action(
+    DECLARATIONS,
+    (request) => (hub, signal) => followUi(hub, request, { observer: silent, signal }),
+  ),
 }
 
 export const ACTIONS: ReadonlyMap<string, Action<unknown>> = new Map(Object.entries(TABLE))

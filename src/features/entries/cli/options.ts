@@ -14,6 +14,12 @@ const OWNER = {
   '--project <name>': 'the project that gets it (default: the only one, or the one that the id names)',
 } as const
 
+export const DECLARE_OPTIONS = {
+  '--project <name>': 'the project that gets them (default: the one that each was created in)',
+  ...CHANGE_OPTIONS,
+} as const
+export type DeclareFlags = Flags<typeof DECLARE_OPTIONS>
+
 export const LIST_OPTIONS = {
   '--project <name>': 'only this project',
   '--problems': 'only entries with a problem',

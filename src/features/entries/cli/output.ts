@@ -6,6 +6,7 @@ import type { ExplainedLookUp } from '../why.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { shellQuote } from '../../../airflow/index.ts'
 import { describeAuthor, describeFields, describeVia } from '../../../hub/change-authors.ts'
+import { NOT_DECLARED } from '../../../hub/external.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
@@ -22,8 +23,12 @@ export function listText(entries: readonly EntrySummary[], now: number, paint: P
       one.sources.join(', '),
     ]),
   ])
-  const lines = entries.map(
-    ({ problem }, index) => `${rows[index]}${problem === null ? '' : paint.warn(`  ! ${problem}`)}`,
+  const lines = entries.map(({ problem, awaitsDeclaration }, index) =>
+    [
+      rows[index],
+      ...(awaitsDeclaration ? [paint.dim(`(${NOT_DECLARED})`)] : []),
+      ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
+    ].join('  '),
   )
   return [paint.dim(head), ...lines].join('\n')
 }
@@ -44,6 +49,7 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
     paint.dim(visible(written.join(''))),
     ...(copied === undefined ? [] : [paint.dim(visible(copyText(copied, prefix, now)))]),
     ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
+    ...(entry.awaitsDeclaration ? [paint.dim(NOT_DECLARED)] : []),
     ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
   ].join('\n')
 }

@@ -6,6 +6,7 @@ import {
   ADD_SECRET_OPTIONS,
   ADD_VARIABLE_OPTIONS,
   CHANGE_OPTIONS,
+  DECLARE_OPTIONS,
   HISTORY_OPTIONS,
   LIST_OPTIONS,
   SET_OPTIONS,
@@ -136,6 +137,17 @@ export const EDIT_COMMAND = defineCommand({
   options: CHANGE_OPTIONS,
   examples: ['plenum edit warehouse'],
   run: async (options, screen, { id }) => (await change()).edit(options, screen, id),
+})
+
+export const DECLARE_COMMAND = defineCommand({
+  name: 'declare',
+  summary: 'Add entries that only Vault has to plenum.yaml',
+  description:
+    'Declares entries as external, as `plenum add` does. Without an id, declares all that were created in the web UI. Reads and changes no value.',
+  arguments: { '[id...]': ID['<id>'] },
+  options: DECLARE_OPTIONS,
+  examples: ['plenum declare -e prod', 'plenum declare warehouse --project analytics'],
+  run: async (options, screen, { id }) => (await import('./declare.ts')).declare(options, screen, id),
 })
 
 export const HISTORY_COMMAND = defineCommand({

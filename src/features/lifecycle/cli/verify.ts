@@ -15,6 +15,7 @@ import { wrongCall } from '../../../base/findings/failure.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { ReleaseReport } from '../../../core/kubernetes/release-findings.ts'
 import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
+import { verifyUndeclared } from '../verify-undeclared.ts'
 import { offerKubectl } from './offer-kubectl.ts'
 import { table } from '../../../base/text/table.ts'
 
@@ -34,6 +35,11 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
     if (release !== undefined) screen.print(screen.calls(renderRelease(release, screen.paint)))
+    // Trying a refused login again could lock the role out.
+    const undeclared = report.isolation.some(({ expected }) => expected === 'login')
+      ? undefined
+      : await interruptible((signal) => verifyUndeclared(hub, { project, observer: screen, signal }))
+    if (undeclared !== undefined) screen.print(screen.calls(undeclared))
     if (report.lookups.some(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')) {
       const scope = project === undefined ? '--all' : `--project ${project}`
       screen.print(screen.calls(`checked the lookups, not the logins: \`plenum test ${scope}\` connects`))

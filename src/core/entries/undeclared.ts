@@ -1,0 +1,75 @@
+/** Finds entries that plenum.yaml does not declare, where a survey of all entries would cost too much or miss them. */
+import { checkVariableKey } from '../../airflow/index.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { changeListPath, indexPath } from '../../hub/entry-index.ts'
+import { foldersOfProject, newIdsOf, OBJECT_KINDS, objectFolder, vaultNameOf } from '../../hub/index.ts'
+import { isFromUi } from '../../hub/marks.ts'
+import { listAllSecrets, readSecret, readSecretVersions } from '../../vault/index.ts'
+import { MAX_PARTS } from '../apply/applied-catalog.ts'
+import { placesOf, unlessDenied } from '../apply/index.ts'
+import { parseChangeList } from '../store/index.ts'
+import { type Entry, isLive, undeclaredEntry } from './entry.ts'
+import { readGrants, type Reading } from './refusals.ts'
+
+/** The entries that were created in the web UI and are not declared yet, as far as the login sees. @throws {VaultError} */
+export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
+  const { hub, client, signal } = reading
+  const { mount } = hub.vault
+  const paths = new Set<string>()
+  const listed: string[] = []
+  const common = placesOf(hub).map(({ folder }) => folder)
+  for (const folder of new Set([...common, ...hub.projects.flatMap(({ name }) => foldersOfProject(hub, name))])) {
+    if (listed.some((above) => folder.startsWith(`${above}/`))) continue
+    const names = await unlessDenied(() => listAllSecrets(client, mount, folder, { concurrency: client.pace, signal }))
+    if (names === 'hidden') continue
+    listed.push(folder)
+    for (const name of names) paths.add(`${folder}/${name}`)
+  }
+  if (!common.every((folder) => listed.includes(folder)))
+    for (const path of await unlistedPaths(reading)) paths.add(path)
+  for (const { path, copies = [] } of hub.entries) for (const one of [path, ...copies]) paths.delete(one)
+  const found = await mapBounded([...paths].sort(), client.pace, async (path) => {
+    const stored = await unlessDenied(() => readSecretVersions(client, mount, path, signal))
+    if (stored === 'hidden' || stored === undefined || !isLive(stored)) return []
+    return isFromUi(stored.customMetadata, hub.name) ? undeclaredEntry(hub, path, stored) : []
+  })
+  return found.flat()
+}
+
+/**
+ * While teams are together, a person with one project may add entries to the common folders but not list them. The
+ * project's index and change list name them. Other people write those, so only paths with the project's prefix count.
+ * @throws {VaultError}
+ */
+export async function unlistedPaths(reading: Reading): Promise<string[]> {
+  const { hub } = reading
+  if (hub.teams === 'apart') return []
+  const paths = new Set<string>()
+  for (const project of new Set((await readGrants(reading)).flatMap((grant) => grant.project ?? []))) {
+    const prefix = newIdsOf(hub, project)
+    if (prefix === null) continue
+    const starts = OBJECT_KINDS.map((kind) => `${objectFolder(hub.vault, kind)}/${prefix}`)
+    for (const path of await publishedPaths(reading, vaultNameOf(hub, project)))
+      if (starts.some((start) => path.startsWith(start)) && checkVariableKey(path)?.severity !== 'error')
+        paths.add(path)
+  }
+  return [...paths]
+}
+
+async function publishedPaths({ hub, client, signal }: Reading, vaultName: string): Promise<string[]> {
+  const jsonAt = async (path: string): Promise<unknown> => {
+    const read = await unlessDenied(() => readSecret(client, hub.vault.mount, path, { signal }))
+    return read !== 'hidden' && read.kind === 'found' ? read.data.reveal()['json'] : undefined
+  }
+  const paths = parseChangeList(await jsonAt(changeListPath(hub.name, vaultName))).map(({ path }) => path)
+  for (let part = 1; part <= MAX_PARTS; part += 1) {
+    const { entries, parts } = parseRecord(String(await jsonAt(indexPath(hub.name, vaultName, part)))) ?? {}
+    for (const row of Array.isArray(entries) ? (entries as unknown[]) : []) {
+      const { path }: Record<string, unknown> = { ...(row as object) }
+      if (typeof path === 'string') paths.push(path)
+    }
+    if (typeof parts !== 'number' || part >= parts) break
+  }
+  return paths
+}

@@ -1,0 +1,103 @@
+/**
+ * Declares entries that Vault already has as `external`, as `plenum add` would have. No value is read or written.
+ *
+ * Invariant: a declaration is for the path where the entry is, so it never moves an entry to another team.
+ */
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { declareExternal, requireNotLeftOut } from '../../core/entries/declarations.ts'
+import { type Entry, isLive, type Kind, titleOf } from '../../core/entries/entry.ts'
+import { FileEdits } from '../../core/entries/file-edits.ts'
+import { type EntryOptions, findEntry, inSession, missing, type Session } from '../../core/entries/find.ts'
+import { policyNotes, requireChangeable } from '../../core/entries/review.ts'
+import { declarationIn } from '../../core/entries/sources.ts'
+import { awaitingDeclaration } from '../../core/entries/undeclared.ts'
+import { publishHub } from '../../core/reconcile/publish.ts'
+import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
+
+export interface DeclarationReview {
+  readonly entries: readonly { readonly kind: Kind; readonly id: string; readonly project: string }[]
+  readonly files: readonly string[]
+  readonly notes: readonly string[]
+}
+
+export interface DeclareOptions extends EntryOptions {
+  /** Default: the project that each entry is stored or marked for. */
+  readonly project?: string | undefined
+  /** Only called if something would change. */
+  readonly approve: (review: DeclarationReview) => Promise<boolean>
+}
+
+export interface EntriesDeclared extends DeclarationReview {
+  readonly status: 'saved' | 'unchanged' | 'declined'
+}
+
+/** Without `names`, all that were created in the web UI. @throws {CommandError | ProblemsError | VaultError} */
+export function declareEntries(
+  hub: OpenHub,
+  names: readonly string[],
+  options: DeclareOptions,
+): Promise<EntriesDeclared> {
+  const { project, approve } = options
+  if (project !== undefined) requireProject(hub.hub, project)
+  return inSession(hub, options, 'change', async (session) => {
+    const others = [...hub.hub.environments.keys()].filter((name) => name !== hub.environment)
+    const entries =
+      names.length > 0
+        ? []
+        : (await awaitingDeclaration(session)).filter((one) => (project ?? one.project) === one.project)
+    for (const name of new Set(names)) {
+      const entry = await findEntry(session, name)
+      if (!isLive(entry.stored)) throw missing(session, entry)
+      entries.push({ ...entry, project: project ?? entry.project })
+    }
+    const notes = others.map(
+      (other) =>
+        `${other} then needs the value too: \`plenum promote --from ${hub.environment} --to ${other}\` copies it`,
+    )
+    return declareIn(session, entries, (review) => approve({ ...review, notes: [...notes, ...review.notes] }))
+  })
+}
+
+/** Skips entries that are declared. The token must be allowed to write each of the others. */
+export async function declareIn(
+  session: Session,
+  all: readonly Entry[],
+  approve: DeclareOptions['approve'],
+): Promise<EntriesDeclared> {
+  const entries = all.filter(({ declared }) => declared === undefined).map((entry) => withProject(session, entry))
+  const edits = new FileEdits(session)
+  for (const entry of entries) {
+    requireNotLeftOut(session, entry)
+    await requireChangeable(session, entry)
+    declareExternal(session, edits, entry)
+  }
+  const declared = edits.result()
+  const misplaced = entries.find((entry) => declarationIn(declared, entry)?.path !== entry.path)
+  if (misplaced !== undefined)
+    throw new CommandError(
+      'entry-decided-elsewhere',
+      `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is not a folder of project ${misplaced.project}`,
+      { hint: 'choose the project that has it, or run `plenum apply` first' },
+    )
+  const review: DeclarationReview = {
+    entries: entries.map(({ kind, id, project }) => ({ kind, id, project })),
+    files: edits.paths.map((path) => shown(path)),
+    notes: policyNotes(session, edits),
+  }
+  if (entries.length === 0) return { ...review, status: 'unchanged' }
+  if (!(await approve(review))) return { ...review, status: 'declined' }
+  session.signal.throwIfAborted()
+  edits.write()
+  for (const project of new Set(entries.map((one) => one.project)))
+    await publishHub(declared.hub, { ...session, project })
+  return { ...review, status: 'saved' }
+}
+
+function withProject({ hub }: Session, entry: Entry): Entry & { readonly project: string } {
+  const names = hub.projects.map(({ name }) => name)
+  const project = entry.project ?? (names.length === 1 ? names[0] : undefined)
+  if (project === undefined)
+    throw wrongCall(`${titleOf(entry)} needs a project`, `add --project with one of ${names.join(', ')}`)
+  return { ...entry, project }
+}

@@ -1,0 +1,93 @@
+/**
+ * Makes plenum.yaml follow what a person does in a local web UI, as `plenum add`, `remove` and `restore` would. The
+ * browser writes the values itself, before it asks for this.
+ *
+ * Invariant: only a plain `external: true` is added or removed, of an entry that the token may write, in a project that
+ * it may see. No value is read, written or deleted.
+ */
+import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
+import { CommandError, wrongCall } from '../../base/findings/failure.ts'
+import { rightsOn } from '../../core/apply/index.ts'
+import { writtenPlaces } from '../../core/entries/declarations.ts'
+import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { FileEdits } from '../../core/entries/file-edits.ts'
+import { inSession, missing, type Session } from '../../core/entries/find.ts'
+import { denied } from '../../core/entries/refusals.ts'
+import type { OperationOptions } from '../../core/runtime/observer.ts'
+import { type OpenHub, reopenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { catalogPath, vaultNameOf, writtenAt } from '../../hub/index.ts'
+import type { DeclarationRequest, DeclarationResponse } from '../../hub/ui-format.ts'
+import { readSecretVersions } from '../../vault/index.ts'
+import { pathsOfNew } from './add.ts'
+import { declareIn } from './declare.ts'
+import { hasKeptDeclaration, removeIn } from './remove.ts'
+
+type Owned = Entry & { readonly project: string }
+
+/** @throws {CommandError | ProblemsError | VaultError} */
+export function followUi(
+  hub: OpenHub,
+  { change, entries: named, isDryRun }: DeclarationRequest,
+  options: OperationOptions,
+): Promise<DeclarationResponse> {
+  return inSession(hub, options, 'change', async (session) => {
+    const entries: Owned[] = []
+    for (const one of named) entries.push(await writableEntry(session, one, change === 'remove' ? 'delete' : 'data'))
+    if (change === 'remove') return undeclare(session, entries, isDryRun)
+    const absent = isDryRun ? undefined : entries.find(({ stored }) => !isLive(stored))
+    if (absent !== undefined) throw missing(session, absent)
+    const wanted = entries.filter((entry) => change === 'add' || hasKeptDeclaration(session, entry))
+    const { files, notes } = await declareIn(session, wanted, async () => !isDryRun)
+    return { files, notes }
+  })
+}
+
+async function writableEntry(
+  session: Session,
+  { kind, id, project }: DeclarationRequest['entries'][number],
+  api: 'data' | 'delete',
+): Promise<Owned> {
+  const { hub, client, mount, signal } = session
+  requireProject(hub, project)
+  const finding = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
+  if (finding?.severity === 'error' || (kind === 'secret' && !id.startsWith(`${project}/`)))
+    throw wrongCall('invalid id', 'use letters, digits, "_", "." and "-"')
+  const paths = pathsOfNew(hub, { kind, id, project })
+  const own = `${mount}/${api}/${paths.path}`
+  const catalog = `${mount}/data/${catalogPath(hub.name, vaultNameOf(hub, project))}`
+  const may = await rightsOn(client, [own, catalog], signal)
+  if (may(own, 'create', 'update') !== true || may(catalog, 'read') !== true)
+    throw await denied(session, { kind, id, project }, 'write')
+  const stored = await readSecretVersions(client, mount, paths.path, signal)
+  const declared = hub.entries.find(({ path }) => path === paths.path)
+  if (declared !== undefined) return { ...declaredEntry(declared, stored), project: declared.project }
+  return { kind, id, project, ...paths, declared, stored }
+}
+
+async function undeclare(first: Session, entries: readonly Owned[], isDryRun: boolean): Promise<DeclarationResponse> {
+  const files = new Set<string>()
+  const notes = new Set<string>()
+  let session = first
+  for (const entry of entries.filter(({ declared, stored }) => declared !== undefined && stored !== undefined)) {
+    if (!isPlainExternal(session, entry)) {
+      notes.add(
+        `the declaration of ${titleOf(entry)} has more than \`external: true\`, so it stays: \`plenum remove\` removes it`,
+      )
+      continue
+    }
+    if (!isDryRun && isLive(entry.stored))
+      throw new CommandError('entry-race', `${titleOf(entry)} is not deleted, so it stays declared`)
+    const removed = await removeIn(session, entry, { ...session, approve: async () => !isDryRun })
+    for (const file of removed.files) files.add(file)
+    for (const note of [...removed.notes, ...removed.unfinished]) notes.add(note)
+    if (!isDryRun) session = { ...session, ...reopenHub(session, 'unchecked') }
+  }
+  return { files: [...files], notes: [...notes] }
+}
+
+function isPlainExternal(session: Session, { declared }: Entry): boolean {
+  const edits = new FileEdits(session)
+  const [place, override] = declared === undefined ? [] : writtenPlaces(session, edits, declared)
+  if (place === undefined || override !== undefined) return false
+  return JSON.stringify(writtenAt(edits.text(place.file), place.keys)) === '{"external":true}'
+}

@@ -1,0 +1,2 @@
+/** What other features use of `entries`. */
+export { followUi } from './follow-ui.ts'
