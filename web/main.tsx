@@ -76,7 +76,7 @@ function Page() {
                 Entries
               </a>
               <a href={addressOf(`${env}/look-up`)} aria-current={tab === 'look-up'} aria-keyshortcuts="l">
-                Look up
+                Lookup
               </a>
               <a href={addressOf(`${env}/access`)} aria-current={tab === 'access'}>
                 Access

@@ -1,4 +1,5 @@
 /** How the page words times, amounts and failures. */
+import { shellQuote } from '../src/airflow/index.ts'
 
 export const MINUTE = 60_000
 export const DAY = 24 * 60 * MINUTE
@@ -23,4 +24,13 @@ export function messageOf(error: unknown): string {
 
 export function applyCommand(env: string): string {
   return `plenum apply -e ${env}`
+}
+
+/** A message or hint of the command line, as a sentence. */
+export function sentence(text: string): string {
+  return text.replace(/^[a-z](?=[a-z]*\b(?![._]\w))/, (first) => first.toUpperCase()).replace(/(?<![.?])$/, '.')
+}
+
+export function declareCommand(env: string, { kind, id }: { readonly kind: string; readonly id: string }): string {
+  return `plenum declare ${shellQuote(`${kind}:${id}`)} -e ${env}`
 }

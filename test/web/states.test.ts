@@ -137,16 +137,16 @@ it('pastes a .env file, and tries again only what failed', async () => {
     `export AIRFLOW_CONN_PASTED="ftp://a:${CANARY}@b"\nAIRFLOW_VAR_V100=y\nMAIL_LOGIN=x\nKEY='${CANARY}'\n${CANARY} broken\nOTHER=1`,
   )
   await person.type('Secret for other lines', 'pasted')
-  await person.inspects('plenum.yaml reads this line itself')
-  await person.sees('plenum.yaml decides v100')
+  await person.inspects('plenum.yaml already refers to this variable')
+  await person.sees('v100 is set in plenum.yaml')
   await person.press('Review 2 entries')
   await person.sees('new secret')
   await person.page.route('**/metadata/airflow/connections/pasted', (route) => route.fulfill({ status: 502 }), {
     times: 1,
   })
   await person.press('Save 2 entries')
-  await person.sees('The entry is written, but not its mark')
-  await person.press('Try the rest again')
+  await person.sees('The entry was saved, but not its metadata')
+  await person.press('Retry the rest')
   await person.sees('You saved 2 entries')
   expect(JSON.parse(await call(dev, `${DATA}/pasted`)).data).toMatchObject({
     data: { password: CANARY },
@@ -229,14 +229,14 @@ it('signs in with AppRole, obeys its keys, and keeps a change to an entry that w
   expect(await person.page.innerText(':focus')).toBe('Shortcuts')
   for (const key of ['e', ...'level', 'Escape', 'Control+Enter']) await person.key(key)
   await call(dev, 'secret/delete/airflow/variables/gone', { versions: [1] })
-  await person.press('Save version 2', 'Back to the entry', 'Undelete', 'Bring version 1 back')
+  await person.press('Save version 2', 'Back to the entry', 'Undelete', 'Undelete version 1')
   await person.sees('Secrets hidden')
   await person.press('Review changes')
   await person.save(2)
   await person.press('Entries')
   await person.type('Name, type, host, person or DAG', 'gone')
   await person.choose('Select gone')
-  await person.press('Delete', 'Delete version 2', 'Take back', 'Bring version 2 back')
+  await person.press('Delete', 'Delete version 2', 'Take back', 'Undelete version 2')
   await person.sees('You brought back 1 entry')
   expect(await call(dev, 'secret/data/airflow/variables/gone')).toContain('{"value":"level"}')
   await person.key('l')

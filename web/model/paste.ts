@@ -34,18 +34,20 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
   )
 
   function outcomeOf(name: string, value: string): Outcome {
-    if (referred.has(name)) return { leftOut: 'plenum.yaml reads this line itself.' }
-    if (name.startsWith('AIRFLOW__')) return { leftOut: 'It is an option of Airflow.' }
+    if (referred.has(name)) return { leftOut: 'plenum.yaml already refers to this variable.' }
+    if (name.startsWith('AIRFLOW__')) return { leftOut: 'This is an Airflow setting.' }
     const [, family, rest] = /^AIRFLOW_(CONN|VAR)_(.+)/.exec(name) ?? []
     const kind = family === undefined ? 'secret' : family === 'CONN' ? 'connection' : 'variable'
     const id = rest?.toLowerCase() ?? secret
-    const problem = id === '' ? 'It is no connection and no variable. Name a secret to keep it.' : nameProblem(kind, id)
+    const problem =
+      id === '' ? 'Not a connection or variable. Name a service secret to import it.' : nameProblem(kind, id)
     if (problem !== undefined) return { leftOut: problem }
     const fresh = entryIn(catalog, kind, id)
     const entry =
       (kind === 'secret' ? findDeclared(catalogs, kind, fresh.id) : byEnvName.get(envNameOf(fresh))) ?? fresh
     if (isElsewhere(entry, catalog)) return { leftOut: declaredElsewhere(entry) }
-    if (isDecided(entry)) return { leftOut: `plenum.yaml decides ${entry.id}.` }
+    if (isDecided(entry)) return { leftOut: `${entry.id} is set in plenum.yaml.` }
+    if (kind === 'secret' && value === '') return { leftOut: 'It has no value.' }
     if (kind !== 'connection') return { entry, data: { [kind === 'secret' ? name : 'value']: value } }
     try {
       return { entry, data: connectionFrom(id, value) }
@@ -57,7 +59,7 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
   const { values, problems, bare } = parseDotenv(text, new Map())
   return [
     ...[...values].flatMap(([name, { line, value, references, earlier }]): PastedLine[] => [
-      ...earlier.map((above) => ({ line: above, name, leftOut: `Line ${line} sets it again.` })),
+      ...earlier.map((above) => ({ line: above, name, leftOut: `Line ${line} overrides it.` })),
       references.some(({ from }) => from === 'nowhere')
         ? { line, name, leftOut: 'It uses a variable that no line above sets.' }
         : { line, name, ...outcomeOf(name, value.reveal()) },
@@ -67,6 +69,6 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
       name: '',
       leftOut: `${text.replace(/^./, (first) => first.toUpperCase())}.`,
     })),
-    ...bare.map((line) => ({ line, name: '', leftOut: 'It sets no value.' })),
+    ...bare.map((line) => ({ line, name: '', leftOut: 'It has no value.' })),
   ].sort((a, b) => a.line - b.line)
 }

@@ -5,27 +5,23 @@ import {
   formatConnectionUri,
   parseConnectionJson,
   shellQuote,
-  storedConnection,
   variableEnvName,
   numbersSurvive,
 } from '../../src/airflow/index.ts'
-import { readUri, URI_HINT } from '../../src/hub/connection-uri.ts'
+import { readConnectionText } from '../../src/hub/connection-text.ts'
 import { assembleData } from '../../src/hub/entry-data.ts'
 import type { Reference } from '../../src/hub/hub.ts'
-import { exactJsonText, type Json, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
+import { exactJsonText, type Json, sensitive } from '../../src/base/sensitive/index.ts'
+import { sentence } from '../words.ts'
 import { type Entry, isDecided, nameOf } from './entry.ts'
 import { dataOf, editOf, type Fields } from './fields.ts'
 
 /** Reads a URI or JSON. @throws {Error} whose message holds no piece of the text. */
 export function connectionFrom(id: string, text: string): JsonObject {
-  if (!text.trim().startsWith('{')) {
-    const reading = readUri(id, sensitive(text))
-    if (reading.kind === 'unreadable') throw new Error(`Airflow cannot read this URI. Write ${URI_HINT}.`)
-    return assembleData('connection', reading.fields).reveal()
-  }
-  const stored = storedConnection(parseConnectionJson(id, sensitive(text))).reveal()
-  const extra = inexactExtra(parseExactJson(text) as JsonObject)
-  return extra === undefined ? stored : { ...stored, extra }
+  const reading = readConnectionText(id, sensitive(text))
+  if ('problem' in reading)
+    throw new Error(`${sentence(reading.problem)} ${sentence(reading.hint.replace(/^type:/, 'use type:'))}`)
+  return assembleData('connection', reading.fields).reveal()
 }
 
 /** The text of an `extra` whose numbers would change if it became an object. */

@@ -196,7 +196,7 @@ export function Entries() {
       {columns.some(({ value }) => value?.isWhole === false) && (
         <p class="quiet">
           You cannot list the folders that all projects share, so undeclared entries that were added outside Plenum
-          since the last apply are not shown. Look up finds them.
+          since the last apply are not shown. Lookup finds them.
         </p>
       )}
       {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}

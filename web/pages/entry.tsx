@@ -33,6 +33,7 @@ import { Ignored } from '../parts/ignored.tsx'
 import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import { useUnsaved } from '../parts/unsaved.ts'
+import { Undeclared } from '../parts/undeclared.tsx'
 import { Copied, useValues } from '../parts/values.tsx'
 import { locate, type Seen } from '../vault/catalogs.ts'
 import { indexedEntry } from '../vault/indexes.ts'
@@ -202,6 +203,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           <Trouble error={error} owner={entry.catalog?.owner} />
           {saved !== undefined && saved === history?.number && <Notice>You saved version {saved}.</Notice>}
           {copied && <Copied what={copied} onCleared={() => setCopied(undefined)} />}
+          <Undeclared seen={seen} />
           {drift && (
             <Notice tone="warn">
               <span>{drift.text}</span>

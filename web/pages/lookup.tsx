@@ -1,7 +1,8 @@
-/** Look up: what Airflow says, the reason, the mend, and then each step. Only its button reads a value, and none is shown. */
+/** Lookup: Airflow's error, the reason, the fix, and then each step. Only its button reads a value, and none is shown. */
 import { useState } from 'preact/hooks'
 import { fieldMeant } from '../../src/airflow/field-synonyms.ts'
 import { nearIds } from '../../src/airflow/near-ids.ts'
+import type { Catalog } from '../../src/hub/catalog-format.ts'
 import type { ObjectKind } from '../../src/hub/layout.ts'
 import { addressOf, entryAddress, go, here, parameter } from '../address.ts'
 import { isDecided } from '../model/entry.ts'
@@ -26,14 +27,14 @@ interface Asked {
   readonly id: string
 }
 
-const OWNER = 'its own project'
+const OWNER = 'the owning project'
 
 function addressFor({ env, kind, id }: Asked, project = parameter('project')): string {
   return addressOf(`${env}/look-up/${kind}/${id.trim()}`, { project })
 }
 
 export function LookupPage(asked: Asked) {
-  useTitle('Look up')
+  useTitle('Lookup')
   const [typed, setTyped] = useState<Partial<Asked & { project: string }>>({})
   useWindowEvent('popstate', () => setTyped({}))
   const form = { ...asked, project: parameter('project'), ...typed }
@@ -45,7 +46,10 @@ export function LookupPage(asked: Asked) {
   }
   return (
     <>
-      <h1 class="unseen">Look up</h1>
+      <div>
+        <h1>Lookup</h1>
+        <p class="quiet">Check whether Airflow can get a connection or variable, and why not.</p>
+      </div>
       <Form look={asked.id === '' ? 'tools first' : 'tools'} onSubmit={submit}>
         <Choice<ObjectKind>
           label="Kind"
@@ -78,19 +82,53 @@ export function LookupPage(asked: Asked) {
             />
           </>
         )}
-        <Button>Look up</Button>
+        <Button look="main">Look up</Button>
       </Form>
       {asked.id === '' ? (
-        <div class="empty">
-          <h2>Why does a DAG not get its {form.kind}?</h2>
-          <p>
-            Type the id as the DAG has it. You see each step that Airflow takes, where it fails, and how to mend that.
-          </p>
-        </div>
+        <Introduction {...form} catalogs={catalogs} />
       ) : (
         <Answer key={`${pressed.times} ${here()}`} {...asked} mayRead={pressed.at === here()} />
       )}
     </>
+  )
+}
+
+const MAX_EXAMPLES = 6
+
+const STAGES = [
+  ['Log in as Airflow', 'Whether Vault accepts the role that Airflow uses.'],
+  ['Read from Vault', 'Whether the entry is at the path that Airflow requests, and its policy allows that.'],
+  ['Check the format', 'Whether your provider version can use the stored fields.'],
+] as const
+
+function Introduction({ env, kind, catalogs = [] }: Asked & { catalogs: readonly Catalog[] | undefined }) {
+  const ids = catalogs.flatMap(({ entries }) => entries.find((one) => one.kind === kind)?.id ?? [])
+  return (
+    <div class="lookup stack">
+      <div class="verdict">
+        <h2>Why does a DAG not get its {kind}?</h2>
+        <p class="quiet">Enter the id exactly as the DAG has it. No value is shown.</p>
+        {ids.length > 0 && (
+          <p class="tools">
+            <span class="quiet">For example:</span>
+            {[...new Set(ids)].slice(0, MAX_EXAMPLES).map((id) => (
+              <a key={id} href={addressFor({ env, kind, id })}>
+                <code>{id}</code>
+              </a>
+            ))}
+          </p>
+        )}
+      </div>
+      <ol class="steps">
+        {STAGES.map(([title, text], index) => (
+          <li key={title}>
+            <span class="quiet">{index + 1}</span>
+            <b>{title}</b>
+            <div class="quiet">{text}</div>
+          </li>
+        ))}
+      </ol>
+    </div>
   )
 }
 
@@ -106,26 +144,26 @@ function Answer(asked: Asked & { mayRead: boolean }) {
         <Pending of={loaded} />
         {isRefusal(loaded.error, 'away') && (
           <p>
-            If Vault fails for Airflow too, Airflow goes on to its environment and its database, and may find an old
-            value there.
+            If Vault is unavailable to Airflow too, it falls back to its environment and its database, which may have an
+            old value.
           </p>
         )}
       </>
     )
   }
   const { outcome, seen, isExact, asker, mayWrite } = found
-  const isWell = outcome.is === 'found' && outcome.loss === undefined
-  const isLost = !isWell && outcome.is !== 'unseen'
+  const isUsable = outcome.is === 'found' && outcome.loss === undefined
+  const isLost = !isUsable && outcome.is !== 'unseen'
   const message =
     kind === 'connection'
       ? `The conn_id \`${id}\` isn't defined`
       : asker.airflow.version.startsWith('2')
         ? `Variable ${id} does not exist`
         : `VARIABLE_NOT_FOUND: ${id}`
-  const { reason, mend } = explain(asked, found, mayWrite && ((make) => run(async () => setWrite(await make()))))
+  const { reason, fix } = explain(asked, found, mayWrite && ((make) => run(async () => setWrite(await make()))))
   const later = {
     state: 'unknown',
-    text: isWell ? 'Airflow does not get this far.' : 'Airflow looks there too. The page cannot see it.',
+    text: isUsable ? 'Not used, because Vault has it.' : 'Airflow tries this next. Not checked here.',
   } as const
   const steps: LookupStep[] = [
     ...found.steps,
@@ -133,11 +171,11 @@ function Answer(asked: Asked & { mayRead: boolean }) {
     { title: 'Airflow’s database', request: `table ${kind}`, ...later },
   ]
   return (
-    <>
-      <div class="verdict" role="status">
+    <div class="lookup stack">
+      <div class={`verdict ${isLost ? 'lost' : isUsable && isExact ? 'found' : ''}`} role="status">
         <p class="quiet">
           {isLost
-            ? 'Airflow says'
+            ? 'Unless it has a fallback, Airflow reports'
             : isExact
               ? 'Checked with Airflow’s own requests'
               : 'Checked without reading a value'}
@@ -147,19 +185,19 @@ function Answer(asked: Asked & { mayRead: boolean }) {
             <code>{message}</code>
           ) : (
             <>
-              {isWell ? 'Airflow gets' : 'The page cannot see'} <code>{id}</code>
+              {isUsable ? 'Airflow gets' : 'You have no access to'} <code>{id}</code>
             </>
           )}
         </h2>
         <p>{reason}</p>
-      </div>
-      <div class="tools">
-        {mend}
-        {seen && (
-          <a class="button" href={entryAddress(seen.env, seen.entry)}>
-            {seen.history || isDecided(seen.entry) || !mayWrite ? 'Open the entry' : `Add this ${kind}`}
-          </a>
-        )}
+        <div class="tools">
+          {fix}
+          {seen && (
+            <a class="button" href={entryAddress(seen.env, seen.entry)}>
+              {seen.history || isDecided(seen.entry) || !mayWrite ? 'Open the entry' : `Add this ${kind}`}
+            </a>
+          )}
+        </div>
       </div>
       <Trouble error={error} owner={seen?.entry.catalog?.owner} />
       <ol class="steps">
@@ -169,7 +207,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
             <b>{title}</b>
             <div>
               <code>{request}</code>
-              <p class={state === 'failed' && !isWell ? 'bad' : 'quiet'}>{text}</p>
+              <p class={state === 'failed' && !isUsable ? 'bad' : 'quiet'}>{text}</p>
             </div>
           </li>
         ))}
@@ -183,11 +221,11 @@ function Answer(asked: Asked & { mayRead: boolean }) {
           }}
         />
       )}
-    </>
+    </div>
   )
 }
 
-const DIFFERS = { case: 'in upper and lower case', dash: 'in - and _', letters: 'in a letter or two' }
+const DIFFERS = { case: 'in case', dash: 'in - and _', letters: 'by a letter or two' }
 
 function explain(
   asked: Asked,
@@ -197,21 +235,20 @@ function explain(
   const apply = <Command text={applyCommand(asked.env)} />
   if (outcome.is === 'locked-out')
     return {
-      reason: 'Vault refuses a login with Airflow’s role from here.',
-      mend: <Command text={`plenum verify -e ${asked.env}`} />,
+      reason: 'Vault rejected a login with Airflow’s role from here.',
+      fix: <Command text={`plenum verify -e ${asked.env}`} />,
     }
   if (outcome.is === 'forbidden')
-    return { reason: 'The policy of Airflow’s role does not allow this path.', mend: apply }
+    return { reason: 'The policy of Airflow’s role does not allow this path.', fix: apply }
   if (outcome.is === 'found') {
-    if (outcome.loss === undefined)
-      return { reason: `It reads version ${outcome.version} from the Vault of ${asked.env}.` }
+    if (outcome.loss === undefined) return { reason: `It reads version ${outcome.version} from Vault in ${asked.env}.` }
     const reason = `It is in Vault, but ${outcome.loss}.`
     if (seen && isDecided(seen.entry))
-      return { reason, mend: <Command text={`${applyCommand(asked.env)} --overwrite`} /> }
+      return { reason, fix: <Command text={`${applyCommand(asked.env)} --overwrite`} /> }
     const names = seen && misnamed(seen)
     return {
       reason,
-      mend: names && prepare && (
+      fix: names && prepare && (
         <Button look="main" onClick={() => prepare(() => renaming(seen, ...names))}>
           Rename {names[0]} to {names[1]}
         </Button>
@@ -220,10 +257,10 @@ function explain(
   }
   if (seen?.history?.state === 'deleted') {
     return {
-      reason: `Somebody deleted version ${seen.history.number}.`,
-      mend: prepare && (
+      reason: `Version ${seen.history.number} was deleted.`,
+      fix: prepare && (
         <Button look="main" onClick={() => prepare(() => takingBack(seen))}>
-          Take the deletion back
+          Undelete
         </Button>
       ),
     }
@@ -231,26 +268,26 @@ function explain(
   if (seen?.history?.state === 'there') {
     const { catalog, declared } = seen.entry
     if (declared?.sharedWith === 'all' || declared?.sharedWith?.includes(asker.project))
-      return { reason: `It is shared with ${asker.project}, but the page found no copy for that team.`, mend: apply }
+      return { reason: `It is shared with ${asker.project}, but no copy for that team was found.`, fix: apply }
     return {
       reason: `It belongs to ${catalog?.project}, which does not share it with ${asker.project}. Its declaration needs:`,
-      mend: <Command text={`share_with: [${asker.project}]`} />,
+      fix: <Command text={`share_with: [${asker.project}]`} />,
     }
   }
   if (seen?.entry.declared)
     return {
-      reason: `It is declared, but the Vault of ${asked.env} does not have it.`,
-      mend: isDecided(seen.entry) && apply,
+      reason: `It is declared, but has no value in ${asked.env}.`,
+      fix: isDecided(seen.entry) && apply,
     }
   const reason =
     outcome.is === 'unseen'
-      ? 'It is in no project that is open to you. Another project may have it.'
-      : 'Vault has nothing under this id.'
+      ? 'It is not in any project that you can access. Another project may have it.'
+      : 'Vault has no entry with this id.'
   const [near] = nearIds(asked.id, others)
   if (near === undefined) return { reason }
   return {
     reason: `${reason} ${near.id} differs only ${DIFFERS[near.differs]}.`,
-    mend: (
+    fix: (
       <a class="button main" href={addressFor({ ...asked, id: near.id })}>
         Look up {near.id}
       </a>

@@ -1,6 +1,6 @@
-/** New entry: asks where it goes and what it is. The form of the entry then takes over, and nothing is written before its review. */
-import { useState } from 'preact/hooks'
-import { CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'
+/** New entry: asks for its kind, place and name. The entry's own form follows, and nothing is written before its review. */
+import { useId, useState } from 'preact/hooks'
+import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'
 import { entryAddress, go } from '../address.ts'
 import {
   declaredElsewhere,
@@ -9,12 +9,12 @@ import {
   findDeclared,
   isDecided,
   type Kind,
-  KINDS,
   nameProblem,
 } from '../model/entry.ts'
+import { idErrors } from '../model/checks.ts'
 import { editOf, type Edits, fieldsOf } from '../model/fields.ts'
 import { connectionFrom } from '../model/texts.ts'
-import { Button, Field, Form, Select } from '../parts/controls.tsx'
+import { Button, Choice, Field, Form } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useAction } from '../parts/hooks.ts'
 import { Notice, Trouble } from '../parts/notices.tsx'
@@ -26,11 +26,23 @@ import { ownRights } from '../vault/session.ts'
 
 let draft: Edits | undefined
 
-/** What the dialog leaves for the next screen. It goes by memory, because an address must hold no value. */
+/** What the dialog leaves for the next screen. It is passed in memory, because an address must never have a value. */
 export function takeDraft(): Edits {
   const taken = draft
   draft = undefined
   return taken ?? new Map()
+}
+
+const KINDS = [
+  ['connection', 'Connection'],
+  ['variable', 'Variable'],
+  ['secret', 'Service secret'],
+] as const
+
+const NAME_HINTS: Readonly<Record<Kind, string>> = {
+  connection: 'The conn_id that DAGs use.',
+  variable: 'The key that DAGs pass to Variable.get.',
+  secret: 'For the project’s own services. Airflow cannot read it.',
 }
 
 export function NewEntry({ places, onClose }: { places: Places; onClose: () => void }) {
@@ -38,20 +50,31 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
   const [kind, setKind] = useState<Kind>('connection')
   const [name, setName] = useState('')
   const [type, setType] = useState('postgres')
+  const [customType, setCustomType] = useState('')
   const [text, setText] = useState('')
   const [taken, setTaken] = useState<string>()
   const { run, error, isBusy } = useAction()
   const fresh = entryIn(catalog, kind, name.trim())
+  const isFromFields = kind === 'connection' && text.trim() === ''
   const proceed = async () => {
     setTaken(undefined)
     const problem = nameProblem(kind, name.trim())
     if (problem !== undefined) throw new Error(problem)
-    const data = kind !== 'connection' ? {} : text === '' ? { conn_type: type } : connectionFrom(fresh.id, text)
+    const connType = type === CUSTOM ? customType.trim() : type
+    if (isFromFields && !/^[\w.+-]+$/.test(connType)) throw new Error('A connection type is one word, such as my_api.')
+    const data = kind !== 'connection' ? {} : isFromFields ? { conn_type: connType } : connectionFrom(fresh.id, text)
     const entry = findDeclared([catalog], kind, fresh.id) ?? findDeclared(catalogs, kind, fresh.id) ?? fresh
     if (isElsewhere(entry, catalog)) throw new Error(declaredElsewhere(entry))
+    const [clash] = idErrors(entry, catalogs)
+    if (clash !== undefined) throw new Error(clash)
     const path = kv('data', entry.path)
     if (!(await ownRights(env, [path]))('create', path))
-      throw new Refusal('denied', `You need the capability create on ${path} in ${env}.`)
+      throw new Refusal(
+        'denied',
+        kind !== 'secret' && catalog.newIds && !entry.id.startsWith(catalog.newIds)
+          ? `Your role only allows new names that start with ${catalog.newIds}`
+          : `You need the create capability on ${path} in ${env}.`,
+      )
     if (isDecided(entry) || (await see(env, entry)).history?.state === 'there')
       return setTaken(entryAddress(env, entry))
     draft = new Map(Array.from(fieldsOf(data), ([field, value]) => [field, editOf(value)]))
@@ -60,29 +83,26 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
   return (
     <Dialog title="New entry" onClose={onClose}>
       <Form onSubmit={() => run(proceed)}>
+        <Choice<Kind> label="Kind" value={kind} options={KINDS} onChange={setKind} />
         {controls}
-        <div class="pair">
-          <Select label="Kind" value={kind} options={KINDS} onChange={setKind} />
-          {kind === 'connection' && text === '' && (
-            <Select label="Type" value={type} options={CONNECTION_TYPES} onChange={setType} />
-          )}
-        </div>
         <Field
           label="Name"
           value={name}
           onChange={setName}
-          hint={
-            kind !== 'secret' && catalog.newIds
-              ? `The project’s own people may add names that begin with ${catalog.newIds}`
-              : undefined
-          }
+          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && catalog.newIds ? ` With a role in this project only, start it with ${catalog.newIds}` : ''}`}
         />
+        {isFromFields && (
+          <div class={type === CUSTOM ? 'pair' : undefined}>
+            <TypeSelect value={type} onChange={setType} />
+            {type === CUSTOM && <Field label="Custom type" value={customType} onChange={setCustomType} />}
+          </div>
+        )}
         {kind === 'connection' && (
           <Field
             label="URI or JSON"
             isSecret
             isOptional
-            hint="If you have one, it fills in the form."
+            hint="Optional. Paste a connection URI or Airflow’s JSON to fill in the type and the fields."
             value={text}
             onChange={setText}
           />
@@ -90,7 +110,7 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
         {taken && (
           <Notice tone="warn">
             <span>
-              This name exists. Choose another, or <a href={taken}>open that entry</a>.
+              This name already exists. Choose another, or <a href={taken}>open that entry</a>.
             </span>
           </Notice>
         )}
@@ -98,10 +118,36 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button look="main" isBusy={isBusy}>
-            Go to the fields
+            Continue
           </Button>
         </div>
       </Form>
     </Dialog>
+  )
+}
+
+const CUSTOM = ''
+
+const TYPE_GROUPS = [
+  ['Common', CONNECTION_TYPES.toSorted()],
+  ['More providers', OTHER_CONNECTION_TYPES],
+] as const
+
+function TypeSelect({ value, onChange }: { value: string; onChange: (type: string) => void }) {
+  const id = useId()
+  return (
+    <div class="field">
+      <label for={id}>Type</label>
+      <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+        <option value={CUSTOM}>Other…</option>
+        {TYPE_GROUPS.map(([label, types]) => (
+          <optgroup key={label} label={label}>
+            {types.map((one) => (
+              <option key={one}>{one}</option>
+            ))}
+          </optgroup>
+        ))}
+      </select>
+    </div>
   )
 }

@@ -13,6 +13,8 @@ import { see } from '../vault/catalogs.ts'
 import { AT_ONCE } from '../vault/kv.ts'
 import { patching, replacing, type Write } from '../vault/writes.ts'
 
+const EXAMPLE = 'AIRFLOW_CONN_ORDERS=postgres://app:password@db:5432/orders\nAIRFLOW_VAR_REGION=eu-west-1'
+
 export function Paste({
   places,
   onClose,
@@ -47,17 +49,21 @@ export function Paste({
           <textarea
             {...PRIVATE}
             id="lines"
-            rows={5}
+            rows={6}
             wrap="off"
-            placeholder="AIRFLOW_CONN_ORDERS=postgres://…"
+            placeholder={EXAMPLE}
+            aria-describedby="lines-hint"
             value={text}
             onInput={(event) => setText(event.currentTarget.value)}
           />
+          <small id="lines-hint">
+            AIRFLOW_CONN_ lines become connections and AIRFLOW_VAR_ lines become variables, with lowercase names.
+          </small>
         </div>
         <Field
           label="Secret for other lines"
           isOptional
-          hint="Lines that are not for Airflow become fields of the project’s secret with this name."
+          hint="Optional. All other lines become fields of the service secret with this name."
           value={secret}
           onChange={setSecret}
         />
@@ -67,7 +73,7 @@ export function Paste({
               <tr>
                 <th>Line</th>
                 <th>Name</th>
-                <th>Becomes</th>
+                <th>Imported as</th>
               </tr>
             </thead>
             <tbody>
@@ -79,10 +85,10 @@ export function Paste({
                   </td>
                   {'entry' in line ? (
                     <td>
-                      {line.entry.kind === 'secret' ? 'a field of' : line.entry.kind} <code>{line.entry.id}</code>
+                      {line.entry.kind === 'secret' ? 'field of' : line.entry.kind} <code>{line.entry.id}</code>
                     </td>
                   ) : (
-                    <td class="quiet">Left out. {line.leftOut}</td>
+                    <td class="quiet">Skipped. {line.leftOut}</td>
                   )}
                 </tr>
               ))}
@@ -92,11 +98,9 @@ export function Paste({
         <Trouble error={error} owner={catalog.owner} />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
-          {targets.length > 0 && (
-            <Button look="main" isBusy={isBusy}>
-              Review {plural(targets.length, 'entry', 'entries')}
-            </Button>
-          )}
+          <Button look="main" isBusy={isBusy || targets.length === 0}>
+            {targets.length === 0 ? 'Review' : `Review ${plural(targets.length, 'entry', 'entries')}`}
+          </Button>
         </div>
       </Form>
     </Dialog>

@@ -1,12 +1,22 @@
-/** The one door of all writes. It shows what will change, without a value, and afterwards what was not written. */
+/** Every write goes through this dialog. It shows what will change, without a value, and afterwards what failed. */
 import { useState } from 'preact/hooks'
+import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
+import type { DeclarationResponse } from '../../src/hub/ui-format.ts'
+import type { Findings } from '../model/checks.ts'
+import type { Seen } from '../vault/catalogs.ts'
+import { editDeclarations } from '../vault/declarations.ts'
+import { AT_ONCE } from '../vault/kv.ts'
+import { isLocal } from '../vault/local.ts'
 import { isRefusal } from '../vault/request.ts'
+import { environmentNotes, idFindings } from '../vault/surroundings.ts'
 import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
+import { declareCommand, messageOf } from '../words.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
-import { useAction } from './hooks.ts'
-import { Tag, Trouble } from './notices.tsx'
+import { useAction, useLoad } from './hooks.ts'
+import { Command, Pending, Tag, Trouble } from './notices.tsx'
+import { untilDeclared } from './undeclared.tsx'
 
 interface ReviewProps {
   readonly writes: readonly Write[]
@@ -17,31 +27,70 @@ interface ReviewProps {
   readonly onRace?: (() => Promise<void>) | undefined
 }
 
+/** What takes requests to find out, and has to be shown before anything is saved. */
+interface Checked {
+  readonly writes: readonly Write[]
+  readonly ids: ReadonlyMap<Seen, Findings>
+  readonly due: readonly Write[]
+  readonly edit: DeclarationResponse | { readonly refused: string }
+}
+
+const isNew = ({ declaration }: Write) => declaration === 'add'
+
+async function check(writes: readonly Write[]): Promise<Checked> {
+  const possible = writes.filter(({ steps }) => steps.length > 0)
+  const ids = await idFindings(possible.filter(isNew).map(({ seen }) => seen))
+  const due = possible.filter(({ seen }) => !ids.get(seen)?.errors.length)
+  const edit = await editDeclarations(due, true).catch((error: unknown) => {
+    if (!isRefusal(error, 'refused')) throw error
+    return { refused: messageOf(error) }
+  })
+  return { writes, ids, due, edit }
+}
+
 export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) {
   const [failures, setFailures] = useState<ReadonlyMap<Write, unknown>>(new Map())
   const { run, isBusy, error } = useAction()
-  const due = writes.filter(({ steps }) => steps.length > 0)
+  const checked = useLoad(() => check(writes), writes)
+  const isCurrent = writes.every((write, index) => checked.value?.writes[index] === write)
+  const { ids, due = [], edit } = (isCurrent ? checked.value : undefined) ?? {}
+  // This does not hold up saving, because another environment may be slow.
+  const elsewhere = useLoad(
+    async () =>
+      new Map(
+        await mapBounded(due.filter(isNew), AT_ONCE, async (one) => [one, await environmentNotes(one.seen)] as const),
+      ),
+    [checked.value],
+  )
   const written = () => due.filter(isWritten)
   const close = () => isBusy || onClose(written())
   const save = async () => {
     const failed = await executeWrites(due)
-    if (failed.size === 0) return onClose(due)
     if (onRace && written().length === 0 && [...failed.values()].some((one) => isRefusal(one, 'race'))) return onRace()
     setFailures(failed)
+    if (edit && 'files' in edit && edit.files.length > 0) await editDeclarations(written(), false)
+    if (failed.size === 0) onClose(due)
   }
-  const isPartly = failures.size > 0 && written().length > 0
+  const isPartial = (failures.size > 0 || error !== undefined) && written().length > 0
   return (
-    <Dialog title="Review" onClose={isBusy ? undefined : close}>
+    <Dialog title="Review changes" onClose={isBusy ? undefined : close}>
       {writes.map((write) => (
-        <Reviewed write={write} failure={failures.get(write)} />
+        <Reviewed
+          write={write}
+          findings={ids?.get(write.seen)}
+          moreNotes={elsewhere.value?.get(write)}
+          failure={failures.get(write)}
+        />
       ))}
-      <Trouble error={error} />
+      <Pending of={checked} />
+      {edit && <Declarations due={due} edit={edit} />}
+      <Trouble error={error}>{written().length > 0 && 'Vault has the change, but plenum.yaml may not.'}</Trouble>
       <div class="actions">
-        <Button onClick={close}>{isPartly ? 'Close' : 'Back'}</Button>
+        <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
         {due.length > 0 && (
           <Button look="main" isBusy={isBusy} onClick={() => run(save)}>
-            {isPartly
-              ? 'Try the rest again'
+            {isPartial
+              ? 'Retry the rest'
               : writes.length === 1
                 ? due[0]?.action
                 : `${verb} ${plural(due.length, 'entry', 'entries')}`}
@@ -52,56 +101,115 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   )
 }
 
-function Reviewed({ write, failure }: { write: Write; failure: unknown }) {
-  const {
-    seen: { entry, env, history },
-    changes,
-    loss,
-    notes,
-    steps,
-    action,
-  } = write
+interface ReviewedProps {
+  readonly write: Write
+  readonly findings: Findings | undefined
+  readonly moreNotes: readonly string[] | undefined
+  readonly failure: unknown
+}
+
+function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
+  const { seen, changes, loss, notes, steps, action } = write
+  const { entry, env, history } = seen
+  const errors = [...(write.errors ?? []), ...(findings?.errors ?? [])]
+  const warnings = [...(write.warnings ?? []), ...(findings?.warnings ?? [])]
   const left = steps.filter(({ isDone }) => !isDone).map(({ name }) => name)
-  const isBegun = left.length < steps.length
+  const what = history?.state === 'there' ? `version ${history.number} to ${history.number + 1}` : `new ${entry.kind}`
+  const isValid = changes && entry.kind !== 'secret' && !loss && errors.length + warnings.length === 0
   return (
     <section class="reviewed">
-      <h3>
-        <code>{entry.id}</code> <Tag env={env} />{' '}
+      <div class="tools">
+        <h3>
+          <code>{entry.id}</code> <Tag env={env} />
+        </h3>
         <small>
-          {isBegun
-            ? 'Written'
-            : changes
-              ? history
-                ? `follows version ${history.number}`
-                : `new ${entry.kind}`
-              : action}
+          {isWritten(write) ? 'Saved' : errors.length > 0 ? 'Cannot be saved' : changes ? what : action}
+          {isNew(write) && entry.catalog && ` · ${entry.catalog.project}`}
         </small>
-      </h3>
+      </div>
       {changes && (
-        <table>
-          <tbody>
-            {Array.from(changes, ([name, change]) => (
-              <tr key={name}>
-                <th scope="row">
-                  <code>{name}</code>
-                </th>
-                <td class="end">{change}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <ul class="changes">
+          {Array.from(changes, ([name, change]) => (
+            <li key={name} class={change}>
+              <code>{name}</code> <small>{change}</small>
+            </li>
+          ))}
+        </ul>
       )}
-      {changes && entry.kind !== 'secret' && (
-        <p class={loss ? 'bad' : 'quiet'}>
-          {loss ? `Airflow will not be able to use it: ${loss}.` : `Airflow can make a ${entry.kind} of these fields.`}
-        </p>
-      )}
-      {notes.map((note) => (
-        <p key={note}>{note}</p>
-      ))}
+      <Lines tone="bad" texts={[...errors, ...(loss ? [`Airflow cannot use it: ${loss}.`] : [])]} />
+      <Lines tone="warn" texts={warnings} />
+      <Lines
+        tone="quiet"
+        texts={[
+          ...(isValid ? [`Valid Airflow ${entry.kind} (format checked, not tested).`] : []),
+          ...notes,
+          ...moreNotes,
+        ]}
+      />
       <Trouble error={failure} owner={entry.catalog?.owner}>
-        {isBegun && `The entry is written, but not ${left.join(', ')}.`}
+        {isWritten(write) && `The entry was saved, but not ${left.join(', ')}.`}
       </Trouble>
     </section>
+  )
+}
+
+/** What happens to plenum.yaml. */
+function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edit'] }) {
+  const undeclared = due.filter((write) => isNew(write) && !write.seen.entry.declared).map(({ seen }) => seen)
+  const removed = due.filter(({ declaration, seen }) => declaration === 'remove' && seen.entry.declared)
+  const [first] = undeclared
+  const isRemoval = due.some(({ declaration }) => declaration === 'remove')
+  if ('files' in edit && edit.files.length > 0) {
+    const them = due.length === 1 ? 'it' : 'them'
+    return (
+      <section class="declaration">
+        <p>
+          {isRemoval ? `Also removes ${them} from` : `Also declares ${them} as external in`}{' '}
+          <code>{edit.files.join(', ')}</code>. Commit that change afterwards.
+        </p>
+        <Lines tone="quiet" texts={edit.notes} />
+      </section>
+    )
+  }
+  const isLeftUndeclared = first !== undefined && (!isLocal || 'refused' in edit || !first.entry.catalog)
+  if (!isLeftUndeclared && removed.length === 0) return null
+  return (
+    <section class="declaration">
+      {'refused' in edit && <Lines tone="warn" texts={[`plenum.yaml will not be changed. ${edit.refused}`]} />}
+      {isLeftUndeclared ? (
+        <>
+          <p>
+            {undeclared.length === 1
+              ? `This entry will not be in plenum.yaml yet. ${untilDeclared(first.entry)} To declare it,`
+              : 'The new entries will not be in plenum.yaml yet. To declare them,'}{' '}
+            run this in the hub’s repository:
+          </p>
+          <Command
+            text={undeclared.length === 1 ? declareCommand(first.env, first.entry) : `plenum declare -e ${first.env}`}
+          />
+        </>
+      ) : (
+        <p>
+          The declaration stays in plenum.yaml, so <code>plenum verify</code> will report the entry as missing.{' '}
+          <code>plenum remove</code> removes both.
+        </p>
+      )}
+    </section>
+  )
+}
+
+/** The command line's messages have their commands in backticks. */
+function Lines({ tone, texts }: { tone: 'bad' | 'warn' | 'quiet'; texts: readonly string[] }) {
+  return (
+    <>
+      {texts.map((text) => (
+        <p key={text} class={tone === 'quiet' ? tone : `finding ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
+          {text
+            .replace(/(?<![.?])$/, '.')
+            .split('`')
+            .map((part, index) => (index % 2 === 1 ? <code>{part}</code> : part))}
+        </p>
+      ))}
+    </>
   )
 }

@@ -3,6 +3,7 @@ import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import type { ConnectionSummary } from '../../src/hub/connection-summary.ts'
+import { objectFolder } from '../../src/hub/layout.ts'
 import { isCopy, isCopyOf } from '../../src/hub/marks.ts'
 import {
   type Entry,
@@ -19,6 +20,7 @@ import { PREFIX, readPolicy } from './access.ts'
 import { AT_ONCE, kv, readHistory, readNames } from './kv.ts'
 import { readCatalogs, readIgnored } from './read-catalogs.ts'
 import { expecting, Refusal } from './request.ts'
+import { ownRights } from './session.ts'
 
 /** An entry in one environment at one moment. Every write names the version that this has seen. */
 export interface Seen {
@@ -39,7 +41,10 @@ export async function see(env: string, entry: Entry): Promise<Seen> {
       'refused',
       `${entry.id} is a copy of what another project shares. Only its original can be changed.`,
     )
-  const [names, copies] = await Promise.all([readNames(env, entry.path, history), allowedCopies(env, entry)])
+  const [names, copies] = await Promise.all([
+    readNames(env, entry.path, history),
+    entry.declared ? allowedCopies(env, entry) : copyWhileMoving(env, entry, history),
+  ])
   return { env, entry, history, names, copies }
 }
 
@@ -64,6 +69,15 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
   return allowed.flat()
 }
 
+/** While a hub is moving, each connection and variable has a copy in its team's folder, which only an apply may add later. */
+async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
+  if (catalog?.teams !== 'moving' || kind === 'secret') return []
+  const copy = `${objectFolder(catalog.vault, kind, catalog.vaultName)}/${id}`
+  if (!(await ownRights(env, [kv('data', copy)]))('create', kv('data', copy))) return []
+  const there = await readHistory(env, copy)
+  return (there ? isCopyOf(there.marks, path) : history === undefined) ? [copy] : []
+}
+
 /** Finds where an entry lies, or would lie. Without a project, the folders of all are tried. */
 export async function locate(env: string, kind: Kind, id: string, project = ''): Promise<Seen> {
   const catalogs = await readCatalogs(env)
@@ -72,8 +86,9 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
   if (!hasOwnFolder(catalogs[0], kind)) {
     const declared = findDeclared(catalogs, kind, id)
     if (declared) return see(env, declared)
-    const seen = await see(env, entryIn(catalogs[0], kind, id))
-    return { ...seen, entry: { ...seen.entry, catalog: named ?? projectOf(catalogs, id, seen.history) } }
+    const seen = await see(env, { ...entryIn(catalogs[0], kind, id), catalog: undefined })
+    const entry = { ...seen.entry, catalog: named ?? projectOf(catalogs, id, seen.history) }
+    return { ...seen, entry, copies: await copyWhileMoving(env, entry, seen.history) }
   }
   const entryOf = (one: Catalog) => findDeclared([one], kind, id) ?? entryIn(one, kind, nameOf({ kind, id }))
   if (named) return see(env, entryOf(named))

@@ -40,5 +40,8 @@ export async function runLocally<Name extends keyof LocalActions>(
   // If the token has expired, this throws and opens the sign-in dialog.
   if (status === 403) await ask(env, 'GET', 'auth/token/lookup-self')
   const reason = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? `status ${status}`
-  throw new Refusal(status === 429 ? 'away' : 'refused', `The check did not run: ${reason}.`)
+  throw new Refusal(
+    status === 429 ? 'away' : 'refused',
+    `${action === 'declarations' ? 'Cannot edit the file' : 'The check did not run'}: ${reason}.`,
+  )
 }

@@ -1,6 +1,6 @@
 /**
- * Airflow's look-up, step by step. Who may make a secret_id of Airflow's role makes Airflow's very requests. For
- * everybody else, the role's policy and the names of the fields are judged.
+ * Airflow's lookup, step by step. With permission to create a secret ID for Airflow's role, it makes Airflow's own
+ * requests. Otherwise it checks the role's policy and the field names.
  */
 import { aclOf, grantedBy } from '../../src/core/access/rights.ts'
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -56,10 +56,10 @@ interface Question {
 }
 
 const TEXTS = {
-  absent: 'Vault answers 404.',
-  forbidden: 'Vault answers 403, and Airflow asks no further folder.',
-  unseen: 'You may not look at this path.',
-  'locked-out': 'Vault refuses the login.',
+  absent: 'Not found (404).',
+  forbidden: 'Permission denied (403). Airflow tries no other folder.',
+  unseen: 'You have no access to this path.',
+  'locked-out': 'Vault rejected the login.',
 }
 
 export async function lookUp({ env, kind, id, project, mayRead }: Question): Promise<Lookup> {
@@ -82,7 +82,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
 
   const token = mayRead ? await signInAs(env, role) : undefined
   const isExact = token !== undefined
-  const first = { title: 'Sign in as Airflow', request: role }
+  const first = { title: 'Log in as Airflow', request: role }
   if (token === null)
     return {
       outcome: { is: 'locked-out' },
@@ -95,18 +95,18 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
     }
   const policy = isExact ? undefined : await readPolicy(env, role)
   const acl = typeof policy === 'object' ? aclOf([policy]) : undefined
-  const why = mayRead ? 'You cannot sign in with this role.' : 'The page tries that when you press “Look up”.'
+  const why = mayRead ? 'You cannot log in with this role.' : 'Not tried until you press “Look up”.'
   const steps: LookupStep[] = [
     isExact
       ? {
           ...first,
           state: 'passed',
-          text: 'The page used a secret_id for one use. It cannot check the one that Airflow has.',
+          text: 'Used a single-use secret ID. Airflow’s own secret ID was not checked.',
         }
       : {
           ...first,
           state: 'unknown',
-          text: `${why} Its policy ${acl ? 'was judged instead' : 'could not be checked either'}.`,
+          text: `${why} Its policy ${acl ? 'was checked instead' : 'could not be checked either'}.`,
         },
   ]
   let outcome: Outcome = { is: 'absent' }
@@ -116,23 +116,23 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
     if (acl && grantedBy(acl, 'read', path).length === 0) outcome = { is: 'forbidden' }
     else outcome = await (isExact ? askAsAirflow(env, entry, token) : askForNames(env, entry))
     steps.push({
-      title: 'Ask Vault',
+      title: 'Read from Vault',
       state: outcome.is === 'found' ? 'passed' : outcome.is === 'unseen' ? 'unknown' : 'failed',
       request: `GET ${path}`,
-      text: outcome.is === 'found' ? `Vault has version ${outcome.version}.` : TEXTS[outcome.is],
+      text: outcome.is === 'found' ? `Found version ${outcome.version}.` : TEXTS[outcome.is],
     })
     if (outcome.is !== 'absent') break
   }
   if (outcome.is === 'found') {
-    const sound = isExact
-      ? 'Its fields and values are sound.'
-      : 'The names of its fields are sound. Their values were not checked.'
+    const valid = isExact
+      ? 'Airflow can use its fields and values.'
+      : 'The field names are valid. The values were not checked.'
     const { loss } = outcome
     steps.push({
-      title: `Make a ${kind} of it`,
+      title: 'Check the format',
       state: loss ? 'failed' : 'passed',
       request: `provider ${asker.airflow.provider}`,
-      text: loss ? `That fails, because ${loss}.` : sound,
+      text: loss ? `Airflow cannot use it: ${loss}.` : valid,
     })
     return { outcome, steps, isExact, asker, seen, mayWrite, others: [] }
   }

@@ -1,5 +1,5 @@
 /**
- * Every write of the page, prepared for its review: what changes, without a value, and the steps of `core/store`
+ * Every write of the web UI, prepared for its review: what changes, without a value, and the steps of `core/store`
  * that do it. The original comes first, then its marks, then the copies of other teams.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -20,7 +20,17 @@ import {
 } from '../../src/core/store/index.ts'
 import { WHOLE_HUB } from '../../src/hub/entry-index.ts'
 import { carryLoginMark } from '../../src/hub/login-mark.ts'
-import { copyMarks, type CustomMetadata, isMarkedFor, marksOf, SOURCE, WRITTEN_VERSION } from '../../src/hub/marks.ts'
+import {
+  copyMarks,
+  type CustomMetadata,
+  isMarkedFor,
+  marksOf,
+  SOURCE,
+  UI_SOURCE,
+  WRITTEN_VERSION,
+} from '../../src/hub/marks.ts'
+import type { DeclarationRequest } from '../../src/hub/ui-format.ts'
+import { inStoredForm, missingParts, valueFindings } from '../model/checks.ts'
 import { editedIn, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
   type Changes,
@@ -32,6 +42,7 @@ import {
   lossByNames,
   lossOf,
 } from '../model/fields.ts'
+import { summaryOf } from '../model/published.ts'
 import { applyCommand } from '../words.ts'
 import { counterpart, type Seen } from './catalogs.ts'
 import { AT_ONCE, kvMount, readValues } from './kv.ts'
@@ -51,8 +62,13 @@ export interface Write {
   readonly changes?: Changes
   /** Why Airflow will not be able to use the result. */
   readonly loss?: string | undefined
+  /** What `plenum add` and `plenum set` would refuse. Such a write has no steps. */
+  readonly errors?: readonly string[]
+  readonly warnings?: readonly string[]
   readonly notes: readonly string[]
-  /** None for an entry that is left out. */
+  /** What a local `plenum ui` does to plenum.yaml afterwards. `add` is for an entry that has no value yet. */
+  readonly declaration?: DeclarationRequest['change'] | undefined
+  /** None for an entry that is skipped. */
   readonly steps: readonly Step[]
 }
 
@@ -94,16 +110,20 @@ async function addToChangeLists(changed: readonly Seen[]): Promise<void> {
   }
 }
 
-function leftOut(seen: Seen, why: string): Write {
-  return { seen, action: 'Left out', notes: [why], steps: [] }
+function skipped(seen: Seen, why: string): Write {
+  return { seen, action: 'Skipped', notes: [why], steps: [] }
 }
 
-/** Changes these fields alone. The others never pass through the browser. */
+/** Changes only these fields. The others never pass through the browser. */
 export function patching(seen: Seen, patch: Fields): Write {
-  const { entry, history, names } = seen
-  if (history?.state !== 'there') return replacing(seen, dataOf(patch))
+  if (seen.history?.state !== 'there') return replacing(seen, dataOf(patch))
+  return refusingErrors(patchWrite(seen, patch))
+}
+
+function patchWrite(seen: Seen, patch: Fields): Write {
+  const { entry, names } = seen
   if (![...patch.keys()].every((name) => isEditable(entry, name)))
-    return leftOut(seen, 'plenum.yaml decides these fields. Change them there.')
+    return skipped(seen, 'These fields are set in plenum.yaml. Change them there.')
   return {
     ...newVersion(seen, 'patch', dataOf(patch)),
     changes: changesOf(names, patch),
@@ -111,57 +131,81 @@ export function patching(seen: Seen, patch: Fields): Write {
   }
 }
 
+/** Writes what somebody has entered as the whole entry, in the form and with the checks of `plenum add`. */
+export function replacing(seen: Seen, entered: JsonObject): Write {
+  const data = inStoredForm(seen.entry, entered)
+  const { errors = [], loss, ...write } = putWrite(seen, data)
+  if (write.steps.length === 0) return write
+  const unusable = loss === undefined ? [] : [`Airflow cannot use it: ${loss}.`]
+  return refusingErrors({ ...write, errors: [...missingParts(seen.entry, data), ...unusable, ...errors] })
+}
+
 /** Without the `current` values, every field that is written counts as changed. */
-export function replacing(seen: Seen, data: JsonObject, current?: JsonObject): Write {
+function putWrite(seen: Seen, data: JsonObject, current?: JsonObject): Write {
   const { env, entry, names } = seen
-  if (isDecided(entry)) return leftOut(seen, `plenum.yaml decides it. ${applyCommand(env)} writes it.`)
+  if (isDecided(entry)) return skipped(seen, `It is set in plenum.yaml, and ${applyCommand(env)} writes it.`)
   const unread = new Map(names.map((name) => [name, null]))
   const changes = changesBetween(unread, fieldsOf(data))
   return { ...newVersion(seen, 'put', data, current ?? dataOf(unread)), changes, loss: lossOf(entry, data) }
 }
 
-/** Fields that plenum.yaml decides stay as they are, because their old values would be drift. */
+function refusingErrors(write: Write): Write {
+  return write.errors?.length ? { ...write, steps: [], notes: [] } : write
+}
+
+/** Like `plenum restore` and `plenum promote`, this refuses no value that Vault already has. */
+function onlyWarning({ errors = [], warnings = [], ...write }: Write): Write {
+  return { ...write, warnings: [...errors, ...warnings] }
+}
+
+/** Fields that are set in plenum.yaml stay as they are, because their old values would be drift. */
 export async function restoring(seen: Seen, version: number): Promise<Write> {
   const { env, entry, history } = seen
   const data = await readValues(env, entry.path, version)
-  if (history?.state !== 'there') return replacing(seen, data)
+  if (history?.state !== 'there') return onlyWarning(putWrite(seen, data))
   const old = fieldsOf(data)
   const current = await readValues(env, entry.path, history.number)
   const changes = changesBetween(fieldsOf(current), old)
-  if (changes.size === 0) return leftOut(seen, `Version ${version} has the same values as the current one.`)
-  if (!isDecided(entry)) return { ...replacing(seen, data, current), changes }
+  if (changes.size === 0) return skipped(seen, `Version ${version} has the same values as the current one.`)
+  if (!isDecided(entry)) return onlyWarning({ ...putWrite(seen, data, current), changes })
   const patch = new Map([...old].filter(([name]) => changes.has(name) && isEditable(entry, name)))
   const kept = [...changes.keys()].filter((name) => !patch.has(name))
-  const note = `What plenum.yaml decides stays as it is: ${kept.join(', ')}.`
-  if (patch.size === 0) return leftOut(seen, note)
-  const write = patching(seen, patch)
+  const note = `Not restored, because they are set in plenum.yaml: ${kept.join(', ')}.`
+  if (patch.size === 0) return skipped(seen, note)
+  const write = onlyWarning(patchWrite(seen, patch))
   return kept.length === 0 ? write : { ...write, notes: [...write.notes, note] }
 }
 
 export async function copying({ env, entry, history }: Seen, to: string): Promise<Write> {
   const target = await counterpart(to, entry)
-  if (history?.state !== 'there') return leftOut(target, `It is not in ${env}.`)
-  // What will be left out is not read.
-  return replacing(target, isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number))
+  if (history?.state !== 'there') return skipped(target, `It is not in ${env}.`)
+  // What will be skipped is not read.
+  return onlyWarning(putWrite(target, isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number)))
 }
 
 export function deleting(seen: Seen): Write {
   const { env, entry, history } = seen
-  if (history?.state !== 'there') return leftOut(seen, `It is not in ${env}.`)
-  if (isDecided(entry)) return leftOut(seen, 'plenum.yaml decides it. Delete it there, with plenum remove.')
+  if (history?.state !== 'there') return skipped(seen, `It is not in ${env}.`)
+  if (isDecided(entry)) return skipped(seen, 'It is set in plenum.yaml. Delete it with `plenum remove`.')
   const notes = [
-    'Its readers no longer get it. You can take this back.',
-    ...(entry.declared ? ['plenum.yaml declares it, so plenum verify will miss it.'] : []),
+    `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer get it. You can undo this.`,
     ...skippedCopies(seen),
   ]
-  return { seen, action: `Delete version ${history.number}`, notes, steps: switching(seen, 'delete', history.number) }
+  return {
+    seen,
+    action: `Delete version ${history.number}`,
+    notes,
+    declaration: 'remove',
+    steps: switching(seen, 'delete', history.number),
+  }
 }
 
 export function takingBack(seen: Seen): Write {
   const number = seen.history?.number ?? 0
   return {
     seen,
-    action: `Bring version ${number} back`,
+    action: `Undelete version ${number}`,
+    declaration: isDecided(seen.entry) ? undefined : 'restore',
     notes: skippedCopies(seen),
     steps: switching(seen, 'undelete', number),
   }
@@ -173,10 +217,10 @@ function switching(seen: Seen, kind: 'delete' | 'undelete', version: number): St
 }
 
 function skippedCopies({ env, entry, copies }: Seen): string[] {
-  const skipped = entry.declared?.copies?.filter((path) => !copies.includes(path)) ?? []
-  if (skipped.length === 0) return []
+  const unconfirmed = entry.declared?.copies?.filter((path) => !copies.includes(path)) ?? []
+  if (unconfirmed.length === 0) return []
   return [
-    `Not changed, because this sharing cannot be confirmed: ${skipped.join(', ')}. If it is meant, run ${applyCommand(env)}.`,
+    `Not changed, because this sharing cannot be confirmed: ${unconfirmed.join(', ')}. If it is intended, run ${applyCommand(env)}.`,
   ]
 }
 
@@ -206,17 +250,22 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
   }
   const steps: Step[] = [
     { name: 'the entry', run: write },
-    ...(marks ? [{ name: 'its mark', run: () => writeMarks(kv, written, () => marks) }] : []),
+    ...(marks ? [{ name: 'its metadata', run: () => writeMarks(kv, written, () => marks) }] : []),
     ...copies,
   ]
-  const notes = [...fieldsOf(data)].flatMap(([name, value]) =>
-    typeof value === 'string' && value !== value.trim() ? `${name} begins or ends with a blank or a line break.` : [],
-  )
-  if (copies.length > 0) notes.push('Its copies in the folders of teams change too.')
-  notes.push(...skippedCopies(seen))
-  if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret')
-    notes.push('This hub is moving. Declare the entry as external, so that its team gets it.')
-  return { seen, action: `Save version ${cas + 1}`, notes, steps }
+  const exists = history?.state === 'there'
+  const notes = [...(copies.length > 0 ? ['Also updates its copies in team folders.'] : []), ...skippedCopies(seen)]
+  if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret' && copies.length === 0)
+    notes.push(`Teams are being separated: the next ${applyCommand(env)} copies it to its team’s folder.`)
+  const type = (summaryOf(entry, history, undefined) ?? seen.summary)?.type
+  return {
+    seen,
+    action: `Save version ${cas + 1}`,
+    ...valueFindings(entry, data, { exists, type }),
+    notes,
+    declaration: exists ? undefined : 'add',
+    steps,
+  }
 }
 
 /**
@@ -226,12 +275,12 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
 function marksAfter({ entry, history }: Seen, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
-    // A deleted copy may have lain at this path.
+    // A deleted copy may have been at this path.
     const kept = Object.entries(history?.marks ?? {}).filter(([key]) => !Object.hasOwn(copyMarks('', '', 1), key))
     return {
       ...Object.fromEntries(kept),
       ...(catalog && marksOf({ hub: site.hub, project: catalog.project, owner: catalog.owner ?? undefined })),
-      [SOURCE]: 'ui',
+      [SOURCE]: UI_SOURCE,
     }
   }
   // A new mark would hide an earlier change by hand, which the next apply would then overwrite without asking.

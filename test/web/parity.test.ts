@@ -1,0 +1,314 @@
+/** Creates the same entries with `plenum add` and in the web UI, and compares what is stored and what commands say. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { PassThrough, Readable } from 'node:stream'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { run } from '../../src/cli/run.ts'
+import { field } from '../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
+import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+
+useTeamsTarget()
+useBrowser()
+
+let hub: TeamsHub
+let address: string
+
+async function start(teams: string): Promise<void> {
+  hub = await new TeamsHub().declare({ teams }).up()
+  ;({ address } = await serve(hub.open()))
+}
+
+async function tokenWith(policy: string): Promise<string> {
+  const body = { policies: [`plenum-${hub.name}-${policy}`], display_name: policy }
+  return String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
+}
+
+/** A company's server differs from a local one, for the browser, only in that `hub.json` offers no actions. */
+async function open(policy: string, server: 'local' | 'company'): Promise<Visitor> {
+  const person = await visit(`${address}/ui/entries`)
+  if (server === 'company') {
+    const site = { ...((await (await fetch(`${address}/ui/hub.json`)).json()) as object), localOrigins: undefined }
+    await person.page.route('**/ui/hub.json', (route) => route.fulfill({ json: site }))
+    await person.page.reload()
+  }
+  await person.signIn(await tokenWith(policy))
+  return person
+}
+
+async function plenum(line: string, { input = '', token = hub.target.token } = {}) {
+  let text = ''
+  const output = new PassThrough().on('data', (chunk: Buffer) => (text += chunk.toString()))
+  const env = { ...process.env, VAULT_TOKEN: token }
+  const io = { env, stdin: Readable.from([Buffer.from(input)]), stdout: output, stderr: output }
+  const status = await run([...line.split(' '), '--hub', hub.folder, '--trust'], io)
+  if (!line.startsWith('export')) expect(text).not.toContain(CANARY)
+  return { status, text }
+}
+
+async function add(what: string, input: string): Promise<void> {
+  expect(await plenum(`add ${what} --project trading --yes`, { input })).toMatchObject({ status: 0 })
+}
+
+const file = () => join(hub.folder, 'plenum.yaml')
+const declared = (section: string) => parse(readFileSync(file(), 'utf8')).projects.trading[section]
+
+/** The data and the marks, without what says who wrote them, how and when. */
+async function stored(path: string) {
+  const answer = await hub.target.request('GET', `${hub.name}/data/${path}`)
+  expect(answer.status, path).toBe(200)
+  const marks = Object.entries(field(answer, 'data', 'metadata', 'custom_metadata') as Record<string, string>).map(
+    ([key, value]) => {
+      if (!key.startsWith('plenum-change-')) return [key, key === 'source' ? '' : value.replace(/cli_|web_/, '')]
+      const { fields, type, host, port } = JSON.parse(value)
+      return [key, { fields: fields?.toSorted(), type, host, port }]
+    },
+  )
+  return { data: field(answer, 'data', 'data'), marks: Object.fromEntries(marks) }
+}
+
+async function expectSameStored(...paths: string[]): Promise<void> {
+  for (const path of paths)
+    expect(await stored(path.replace('*', 'web'))).toEqual(await stored(path.replace('*', 'cli')))
+}
+
+/** `*` stands for `cli` and `web`. */
+async function expectSameOutput(...lines: string[]): Promise<void> {
+  for (const line of lines) {
+    const output = async (way: string) => {
+      const { status, text } = await plenum(line.replaceAll('*', way))
+      const plain = text.replaceAll(new RegExp(`${way}_`, 'gi'), '').replace(/written .* via [^;\n]*/, '')
+      return {
+        status,
+        lines: plain
+          .replaceAll(/\d+ (?:s|min)\b|\bnow\b/g, '')
+          .replaceAll(/ +/g, ' ')
+          .split('\n'),
+      }
+    }
+    const added = await output('cli')
+    expect(added.status, `${line}: ${added.lines.join('\n')}`).toBe(0)
+    expect(await output('web'), line).toEqual(added)
+  }
+}
+
+async function begin(person: Visitor, kind: string, name: string): Promise<void> {
+  await person.press('Entries', 'New entry', kind)
+  await person.choose('Project', 'trading')
+  await person.type('Name', name)
+}
+
+async function paste(person: Visitor, lines: string, secret = ''): Promise<void> {
+  await person.press('Entries', 'Paste .env')
+  await person.choose('Project', 'trading')
+  await person.type('Lines', lines)
+  if (secret !== '') await person.type('Secret for other lines', secret)
+}
+
+const saved = (person: Visitor) => person.page.getByRole('dialog').first().waitFor({ state: 'detached' })
+
+const URI = `postgresql://app:${CANARY}%2F@db:5432/orders?sslmode=require`
+const JSON_TEXT = `{"conn_type":"my_api","host":"api","port":"443","login":"","password":"${CANARY}","extra":"{\\"a\\":{\\"b\\":1}}"}`
+
+describe('in a local web UI, with teams apart', () => {
+  beforeAll(() => start('apart'))
+
+  it('stores and declares what add does, from a URI, fields, JSON and pasted lines', async () => {
+    await add('connection cli_uri', URI)
+    await add('connection cli_form --type my_api --host api --extra {"a":{"b":1}} --password-stdin', CANARY)
+    await add('connection cli_json', JSON_TEXT)
+    await add('variable cli_limit', CANARY)
+    await add('secret cli_stripe', `{"KEY":"${CANARY}"}`)
+
+    const person = await open('operator', 'local')
+    await begin(person, 'Connection', 'web_uri')
+    await person.inspects('Paste a connection URI')
+    await person.enter('URI or JSON', URI)
+    await person.press('Review changes')
+    await person.sees(/Also declares it as external in .*plenum\.yaml/)
+    expect(declared('connections')).not.toHaveProperty('web_uri')
+    await person.save(1)
+
+    await begin(person, 'Connection', 'web_form')
+    await person.field('Type').selectOption('Other…')
+    await person.enter('Custom type', 'my_api')
+    await person.type('Host', 'api')
+    await person.type('Password', CANARY)
+    await person.enter('Extra as JSON', '{"a": {"b": 1}}')
+    await person.save(1)
+
+    await paste(
+      person,
+      `AIRFLOW_CONN_WEB_JSON='${JSON_TEXT}'\nAIRFLOW_VAR_WEB_LIMIT=${CANARY}\nKEY=${CANARY}`,
+      'web_stripe',
+    )
+    await person.press('Review 3 entries')
+    await person.inspects('Also declares them as external')
+    await person.press('Save 3 entries')
+    await saved(person)
+
+    const connections = ['uri', 'form', 'json'].map((id) => `airflow/connections/trading/*_${id}`)
+    await expectSameStored(...connections, 'airflow/variables/trading/*_limit', 'projects/trading/*_stripe')
+    const external = { external: true }
+    expect(declared('connections')).toMatchObject({
+      cli_uri: external,
+      web_uri: external,
+      web_form: external,
+      web_json: external,
+    })
+    expect([declared('variables').web_limit, declared('secrets').web_stripe]).toEqual([external, external])
+    const catalog = await hub.target.request('GET', `${hub.name}/data/plenum/${hub.name}/catalog/trading`)
+    expect(field(catalog, 'data', 'data', 'json')).toContain('web_stripe')
+    await expectSameOutput('list *_', 'show *_uri', 'show trading/*_stripe', 'why *_json', 'remove *_limit --dry-run')
+    expect(await hub.plan()).toMatchObject({ changes: [], drifted: [], unmanaged: [], missing: [] })
+    expect(person.reads).toEqual([])
+
+    await person.press('web_uri', 'Delete')
+    await person.sees(/Also removes it from .*plenum\.yaml/)
+    await person.press('Delete version 1')
+    await person.sees('Version 1 is deleted')
+    expect(declared('connections')).not.toHaveProperty('web_uri')
+    await person.page.goto(`${address}/ui/dev/look-up/connection/web_uri?project=trading`)
+    await person.inspects('Version 1 was deleted')
+    await person.press('Undelete', 'Undelete version 1')
+    await person.sees('Airflow gets')
+    expect(declared('connections').web_uri).toEqual(external)
+  })
+
+  it('refuses and warns as add does', async () => {
+    const person = await open('edit-analytics', 'local')
+    await person.press('New entry')
+    await person.enter('Name', 'WAREHOUSE')
+    await person.sees('differs only in case from warehouse')
+    await person.type('Name', 'spilled')
+    await person.enter('URI or JSON', `postgres://app:12?${CANARY}@db/orders`)
+    await person.inspects('does not hold a connection URI')
+    await person.enter('URI or JSON', '{"host": "db"}')
+    await person.sees('no conn_type')
+    await person.press('Cancel', 'Paste .env')
+    const lines = [
+      `AIRFLOW_CONN_GCP='{"conn_type":"google_cloud_platform","extra":{"keyfile_dict":"{${CANARY}"}}'`,
+      `AIRFLOW_VAR_CERT='-----BEGIN CERTIFICATE-----\n${CANARY}'`,
+      'AIRFLOW_CONN_LOGS=postgress://db',
+    ]
+    await person.type('Lines', lines.join('\n'))
+    await person.page.getByRole('button', { name: /^Review \d/ }).press('Enter')
+    await person.inspects('extra.keyfile_dict is not a JSON object')
+    for (const text of [
+      'value is PEM that is cut off',
+      'did you mean postgres?',
+      'Another project shares a connection',
+    ])
+      await person.sees(text)
+    await person.sees('plenum.yaml will not be changed')
+    await person.page.getByRole('button', { name: /^Save \d/ }).press('Enter')
+    await saved(person)
+    expect([await hub.read('connections/analytics/gcp'), await hub.read('variables/analytics/cert')]).toEqual([
+      404, 404,
+    ])
+    expect(await hub.read('connections/analytics/logs')).toEqual({ conn_type: 'postgress', host: 'db' })
+  })
+
+  it('edits plenum.yaml only for an entry that the token may write, and deletes no value', async () => {
+    await hub.write('variables/trading/loose', { value: 'a' })
+    await add('variable kept', 'a')
+    writeFileSync(
+      file(),
+      readFileSync(file(), 'utf8').replace(
+        'symbols: AAPL',
+        'symbols: AAPL\n      wide: { external: true, shared: true }',
+      ),
+    )
+    await hub.write('variables/trading/wide', { value: 'a' })
+    await hub.target.request('DELETE', `${hub.name}/data/airflow/variables/trading/wide`)
+    const before = readFileSync(file(), 'utf8')
+    const ask = async (policy: string, change: string, id: string, project = 'trading') => {
+      const response = await fetch(`${address}/local/dev/declarations`, {
+        method: 'POST',
+        headers: { 'X-Vault-Token': await tokenWith(policy), 'Content-Type': 'application/json', Origin: address },
+        body: JSON.stringify({ change, entries: [{ kind: 'variable', id, project }], isDryRun: false }),
+      })
+      return response.text()
+    }
+    expect(await ask('read-trading', 'add', 'loose')).toContain('may not write')
+    expect(await ask('edit-analytics', 'add', 'loose')).toContain('may not write')
+    expect(await ask('edit-analytics', 'add', '../trading/loose', 'analytics')).toContain('invalid id')
+    expect(await ask('edit-trading', 'add', 'absent')).toContain('is not in the Vault')
+    expect(await ask('read-trading', 'remove', 'kept')).toContain('may not write')
+    expect(await ask('edit-trading', 'remove', 'kept')).toContain('is not deleted')
+    expect(await ask('edit-trading', 'remove', 'wide')).toContain('so it stays')
+    expect(await ask('edit-trading', 'restore', 'loose')).toContain('"files":[]')
+    expect([readFileSync(file(), 'utf8'), await hub.read('variables/trading/kept')]).toEqual([before, { value: 'a' }])
+    expect(await ask('replace-trading', 'add', 'loose')).toContain('plenum.yaml')
+    expect(declared('variables').loose).toEqual({ external: true })
+  })
+})
+
+describe('in a company’s web UI', () => {
+  it('works undeclared for a person with one project, fails no pipeline, and is declared by one command', async () => {
+    await start('together')
+    const [cli, web] = ['project_trading_cli_db', 'project_trading_web_db']
+    await add(`connection ${cli}`, URI)
+    const statuses = async () => {
+      const results = []
+      for (const line of ['plan --exit-code', 'status', 'verify', 'list', 'apply --yes'])
+        results.push(await plenum(line))
+      return results
+    }
+    const before = await statuses()
+    const text = readFileSync(file(), 'utf8')
+
+    const person = await open('edit-trading', 'company')
+    await begin(person, 'Connection', 'orders')
+    await person.key('Enter')
+    await person.sees('only allows new names that start with project_trading_')
+    await person.type('URI or JSON', URI)
+    await person.enter('Name', web)
+    await person.press('Review changes')
+    await person.sees(`plenum declare connection:${web} -e dev`)
+    await person.save(1)
+    await person.inspects('Not in plenum.yaml as of the last apply')
+    expect(readFileSync(file(), 'utf8')).toBe(text)
+    expect(person.requests.filter((one) => one.includes('/local/'))).toEqual([])
+
+    const token = await tokenWith('read-trading')
+    expect((await plenum('list', { token })).text).toContain(web)
+    const after = await statuses()
+    expect(after.map(({ status }) => status)).toEqual(before.map(({ status }) => status))
+    for (const { text: said } of after)
+      expect(said).toMatch(/created in the web UI, not in plenum.yaml yet[^]*plenum declare/)
+    expect(after[2]?.text).toContain('(verified)')
+    // The apply has published an index, which now names it instead of the change list.
+    await hub.target.request('DELETE', `${hub.name}/metadata/plenum/${hub.name}/catalog/trading/changes`)
+    expect((await plenum('list', { token })).text).toContain(web)
+    await expectSameStored('airflow/connections/project_trading_*_db')
+    await expectSameOutput('why project_trading_*_db', 'export connections project_trading_*_db')
+
+    await hub.write(`connections/${web}`, { conn_type: 'postgres', username: CANARY })
+    expect(await plenum('verify')).toMatchObject({ status: 0, text: expect.stringContaining('(1 warning)') })
+    expect(await plenum('declare --yes')).toMatchObject({ status: 0 })
+    expect(declared('connections')[web]).toEqual({ external: true })
+    expect((await plenum('list')).text).toMatch(new RegExp(`${web} +2 `))
+    expect((await plenum('verify')).status).toBe(1)
+    expect((await plenum('declare')).text).toContain('nothing to declare')
+  })
+
+  it('writes the team’s copy while teams are moving', async () => {
+    await start('moving')
+    await add('variable cli_limit', CANARY)
+    const person = await open('edit', 'company')
+    await paste(person, `AIRFLOW_VAR_WEB_LIMIT=${CANARY}`)
+    await person.press('Review 1 entry')
+    await person.inspects('get access once it is declared')
+    await person.press('Save version 1')
+    await saved(person)
+    await expectSameStored('airflow/variables/*_limit', 'airflow/variables/trading/*_limit')
+    expect(await hub.plan()).toMatchObject({ changes: [], drifted: [], blocked: [] })
+
+    await begin(person, 'Variable', 'web-limit')
+    await person.key('Enter')
+    await person.enter('value', 'a')
+    await person.sees('web_limit already exists, and differs only in - and _')
+  })
+})

@@ -1,0 +1,24 @@
+/** Says that an entry which was created in the web UI is not in plenum.yaml yet, and what that means. */
+import { isFromUi } from '../../src/hub/marks.ts'
+import type { Entry } from '../model/entry.ts'
+import type { Seen } from '../vault/catalogs.ts'
+import { site } from '../vault/site.ts'
+import { declareCommand } from '../words.ts'
+import { Command, Notice } from './notices.tsx'
+
+export function Undeclared({ seen: { env, entry, history } }: { seen: Seen }) {
+  if (entry.declared || history?.state !== 'there' || !isFromUi(history.marks, site.hub)) return null
+  return (
+    <Notice>
+      <span>Not in plenum.yaml as of the last apply. {untilDeclared(entry)}</span>
+      <Command text={declareCommand(env, entry)} />
+    </Notice>
+  )
+}
+
+export function untilDeclared({ kind, id, catalog }: Entry): string {
+  if (kind === 'secret') return 'plenum exec passes it to services once it is declared.'
+  return catalog && (catalog.newIds === null || !id.startsWith(catalog.newIds))
+    ? `Airflow can use it. People with a role only in ${catalog.project} get access once it is declared.`
+    : 'Airflow can use it, and apply never deletes it.'
+}

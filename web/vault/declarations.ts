@@ -1,0 +1,29 @@
+/** Has a local `plenum ui` add or remove the declarations of the entries that are created, deleted or undeleted. */
+import { groupBy } from '../../src/base/collections/groups.ts'
+import { type DeclarationResponse, MAX_DECLARATIONS } from '../../src/hub/ui-format.ts'
+import { isLocal, runLocally } from './local.ts'
+import { forgetCatalogs } from './read-catalogs.ts'
+import type { Write } from './writes.ts'
+
+/** A dry run changes nothing, and returns what a real one would edit. */
+export async function editDeclarations(writes: readonly Write[], isDryRun: boolean): Promise<DeclarationResponse> {
+  const wanted = writes.flatMap(({ seen: { env, entry }, declaration: change }) =>
+    isLocal && change && entry.catalog
+      ? { env, change, entry: { kind: entry.kind, id: entry.id, project: entry.catalog.project } }
+      : [],
+  )
+  const responses: DeclarationResponse[] = []
+  // One after the other, because they edit the same file.
+  for (const group of groupBy(wanted, ({ env, change }) => `${env} ${change}`).values()) {
+    for (const [start, { env, change }] of group.entries()) {
+      if (start % MAX_DECLARATIONS !== 0) continue
+      const entries = group.slice(start, start + MAX_DECLARATIONS).map(({ entry }) => entry)
+      responses.push(await runLocally(env, 'declarations', { change, entries, isDryRun }))
+      if (!isDryRun) forgetCatalogs(env)
+    }
+  }
+  return {
+    files: [...new Set(responses.flatMap(({ files }) => files))],
+    notes: [...new Set(responses.flatMap(({ notes }) => notes))],
+  }
+}

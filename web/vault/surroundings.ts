@@ -1,0 +1,68 @@
+/** What the review of a new entry says about other entries and environments. It reads no value. */
+import { objectFolder, SHARED } from '../../src/hub/layout.ts'
+import { idErrors, type Findings, similarIdWarnings } from '../model/checks.ts'
+import { declaredEntries, folderOf, nameOf } from '../model/entry.ts'
+import { counterpart, type Seen } from './catalogs.ts'
+import { kv, readHistory } from './kv.ts'
+import { readCatalogs } from './read-catalogs.ts'
+import { expecting } from './request.ts'
+import { list, signedIn } from './session.ts'
+import { ENVIRONMENTS } from './site.ts'
+
+/** `batch` has the entries that are saved together. Each folder is listed once. */
+export async function idFindings(batch: readonly Seen[]): Promise<Map<Seen, Findings>> {
+  const listings = new Map<string, string[]>()
+  const namesIn = async (env: string, folder: string) => {
+    const key = `${env} ${folder}`
+    if (!listings.has(key))
+      listings.set(key, (await list(env, kv('metadata', folder)).catch(expecting('denied', 'refused'))) ?? [])
+    return listings.get(key) ?? []
+  }
+  const found = new Map<Seen, Findings>()
+  for (const seen of batch) {
+    const { env, entry } = seen
+    const catalogs = await readCatalogs(env)
+    const folder = folderOf(entry.catalog ?? catalogs[0], entry.kind)
+    const isAround = (other: Seen['entry']) =>
+      other.kind === entry.kind && (entry.kind !== 'secret' || other.path.startsWith(`${folder}/`))
+    const known = [...declaredEntries(catalogs), ...batch.map((one) => one.entry)].filter(isAround).map(nameOf)
+    const similar = similarIdWarnings(nameOf(entry), known)
+    // A listing also has the names of deleted entries.
+    for (const name of await namesIn(env, folder)) {
+      const warnings = known.includes(name) ? [] : similarIdWarnings(nameOf(entry), [name])
+      if (warnings.length > 0 && (await exists(env, `${folder}/${name}`))) similar.push(...warnings)
+    }
+    const errors = idErrors(entry, catalogs)
+    found.set(seen, { errors, warnings: errors.length > 0 ? [] : [...similar, ...(await shadowWarnings(seen))] })
+  }
+  return found
+}
+
+async function exists(env: string, path: string): Promise<boolean> {
+  return (await readHistory(env, path).catch(expecting('denied', 'refused')))?.state === 'there'
+}
+
+/** Airflow asks a team's own folder before the shared one. */
+async function shadowWarnings({ env, entry: { kind, id, catalog, declared } }: Seen): Promise<string[]> {
+  if (catalog?.teams !== 'apart' || kind === 'secret' || declared !== undefined) return []
+  return (await exists(env, `${objectFolder(catalog.vault, kind, SHARED)}/${id}`))
+    ? [`Another project shares a ${kind} with this id. The DAGs of ${catalog.project} will get this one instead.`]
+    : []
+}
+
+/** Which other environments lack the entry, and which could not be checked. */
+export async function environmentNotes({ env, entry }: Seen): Promise<string[]> {
+  const others = ENVIRONMENTS.filter((one) => one !== env)
+  const states = await Promise.all(
+    others.map(async (other) => {
+      if (!signedIn().includes(other)) return 'unknown'
+      const seen = await counterpart(other, entry).catch(expecting('denied', 'refused', 'away', 'ended'))
+      return seen === undefined ? 'unknown' : seen.history?.state === 'there' ? 'there' : 'missing'
+    }),
+  )
+  const note = (state: string, start: string) => {
+    const names = others.filter((_, index) => states[index] === state)
+    return names.length === 0 ? [] : [`${start} ${names.join(', ')}.`]
+  }
+  return [...note('missing', 'Still missing in'), ...note('unknown', 'Other environments that were not checked:')]
+}
