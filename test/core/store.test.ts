@@ -47,6 +47,7 @@ projects: { shop: {} }`)
       postMessage() {}
     },
   )
+  vi.stubGlobal('addEventListener', () => undefined)
   const web = await import('../../web/vault/kv.ts')
   const { sessions } = await import('../../web/vault/session.ts')
 

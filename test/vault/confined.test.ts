@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { withoutIndexRules } from '../../src/hub/index-rules.ts'
 import { deletePolicy, listPolicies, readPolicy, readRole, writePolicy } from '../../src/vault/index.ts'
 import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { usePlaces, work } from '../support/hub-place.helper.ts'
@@ -253,10 +254,19 @@ describe('a change of policies or roles', () => {
     await hub.ok('plan --exit-code')
   })
 
+  it('only warns while the policies are those from before the index', async () => {
+    for (const name of (await policiesOf('plenum-quay-')).filter((one) => !one.includes('quay-b-')))
+      await writePolicy(vault.client, name, withoutIndexRules((await readPolicy(vault.client, name)) ?? ''))
+    expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining('lack rules of this release'),
+    })
+  })
+
   it('only warns while the policies are those from before the role read', async () => {
     for (const name of (await policiesOf('plenum-quay-')).filter((one) => !one.includes('quay-b-'))) {
       const blocks = (await readPolicy(vault.client, name))?.split('\n\n') ?? []
-      const older = blocks.filter((block) => !block.includes('acl/plenum-quay-read')).join('\n\n')
+      const older = withoutIndexRules(blocks.filter((block) => !block.includes('acl/plenum-quay-read')).join('\n\n'))
       await (name.includes('-read') ? deletePolicy(vault.client, name) : writePolicy(vault.client, name, older))
     }
     expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
@@ -267,7 +277,7 @@ describe('a change of policies or roles', () => {
     expect(await policiesOf('quay-read')).toEqual(['plenum-quay-read', 'plenum-quay-read-trading'])
     expect(await hub.run('plan --exit-code')).toMatchObject({
       status: 0,
-      stderr: expect.not.stringContaining('role read'),
+      stderr: expect.not.stringContaining('lack rules'),
     })
   })
 

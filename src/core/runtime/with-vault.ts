@@ -86,11 +86,11 @@ async function onRunning<T>(options: VaultWork<T>): Promise<T> {
   })
 }
 
-async function doWork<T>({ hub, work }: VaultWork<T>, endpoint: Endpoint, client: VaultClient): Promise<T> {
+async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoint, client: VaultClient): Promise<T> {
   try {
     return await work(endpoint, client)
   } finally {
-    await noteWritten(hub.hub, client)
+    await noteWritten(hub.hub, client, observer)
   }
 }
 

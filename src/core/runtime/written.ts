@@ -4,12 +4,14 @@
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
+import { describeFailure } from '../../base/findings/failure.ts'
 import { WHOLE_HUB } from '../../hub/entry-index.ts'
 import { type Hub, projectNamed, teamFolders, vaultNameOf } from '../../hub/index.ts'
 import { projectByPrefix } from '../../hub/people-policies.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { locate, placesOf } from '../apply/locate.ts'
+import { type Observer, warn } from './observer.ts'
 
 /** The work may have ended because Vault is unavailable, and its report must not wait long. */
 const TIMEOUT_MS = 5000
@@ -22,8 +24,8 @@ export function addWritten(client: VaultClient, path: string, project?: string):
   written.set(client, paths.set(path, project ?? paths.get(path)))
 }
 
-/** A change list is only a hint, so a request that fails is not an error. */
-export async function noteWritten(hub: Hub, client: VaultClient): Promise<void> {
+/** A change list is only a hint, so a request that fails is not an error. Never throws, because it runs after the work. */
+export async function noteWritten(hub: Hub, client: VaultClient, observer: Observer): Promise<void> {
   const paths = written.get(client)
   if (paths === undefined) return
   written.delete(client)
@@ -40,7 +42,8 @@ export async function noteWritten(hub: Hub, client: VaultClient): Promise<void> 
       ),
     )
   } catch (error) {
-    if (!signal.aborted) throw error
+    const [problem] = describeFailure(error).problems
+    if (!signal.aborted) warn(observer, `the change lists for the web UI were not written: ${problem?.message}`)
   }
 }
 

@@ -68,7 +68,7 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
   // The embedded server is this person's own, so `up` changes it without a question.
   if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
   const apply = idle ? NOTHING_DONE : await executePlan(hub, plan, { access, resolved, client, observer, signal })
-  await noteWritten(hub.hub, client)
+  await noteWritten(hub.hub, client, observer)
   if (signal.aborted) throw interrupted(apply)
   await publishAfter(hub.hub, plan, apply, { client, target: hub.target, observer, signal, isApplied: kept.size === 0 })
   warnOfOutdatedJobs(hub, endpoint, observer)

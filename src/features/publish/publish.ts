@@ -20,6 +20,7 @@ import {
   updateIndex,
   type WholeIndex,
 } from '../../core/entry-index/index.ts'
+import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
 import { noteWritten } from '../../core/runtime/written.ts'
 import { type IndexedEntry, WHOLE_HUB } from '../../hub/entry-index.ts'
 import { foldersOfProject, type Hub, projectNamed, projectsLeftOut, teamFolders, vaultNameOf } from '../../hub/index.ts'
@@ -37,9 +38,11 @@ export async function publishIndexes(session: Session, project?: string, planned
 
 async function publish(session: Session, project: string | undefined, planned: Planned | undefined): Promise<void> {
   const { hub, client } = session
-  await noteWritten(hub, client)
+  await noteWritten(hub, client, session.observer)
   const targets = await readTargets(session, project)
   if (targets.length === 0) return
+  // In the wrong layout every entry would seem to be missing.
+  if (planned === undefined) await requireLayoutApplied(hub, client, session.signal)
   const at = planned?.at ?? Date.now()
   const known = planned && reusableReads(hub, planned, targets)
   const survey = await surveyEntries(session, { project, known })

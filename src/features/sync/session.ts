@@ -8,6 +8,7 @@
 import { randomBytes } from 'node:crypto'
 import { Fernet } from '../../airflow/index.ts'
 import { authoredMount, recordingOf } from '../../core/runtime/author.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
 import { noteWritten } from '../../core/runtime/written.ts'
 import { syncCopies } from '../../core/store/index.ts'
 import { classifyName } from '../../airflow/detect/index.ts'
@@ -59,6 +60,7 @@ export interface SessionOptions {
   readonly onNotify: () => void
   /** Called if plenum.yaml cannot be read. The last version that could be read is used then. */
   readonly onHubProblem: (error: ProblemsError | CommandError | HubReferenceError) => void
+  readonly observer: Observer
   readonly signal: AbortSignal
 }
 
@@ -107,7 +109,7 @@ export class Session {
     try {
       return await run(await this.#opened())
     } finally {
-      await noteWritten(this.#hub, this.#options.client)
+      await noteWritten(this.#hub, this.#options.client, this.#options.observer)
     }
   }
 

@@ -140,6 +140,7 @@ function openSession(hub: OpenHub, { options, onOutcome, observer, signal }: Syn
     hub,
     reopenHub: () => reopenHub(hub, 'unchecked'),
     onOutcome,
+    observer,
     onHubProblem: (error) =>
       warn(observer, `plenum.yaml cannot be used, so its last good version still applies: ${error.message}`),
     signal,

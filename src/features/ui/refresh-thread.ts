@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { inSession } from '../../core/entries/find.ts'
-import { silent } from '../../core/runtime/observer.ts'
+import { type Observer, silent } from '../../core/runtime/observer.ts'
 import { type HubOptions, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
 import { publishIndexes } from '../publish/index.ts'
 
@@ -12,9 +12,14 @@ export interface RefreshJob extends Pick<OpenHub, 'borrowed'> {
   readonly token: string
 }
 
-async function refresh({ options, borrowed, token }: RefreshJob): Promise<undefined> {
+async function refresh({ options, borrowed, token }: RefreshJob): Promise<string | undefined> {
   const hub = { ...openHub(options, silent, 'unchecked'), borrowed, onlyToken: sensitive(token) }
-  await inSession(hub, { observer: silent, signal: new AbortController().signal }, 'change', publishIndexes)
+  const warnings: string[] = []
+  const observer: Observer = { tell: (event) => void (event.kind === 'warning' && warnings.push(event.text)) }
+  await inSession(hub, { observer: silent, signal: new AbortController().signal }, 'change', (session) =>
+    publishIndexes({ ...session, observer }),
+  )
+  return warnings[0]
 }
 
 const problem = await refresh(workerData as RefreshJob).catch(

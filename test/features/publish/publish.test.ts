@@ -266,6 +266,9 @@ describe.each(['together', 'apart'])('the change list, with teams %s', (teams) =
     await hub.rename('symbols', 'tickers')
     expect(await hub.changed()).toEqual(['broker', 'crm', 'prices', 'symbols', 'tickers'])
     expect([await hub.changed('analytics'), await hub.changed('_hub')]).toEqual([[], []])
+    const folder = `${hub.name}/metadata/airflow/connections${teams === 'apart' ? '/trading' : ''}`
+    for (const id of ['broker', 'crm'])
+      expect(clean((await hub.target.request('GET', `${folder}/${id}`)).text)).toContain(`\\"host\\":\\"${id}\\"`)
     await hub.apply()
     expect(await hub.changed()).toEqual([])
     expect((await hub.row('broker'))?.newest).toMatchObject({

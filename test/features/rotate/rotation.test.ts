@@ -24,7 +24,7 @@ async function isCut(writes: number, work: () => Promise<unknown>): Promise<bool
   const gone = new Error('Vault is gone')
   let left = writes
   const spy = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (this: VaultClient, ...call) {
-    if (call[0] !== 'GET' && !call[1].startsWith('sys/')) left -= 1
+    if (call[0] !== 'GET' && !/^sys\/|\/catalog\//.test(call[1])) left -= 1
     return left < 0 ? Promise.reject(gone) : request.apply(this, call)
   })
   await work().catch((error) => expect(error).toBe(gone))

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { type AirflowTables, endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
 import { outcomesIn, SyncHub } from '../../support/sync-place.helper.ts'
-import { openTarget, type Target } from '../../support/target.helper.ts'
+import { field, openTarget, type Target } from '../../support/target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-sync-teams-'))
 const hubs: SyncHub[] = []
@@ -52,6 +52,21 @@ it('keeps following the entry that it made, beside one of the same id in another
   await airflow.setVariable('wire', 'second')
   expect((await hub.once(airflow)).status).toBe(0)
   expect([await values('cranes/wire'), await values('yard/wire')]).toEqual([['first', 'second'], ['bait']])
+})
+
+it("adds what it writes and deletes to the project's change list", async () => {
+  const changed = async () => {
+    const list = await target.request('GET', `${hub.mount}/data/plenum/${hub.name}/catalog/cranes/changes`)
+    return JSON.parse(String(field(list, 'data', 'data', 'json'))).changed
+  }
+  for (const id of ['cranes_key', 'cranes_gone']) await airflow.setVariable(id, 'row')
+  await hub.once(airflow)
+  await airflow.deleteVariable('cranes_gone')
+  await hub.once(airflow)
+  expect(await changed()).toEqual([
+    { path: 'airflow/variables/cranes/cranes_gone', since: 2 },
+    { path: 'airflow/variables/cranes/cranes_key', since: 1 },
+  ])
 })
 
 it('writes a new row into a waiting entry only if the rules give it to that team', async () => {
