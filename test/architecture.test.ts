@@ -82,7 +82,7 @@ const TABLE = parseTable({
   'core/people': 'core/admin core/apply core/backups core/credentials core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/reconcile':
-    'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/plan core/replaced core/runtime core/schedule core/store core/verify hub vault node:crypto',
+    'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':
     'airflow base/system core/apply core/plan core/store hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',

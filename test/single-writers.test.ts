@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest'
 /** The client's functions, and the methods of `KvMount`. */
 const WRITERS = [
   'writeSecret patchSecret deleteSecret deleteSecretVersion undeleteSecretVersion removeSecret',
-  'writeCustomMetadata createMetadata deleteSecretVersion patchCustomMetadata writeSecretSettings writeChecked',
+  'writeCustomMetadata createMetadata patchCustomMetadata writeSecretSettings writeChecked',
   'putData patchData putMarks patchMarks putSettings deleteVersions undeleteVersion',
 ].flatMap((line) => line.split(' '))
 
@@ -41,7 +41,7 @@ const EXCEPTIONS = {
   'src/features/sync/model/sync-key.ts': ['writeSecret', "the key of sync's digests is not an entry"],
   'src/sources/clean-up/undo-store.ts': ['removeSecret writeSecret', 'undo records are not entries'],
   'src/features/sync/model/vault-object.ts': [
-    'createMetadata patchCustomMetadata',
+    'createMetadata deleteSecretVersion patchCustomMetadata',
     'sync claims a version in the metadata before it writes, so that several processes can run at once',
   ],
   'src/features/sync/model/follow.ts': ['createMetadata', "part of sync's claim protocol, through vault-object.ts"],

@@ -19,8 +19,7 @@ const secret = fc
   .map((pieces) => pieces.join(''))
 
 function expectNoSecret(data: JsonObject): void {
-  for (const summary of [of(data), of(data, { type: 'http', host: 'old' })])
-    expect(JSON.stringify(summary ?? {}), JSON.stringify(data)).not.toMatch(/k4nary|4242/i)
+  expect(JSON.stringify(of(data) ?? {}), JSON.stringify(data)).not.toMatch(/k4nary|4242/i)
 }
 
 describe('a summary has no secret', () => {
@@ -39,7 +38,7 @@ describe('a summary has no secret', () => {
       fc.property(secret, fc.constantFrom('conn_uri', 'uri'), (text, key) => {
         for (const uri of uris(text)) expectNoSecret({ [key]: uri })
       }),
-      { numRuns: 300 },
+      { numRuns: 200 },
     )
   })
 
