@@ -55,6 +55,7 @@ const ALSO_ON_VAULT = [
   'people',
   'people-policies',
   'projects',
+  'published-status',
   'team-references',
   'test-as-person',
   'teammates',

@@ -8,7 +8,9 @@ import { Access } from './pages/access.tsx'
 import { Entries } from './pages/entries.tsx'
 import { EntryPage } from './pages/entry.tsx'
 import { Expiry } from './pages/expiry.tsx'
+import { Home, OverviewLink } from './pages/home.tsx'
 import { LookupPage } from './pages/lookup.tsx'
+import { Overview } from './pages/overview.tsx'
 import { People } from './pages/people.tsx'
 import { isForSignOn, SignIn } from './pages/sign-in.tsx'
 import { Welcome } from './pages/welcome.tsx'
@@ -24,7 +26,9 @@ function screenOf(env: string, [first = '', screen, ...rest]: readonly string[])
   if (first === env && screen === 'oidc') return <SignIn returnsTo={env} />
   if (first === env && screen === 'welcome') return <Welcome env={env} />
   if (!sessions.has(env)) return <ToSignIn env={env} />
-  if (first === '' || (first === 'entries' && screen === undefined)) return <Entries />
+  if (first === '') return <Home />
+  if (first === 'overview' && screen === undefined) return <Overview />
+  if (first === 'entries' && screen === undefined) return <Entries />
   if (first === env) {
     const kind = KINDS.find((one) => FOLDERS[one] === screen)
     if (kind) return <EntryPage env={env} kind={kind} id={rest.join('/')} project={parameter('project')} />
@@ -56,6 +60,7 @@ function Page() {
   const parts = location.pathname.split('/').slice(2).map(unquote)
   const env = ENVIRONMENTS.find((one) => one === parts[0]) ?? defaultEnvironment()
   const tab = parts[1] === 'look-up' || parts[1] === 'access' || parts[1] === 'people' ? parts[1] : ''
+  const isOverview = location.pathname === '/ui/overview'
   const place = tab === 'look-up' ? tab : location.pathname
   const main = useRef<HTMLElement>(null)
   useLayoutEffect(
@@ -72,7 +77,8 @@ function Page() {
         {sessions.size > 0 && (
           <>
             <nav>
-              <a href="/ui/entries" aria-current={tab === ''}>
+              <OverviewLink isCurrent={isOverview} />
+              <a href="/ui/entries" aria-current={tab === '' && !isOverview && parts[0] !== ''}>
                 Entries
               </a>
               <a href={addressOf(`${env}/look-up`)} aria-current={tab === 'look-up'} aria-keyshortcuts="l">

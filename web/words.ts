@@ -18,6 +18,10 @@ export function timeText(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 }
 
+export function listText(names: readonly string[]): string {
+  return new Intl.ListFormat('en').format(names)
+}
+
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : 'The page failed for an unknown reason.'
 }

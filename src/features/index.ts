@@ -81,7 +81,7 @@ export {
   type PlanHubOptions,
 } from '../core/reconcile/plan-and-apply.ts'
 export { compareEnvironments, type CompareEnvironmentsOptions } from './promote/compare.ts'
-export type { EnvironmentComparison } from './promote/matrix.ts'
+export type { EnvironmentComparison } from '../hub/comparison.ts'
 export type { PromotionStep } from './promote/plan-entry.ts'
 export { promote, type PromoteOptions, type Promotion, type PromotionPlan } from './promote/promote.ts'
 export type { AccessChange } from '../core/people/grants.ts'

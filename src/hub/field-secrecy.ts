@@ -32,6 +32,13 @@ export function isPublishable(subject: FieldOfEntry, value: Sensitive<Json>): bo
   return classifyName(telling(subject), textOf(value)).kind === 'configuration'
 }
 
+/** Whether environments should not share this value. */
+export function mustDiffer(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
+  const source = subject.source?.kind
+  if (source === 'literal' || ['', 'null'].includes(textOf(value).reveal())) return false
+  return source === 'generate' || source === 'prompt' || isSecretValue(subject, value)
+}
+
 export function isSecretValue(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   const { kind, type, field } = subject
   const clear = value.reveal()

@@ -1,5 +1,6 @@
 /** What the web page is told about a hub before anybody has signed in: `/ui/hub.json`. The browser imports this file too. */
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
+import type { StatusSection } from './status-format.ts'
 
 export interface UiHub {
   readonly hub: string
@@ -25,6 +26,7 @@ export interface UiHub {
 /** The request and the response of each action of a local `plenum ui`. */
 export interface LocalActions {
   readonly test: { readonly request: { readonly path: string }; readonly response: UiTestResult }
+  readonly status: { readonly request: { readonly readsValues: boolean }; readonly response: readonly StatusSection[] }
   readonly declarations: { readonly request: DeclarationRequest; readonly response: DeclarationResponse }
 }
 

@@ -42,7 +42,7 @@ export interface Screen extends Observer, Messages {
   /** Colours of stderr: for `say`. */
   readonly newsPaint: Paint
   /**
-   * Adds the options for the chosen hub and environment to commands that a text names (`same-hub.ts`). All methods but
+   * Adds the options for the chosen hub and environment to commands that a text names (`callsOfHub`). All methods but
    * `print` do so themselves.
    */
   calls(text: string): string

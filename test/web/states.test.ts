@@ -194,7 +194,7 @@ it('hides neither a change by hand from apply, nor its own from sync', async () 
   await call(dev, 'secret/metadata/airflow/connections/moved', {
     custom_metadata: { 'managed-by': 'plenum', hub: 'shop', project: 'sales', source: 'import', 'plenum-version': '1' },
   })
-  const person = await at('')
+  const person = await at('entries')
   for (const [id, version, password] of [
     ['mail', 3, /^[\da-f]{40}$/],
     ['moved', 2, /^\w{32}$/],
@@ -208,8 +208,7 @@ it('hides neither a change by hand from apply, nor its own from sync', async () 
 
 it('lets no link lead out of the page, or aim the token at another path', async () => {
   const person = await at('sign-in?to=/v1/sys/health')
-  await person.sees('mail')
-  expect(person.page.url()).toBe(`${address}/ui/`)
+  await expect.poll(() => person.page.url().replace(address, '')).toMatch(/^\/ui\/(?:entries|overview)$/)
   const other = await at(`sign-in?to=${encodeURIComponent('/ui/dev/variables/a%2F..%2F..%2Fconnections%2Fmail')}`)
   await other.sees('A name cannot be')
   expect(other.requests.filter((one) => one.includes('connections/mail'))).toEqual([])

@@ -15,7 +15,7 @@ addEventListener('popstate', () => {
   if (left === undefined || location.pathname === left.path) return
   if (location.pathname === '/ui/entries' && location.search === '')
     history.replaceState(history.state, '', `/ui/entries${left.search}`)
-  if (!/^\/ui\/(?:entries)?$/.test(location.pathname) || location.search !== left.search) left = undefined
+  if (location.pathname !== '/ui/entries' || location.search !== left.search) left = undefined
 })
 
 export function useRestoredPosition(redraw: () => void): void {

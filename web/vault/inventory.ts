@@ -63,7 +63,26 @@ export interface Inventory {
   readonly readAt: number
 }
 
-export async function readInventory(env: string): Promise<Inventory> {
+const PRELOAD_KEPT_FOR = 2000
+const preloaded = new WeakMap<object, Promise<Inventory>>()
+
+/** The next `readInventory` takes this result, so that choosing the first screen costs that screen no time. */
+export function preloadInventory(env: string): Promise<Inventory> {
+  const memory = memoryOf(env)
+  const reading = readAll(env)
+  preloaded.set(memory, reading)
+  const expire = () => setTimeout(() => preloaded.delete(memory), PRELOAD_KEPT_FOR)
+  reading.then(expire, expire)
+  return reading
+}
+
+export function readInventory(env: string): Promise<Inventory> {
+  const reading = preloaded.get(memoryOf(env))
+  preloaded.delete(memoryOf(env))
+  return reading ?? readAll(env)
+}
+
+async function readAll(env: string): Promise<Inventory> {
   const catalogs = await readCatalogs(env)
   const readAt = Date.now()
   const [folders, indexes, writable] = await Promise.all([

@@ -83,7 +83,11 @@ export function driftOfVersions({ changed }: EntryStates): StatusSection {
 }
 
 /** Makes the plan of `plenum plan`. Without the values that plenum.yaml refers to, it judges entries as the monitor does. */
-export async function driftSection(session: Session, states: EntryStates, isStopped: boolean): Promise<StatusSection> {
+export async function driftSection(
+  session: Session,
+  states: EntryStates,
+  { isStopped, skipsValues }: { readonly isStopped: boolean; readonly skipsValues: boolean },
+): Promise<StatusSection> {
   const warnings: StatusFinding[] = []
   const observer: Observer = {
     tell(event) {
@@ -92,7 +96,7 @@ export async function driftSection(session: Session, states: EntryStates, isStop
       if (event.code === 'revocation-in-force') warnings.push(problem(event.text, event.hint))
     },
   }
-  const open = withValues(session)
+  const open = skipsValues ? 'values' : withValues(session)
   const hasValues = typeof open !== 'string'
   const plan = await (hasValues ? planAll(open, { ...session, observer }) : planSettings({ ...session, observer }))
   const missing = new Set(states.missing.map(addressOfEntry))
@@ -117,20 +121,20 @@ export async function driftSection(session: Session, states: EntryStates, isStop
         hint,
       ),
     ),
-    ...(hasValues ? [] : [notChecked(`values, because ${open}`)]),
+    ...(hasValues ? [] : [notChecked(open)]),
     ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)}: this login may not see that`)]),
   ]
   const isEqual = findings.length === 0 && missing.size === 0
   return section('drift', isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : null, findings)
 }
 
-/** Returns the reason if a value is not available here. */
+/** Returns what is not checked, and why, if a value is not available here. */
 function withValues(hub: OpenHub): OpenHub | string {
   try {
     return reopenHub(hub, 'required')
   } catch (error) {
     if (!(error instanceof ProblemsError)) throw error
-    return `${plural(error.problems.length, 'reference')} cannot be resolved here; see \`plenum plan\``
+    return `values, because ${plural(error.problems.length, 'reference')} cannot be resolved here; see \`plenum plan\``
   }
 }
 

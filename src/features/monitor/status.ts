@@ -48,8 +48,16 @@ const AFTER_FAILURE = {
 } as const
 const DENIED = "needs the operator's login"
 
+interface StatusOptions extends Pick<OperationOptions, 'signal'> {
+  /** Drift is judged without the values of entries, so the audit log has no read of a secret. Default false. */
+  readonly skipsValues?: boolean | undefined
+}
+
 /** Returns every section, in the order of `SECTIONS`. A check that fails is a problem in its section. */
-export async function readStatus(hub: OpenHub, { signal }: Pick<OperationOptions, 'signal'>): Promise<StatusSection[]> {
+export async function readStatus(
+  hub: OpenHub,
+  { signal, skipsValues = false }: StatusOptions,
+): Promise<StatusSection[]> {
   const done = new Map<SectionName, StatusSection>()
   const finish = (reason: string) => SECTIONS.map((name) => done.get(name) ?? section(name, null, [notChecked(reason)]))
   let step: keyof typeof AFTER_FAILURE = 'server'
@@ -73,15 +81,16 @@ export async function readStatus(hub: OpenHub, { signal }: Pick<OperationOptions
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
-    // A stopped server needs no login, so a failure is one of its store.
-    if (!isStopped) step = 'login'
+    // A stopped server needs no login, so a failure is one of its store. A visitor of the web UI always has one.
+    const hasLogin = !isStopped || hub.onlyToken !== undefined
+    if (hasLogin) step = 'login'
     await withVault({
       hub,
       observer: silent,
       isLook: true,
       async work(endpoint, client) {
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
-        const identity = isStopped ? undefined : await identify(hub, endpoint, client, signal)
+        const identity = hasLogin ? await identify(hub, endpoint, client, signal) : undefined
         done.set(
           'login',
           section('login', identity === undefined ? 'the operator, on this machine' : describeLogin(identity)),
@@ -92,7 +101,7 @@ export async function readStatus(hub: OpenHub, { signal }: Pick<OperationOptions
             await guarded('server', signal, () => membersSection(session, server.summary), server.summary),
           )
         step = 'entries'
-        for (const one of await checkInside(session, identity)) done.set(one.name, one)
+        for (const one of await checkInside(session, identity, { isStopped, skipsValues })) done.set(one.name, one)
       },
     })
   } catch (error) {
@@ -102,7 +111,20 @@ export async function readStatus(hub: OpenHub, { signal }: Pick<OperationOptions
   return finish(AFTER_FAILURE[step])
 }
 
-async function checkInside(session: Session, identity: Identity | undefined): Promise<StatusSection[]> {
+/** The sections that need the operator's login and no request for each entry, without the files of this machine. */
+export function readHubSections(session: Session): Promise<StatusSection[]> {
+  return Promise.all([
+    guarded('credentials', session.signal, () => credentialsSection(session, { isStopped: false, hasFiles: false })),
+    guarded('rotations', session.signal, () => rotationsSection(session)),
+    guarded('backup', session.signal, () => backupSection(session)),
+  ])
+}
+
+async function checkInside(
+  session: Session,
+  identity: Identity | undefined,
+  { isStopped, skipsValues }: { readonly isStopped: boolean; readonly skipsValues: boolean },
+): Promise<StatusSection[]> {
   const mounts = await unlessDenied(() => readMounts(session.client, session.signal))
   if (mounts !== 'hidden' && !mounts.has(`${session.mount}/`)) {
     const hint = isConfined(session.target) ? 'give the administrator `plenum admin --offline`' : 'run `plenum up`'
@@ -117,9 +139,9 @@ async function checkInside(session: Session, identity: Identity | undefined): Pr
   return Promise.all([
     run('entries', async () => entriesSection(session, await states)),
     run('drift', async () =>
-      isTeammate ? driftOfVersions(await states) : driftSection(session, await states, identity === undefined),
+      isTeammate ? driftOfVersions(await states) : driftSection(session, await states, { isStopped, skipsValues }),
     ),
-    runForOperator('credentials', () => credentialsSection(session, identity === undefined)),
+    runForOperator('credentials', () => credentialsSection(session, { isStopped, hasFiles: true })),
     runForOperator('rotations', () => rotationsSection(session)),
     runForOperator('backup', () => backupSection(session)),
   ])
@@ -199,19 +221,25 @@ function least(samples: readonly Sample[], ...metrics: MetricName[]): number {
   return samples.reduce((low, { metric, value }) => (metrics.includes(metric) ? Math.min(low, value) : low), Infinity)
 }
 
-async function credentialsSection(session: Session, isStopped: boolean): Promise<StatusSection> {
+async function credentialsSection(
+  session: Session,
+  { isStopped, hasFiles }: { readonly isStopped: boolean; readonly hasFiles: boolean },
+): Promise<StatusSection> {
   const { samples = [], hidden, files, hasAny } = await checkCredentials(session)
   // Starting the embedded server renews the operator's secret ID and rewrites the files.
   const atStart = samples.filter(({ labels }) => isStopped && labels['role'] === 'operator')
   const isServingHere = !isStopped && session.endpoint.kind === 'embedded'
+  const ofFiles = () => [
+    ...managedChanges(session).map(({ text, hint }) => problem(text, hint)),
+    ...files.map(({ text, hint }) => (isServingHere ? problem : note)(text, hint)),
+  ]
   const found = [
     ...findingsOf(
       session,
       samples.filter((one) => !atStart.includes(one)),
     ),
     ...findingsOf(session, atStart).map(({ message }) => note(message, '`plenum run` or `plenum up` renews it')),
-    ...managedChanges(session).map(({ text, hint }) => problem(text, hint)),
-    ...files.map(({ text, hint }) => (isServingHere ? problem : note)(text, hint)),
+    ...(hasFiles ? ofFiles() : []),
     ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} that this login may not see`)]),
   ]
   if (found.length > 0) return section('credentials', null, found)

@@ -5,14 +5,15 @@
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
-import { type Value, type Values } from '../../core/entries/content.ts'
-import { fieldsOf, textOf } from '../../hub/index.ts'
+import type { Values } from '../../core/entries/content.ts'
+import { fieldsOf } from '../../hub/index.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
-import { looksSecret, typeOf } from '../../core/entries/secrecy.ts'
+import { typeOf } from '../../core/entries/secrecy.ts'
+import { mustDiffer } from '../../hub/field-secrecy.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { type Column, type Digested, type EnvironmentComparison, matrixOf } from './matrix.ts'
+import { type Column, type Digested, type EnvironmentComparison, matrixOf } from '../../hub/comparison.ts'
 import { addressOfEntry, newestData, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface CompareEnvironmentsOptions extends SideOptions {
@@ -61,12 +62,13 @@ async function readColumn(side: Side, project: string | undefined, key: Fingerpr
 
 function digests(entry: Entry, fields: Values, key: FingerprintKey): Digested['fields'] {
   const type = typeOf(entry, fields)
-  const isSecret = (field: string, value: Value): boolean => {
-    const source = entry.declared?.fields.get(field)?.kind
-    if (source === 'literal' || ['', 'null'].includes(textOf(value).reveal())) return false
-    return source === 'generate' || source === 'prompt' || looksSecret(entry, type, field, value)
-  }
   return new Map(
-    [...fields].map(([field, value]) => [field, { digest: fingerprint(value, key), isSecret: isSecret(field, value) }]),
+    [...fields].map(([field, value]) => {
+      const source = entry.declared?.fields.get(field)
+      return [
+        field,
+        { digest: fingerprint(value, key), isSecret: mustDiffer({ ...entry, type, field, source }, value) },
+      ]
+    }),
   )
 }

@@ -26,6 +26,7 @@ import { type IndexedEntry, WHOLE_HUB } from '../../hub/entry-index.ts'
 import { foldersOfProject, type Hub, projectNamed, projectsLeftOut, teamFolders, vaultNameOf } from '../../hub/index.ts'
 import { projectByPrefix } from '../../hub/people-policies.ts'
 import { type Planned, reusableReads } from './reuse.ts'
+import { publishStatus } from './status.ts'
 import type { Usage } from './uses.ts'
 
 /**
@@ -34,6 +35,8 @@ import type { Usage } from './uses.ts'
  */
 export async function publishIndexes(session: Session, project?: string, planned?: Planned): Promise<void> {
   await orWarn(session, 'the index of entries', () => publish(session, project, planned))
+  if (project === undefined && planned !== undefined)
+    await orWarn(session, 'the status', () => unlessDenied(() => publishStatus(session)))
 }
 
 async function publish(session: Session, project: string | undefined, planned: Planned | undefined): Promise<void> {

@@ -4,6 +4,7 @@ import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type LocalActions, MAX_DECLARATIONS } from '../../hub/ui-format.ts'
 import { followUi } from '../entries/index.ts'
+import { readStatus, withEnvironment } from '../monitor/index.ts'
 import { testConnections } from '../test/index.ts'
 
 type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
@@ -40,6 +41,12 @@ const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name][
     if (result === undefined) throw new RangeError('a test by path has one result')
     return result
   }),
+  status: action(
+    z.strictObject({ readsValues: z.boolean() }),
+    ({ readsValues }) =>
+      async (hub, signal) =>
+        withEnvironment(await readStatus(hub, { signal, skipsValues: !readsValues }), hub.environment),
+  ),
   declarations: action(
     DECLARATIONS,
     (request) => (hub, signal) => followUi(hub, request, { observer: silent, signal }),

@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { bringUpHere, openHub, type ServedUi, serveUi, type ServeUiOptions, silent } from '../../../src/index.ts'
 import { testConnections } from '../../../src/features/test/index.ts'
+import type { StatusSection } from '../../../src/hub/status-format.ts'
 import { certify } from '../../support/certificate.helper.ts'
 import { agreeing, smallPage, tokenOf } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
@@ -104,6 +105,24 @@ it('presents no file of this machine to the host of a connection', async () => {
     note: expect.stringContaining('credentials of this machine'),
   })
   expect(received).toEqual([])
+})
+
+it('reads no value for the status unless asked to, and checks only what the token may', async () => {
+  const log = join(hub.folder, 'audit.log')
+  await hub.target.request('PUT', `sys/audit/${hub.name}`, { body: { type: 'file', options: { file_path: log } } })
+  onTestFinished(async () => void (await hub.target.request('DELETE', `sys/audit/${hub.name}`)))
+  const reads = () => readFileSync(log, 'utf8').match(/"path":"[^"]+\/data\/(?!plenum\/)[^"]+"/g) ?? []
+  const status = async (token: string, readsValues: boolean) => {
+    const options = { path: '/local/dev/status', token, body: JSON.stringify({ readsValues }) }
+    const sections: StatusSection[] = Object.values(await ask('', options))
+    return Object.fromEntries(sections.map(({ name, state }) => [name, state]))
+  }
+  const operator = await tokenOf(hub, `plenum-${hub.name}-operator`)
+  expect(await status(operator, false)).toMatchObject({ entries: 'ok', drift: 'not-checked', credentials: 'ok' })
+  expect(await status(reader, true)).toMatchObject({ entries: 'ok', drift: 'not-checked', credentials: 'not-checked' })
+  expect(reads()).toEqual([])
+  expect(await status(operator, true)).toMatchObject({ drift: 'ok' })
+  expect(reads().join()).toContain(BROKER)
 })
 
 it.each<[number, Asking]>([

@@ -4,28 +4,17 @@
  * Invariant: a section is `ok` only if all of it was checked.
  */
 import { plural } from '../../../base/text/plural.ts'
+import { callsOfHub } from '../../../core/runtime/same-hub.ts'
+import type { StatusFinding, StatusSection } from '../../../hub/status-format.ts'
 import type { Firing } from './alerts.ts'
 
-export const SECTIONS = ['server', 'login', 'entries', 'drift', 'credentials', 'rotations', 'backup'] as const
-export type SectionName = (typeof SECTIONS)[number]
-
-/** The most serious comes first. A `note` needs no action. */
-const STATES = ['problem', 'not-checked', 'note'] as const
-
-export interface StatusFinding {
-  readonly state: (typeof STATES)[number]
-  readonly message: string
-  /** Names the command that fixes it. */
-  readonly hint: string | null
-}
-
-export interface StatusSection {
-  readonly name: SectionName
-  readonly state: StatusFinding['state'] | 'ok'
-  /** What was found to be in order. */
-  readonly summary: string | null
-  readonly findings: readonly StatusFinding[]
-}
+export {
+  section,
+  type SectionName,
+  SECTIONS,
+  type StatusFinding,
+  type StatusSection,
+} from '../../../hub/status-format.ts'
 
 export const problem = (message: string, hint?: string): StatusFinding => ({
   state: 'problem',
@@ -35,13 +24,17 @@ export const problem = (message: string, hint?: string): StatusFinding => ({
 export const note = (message: string, hint?: string): StatusFinding => ({ state: 'note', message, hint: hint ?? null })
 export const notChecked = (message: string): StatusFinding => ({ state: 'not-checked', message, hint: null })
 
-export function section(
-  name: SectionName,
-  summary: string | null,
-  found: readonly StatusFinding[] = [],
-): StatusSection {
-  const findings = STATES.flatMap((state) => found.filter((one) => one.state === state))
-  return { name, state: findings[0]?.state ?? 'ok', summary, findings }
+/** Adds `-e` to the commands that the findings name, as the screen does for `plenum status`. */
+export function withEnvironment(sections: readonly StatusSection[], environment: string): StatusSection[] {
+  const calls = callsOfHub({ environment })
+  return sections.map((one) => ({
+    ...one,
+    findings: one.findings.map(({ state, message, hint }) => ({
+      state,
+      message: calls(message),
+      hint: hint && calls(hint),
+    })),
+  }))
 }
 
 /** `subject` is the alert's entry, role or certificate as a command takes it. */

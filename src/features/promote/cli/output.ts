@@ -1,5 +1,5 @@
 /** The plan of a promotion and a comparison of environments, as people read them. Pure. */
-import type { ComparedEntry, EnvironmentComparison, SecretPlace } from '../matrix.ts'
+import type { ComparedEntry, EnvironmentComparison, SecretPlace } from '../../../hub/comparison.ts'
 import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'
 import { changeRow, type Paint, renderRows, returnsHint, returnsText, type Row } from '../../../core/plan/index.ts'

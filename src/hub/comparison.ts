@@ -1,6 +1,8 @@
-/** Puts what several environments have side by side. Pure: it gets digests, and its result has not even those. */
-import type { Fingerprint } from '../../base/sensitive/index.ts'
-import type { Kind } from '../../core/entries/entry.ts'
+/** Puts what several environments have side by side. Pure: it gets digests and returns none. Also runs in the browser. */
+import type { Fingerprint } from '../base/sensitive/index.ts'
+import type { DeclaredEntry } from './hub.ts'
+
+type Kind = DeclaredEntry['kind']
 
 export interface Digested {
   readonly kind: Kind
@@ -69,7 +71,7 @@ function rowOf(row: readonly (Digested | undefined)[]): Pick<ComparedEntry, 'cel
   return { cells, differing }
 }
 
-function sharedSecrets(columns: readonly Column[]): SecretPlace[][] {
+export function sharedSecrets(columns: readonly Column[]): SecretPlace[][] {
   const values = columns.flatMap(({ environment, entries }) =>
     [...entries.values()].flatMap(({ kind, id, fields = [] }) =>
       [...fields].map(([field, one]) => ({ ...one, place: { environment, kind, id, field } })),

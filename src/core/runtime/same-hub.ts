@@ -2,8 +2,8 @@
  * Adds `-e` and `--hub` to the commands that messages name, such as `plenum apply`, if the user has chosen another hub
  * or environment. Without them, whoever copies such a command would change the wrong Vault. Pure.
  */
-import { shellQuote } from '../airflow/index.ts'
-import type { HubOptions } from '../core/runtime/open-hub.ts'
+import { shellQuote } from '../../airflow/index.ts'
+import type { HubOptions } from './open-hub.ts'
 
 /** The commands that are left out need no hub, or name their environments themselves. */
 const CALL = /`(plenum (?!(?:server|doctor|promote|compare|completion|complete|help)\b)[a-z][^`]*)`/g

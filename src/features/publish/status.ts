@@ -1,0 +1,56 @@
+/** Publishes the sections of `plenum status` that need the operator's login, for a web UI that serves a company. */
+import { sensitive } from '../../base/sensitive/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { mayPublish } from '../../core/entry-index/index.ts'
+import { WHOLE_HUB } from '../../hub/entry-index.ts'
+import { type DatedSection, parseStatus, statusPath, type StatusSection, statusText } from '../../hub/status-format.ts'
+import { readSecret, VaultError, writeSecret } from '../../vault/index.ts'
+
+/** A section that has not changed is written again after this long, so that the age shown stays close. */
+const REFRESH_MS = 600_000
+
+/** @throws {VaultError} */
+export async function publishStatus(session: Session): Promise<void> {
+  const { client, mount, hub, environment, signal } = session
+  if ((await mayPublish(session, [WHOLE_HUB])).length === 0) return
+  const path = statusPath(hub.name)
+  const there = await readSecret(client, mount, path, { signal })
+  const stored = parseStatus(there.kind === 'found' ? there.data.reveal()['json'] : undefined)
+  const { readHubSections, withEnvironment } = await import('../monitor/index.ts')
+  const at = Date.now()
+  const checked = withEnvironment(await readHubSections(session), environment)
+  const sections = mergeStatus(stored, checked, at)
+  if (sections === undefined) return
+  const data = sensitive({ json: statusText(sections) })
+  try {
+    await writeSecret(client, mount, path, data, there.kind === 'absent' ? 0 : there.version, signal)
+  } catch (error) {
+    // Another apply has just written it.
+    if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
+  }
+}
+
+/** Undefined if there is nothing new to write. */
+function mergeStatus(
+  stored: readonly DatedSection[],
+  checked: readonly StatusSection[],
+  at: number,
+): DatedSection[] | undefined {
+  const merged = checked.map((now) => {
+    const before = stored.find(({ name }) => name === now.name)
+    return before !== undefined && (knowsLess(now, before) || isCurrent(before, now, at)) ? before : { ...now, at }
+  })
+  return merged.every((one) => stored.includes(one)) ? undefined : merged
+}
+
+/** A pipeline may check less than the operator. A problem that it finds is still published. */
+function knowsLess(now: StatusSection, before: StatusSection): boolean {
+  return now.state === 'not-checked' && before.state !== 'not-checked'
+}
+
+function isCurrent(before: DatedSection, now: StatusSection, at: number): boolean {
+  // Spans such as "5 minutes ago" change by themselves.
+  const text = ({ summary, findings }: StatusSection): string =>
+    JSON.stringify([summary, findings]).replaceAll(/less than a minute|\d+ (?:minute|hour|day)s?/g, '')
+  return Math.abs(at - before.at) < REFRESH_MS && text(before) === text(now)
+}

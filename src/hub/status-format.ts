@@ -1,0 +1,83 @@
+/**
+ * The sections of `plenum status` that `plenum apply` publishes for the web UI, as `{ "json": "…" }` beside the catalogs.
+ * Pure, and also runs in the browser.
+ *
+ * Invariant: a section is `ok` only if it has no finding, whatever the record claims.
+ */
+import { parseRecord } from '../base/json/record.ts'
+import { catalogFolder } from './catalog-format.ts'
+import { WHOLE_HUB } from './entry-index.ts'
+
+export const SECTIONS = ['server', 'login', 'entries', 'drift', 'credentials', 'rotations', 'backup'] as const
+export type SectionName = (typeof SECTIONS)[number]
+
+/** The most serious comes first. A `note` needs no action. */
+const STATES = ['problem', 'not-checked', 'note'] as const
+
+export interface StatusFinding {
+  readonly state: (typeof STATES)[number]
+  readonly message: string
+  /** Names the command that fixes it. */
+  readonly hint: string | null
+}
+
+export interface StatusSection {
+  readonly name: SectionName
+  readonly state: StatusFinding['state'] | 'ok'
+  /** What was found to be in order. */
+  readonly summary: string | null
+  readonly findings: readonly StatusFinding[]
+}
+
+export interface DatedSection extends StatusSection {
+  /** When it was checked, in Unix ms. */
+  readonly at: number
+}
+
+export function section(
+  name: SectionName,
+  summary: string | null,
+  found: readonly StatusFinding[] = [],
+): StatusSection {
+  const findings = STATES.flatMap((state) => found.filter((one) => one.state === state))
+  return { name, state: findings[0]?.state ?? 'ok', summary, findings }
+}
+
+/** Below the mount. */
+export function statusPath(hub: string): string {
+  return `${catalogFolder(hub)}/${WHOLE_HUB}/status`
+}
+
+const FORMAT = 1
+
+export function statusText(sections: readonly DatedSection[]): string {
+  return JSON.stringify({ format: FORMAT, sections })
+}
+
+/** Leaves out a section that is damaged, and all of them if the format is unknown. */
+export function parseStatus(json: unknown): DatedSection[] {
+  const { format, sections } = (typeof json === 'string' ? parseRecord(json) : undefined) ?? {}
+  if (format !== FORMAT || !Array.isArray(sections)) return []
+  return SECTIONS.flatMap((name) => {
+    const { summary, findings, at } = sections.map(membersOf).find((one) => one['name'] === name) ?? {}
+    const isValid = isTextOrNull(summary) && Array.isArray(findings) && findings.every(isFinding) && isTime(at)
+    return isValid ? { ...section(name, summary, findings), at } : []
+  })
+}
+
+function membersOf(value: unknown): Readonly<Record<string, unknown>> {
+  return { ...(value as object) }
+}
+
+function isTextOrNull(value: unknown): value is string | null {
+  return value === null || typeof value === 'string'
+}
+
+function isTime(value: unknown): value is number {
+  return typeof value === 'number' && !Number.isNaN(new Date(value).getTime())
+}
+
+function isFinding(value: unknown): value is StatusFinding {
+  const { state, message, hint } = membersOf(value)
+  return STATES.some((one) => one === state) && typeof message === 'string' && isTextOrNull(hint)
+}

@@ -1,0 +1,76 @@
+/** The sections of `plenum status` that an apply publishes for the web UI. */
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { parseStatus, statusPath, statusText } from '../../../src/hub/status-format.ts'
+import type { Observer } from '../../../src/index.ts'
+import { startBetween } from '../../support/between.helper.ts'
+import { tokenOf } from '../../support/people.helper.ts'
+import { field } from '../../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+
+useTeamsTarget()
+
+let hub: TeamsHub
+let path: string
+
+beforeAll(async () => {
+  hub = await new TeamsHub()
+    .declare({ teams: 'together' })
+    .edit('symbols: AAPL', 'key: { generate: {}, rotate: { by: generate, every: 30d } }')
+    .up()
+  path = `${hub.name}/data/${statusPath(hub.name)}`
+})
+
+async function stored() {
+  const response = await hub.target.request('GET', path)
+  return {
+    version: field(response, 'data', 'metadata', 'version'),
+    sections: parseStatus(field(response, 'data', 'data', 'json')),
+  }
+}
+
+/** Makes the sections an hour older. */
+async function age(): Promise<Awaited<ReturnType<typeof stored>>> {
+  const json = statusText((await stored()).sections.map((one) => ({ ...one, at: one.at - 3_600_000 })))
+  await hub.target.request('POST', path, { body: { data: { json } } })
+  return stored()
+}
+
+it('is written once, and again only when it has changed or aged', async () => {
+  const first = await stored()
+  expect(first.sections).toMatchObject([
+    { name: 'credentials', state: 'ok' },
+    { name: 'rotations', state: 'ok', summary: 'the next is due in 29 days' },
+    { name: 'backup', state: 'note' },
+  ])
+  await hub.apply()
+  expect(await stored()).toEqual(first)
+  await hub.edit(', rotate: { by: generate, every: 30d }', '').apply()
+  expect((await stored()).sections).toMatchObject([first.sections[0], { state: 'note' }, first.sections[2]])
+  await age()
+  await hub.apply()
+  expect((await stored()).sections.map(({ at }) => Date.now() - at < 600_000)).toEqual([true, true, true])
+})
+
+it("keeps the operator's result where a pipeline may not check", async () => {
+  const before = await age()
+  const policy = `path "auth/approle/role/*" { capabilities = ["read"] }
+path "${hub.name}/*" { capabilities = ["create", "read", "update", "patch", "list"] }
+path "sys/*" { capabilities = ["read", "list"] }`
+  await hub.target.request('PUT', `sys/policies/acl/${hub.name}-pipeline`, { body: { policy } })
+  await hub.withToken(await tokenOf(hub, `${hub.name}-pipeline`), () => hub.apply())
+  const [credentials, rotations] = (await stored()).sections
+  expect(credentials).toEqual(before.sections[0])
+  expect(rotations?.at).toBeGreaterThan(before.sections[1]?.at ?? Infinity)
+})
+
+it('does not fail the apply', async () => {
+  vi.stubEnv('VAULT_MAX_RETRIES', '0')
+  const between = await startBetween(hub.target.address, ({ url }) => {
+    if (url.endsWith('/status')) throw new Error('lost')
+  })
+  onTestFinished(() => between.close())
+  const warnings: string[] = []
+  const observer: Observer = { tell: (event) => void (event.kind === 'warning' && warnings.push(event.text)) }
+  const { applied } = await hub.declare({ vault: { address: between.address } }).apply({ observer })
+  expect([applied?.notDone, warnings.filter((text) => text.includes('the status'))]).toEqual([[], [expect.any(String)]])
+})

@@ -1,0 +1,175 @@
+/** The overview, with two environments: `dev` is a test server, and `prod` is the server under test. */
+import { EventEmitter, once } from 'node:events'
+import { beforeAll, expect, it } from 'vitest'
+import { section, statusPath, statusText } from '../../src/hub/status-format.ts'
+import { createChildToken } from '../../src/vault/index.ts'
+import { clientOf, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
+import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+
+useTwoVaults()
+useBrowser()
+
+type Environment = 'dev' | 'prod'
+
+let hub: TwoVaults
+let address: string
+
+beforeAll(async () => {
+  hub = new TwoVaults(`
+env_files: [.env]
+projects:
+  sales:
+    connections:
+      mail: { conn_type: smtp, login: app, password: { env: MAIL_PASSWORD } }
+      db: { conn_type: postgres, login: app, password: { generate: {} } }
+      partner: { external: true }
+    variables: { a: x, b: x, c: x, legacy: { external: true } }
+  ads:
+    variables: { budget: x }`).put('.env', `MAIL_PASSWORD=${CANARY}-mail\n`)
+  for (const env of ['dev', 'prod'] as const) {
+    await hub.apply(env)
+    await hub.post(env, 'data', 'connections/partner', { data: { conn_type: 'http', password: `${CANARY}-${env}` } })
+    await hub.post(env, 'data', 'variables/legacy', { data: { value: 'x' } })
+    await hub.apply(env)
+  }
+  ;({ address } = await serve(hub.open('dev')))
+})
+
+async function tokenOf(env: Environment, role: string): Promise<string> {
+  const body = { policies: [`plenum-${hub.name}-${role}`], display_name: 'ada', ttl: '1h' }
+  return (await createChildToken(clientOf(env), body)).reveal()
+}
+
+/** Signed in to both environments, on the overview. */
+async function inBoth(roles: Record<Environment, string>): Promise<Visitor> {
+  const person = await visit(`${address}/ui/overview`, { token: await tokenOf('dev', roles.dev) })
+  await person.press('Sign in to prod')
+  await person.signIn(await tokenOf('prod', roles.prod))
+  return person
+}
+
+const region = (person: Visitor, name: string) => person.page.getByRole('region', { name, exact: true })
+const textOf = (person: Visitor, name: string) => () => region(person, name).innerText()
+const marksOf = (person: Visitor, env: Environment) => () =>
+  region(person, `Status of ${env}`)
+    .getByRole('img')
+    .evaluateAll((all) => all.map((one) => one.getAttribute('aria-label')))
+
+/** Holds back the requests that wait for it. */
+function gate() {
+  const target = new EventEmitter()
+  return { opened: once(target, 'open'), open: () => target.emit('open') }
+}
+
+async function landing(person: Visitor, query = ''): Promise<string> {
+  await person.page.goto(`${address}/ui/${query}`)
+  await person.page.waitForURL(/\/ui\/\w/)
+  return person.page.url().slice(address.length)
+}
+
+it('opens the list while all is well, and says what it has not checked', async () => {
+  const person = await inBoth({ dev: 'read', prod: 'read' })
+  await person.inspects('No problems found in what was checked')
+  expect(await marksOf(person, 'prod')()).toEqual(['OK', 'OK', 'OK', ...Array(4).fill('Not checked')])
+  expect(await textOf(person, 'Not checked')()).toContain('Whether connections work')
+  // One line for each apply, and one for each entry that was written by itself.
+  expect((await textOf(person, 'Recent changes')()).match(/6 entries created|partner created/g)).toHaveLength(4)
+  expect(await landing(person)).toBe('/ui/entries')
+  expect(person.reads).toEqual([])
+  expect(person.requests.join()).not.toContain('"readsValues":true')
+})
+
+it('does not let the list wait for a slow status, and marks the link when it has a problem', async () => {
+  const person = await visit(`${address}/ui/entries`, { token: await tokenOf('dev', 'read') })
+  const listed = gate()
+  await person.page.route('**/local/dev/status', async (route) => {
+    await listed.opened
+    await route.fulfill({ json: [{ name: 'backup', state: 'problem', summary: null, findings: [] }] })
+  })
+  expect(await landing(person)).toBe('/ui/entries')
+  listed.open()
+  await person.page.getByRole('img', { name: 'needs attention' }).waitFor()
+})
+
+it('runs the full check on request, and never shows a failed check as ok', async () => {
+  const person = await inBoth({ dev: 'read', prod: 'operator' })
+  await person.sees(/^not checked: values$/)
+  await person.press('Run full check of prod')
+  await person.sees('Vault matches plenum.yaml')
+  await person.page.route('**/env/prod/v1/**', (route) => route.fulfill({ status: 502, json: {} }))
+  await person.page.route('**/local/prod/status', (route) => route.abort())
+  await person.press('Refresh')
+  await person.inspects('Could not check prod')
+  await expect.poll(marksOf(person, 'prod')).toEqual([])
+  expect(person.requests.filter((one) => one.includes('"readsValues":true'))).toHaveLength(1)
+})
+
+it('shows the published status with its age where hub.json was saved for another server', async () => {
+  const at = Date.now() - 3.5 * 86_400_000
+  const sections = [
+    { ...section('credentials', 'none that expire'), at },
+    { ...section('rotations', 'none due'), at: Date.now() },
+  ]
+  await clientOf('prod').request('POST', `${hub.name}/data/${statusPath(hub.name)}`, {
+    body: { data: { json: statusText(sections) } },
+  })
+  const person = await inBoth({ dev: 'read-sales', prod: 'read' })
+  await person.page.route('**/ui/hub.json', async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: ['http://127.0.0.1:1'] } }),
+  )
+  await person.sees('No problems found')
+  await person.page.reload()
+  person.requests.splice(0)
+  await person.inspects('Out of date: checked 3 d ago')
+  expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked'])
+  await person.sees('plenum status -e prod')
+  await person.sees('Needs a role on the whole hub')
+  expect(person.requests.join()).not.toContain('/local/')
+})
+
+it('is the first screen when entries have issues or are missing, and leads to the fix', async () => {
+  await hub.as('edit', () => hub.set('prod', 'partner', 'login', 'other'))
+  await hub.post('dev', 'data', 'variables/only_here', { data: { value: `${CANARY}-here` } })
+  await hub.post('prod', 'delete', 'variables/legacy', { versions: [1] })
+  // In both, because the first screen waits only briefly for the slower environment.
+  for (const env of ['dev', 'prod'] as const) {
+    await hub.post(env, 'data', 'variables/a', { data: { value: 'changed' } })
+    await hub.apply(env)
+  }
+  const person = await inBoth({ dev: 'edit', prod: 'edit' })
+  expect(await landing(person, '?find=mail')).toBe('/ui/entries?find=mail')
+  expect(await landing(person)).toBe('/ui/overview')
+  await person.inspects('Needs attention in dev and prod')
+  await expect.poll(textOf(person, 'Issues')).toMatch(/a sales\s+Changed outside Plenum in prod/)
+  await expect
+    .poll(textOf(person, 'Missing entries'))
+    .toMatch(/Declared, but deleted in prod.*only_here.*Not declared, and missing in prod/s)
+  expect(await textOf(person, 'Recent changes')()).toMatch(/partner changed: login\s+(?:just now|\d+ min ago) · token/)
+  await person.press('Add only_here in prod')
+  expect(person.page.url()).toBe(`${address}/ui/prod/variables/only_here`)
+  expect(person.reads).toEqual([])
+})
+
+it('compares secrets on request as plenum compare does, and reports what it could not read', async () => {
+  const person = await inBoth({ dev: 'read', prod: 'read' })
+  await person.sees('the audit log records each read')
+  const cancelled = gate()
+  const values = /\/data\/airflow\//
+  await person.page.route(values, (route) => cancelled.opened.then(() => route.continue()))
+  await person.press('Compare secrets', 'Cancel')
+  cancelled.open()
+  await person.sees('Cancelled. Nothing was compared.')
+  expect(person.reads.length).toBeLessThanOrEqual(6)
+
+  await person.page.route(/prod\/.*\/data\/airflow\/variables\/c\b/, (route) =>
+    route.fulfill({ status: 403, json: {} }),
+  )
+  await person.press('Compare secrets')
+  await person.inspects('1 shared secret, 1 entry with different fields')
+  expect(await textOf(person, 'Compare environments')()).toMatch(
+    /Not compared: 1 entry in prod \(permission denied\): c\s+Same secret in dev and prod\s+mail password.*partner has no login in dev/s,
+  )
+  expect((await hub.compare()).sharedSecrets.flat().map(({ id, field }) => `${id} ${field}`)).toEqual(
+    Array(2).fill('mail password'),
+  )
+})

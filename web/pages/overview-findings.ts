@@ -1,0 +1,60 @@
+/** What the overview finds in the inventories of the environments. Pure. */
+import type { Attention, Entry } from '../model/entry.ts'
+import type { Inventory, Item } from '../vault/inventory.ts'
+import { type Column, isKnown, issuesOf, type Row } from './entries-rows.ts'
+
+export interface Issue extends Pick<Attention, 'tone' | 'text'>, Pick<Item, 'env' | 'entry'> {}
+
+export interface Gap {
+  readonly env: string
+  readonly entry: Entry
+  /** `left-out`: only other environments declare it. `undeclared`: none does. Neither need be a mistake. */
+  readonly reason: 'missing' | 'deleted' | 'left-out' | 'undeclared'
+}
+
+function hasValue(item: Item): boolean {
+  return isKnown(item) && item.history?.state === 'there'
+}
+
+/** About entries that have a value, the worst first. */
+export function findIssues(rows: readonly Row[]): Issue[] {
+  return rows
+    .flatMap((row) =>
+      row.items
+        .filter(hasValue)
+        .flatMap((item) =>
+          issuesOf({ ...row, items: [item] }).map((one) => ({ ...one, env: item.env, entry: item.entry })),
+        ),
+    )
+    .sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))
+}
+
+export function isRequired({ reason }: Gap): boolean {
+  return reason === 'missing' || reason === 'deleted'
+}
+
+/** One list for each entry that an environment lacks. Those that are declared there come first. */
+export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[][] {
+  return rows
+    .map((row) => columns.flatMap(({ env, value }) => (value && gapOf(row, env, value)) ?? []))
+    .filter((gaps) => gaps.length > 0)
+    .sort((a, b) => Number(b.some(isRequired)) - Number(a.some(isRequired)))
+}
+
+function gapOf({ entry, items }: Row, env: string, inventory: Inventory): Gap | undefined {
+  const item = items.find((one) => one.env === env)
+  if (item !== undefined && (!isKnown(item) || hasValue(item))) return undefined
+  if (item?.entry.declared) return { env, entry: item.entry, reason: item.history ? 'deleted' : 'missing' }
+  if (!items.some(hasValue)) return undefined
+  // Somebody who cannot see the project there cannot tell that the entry is missing.
+  const project = entry.catalog?.project
+  const isVisible = project === undefined || inventory.catalogs.some((one) => one.project === project)
+  if (!isVisible) return undefined
+  if (items.some((one) => one.entry.declared)) return { env, entry, reason: 'left-out' }
+  return item !== undefined || inventory.isWhole ? { env, entry, reason: 'undeclared' } : undefined
+}
+
+/** The environments in which an entry has an issue, or is declared and has no value. */
+export function troubledBy(issues: readonly Issue[], gaps: readonly (readonly Gap[])[]): Set<string> {
+  return new Set([...issues, ...gaps.flat().filter(isRequired)].map(({ env }) => env))
+}

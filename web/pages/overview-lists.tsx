@@ -1,0 +1,134 @@
+/** The overview's lists: issues, missing entries and recent changes. */
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { entryAddress } from '../address.ts'
+import { type Batch, entriesOf } from '../model/changes.ts'
+import { type Entry, isDecided } from '../model/entry.ts'
+import { type Around, Button } from '../parts/controls.tsx'
+import { Command, Tag } from '../parts/notices.tsx'
+import { agoText, applyCommand, timeText } from '../words.ts'
+import { type Gap, isRequired, type Issue } from './overview-findings.ts'
+
+const PAGE = 8
+const MAX_NAMES = 100
+
+export function Panel({ title, count, children }: Around & { title: string; count?: number }) {
+  return (
+    <section class="panel" aria-label={title}>
+      <h2>
+        {title} {count !== undefined && count > 0 && <small>{count}</small>}
+      </h2>
+      {children}
+    </section>
+  )
+}
+
+/** Shows the first few, and more on request. */
+export function Lines<One>({ of: all, line }: { of: readonly One[]; line: (one: One) => ComponentChildren }) {
+  const [shown, setShown] = useState(PAGE)
+  if (all.length === 0) return null
+  return (
+    <ul class="lines">
+      {all.slice(0, shown).map((one) => (
+        <li>{line(one)}</li>
+      ))}
+      {all.length > shown && (
+        <li>
+          <Button look="link" onClick={() => setShown(shown * 3)}>
+            Show more
+          </Button>
+        </li>
+      )}
+    </ul>
+  )
+}
+
+export function EntryLink({ env, entry }: { env: string; entry: Entry }) {
+  return (
+    <a href={entryAddress(env, entry)} title={`${entry.kind} of ${entry.catalog?.project ?? 'no project'} in ${env}`}>
+      <code>{entry.id}</code>
+    </a>
+  )
+}
+
+export function issueLine({ env, entry, tone, text }: Issue) {
+  return (
+    <>
+      <div>
+        <EntryLink env={env} entry={entry} /> <small>{entry.catalog?.project}</small>
+        <p class={tone}>{text}</p>
+      </div>
+      <Tag env={env} />
+    </>
+  )
+}
+
+const REASONS = {
+  missing: 'Declared, but missing in',
+  deleted: 'Declared, but deleted in',
+  'left-out': 'Left out or not applied yet in',
+  undeclared: 'Not declared, and missing in',
+} as const
+
+export function gapLine(gaps: readonly Gap[]) {
+  const entry = gaps[0]?.entry
+  return (
+    <div>
+      <code>{entry?.id}</code> <small>{entry?.catalog?.project}</small>
+      {gaps.map((gap) => (
+        <p class="gap">
+          <span class={isRequired(gap) ? 'warn' : 'quiet'}>
+            {REASONS[gap.reason]} {gap.env}
+          </span>
+          <Fix {...gap} />
+        </p>
+      ))}
+    </div>
+  )
+}
+
+function Fix({ env, entry, reason }: Gap) {
+  if (reason === 'left-out') return <Command text={`plenum plan -e ${env}`} />
+  if (reason === 'missing' && isDecided(entry)) return <Command text={applyCommand(env)} />
+  const verb = reason === 'deleted' ? 'Restore' : 'Add'
+  return (
+    <a href={entryAddress(env, entry)} aria-label={`${verb} ${entry.id} in ${env}`}>
+      {verb}
+    </a>
+  )
+}
+
+export function changeLine(batch: Batch) {
+  const [{ env, entry, action, at, by, via, fields }] = batch
+  const entries = entriesOf(batch)
+  const verb = batch.every((one) => one.action === action) ? action : 'changed'
+  return (
+    <>
+      <div>
+        {batch.length === 1 ? (
+          <p>
+            <EntryLink env={env} entry={entry} /> {action}
+            {fields && `: ${fields}`}
+          </p>
+        ) : (
+          <details>
+            <summary>
+              {entries.length} entries {verb}
+            </summary>
+            <p class="names">
+              {entries.slice(0, MAX_NAMES).map((one) => (
+                <span>
+                  <EntryLink env={env} entry={one} />{' '}
+                  <small>{batch.find((change) => change.entry === one)?.fields}</small>
+                </span>
+              ))}
+              {entries.length > MAX_NAMES && <span>and {entries.length - MAX_NAMES} more</span>}
+            </p>
+          </details>
+        )}
+        <small title={timeText(at)}>{[agoText(Date.now() - at), by, via].filter(Boolean).join(' · ')}</small>
+      </div>
+      <Tag env={env} />
+    </>
+  )
+}

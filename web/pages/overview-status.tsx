@@ -1,0 +1,169 @@
+/** What `plenum status` says about one environment. A section that is old or was not checked never looks ok. */
+import { useEffect, useState } from 'preact/hooks'
+import type { DatedSection, SectionName, StatusFinding } from '../../src/hub/status-format.ts'
+import { type Around, Button } from '../parts/controls.tsx'
+import { type Loaded, useLoad, useNow } from '../parts/hooks.ts'
+import { Command, Pending, Prose, Tag } from '../parts/notices.tsx'
+import { isLocal } from '../vault/local.ts'
+import { sessions } from '../vault/session.ts'
+import { checkStatus, readPublishedStatus, type Status } from '../vault/status.ts'
+import { agoText, DAY, MINUTE, timeText } from '../words.ts'
+
+/** After this, what was in order no longer counts as checked. */
+const MAX_AGE = DAY
+const MAX_FINDINGS = 3
+
+const TITLES: Readonly<Record<SectionName, string>> = {
+  server: 'Server',
+  login: 'Login',
+  entries: 'Entries',
+  drift: 'Drift',
+  credentials: 'Credentials',
+  rotations: 'Rotations',
+  backup: 'Backup',
+}
+const PUBLISHED: readonly SectionName[] = ['credentials', 'rotations', 'backup']
+
+const MARKS = {
+  ok: ['good', '✓', 'OK'],
+  problem: ['bad', '!', 'Problem'],
+  'not-checked': ['quiet', '?', 'Not checked'],
+  note: ['quiet', '–', 'Note'],
+} as const
+
+export interface StatusLoad extends Loaded<Status | undefined> {
+  readonly isBusy: boolean
+  /** Runs the check that reads values. */
+  readonly checkFully: () => void
+}
+
+/** `round` repeats the check. Values are read only once for each press of the button. */
+export function useStatus(env: string, round: number): StatusLoad {
+  const token = sessions.get(env)?.token
+  const [run] = useState({ source: 'live' as 'live' | 'full', isBusy: false, stop: new AbortController() })
+  useEffect(() => () => run.stop.abort(), [])
+  const { value, error, reload } = useLoad(async () => {
+    run.stop.abort()
+    const { source } = run
+    const stop = new AbortController()
+    Object.assign(run, { source: 'live', isBusy: token !== undefined, stop })
+    if (token === undefined) return undefined
+    try {
+      return await (isLocal ? checkStatus(env, source, stop.signal) : readPublishedStatus(env))
+    } finally {
+      if (run.stop === stop) run.isBusy = false
+    }
+  }, [token, round])
+  const checkFully = () => {
+    if (run.isBusy) return
+    Object.assign(run, { source: 'full', isBusy: true })
+    reload()
+  }
+  // After a failure the earlier result is no longer the current one.
+  return { value: error === undefined ? value : undefined, error, isBusy: run.isBusy, checkFully }
+}
+
+export function StatusCard({ env, status }: { env: string; status: StatusLoad }) {
+  const now = useNow(MINUTE)
+  const { value, isBusy, checkFully } = status
+  const isLive = value?.source === 'live' || value?.source === 'full'
+  const at = value?.sections[0]?.at
+  const absent = isLive ? [] : PUBLISHED.filter((name) => !value?.sections.some((one) => one.name === name))
+  return (
+    <section class="card" aria-label={`Status of ${env}`}>
+      <h3>
+        <Tag env={env} />
+        <small>
+          {isBusy ? 'Checking…' : isLive && at ? `Checked ${agoText(now - at)}` : value && 'From the last apply'}
+        </small>
+      </h3>
+      <Pending of={status} />
+      {value && (
+        <>
+          <dl>
+            {value.sections.map((one) => (
+              <Section key={one.name} {...one} now={now} showsAge={!isLive} />
+            ))}
+            {absent.map((name) => (
+              <Line key={name} name={name} state="not-checked">
+                <p class="quiet">{value.source === 'denied' ? 'Needs a role on the whole hub' : 'Not published yet'}</p>
+              </Line>
+            ))}
+          </dl>
+          {value.source === 'live' && (
+            <p class="gap">
+              <Button look="link" label={`Run full check of ${env}`} isBusy={isBusy} onClick={checkFully}>
+                Run full check
+              </Button>
+              <small>Reads values, which the audit log records</small>
+            </p>
+          )}
+          {!isLive && (
+            <p>
+              <small>For the current state, and for drift:</small> <Command text={`plenum status -e ${env}`} />
+            </p>
+          )}
+        </>
+      )}
+    </section>
+  )
+}
+
+function Section({
+  name,
+  state,
+  summary,
+  findings,
+  at,
+  now,
+  showsAge,
+}: DatedSection & { now: number; showsAge: boolean }) {
+  // A time in the future says nothing about the age.
+  const isOld = now - at > MAX_AGE || at - now > 5 * MINUTE
+  const rest = findings.slice(MAX_FINDINGS)
+  return (
+    <Line name={name} state={isOld && state !== 'problem' ? 'not-checked' : state}>
+      {summary && state !== 'problem' && <p class={isOld ? 'quiet' : undefined}>{summary}</p>}
+      {findings.slice(0, MAX_FINDINGS).map(findingOf)}
+      {rest.length > 0 && (
+        <details>
+          <summary>{rest.length} more</summary>
+          {rest.map(findingOf)}
+        </details>
+      )}
+      {(showsAge || isOld) && (
+        <small class={isOld ? 'warn' : undefined} title={timeText(at)}>
+          {isOld ? 'Out of date: checked' : 'Checked'} {at - now > 5 * MINUTE ? timeText(at) : agoText(now - at)}
+        </small>
+      )}
+    </Line>
+  )
+}
+
+function Line({ name, state, children }: Around & Pick<DatedSection, 'name' | 'state'>) {
+  const [tone, mark, label] = MARKS[state]
+  return (
+    <div>
+      <dt>
+        <b class={tone} role="img" aria-label={label} title={label}>
+          {mark}
+        </b>
+        {TITLES[name]}
+      </dt>
+      <dd>{children}</dd>
+    </div>
+  )
+}
+
+function findingOf({ state, message, hint }: StatusFinding) {
+  return (
+    <p class={state === 'problem' ? undefined : 'quiet'}>
+      <Prose text={state === 'not-checked' ? `not checked: ${message}` : message} />
+      {state === 'problem' && hint && (
+        <small>
+          <Prose text={hint} />
+        </small>
+      )}
+    </p>
+  )
+}

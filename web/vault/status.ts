@@ -1,0 +1,33 @@
+/** What `plenum status` says about an environment: live from a local `plenum ui`, or as the last apply published it. */
+import { type DatedSection, parseStatus, statusPath } from '../../src/hub/status-format.ts'
+import { kv } from './kv.ts'
+import { runLocally } from './local.ts'
+import { isRefusal } from './request.ts'
+import { ask } from './session.ts'
+import { site } from './site.ts'
+
+export interface Status {
+  /** `live` reads no value, and `full` does. `denied`: only a role on the whole hub may read what is published. */
+  readonly source: 'live' | 'full' | 'published' | 'denied'
+  readonly sections: readonly DatedSection[]
+}
+
+export async function checkStatus(env: string, source: 'live' | 'full', signal?: AbortSignal): Promise<Status> {
+  const at = Date.now()
+  const sections = await runLocally(env, 'status', { readsValues: source === 'full' }, signal)
+  return { source, sections: sections.map((one) => ({ ...one, at })) }
+}
+
+export async function readPublishedStatus(env: string): Promise<Status> {
+  try {
+    const { data } = await ask<{ data: { json?: unknown } | null }>(env, 'GET', kv('data', statusPath(site.hub)))
+    return { source: 'published', sections: parseStatus(data?.json) }
+  } catch (error) {
+    if (!isRefusal(error, 'absent', 'denied')) throw error
+    return { source: isRefusal(error, 'denied') ? 'denied' : 'published', sections: [] }
+  }
+}
+
+export function hasProblems(status: Status | undefined): boolean {
+  return status?.sections.some(({ state }) => state === 'problem') === true
+}
