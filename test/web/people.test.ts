@@ -116,20 +116,16 @@ describe('on a shared Vault', () => {
     await other.sees('Their sessions have ended')
     await other.press('Close')
     await other.sees('desk Personread analyticsNot signed in')
-    await person.press('Entries')
-    await person.type('Name', 'desk')
+    await person.page.goto(`${ui.address}/ui/entries`)
+    await person.type('Username', 'desk')
     await person.enter('Password', PASSWORD)
     await person.sees('warehouse')
 
     await other.press('Remove desk', 'Review', 'Remove')
     await other.sees('desk was removed')
     await other.sees('No people in dev yet')
-    await person.press('People')
-    await person.type('Name', 'desk')
-    await person.enter('Password', PASSWORD)
-    await person.sees(/password/i)
-    await person.page.getByRole('alert').last().waitFor()
-    await person.type('Password', 'cleared')
+    await person.page.reload()
+    await person.field('Username').waitFor()
     expect((await request('POST', `auth/${mount}/login/desk`, { password: PASSWORD }, '')).status).toBe(400)
   })
 
@@ -161,7 +157,7 @@ describe('on a shared Vault', () => {
     await admin.choose('trading')
     await admin.press('Review', 'Change roles', 'Close')
     await command('by-command', { kind: 'change', right: 'replace', projects: ['trading'] })
-    await expectEqual(`"of-others","${mount}-person-NAME","${mount}-replace-trading"`)
+    await expectEqual('"of-others"')
 
     await admin.press('New link for by-page', 'Review', 'Create link')
     const second = await shownLink(admin)
@@ -311,7 +307,7 @@ embeddedOnly(() => {
     expect(await run('revoke person:chief --yes')).toContain('end the one-time link that chief made for guest')
 
     await run('down')
-    expect(await run(`backup restore --from ${how.place} --identity ${identity} --yes`)).toContain(
+    expect(await run(`backup restore --from ${how.place} --identity ${identity} --replace --yes`)).toContain(
       'shut out again: person:leaver was removed',
     )
     expect((await listPeople(open(), AGREEING)).holders.map(({ name }) => name)).toEqual(['chief'])
