@@ -172,6 +172,7 @@ const config: ViteUserConfig = defineConfig({
           'test/core/{connect,store,history}.test.ts',
           'test/airflow/added.test.ts',
           'test/airflow/credentials.test.ts',
+          'test/airflow/page-listing.test.ts',
           TEAM_TASKS,
           ...ALSO_ON_VAULT.map((name) => `test/{features/*,server}/${name}.test.ts`),
         ],

@@ -80,7 +80,10 @@ export function managedSettingsText(
     isWorkerLocal: service !== 'composer',
   }
   return backendKwargs(options).map((text) => {
-    const { settings } = withInlineKwargs(secretsSettings(options), JSON.parse(text) as Record<string, string>)
+    const { settings } = withInlineKwargs(
+      secretsSettings({ ...options, page: undefined }),
+      JSON.parse(text) as Record<string, string>,
+    )
     return FORMATS[service](
       settings.map((one) => (one.key.endsWith('_kwargs') ? { ...one, value: inAscii(one.value) } : one)),
     )

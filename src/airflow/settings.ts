@@ -75,7 +75,20 @@ export interface SettingsOptions extends BackendOptions {
   readonly isWorkerLocal?: boolean | undefined
   /** The port of `plenum agent` on 127.0.0.1. Airflow then reads there, with no credential and no file. */
   readonly agentPort?: number | undefined
+  readonly page?: PageOptions | undefined
 }
+
+/** For the plugin in python/airflow-plugin. */
+export interface PageOptions {
+  /** The name in Vault of the page's own role. */
+  readonly role: string
+  readonly uiUrl: string | undefined
+  /** The hub's name and layout, which the plugin gets as they are. */
+  readonly hub: Kwargs
+}
+
+/** The page's AppRole credentials. The plugin finds the file in the folder of the kwargs file. */
+export const PAGE_LOGIN_FILE = 'page_login.json'
 
 export interface KwargsOptions extends BackendOptions {
   readonly roleId: string
@@ -133,6 +146,7 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
         const [section = '', name = ''] = option.split('.')
         return { section, key: `${name}_secret`, value: key }
       }),
+      ...(options.page === undefined ? [] : pageSettings(options, options.page)),
     ],
     warnings: [
       ...versionWarnings(airflowVersion, providerVersion),
@@ -140,6 +154,23 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
       ...(agentPort === undefined ? ignoredWarnings(options) : []),
     ],
   }
+}
+
+/**
+ * The plugin takes Vault's address and certificates from the backend's keyword arguments. It gets its own where those may
+ * lead to an agent, which reads with Airflow's role: a pod with a platform login may have one as a sidecar.
+ */
+function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
+  const { platform, agentPort, kwargsFile } = options
+  const loginFile = kwargsFile.replace(/[^/]+$/, PAGE_LOGIN_FILE)
+  const vault =
+    platform === undefined
+      ? agentPort !== undefined && kwargsWith({ auth_type: 'approle', login_file: loginFile }, options)
+      : platformKwargs(options, { ...platform, role })
+  return [
+    { section: 'plenum', key: 'page', value: inOneLine({ format: 1, ...hub, ...(vault && { vault }) }) },
+    ...(uiUrl === undefined ? [] : [{ section: 'plenum', key: 'ui_url', value: uiUrl }]),
+  ]
 }
 
 /** The settings with these keyword arguments in them. With a secret among those, they must not be stored or shown. */

@@ -2,6 +2,7 @@
  * Who may read what: the roles of a hub and their policies. Pure; `plan` compares them with Vault.
  *
  *   plenum-<hub>-airflow             Airflow itself: all connections and variables
+ *   plenum-<hub>-airflow-page        with `airflow.page`, the page inside Airflow: ids and metadata, no values
  *   plenum-<hub>-project-<project>   services of one project: its own secrets
  *   plenum-<hub>-ci                  a pipeline that runs plan and apply
  *   plenum-<hub>-sync                `plenum sync`: connections and variables, and its own key
@@ -35,6 +36,7 @@ import { changeListRules, rotationDatesRule } from './index-rules.ts'
 import { confine, isConfined, ownPaths, pendingRevocationsRule, secretIdRules } from './confinement.ts'
 import type { Hub, PlatformLogin, VaultTarget } from './hub.ts'
 import { SHARED, vaultNameOf } from './layout.ts'
+import { pageRules } from './page-policy.ts'
 import { revokedRules, revokedRulesOfProject } from './revoked-rules.ts'
 import { teamCiRules } from './team-ci-policy.ts'
 import {
@@ -159,12 +161,13 @@ export function grantPolicies(
   )
 }
 
-export function purposesOf({ teams, projects }: Hub): RolePurpose[] {
+export function purposesOf({ teams, projects, airflow }: Hub): RolePurpose[] {
   const each = (kind: 'project' | 'team' | 'team-ci'): RolePurpose[] =>
     projects.map(({ name, vaultName }) => ({ kind, project: name, ...(vaultName === undefined ? {} : { vaultName }) }))
   return [
     ...(teams === 'apart' ? [] : [{ kind: 'airflow' } as const]),
     ...(teams === undefined ? [] : [{ kind: 'shared' } as const, ...each('team')]),
+    ...(airflow.page === true ? [{ kind: 'page' } as const] : []),
     ...each('project'),
     ...(teams === 'apart' ? each('team-ci') : []),
     { kind: 'ci' },
@@ -176,7 +179,7 @@ export function purposesOf({ teams, projects }: Hub): RolePurpose[] {
 function loginOf(purpose: RolePurpose, target: VaultTarget | undefined): PlatformLogin | undefined {
   if (target?.kind !== 'remote') return undefined
   if (purpose.kind === 'team') return target.teamAuth?.get(purpose.project)
-  return purpose.kind === 'airflow' || purpose.kind === 'shared' ? target.airflowAuth : undefined
+  return ['airflow', 'shared', 'page'].includes(purpose.kind) ? target.airflowAuth : undefined
 }
 
 /** The auth methods, besides AppRole, that have roles of this hub. Plenum does not make them. */
@@ -200,7 +203,8 @@ export function roleOf(access: HubAccess, purpose: RolePurpose): HubRole {
 
 /** A role's name without what all roles of the hub share: `airflow`, `project-trading`, `ci`, `sync`, `operator`. */
 export function shortRoleName({ purpose }: Pick<HubRole, 'purpose'>): string {
-  if (!('project' in purpose)) return purpose.kind === 'shared' ? 'airflow-shared' : purpose.kind
+  if (purpose.kind === 'shared' || purpose.kind === 'page') return `airflow-${purpose.kind}`
+  if (!('project' in purpose)) return purpose.kind
   return `${purpose.kind === 'team-ci' ? 'ci' : purpose.kind}-${purpose.vaultName ?? purpose.project}`
 }
 
@@ -213,7 +217,7 @@ function isSame(a: RolePurpose, b: RolePurpose): boolean {
   return a.kind === b.kind && projectOfRole({ purpose: a }) === projectOfRole({ purpose: b })
 }
 
-function roleName(hub: Hub, purpose: RolePurpose): string {
+export function roleName(hub: Hub, purpose: RolePurpose): string {
   return `${namePrefix(hub)}${shortRoleName({ purpose })}`
 }
 
@@ -258,6 +262,8 @@ function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [
       return ['Airflow: its connections and variables', airflowRules(hub, [undefined])]
     case 'shared':
       return ["Airflow's API server and scheduler: what is shared with all", airflowRules(hub, [SHARED])]
+    case 'page':
+      return ['the page inside Airflow: ids and metadata, no values', pageRules(hub)]
     case 'team': {
       const rules = airflowRules(hub, [vaultNameOf(hub, purpose.project), SHARED])
       return [`tasks of project ${purpose.project}: its own and the shared objects`, rules]

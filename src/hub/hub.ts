@@ -203,6 +203,10 @@ export interface Hub {
      * the secret that holds it in its field `value`.
      */
     readonly options: ReadonlyMap<string, string>
+    /** Whether the hub has a role and settings for the page inside Airflow. Default false. */
+    readonly page?: boolean | undefined
+    /** The address of the web UI, for that page's links. */
+    readonly uiUrl?: string | undefined
   }
   readonly vault: {
     readonly mount: string

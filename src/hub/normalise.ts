@@ -87,7 +87,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
     name: written.hub,
     file,
     folder,
-    airflow: { ...written.airflow, options: new Map(Object.entries(written.airflow.options ?? {})) },
+    airflow: airflowOf(written.airflow),
     vault: written.vault,
     ...(written.teams === undefined || written.teams === 'together' ? {} : { teams: written.teams }),
     ...(written.store === undefined ? {} : { store: written.store }),
@@ -384,4 +384,8 @@ function authOf(written: WrittenAuth | undefined, folder: string): VaultAuth {
 function credential(written: WrittenCredential, folder: string): Reference {
   const reading = readValue(written, 'credential', folder)
   return reading.kind === 'reference' ? reading.reference : { kind: 'literal', value: written }
+}
+
+function airflowOf({ options = {}, ui_url: uiUrl, ...rest }: WrittenHub['airflow']): Hub['airflow'] {
+  return { ...rest, options: new Map(Object.entries(options)), ...(uiUrl === undefined ? {} : { uiUrl }) }
 }

@@ -66,6 +66,7 @@ const BY_READER = {
 const LIFETIMES: Readonly<Record<RolePurpose['kind'], Lifetimes>> = {
   ...BY_READER,
   shared: BY_READER.airflow,
+  page: BY_READER.airflow,
   team: BY_READER.airflow,
   'team-ci': BY_READER.ci,
 }

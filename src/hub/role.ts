@@ -5,6 +5,7 @@ import type { PlatformLogin } from './hub.ts'
 export type RolePurpose =
   | { readonly kind: 'airflow' }
   | { readonly kind: 'shared' }
+  | { readonly kind: 'page' }
   | OfProject<'project'>
   | OfProject<'team'>
   | OfProject<'team-ci'>

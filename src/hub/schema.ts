@@ -330,6 +330,14 @@ const hub = z
               "Airflow's own options that it reads from Vault. Each names a secret, <project>/<name>, which has the option in its field `value`.",
             examples: [{ 'core.fernet_key': 'platform/fernet_key' }],
           }),
+        page: z.boolean().optional().meta({
+          description:
+            'Adds a role that reads no values, and the settings for the page that lists connections and variables inside Airflow.',
+        }),
+        ui_url: nonEmpty.optional().meta({
+          description: "Address of Plenum's web UI, which that page links to. Default: http://127.0.0.1:8190.",
+          examples: ['https://plenum.example.com'],
+        }),
       })
       .meta({ description: 'The Airflow that reads the secrets.' }),
     vault: z

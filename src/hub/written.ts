@@ -122,6 +122,8 @@ export interface WrittenHub {
     readonly version: string
     readonly provider: string
     readonly options?: Readonly<Record<string, string>> | undefined
+    readonly page?: boolean | undefined
+    readonly ui_url?: string | undefined
   }
   readonly vault: Hub['vault']
   readonly teams?: 'together' | 'moving' | 'apart' | undefined

@@ -65,12 +65,14 @@ interface ApiServerOptions {
   readonly env?: Readonly<Record<string, string>>
   /** `core` leaves out the API that tasks of Airflow 3 use, which takes seconds to build. */
   readonly apps?: 'all' | 'core'
+  /** For a server on which not everybody is an administrator. */
+  readonly logIn?: Program['logIn']
 }
 
 export async function startApiServer(
   line: AirflowLine,
   home: string,
-  { env = {}, apps = 'all' }: ApiServerOptions = {},
+  { env = {}, apps = 'all', logIn = PROGRAMS[line].logIn }: ApiServerOptions = {},
 ): Promise<ApiServer> {
   const program = PROGRAMS[line]
   const [port, python] = [await freePort(), pythonOf(line)]
@@ -98,7 +100,7 @@ export async function startApiServer(
   let headers: Readonly<Record<string, string>>
   try {
     if ((await until(answers, { everyMs: 250, timeoutMs: PATIENCE_MS })) === undefined) throw new Error('no answer')
-    headers = await program.logIn(address)
+    headers = await logIn(address)
   } catch (cause) {
     await child.stop()
     throw new Error(`the API of Airflow ${line} does not come up:\n${child.said().slice(-4000)}`, { cause })

@@ -61,7 +61,7 @@ interface Declared {
   readonly teams: string
   /** YAML. */
   readonly projects: string
-  readonly airflow: { readonly version: string; readonly provider: string }
+  readonly airflow: { readonly version: string; readonly provider: string; readonly page?: boolean }
   /** Further keys beside the address of the Vault. */
   readonly vault: object
 }

@@ -92,7 +92,7 @@ export const HUB = {
   },
   'hub-option': {
     happened:
-      'an entry below `airflow.options` is not an option of Airflow, or Airflow needs that option before it can reach Vault, or the secret that it names does not exist or has no field `value`; as a warning: Airflow may not read this option from Vault',
+      'an entry below `airflow.options` is not an option of Airflow, or Airflow needs that option before it can reach Vault, or the secret that it names does not exist or has no field `value`; or `airflow.ui_url` is not an address without a path; as a warning: Airflow may not read this option from Vault',
     mend: 'write `core.fernet_key: platform/fernet_key`, and the secret `fernet_key: { value: { env: … } }` in project `platform`',
   },
   'hub-path-below': {

@@ -30,6 +30,8 @@ import {
   serviceAccountsOf,
   shortRoleName,
 } from '../../hub/index.ts'
+import type { PageOptions } from '../../airflow/settings.ts'
+import { roleName } from '../../hub/access.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { MOUNTED, writeContainerFolder } from '../runtime/container-folder.ts'
 import { type ContainerEndpoint, HOST_OF_CONTAINERS } from '../runtime/container-listener.ts'
@@ -42,6 +44,7 @@ import { type Endpoint, isLoopback } from '../runtime/endpoint.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import { writeCaCopy } from './ca-copies.ts'
 import { updateManagedFiles } from './managed-files.ts'
+import { deliverPageLogin, servesPage } from './page-login.ts'
 import { writePodFolder } from './pod-files.ts'
 
 /** Where Airflow finds its Vault. */
@@ -288,6 +291,7 @@ export function writeAirflowFiles(
   else if (!listensForContainers(hub)) rmSync(files.containerKwargs, { force: true })
   writeMountedFiles(hub, role, endpoint, credentials)
   if (existsSync(files.pod)) writePodFolder(files, options, credentials)
+  deliverPageLogin(hub, role)
   updateManagedFiles(files, credentials && { options, credentials, caCert: endpoint.connection.caCert })
   const settings = airflowSettings(hub, role, endpoint)
   prepareRunFolder(hub.run)
@@ -350,6 +354,7 @@ export function settingsOptions(
     agentPort: hub.target.agent?.ports[shortRoleName(role)],
     options: [...airflow.options].map(([option, secret]) => ({ option, key: optionKey(hub.hub, secret) })),
     ...(airflow.options.size === 0 ? {} : { configPath: vault.projects }),
+    ...(airflow.page === true && servesPage(role) ? { page: pageOptions(hub) } : {}),
     ...(role.login === undefined
       ? {}
       : { platform: { kind: role.login.kind, role: role.name, tokenFile: role.login.tokenFile } }),
@@ -357,5 +362,23 @@ export function settingsOptions(
     ...(caCert === undefined ? {} : { caCert }),
     ...(connection.clientCert === undefined ? {} : { clientCert: files.certificate }),
     ...(connection.skipVerify === true ? { skipVerify: true } : {}),
+  }
+}
+
+function pageOptions({ hub, environment }: OpenHub): PageOptions {
+  const renamed = hub.projects.flatMap(({ name, vaultName = name }) => (vaultName === name ? [] : [[vaultName, name]]))
+  const { mount, connections, variables } = hub.vault
+  return {
+    role: roleName(hub, { kind: 'page' }),
+    uiUrl: hub.airflow.uiUrl,
+    hub: {
+      hub: hub.name,
+      environment,
+      teams: hub.teams ?? 'together',
+      mount,
+      connections,
+      variables,
+      ...(renamed.length === 0 ? {} : { renamed: Object.fromEntries(renamed) }),
+    },
   }
 }

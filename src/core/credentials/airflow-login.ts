@@ -41,6 +41,7 @@ import { isReadable, requireCredentials } from '../runtime/role-files.ts'
 import { isAlive } from '../runtime/server-file.ts'
 import { airflowCredentialFiles, settingsOptions, writeClientCertificate } from './airflow-files.ts'
 import { writeCaCopy } from './ca-copies.ts'
+import { writePageLogin } from './page-login.ts'
 
 export interface AirflowLoginOptions {
   /** Must listen at its address, unlike a store that was opened for a read-only check. */
@@ -86,6 +87,7 @@ export async function withAirflowSettings<T>(
   try {
     writeCaCopy(files, endpoint.connection.caCert)
     writeClientCertificate(files, endpoint)
+    writePageLogin(hub, role, files.folder)
     const local = withReadableFolders(hub, {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
       caCert: endpoint.connection.caCert === undefined ? undefined : files.authority,

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { shellQuote } from '../../airflow/index.ts'
 import type { HubRole } from '../../hub/index.ts'
 import { type AirflowEndpoint, airflowCredentialFiles, settingsOptions } from '../credentials/airflow-files.ts'
+import { deliverPageLogin } from '../credentials/page-login.ts'
 import { writePodFolder } from '../credentials/pod-files.ts'
 import { readCredentials } from '../runtime/credential-files.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
@@ -30,6 +31,7 @@ export function writeSecretFolders(hub: OpenHub, pods: HubPods, endpoint: Airflo
     const credentials = role.login === undefined ? readCredentials(files) : undefined
     if (!existsSync(files.kwargs) || (role.login === undefined && credentials === undefined)) return true
     writePodFolder(files, settingsOptions(hub, role, endpoint), credentials)
+    deliverPageLogin(hub, role)
     return false
   })
 }

@@ -33,7 +33,7 @@ export interface RoleSettings {
 }
 
 export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): RoleSettings {
-  const options = { ...settingsOptions(hub, role, endpoint), agentPort: undefined }
+  const options = { ...settingsOptions(hub, role, endpoint), agentPort: undefined, page: undefined }
   const { settings } = secretsSettings(options)
   const text =
     settings.find(({ key }) => key === 'backend_kwargs')?.value ??

@@ -24,6 +24,7 @@ import {
   teamFolders,
   vaultNameOf,
 } from '../../hub/index.ts'
+import { catalogPath } from '../../hub/catalog-format.ts'
 import { encodePath, readSecret, type SecretData, type VaultClient, VaultError } from '../../vault/index.ts'
 import type { IsolationFinding } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
@@ -61,6 +62,7 @@ export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMa
     else if (only !== undefined && projectOfRole(role) !== only) continue
     else if (isReader(purpose)) checks.set(role, [...readerChecks(hub, role), ...isolationChecks(hub, role)])
     else if (purpose.kind === 'project') checks.set(role, projectChecks(hub, role, purpose.project))
+    else if (purpose.kind === 'page') checks.set(role, pageChecks(hub, role))
     else if (purpose.kind === 'team-ci' && only === undefined)
       checks.set(role, pipelineChecks(hub, role, purpose.project))
   }
@@ -138,6 +140,22 @@ function projectChecks(hub: Hub, role: HubRole, project: string): Check[] {
   ]
 }
 
+function pageChecks(hub: Hub, role: HubRole): Check[] {
+  const { mount, connections, variables } = hub.vault
+  const check = checkOf(role)
+  const withValues = [
+    ...foldersBut(hub, []).map((folder) => `${folder}/${NO_SUCH}`),
+    ...hub.projects.flatMap(({ name, vaultName = name }) => [
+      `${projectFolder(hub, name)}/${NO_SUCH}`,
+      catalogPath(hub.name, vaultName),
+    ]),
+  ]
+  return [
+    ...[connections, variables].map((folder) => check('miss', 'LIST', `${mount}/metadata/${folder}`)),
+    ...withValues.map((path) => check('refused', 'GET', `${mount}/data/${path}`)),
+  ]
+}
+
 function checkOf(role: HubRole) {
   return (expected: Check['expected'], method: Check['method'], path: string, secret?: Check['secret']): Check => ({
     role,
@@ -211,6 +229,8 @@ const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
   },
   miss: (answer, { path, role }) => {
     if (answer.kind === 'absent' || answer.kind === 'found') return undefined
+    if (role.purpose.kind === 'page')
+      return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     return {
       text: `403 and not 404 for what is not there (${path} as role ${role.name})`,
       hint: `Airflow then raises instead of looking further; ${deniedHint(role.name)}`,

@@ -71,6 +71,9 @@ function isolationTotals(isolation: VerifyReport['isolation']): string[] {
     ...rolesOf('shared').flatMap((role) =>
       broken.has(role) ? [] : "the API server's role reads only what is shared with all",
     ),
+    ...rolesOf('page').flatMap((role) =>
+      broken.has(role) ? [] : 'the role of the page inside Airflow lists entries and reads no values',
+    ),
     ...(isMoving ? ['the hub is moving: role airflow still reads everything'] : []),
   ]
 }

@@ -3,8 +3,9 @@
  * it is retired or expires, so no reader fails. One that the token may not replace does not stop the others.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { TIMER } from '../../hub/index.ts'
+import { accessOf, readersOf, TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
+import { deliverPageLogin } from '../../core/credentials/page-login.ts'
 import { writeAirflowFiles } from '../../core/credentials/airflow-files.ts'
 import { warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
@@ -102,6 +103,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
         }
         if (declared !== undefined && isUndelivered(holding))
           writeAirflowFiles(hub, declared, await airflowEndpoint(hub, endpoint), readCredentials(files))
+        if (declared?.purpose.kind === 'page')
+          for (const reader of readersOf(accessOf(hub.hub, hub.target))) deliverPageLogin(hub, reader)
         if (info !== undefined && !fresh) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
           justReplaced.push({ role, why: 'running readers keep it' })

@@ -77,7 +77,9 @@ function fileProblems(session: Session, credentials: readonly ListedCredential[]
   const access = accessOf(session.hub, session.target)
   const secretIds = credentials.filter(({ kind }) => kind === 'secret-id')
   const absent = access.roles
-    .filter(({ purpose, login }) => login === undefined && (isReader(purpose) || purpose.kind === 'project'))
+    .filter(
+      ({ purpose, login }) => login === undefined && (isReader(purpose) || ['project', 'page'].includes(purpose.kind)),
+    )
     .map(shortRoleName)
     .filter((role) => !secretIds.some(({ name, place }) => name === role && place !== undefined))
   const text = `no credential files for ${abridged(absent, 3)} in this folder`

@@ -17,6 +17,15 @@ export function checkOptions({ draft, findings }: RuleContext): void {
     const complaint = secretComplaint(secrets.get(secret))
     if (complaint !== undefined) findings.error({ path, on: 'value' }, complaint)
   }
+  const { uiUrl } = draft.hub.airflow
+  if (uiUrl !== undefined && !/^https?:\/\/[\w.:[\]-]+\/?$/.test(uiUrl))
+    findings.error({ path: ['airflow', 'ui_url'], on: 'value' }, NO_ORIGIN)
+}
+
+const NO_ORIGIN: Complaint = {
+  code: 'hub-option',
+  text: 'expected an http or https address without a path',
+  hint: 'write it as for `plenum ui --url`, such as https://plenum.example.com',
 }
 
 function secretComplaint(secret: DraftEntry | undefined): Complaint | undefined {

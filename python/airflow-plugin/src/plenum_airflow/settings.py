@@ -1,0 +1,76 @@
+"""The settings that `plenum up` and `plenum airflow config` write for the page. Pure."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Literal
+
+Kind = Literal["connection", "variable"]
+KINDS: tuple[Kind, ...] = ("connection", "variable")
+
+BACKEND = "airflow.providers.hashicorp.secrets.vault.VaultBackend"
+LOGIN_FILE = "page_login.json"
+CONNECTION_KEYS = ("url", "namespace", "verify", "cert")
+
+
+class PageError(Exception):
+    """Its message is shown to users, so it contains nothing from a file or a response."""
+
+    def __init__(self, message: str, *, keeps_list: bool = False) -> None:
+        super().__init__(message)
+        self.keeps_list = keeps_list
+
+
+@dataclass(frozen=True)
+class Settings:
+    hub: str
+    environment: str
+    teams: str
+    mount: str
+    folders: Mapping[Kind, str]
+    renamed: Mapping[str, str]
+    """Project names by their name in Vault, where the two differ."""
+    vault: Mapping[str, Any] = field(repr=False)
+    """How to reach Vault and log in, under the names of the backend's keyword arguments."""
+    backend_folders: Mapping[Kind, tuple[str, ...]]
+    """The folders of the hub's mount that this process's secrets backend reads."""
+
+
+def parse_settings(page: str, backend: str, backend_kwargs: str, backend_kwargs_cmd: str) -> Settings:
+    try:
+        own, kwargs = json.loads(page), json.loads(backend_kwargs or "{}")
+        if own["format"] != 1:
+            raise PageError("The settings are for a newer plugin. Install the plugin from the same Plenum release.")
+        reads_mount = backend == BACKEND and kwargs.get("mount_point") == own["mount"]
+        return Settings(
+            hub=own["hub"],
+            environment=own["environment"],
+            teams=own["teams"],
+            mount=own["mount"],
+            folders={kind: own[f"{kind}s"] for kind in KINDS},
+            renamed=own.get("renamed", {}),
+            vault=own.get("vault") or _next_to_backend(kwargs, backend_kwargs_cmd),
+            backend_folders={kind: _paths(kwargs.get(f"{kind}s_path")) if reads_mount else () for kind in KINDS},
+        )
+    except (ValueError, KeyError, TypeError, AttributeError):
+        raise PageError("Invalid Plenum settings. Replace them with the output of `plenum airflow config`.") from None
+
+
+def _next_to_backend(kwargs: Mapping[str, Any], command: str) -> dict[str, Any]:
+    """Takes the backend's address and certificates, and never its credentials, which can read values."""
+    words = shlex.split(command)
+    if len(words) != 2 or words[0] != "cat" or "url" not in kwargs:
+        raise PageError("Airflow lacks Plenum's [secrets] settings. `plenum airflow config` prints them.")
+    return {
+        **{key: kwargs[key] for key in CONNECTION_KEYS if key in kwargs},
+        "auth_type": "approle",
+        "login_file": str(Path(words[1]).with_name(LOGIN_FILE)),
+    }
+
+
+def _paths(paths: str | list[str] | None) -> tuple[str, ...]:
+    return (paths,) if isinstance(paths, str) else tuple(paths or ())

@@ -1,0 +1,110 @@
+"""The few Vault requests that the page makes. It uses `requests`, like the backend, so the same CAs and proxies apply."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import time
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+import requests
+
+from plenum_airflow.settings import PageError
+
+REQUEST_SECONDS = 5
+TOTAL_SECONDS = 30
+# Vault locks an AppRole after five failed logins, and forgets them after 15 minutes without one.
+REFUSAL_SECONDS = 16 * 60
+
+REFUSED = "Vault refused the login of the page's role. Run `plenum verify`, then `plenum up` to issue new credentials."
+
+_refused_at: dict[bytes, float] = {}
+
+
+class DeniedError(PageError):
+    def __init__(self) -> None:
+        super().__init__("Vault denied the page's role a request. `plenum verify` checks its policy.")
+
+
+class Vault:
+    """Serves one refresh."""
+
+    def __init__(self, options: Mapping[str, Any], session: Any) -> None:
+        self._options = options
+        self._session = session
+        self._headers = {"X-Vault-Request": "true"}
+        if options.get("namespace"):
+            self._headers["X-Vault-Namespace"] = options["namespace"]
+        self._deadline = time.monotonic() + TOTAL_SECONDS
+
+    def log_in(self) -> None:
+        kind, body = self._options["auth_type"], self._login_body()
+        digest = hashlib.sha256(json.dumps(body).encode()).digest()
+        if time.monotonic() - _refused_at.get(digest, -REFUSAL_SECONDS) < REFUSAL_SECONDS:
+            raise PageError(REFUSED)
+        response = self._send("POST", f"auth/{self._options.get('auth_mount_point', kind)}/login", json=body)
+        if response.status_code in (400, 401, 403):
+            if kind == "approle":
+                _refused_at[digest] = time.monotonic()
+            raise PageError(REFUSED)
+        self._headers["X-Vault-Token"] = _body(response)["auth"]["client_token"]
+
+    def get(self, path: str, *, listing: bool = False) -> dict[str, Any] | None:
+        """The response's `data`. None if there is nothing at the path, or this Vault has no such API."""
+        response = self._send("GET", path, params={"list": "true"} if listing else None)
+        if response.status_code == 403:
+            raise DeniedError
+        return None if response.status_code == 404 else dict(_body(response)["data"])
+
+    def _login_body(self) -> dict[str, str]:
+        options = self._options
+        kind = options["auth_type"]
+        file = options[{"approle": "login_file", "kubernetes": "kubernetes_jwt_path", "jwt": "jwt_token_path"}[kind]]
+        try:
+            text = Path(file).read_text(encoding="utf-8")
+            if kind != "approle":
+                return {"role": options[f"{kind}_role"], "jwt": text.strip()}
+            login = json.loads(text)
+            return {"role_id": login["role_id"], "secret_id": login["secret_id"]}
+        except (OSError, ValueError, KeyError):
+            hint = " Run `plenum up`, and give the API server that file." if kind == "approle" else ""
+            raise PageError(f"The API server cannot read the page's credentials in {file}.{hint}") from None
+
+    def _send(self, method: str, path: str, **more: Any) -> Any:
+        if time.monotonic() > self._deadline:
+            raise _unavailable(f"listing took more than {TOTAL_SECONDS} seconds")
+        try:
+            return self._session.request(
+                method,
+                f"{self._options['url']}/v1/{quote(path)}",
+                headers=self._headers,
+                verify=self._options.get("verify"),
+                cert=self._options.get("cert"),
+                timeout=REQUEST_SECONDS,
+                # A redirect would take the token to an address that the settings do not name.
+                allow_redirects=False,
+                **more,
+            )
+        except requests.exceptions.SSLError:
+            raise _unavailable("the TLS handshake failed") from None
+        except requests.exceptions.Timeout:
+            raise _unavailable(f"no response within {REQUEST_SECONDS} seconds") from None
+        except OSError:
+            raise _unavailable("the connection failed") from None
+
+
+def _body(response: Any) -> Any:
+    if response.status_code != 200:
+        is_sealed = response.status_code == 503 and "sealed" in response.text
+        raise _unavailable("it is sealed" if is_sealed else f"HTTP status {response.status_code}")
+    try:
+        return response.json()
+    except ValueError:
+        raise _unavailable("the response is not JSON") from None
+
+
+def _unavailable(why: str) -> PageError:
+    return PageError(f"Vault is unavailable: {why}.", keeps_list=True)

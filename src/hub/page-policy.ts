@@ -1,0 +1,36 @@
+/**
+ * The policy of the role that the page inside Airflow lists entries with. Pure.
+ *
+ * Invariant: it reads no value. That excludes the catalogs, which contain the literals of plenum.yaml. Each index is named
+ * in full, because `catalog/+/index` would also match the applied catalog of a project named `index`.
+ */
+import { entryRules, mayRead } from './access-policies.ts'
+import { catalogFolder } from './catalog-format.ts'
+import { changeListPath, indexPath, WHOLE_HUB } from './entry-index.ts'
+import type { Hub } from './hub.ts'
+import type { PolicyRule } from './policy-text.ts'
+
+export function pageRules({ name: hub, vault, projects }: Hub): PolicyRule[] {
+  const { mount, connections, variables } = vault
+  const names = [WHOLE_HUB, ...projects.map(({ name, vaultName = name }) => vaultName)]
+  return [
+    ...entryRules(
+      mount,
+      [connections, variables],
+      [
+        { api: 'metadata', capabilities: ['read', 'list'], why: 'list entries and see their last change' },
+        { api: 'detailed-metadata', capabilities: ['list'], why: 'the same in one request' },
+      ],
+    ),
+    {
+      path: { exact: `${mount}/metadata/${catalogFolder(hub)}` },
+      capabilities: ['list'],
+      why: 'names of the projects',
+    },
+    ...names.flatMap((name): PolicyRule[] => [
+      mayRead(`${mount}/data/${indexPath(hub, name)}`, 'the index'),
+      { path: { below: `${mount}/data/${indexPath(hub, name)}` }, capabilities: ['read'], why: 'its further parts' },
+      mayRead(`${mount}/data/${changeListPath(hub, name)}`, 'the change list'),
+    ]),
+  ]
+}
