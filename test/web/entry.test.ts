@@ -3,7 +3,6 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { readSummaryRecord, summaryRecord } from '../../src/hub/connection-summary.ts'
-import { publishIndexes } from '../../src/features/publish/index.ts'
 import { indexPath } from '../../src/hub/entry-index.ts'
 import { applyHub, type ServedUi } from '../../src/index.ts'
 import { field } from '../support/target.helper.ts'
@@ -80,7 +79,7 @@ beforeAll(async () => {
   await hub.write('connections/hook', { conn_type: 'http', host: `https://hooks.test/in?token=${CANARY}`, port: 443 })
   await hub.write('variables/limits', { value: CANARY })
   await call('POST', 'data/projects/trading/exchange', { data: { key: `${CANARY}-a`, secret: `${CANARY}-b` } })
-  await applyHub(hub.open(), { ...AGREEING, afterApply: publishIndexes })
+  await applyHub(hub.open(), AGREEING)
   ui = await serve(hub.open())
 })
 

@@ -21,7 +21,7 @@ const ATTEMPTS = 3
 
 export type WholeIndex = Omit<EntryIndex, 'parts'>
 
-export interface StoredIndex {
+interface StoredIndex {
   readonly vaultName: string
   /** Undefined if there is none, or if a part is damaged. */
   readonly index: WholeIndex | undefined

@@ -27,7 +27,7 @@ export function planReads(at: number = Date.now()): PlanReads {
   return { at, actual, keep }
 }
 
-export interface Earlier {
+interface Earlier {
   readonly index: Pick<EntryIndex, 'changesSeen' | 'entries'> | undefined
   readonly changed: ChangeList['changed']
 }
