@@ -75,7 +75,7 @@ const TABLE = parseTable({
   'core/credentials':
     'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/entries':
-    'airflow airflow/detect base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
+    'airflow base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'core/apply core/entries core/runtime core/store hub vault zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
