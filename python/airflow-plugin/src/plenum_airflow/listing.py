@@ -49,7 +49,7 @@ def read_listing(vault: Vault, settings: Settings, in_database: Mapping[Kind, Co
         row = indexes.rows.get(place.path)
         if metadata is not None:
             return from_metadata(settings.hub, metadata, row, now)
-        return Details() if row is None or _is_outdated(place.path, indexes) else from_index(settings.hub, row)
+        return Details() if row is None or _is_outdated(place.path, indexes) else from_index(settings.hub, row, now)
 
     details = {place: details_of(place, metadata) for place, metadata in found.items()}
     unchecked = [one for one in details.values() if not one.checked]

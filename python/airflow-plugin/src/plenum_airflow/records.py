@@ -43,10 +43,11 @@ class Indexed:
     is_copy: bool = False
 
 
-def from_index(hub: str, row: Indexed) -> Details:
+def from_index(hub: str, row: Indexed, now_ms: float) -> Details:
     newest = row.newest
+    expires_at = number(newest.get("expiresAt"))
     return Details(
-        live=row.is_copy or newest.get("state") == "there",
+        live=row.is_copy or (newest.get("state") == "there" and (expires_at is None or expires_at > now_ms)),
         at=number(newest.get("at")),
         by=_author(hub, text(newest.get("by")), record(newest.get("record"))),
         type=_type(record(newest.get("connection"))),
