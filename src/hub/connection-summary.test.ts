@@ -18,9 +18,8 @@ const secret = fc
   })
   .map((pieces) => pieces.join(''))
 
-function expectNoSecret(data: JsonObject): void {
-  expect(JSON.stringify(of(data) ?? {}), JSON.stringify(data)).not.toMatch(/k4nary|4242/i)
-}
+const textOf = (data: JsonObject): string => JSON.stringify(of(data) ?? {})
+const SECRET = /k4nary|4242/i
 
 describe('a summary has no secret', () => {
   it('of a URI, whether or not its password is encoded', () => {
@@ -36,7 +35,7 @@ describe('a summary has no secret', () => {
       ])
     fc.assert(
       fc.property(secret, fc.constantFrom('conn_uri', 'uri'), (text, key) => {
-        for (const uri of uris(text)) expectNoSecret({ [key]: uri })
+        for (const uri of uris(text)) expect(textOf({ [key]: uri }), uri).not.toMatch(SECRET)
       }),
       { numRuns: 200 },
     )
@@ -48,8 +47,8 @@ describe('a summary has no secret', () => {
       fc.property(secret, (text) => {
         for (const host of [...starts.map((start) => start + text), `https://me:${text}@db`, `${text}@db`, { text }]) {
           const fields = { conn_type: 'http', host, login: text, password: text, schema: text, extra: { text } }
-          expectNoSecret(fields)
-          expectNoSecret({ conn_uri: JSON.stringify(fields) })
+          expect(textOf(fields)).not.toMatch(SECRET)
+          expect(textOf({ conn_uri: JSON.stringify(fields) })).not.toMatch(SECRET)
         }
       }),
     )
@@ -64,7 +63,7 @@ describe('a summary has no secret', () => {
       { conn_uri: `http://${token}` },
       { port: token },
     ])
-      expect(JSON.stringify(of(data) ?? {}).toLowerCase()).not.toContain(token.toLowerCase())
+      expect(textOf(data).toLowerCase()).not.toContain(token.toLowerCase())
   })
 })
 

@@ -56,11 +56,8 @@ function shortRecord({ origin, ...record }: ChangeRecord, version: number): Chan
   return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }
 }
 
-function withoutFields<T extends ChangeRecord>({
-  fields: _,
-  moreFields: __,
-  ...rest
-}: T): Omit<T, 'fields' | 'moreFields'> {
+function withoutFields<T extends ChangeRecord>(record: T): Omit<T, 'fields' | 'moreFields'> {
+  const { fields: _, moreFields: __, ...rest } = record
   return rest
 }
 

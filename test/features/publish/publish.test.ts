@@ -1,7 +1,7 @@
 /** What apply and the other commands leave in the indexes and change lists. */
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { assert, describe, expect, it } from 'vitest'
 import type { ChangeList, EntryIndex, IndexedEntry } from '../../../src/hub/entry-index.ts'
 import { withoutIndexRules } from '../../../src/hub/index-rules.ts'
 import { isApplied, listUses, type PlanHubOptions, rotateDue, silent } from '../../../src/index.ts'
@@ -49,7 +49,7 @@ class PublishedHub extends RotatingHub {
   }
 
   async post(path: string, body: object): Promise<void> {
-    expect((await this.target.request('POST', path, { body })).status).toBeLessThan(300)
+    assert((await this.target.request('POST', path, { body })).status < 300, path)
   }
 
   async policy(name: string, edit: (text: string) => string): Promise<void> {
@@ -64,7 +64,7 @@ class PublishedHub extends RotatingHub {
       ...how,
       observer: { tell: (event) => void (event.kind === 'warning' && warnings.push(clean(event.text))) },
     })
-    expect(isApplied(applied)).toBe(true)
+    assert(isApplied(applied))
     return warnings
   }
 
