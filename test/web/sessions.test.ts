@@ -140,6 +140,13 @@ it('signs in to the chosen and all embedded environments with one link, and to n
   await person.inspects('plenum up -e fresh')
   expect(await person.page.locator('form').count()).toBe(0)
 
+  // The link of a second `plenum ui -e local`.
+  const wrapped = new URLSearchParams(new URL(await linkOf(served)).hash.slice(1)).get('wrap.local')
+  await person.page.goto(`${served.address}/ui/sign-in?env=local#wrap=${wrapped}`)
+  await person.page.waitForURL((url) => !url.pathname.includes('sign-in'))
+  await person.page.reload()
+  expect(await person.page.locator('nav').getByText('Access').getAttribute('href')).toBe('/ui/local/access')
+
   const started = await bringUpHere(local, 0, AGREEING)
   onTestFinished(() => started.close())
   await person.page.goto(`${served.address}/ui/local/connections/broker`)
