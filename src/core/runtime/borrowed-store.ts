@@ -96,7 +96,11 @@ export class BorrowedStore {
       try {
         return await inTurn(hub, { observer: silent, signal }, async () => {
           const server = await startUnlisted(hub, this.#observer)
-          await serve(server).finally(() => server.close())
+          try {
+            await serve(server)
+          } finally {
+            await server.close()
+          }
         })
       } catch (error) {
         const isLocked = error instanceof StoreError && error.code === 'store-locked'
