@@ -13,6 +13,8 @@ async function measure() {
   const drawn = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
   while (document.querySelector('.entries .age') === null) await drawn()
   const usable = performance.now()
+  while (document.querySelector('.entries-status [aria-disabled=true]') !== null) await drawn()
+  const live = performance.now()
   const filter = document.querySelector('.search')
   const keys = []
   for (const letter of 'p3_db_1') {
@@ -22,7 +24,7 @@ async function measure() {
     await drawn()
     keys.push(performance.now() - began)
   }
-  return { usable, key: Math.max(...keys) }
+  return { usable, live, key: Math.max(...keys) }
 }
 
 async function openList(context, address) {
@@ -52,8 +54,10 @@ function hubOf(entries) {
 export async function page({ quick, print, note }) {
   if (findChromium() === undefined) return note(`the web UI is not measured: ${NO_CHROMIUM}`)
   const browser = await startChromium()
-  print('\n| server | entries | from a new tab to a usable list, ms | requests | slowest key in the search, ms |')
-  print('|---|---|---|---|---|')
+  print(
+    '\n| server | entries | from a new tab to a usable list, ms | to the last response, ms | requests | slowest key in the search, ms |',
+  )
+  print('|---|---|---|---|---|---|')
   for (const start of [plenumServer, () => realVault([vaultProgram()])]) {
     for (const entries of [50, 5000]) {
       const server = await start()
@@ -68,7 +72,7 @@ export async function page({ quick, print, note }) {
         await sample.signIn(context)
         const rounds = []
         while (rounds.length < (quick ? 1 : 5)) rounds.push(await openList(context, sample.address))
-        const figures = ['usable', 'requests', 'key'].map((name) => median(rounds.map((round) => round[name])))
+        const figures = ['usable', 'live', 'requests', 'key'].map((name) => median(rounds.map((round) => round[name])))
         print(`| ${[server.name, entries, ...figures].map((one) => one.toLocaleString('en')).join(' | ')} |`)
         await context.close()
         await sample.close()

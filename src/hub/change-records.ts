@@ -112,12 +112,15 @@ export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: 
 
 function recordIn(stored: Readonly<Record<string, unknown>>): ChangeRecord {
   const { fields, moreFields } = stored
-  const names = AUTHOR_KEYS.flatMap((key) => (isName(stored[key]) ? [[key, printable(stored[key])]] : []))
-  return {
-    ...Object.fromEntries(names),
-    ...(Array.isArray(fields) ? { fields: fields.filter(isName).map(printable) } : {}),
-    ...(typeof moreFields === 'number' && moreFields > 0 ? { moreFields } : {}),
+  // Written as a loop because the web UI reads thousands of records while its list opens.
+  const record: { -readonly [Key in keyof ChangeRecord]: ChangeRecord[Key] } = {}
+  for (const key of AUTHOR_KEYS) {
+    const name = stored[key]
+    if (isName(name)) record[key] = printable(name)
   }
+  if (Array.isArray(fields)) record.fields = fields.filter(isName).map(printable)
+  if (typeof moreFields === 'number' && moreFields > 0) record.moreFields = moreFields
+  return record
 }
 
 /** What a copy of this version has to record. A copy of a copy keeps the first origin. */
@@ -169,7 +172,7 @@ function isName(value: unknown): value is string {
 
 function printable(name: string): string {
   const short = name.length > MAX_NAME_LENGTH ? `${name.slice(0, MAX_NAME_LENGTH - 3)}...` : name
-  return short.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?')
+  return /^[ -~]*$/.test(short) ? short : short.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?')
 }
 
 /** Vault refuses characters that its own Unicode tables do not list as printable, so only ASCII is always safe. */

@@ -2,7 +2,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { changeListPath, type EntryIndex, indexPath } from '../../src/hub/entry-index.ts'
+import { type Catalog, catalogPath } from '../../src/hub/catalog-format.ts'
+import { changeListPath, type EntryIndex, indexPath, type RotationState } from '../../src/hub/entry-index.ts'
+import { entryAt } from '../../web/model/index-trust.ts'
+import { nextRotation } from '../../web/model/published.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
@@ -47,11 +50,15 @@ beforeAll(async () => {
 })
 
 /** `isPlain` takes `detailed-metadata` away, so that both servers answer as HashiCorp Vault does. */
-async function as(policy: string, { isPlain = false, query = '' } = {}): Promise<Visitor> {
+async function as(
+  policy: string,
+  { isPlain, listsAfter }: { isPlain?: true; listsAfter?: Promise<void> } = {},
+): Promise<Visitor> {
   const body = { policies: [`plenum-${hub.name}-${policy}`], display_name: policy }
   const token = String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
-  const person = await visit(`${address}/ui/entries${query}`)
+  const person = await visit(`${address}/ui/entries`)
   if (isPlain) await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404 }))
+  if (listsAfter) await person.page.route('**/detailed-metadata/**', (route) => listsAfter.then(() => route.continue()))
   await person.signIn(token)
   await person.sees('Versions as of')
   return person
@@ -172,7 +179,7 @@ it('checks the rows in view where no index is published, and says what completes
   const person = await as('review', { isPlain: true })
   await person.inspects(/No index is published for analytics, trading in dev.*plenum apply -e dev/)
   await expect.poll(() => cell(person, 'warehouse', 'type'), { timeout: 20_000 }).toBe('redshift')
-  expect([await cell(person, 'warehouse', 'rotation'), (await cell(person, 'warehouse', 'usage')).trim()]).toEqual([
+  expect([await cell(person, 'broker', 'rotation'), (await cell(person, 'warehouse', 'usage')).trim()]).toEqual([
     'unknown',
     'unknown',
   ])
@@ -214,4 +221,54 @@ it('checks at most 100 of the entries that the index lacks, and says that the re
   await person.sees('unchecked')
   expect(perEntry(person)).toHaveLength(100)
   await person.press('Refresh', 'Issues 0')
+})
+
+it('opens a large hub from its index, and says so, while the folders are still being listed', async () => {
+  const path = catalogPath(hub.name, 'trading')
+  const catalog: Catalog = JSON.parse(
+    String(field(await hub.target.request('GET', `${hub.name}/data/${path}`), 'data', 'data', 'json')),
+  )
+  const places = Array.from({ length: 1001 }, (_, index) => ({
+    id: `w${index}`,
+    path: `airflow/variables/trading/w${index}`,
+  }))
+  await store(path, { ...catalog, entries: places.map((place) => ({ ...catalog.entries[0], ...place })) })
+  const newest = { version: 1, at: Date.now(), state: 'there', isMarked: true, loss: null }
+  const entries = places.map((place) => ({ ...place, newest }))
+  await store(indexPath(hub.name, 'trading'), {
+    ...(await storedIndex('trading')),
+    at: Date.now() - 7_200_000,
+    entries,
+  })
+  let release = () => {}
+  const person = await as('review', { listsAfter: new Promise((resolve) => (release = resolve)) })
+  await person.sees('Versions as of 2 h ago')
+  await person.sees('Issues 0+')
+  release()
+  await person.sees('Issues 1001')
+})
+
+it("accepts from a team's index only the paths in that team's folders", () => {
+  const vault = { mount: 'secret', connections: 'c', variables: 'v', projects: 'p' }
+  const catalog = { project: 'ml', vaultName: 'ml', teams: 'apart', vault } as Catalog
+  const others = ['c/db', 'c/ml2/db', 'c/shared/db', 'p/trading/key', 'c/ml/../trading/db', 'c/ml/', 'c/ml/a\nb']
+  const accepted = ['c/ml/db', 'p/ml/key', ...others].flatMap((path) => entryAt(catalog, path)?.id ?? [])
+  expect(accepted).toEqual(['db', 'ml/key'])
+})
+
+it.for<[Partial<RotationState> | undefined, number, string, string | undefined]>([
+  [{}, 1, 'in 2 d', undefined],
+  [{}, 2, 'in 2 d?', 'quiet'],
+  [{ dueAt: 0 }, 1, 'overdue', 'warn'],
+  [{ dueAt: 0 }, 2, 'was overdue', 'warn'],
+  [{ isStopped: true, stage: 'write' }, 1, 'stopped', 'bad'],
+  [{ login: 'stale' }, 1, 'rejected', 'bad'],
+  [undefined, 1, 'unknown', 'quiet'],
+])('describes the rotation state %j at version %i as "%s"', ([changes, number, text, tone]) => {
+  const usual = { checkedAt: 0, rotatedAt: 0, dueAt: 200_000_000, stage: null, isStopped: false, login: null }
+  const rotation = { by: 'hand', field: 'password', everyMs: 1, state: changes && { ...usual, ...changes } } as const
+  const newest = { version: 1, at: 0, state: 'there', isMarked: true } as const
+  const history = { number, at: 0, by: undefined, state: 'there', versions: [], marks: {} } as const
+  const next = nextRotation({ kind: 'variable', id: 'a', path: 'v/a', newest, rotation }, history, 1000)
+  expect([next?.text, next?.tone]).toEqual([text, tone])
 })

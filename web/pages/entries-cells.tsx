@@ -4,10 +4,10 @@ import { entryAddress } from '../address.ts'
 import { editedIn, type Entry, nameOf } from '../model/entry.ts'
 import type { DagUsage } from '../model/published.ts'
 import { Age } from '../parts/notices.tsx'
-import { attentionTo, type Item } from '../vault/inventory.ts'
+import { attentionTo } from '../vault/inventory.ts'
 import { isRefusal } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
-import { type Column, detailsOf, isKnown, issuesOf, type Row } from './entries-rows.ts'
+import { type Column, detailsOf, issuesOf, type Row } from './entries-rows.ts'
 
 const KIND_NAMES = { connection: 'connection', variable: 'variable', secret: 'service secret' }
 const SOURCES = { here: 'Vault', both: 'both', 'plenum.yaml': 'plenum.yaml' }
@@ -61,7 +61,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           </span>
           <Usage entry={item?.entry} usage={usage} />
           <span role="cell" class={`rotation ${rotation ? (rotation.tone ?? '') : 'quiet'}`} title={rotation?.detail}>
-            {rotation?.text ?? (item && mayRotate(item) && 'unknown')}
+            {rotation?.text ?? (item?.entry.declared?.rotate && 'unknown')}
           </span>
           <span role="cell" class="source">
             {item && SOURCES[editedIn(item.entry)]}
@@ -78,12 +78,6 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
       ))}
     </>
   )
-}
-
-/** Only a declared entry can have a rule, and only its row in the index says whether it does. */
-function mayRotate(item: Item): boolean {
-  const { entry, indexed } = item
-  return entry.declared !== undefined && (indexed?.row === undefined || (!isKnown(item) && !!indexed.row.rotation))
 }
 
 function Usage({ entry, usage }: { entry: Entry | undefined; usage: DagUsage | undefined }) {
@@ -109,7 +103,8 @@ function stateOf({ entry, items, project }: Row, { env, value, error }: Column) 
   if (error !== undefined)
     return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no answer'
   const item = items.find((one) => one.env === env)
-  if (value === undefined || (item?.lacks === 'history' && !item.indexed)) return <i class="bar" />
+  const isAwaited = value?.isPreview ? !item || item.lacks === 'history' : item?.lacks === 'history' && !item.indexed
+  if (value === undefined || isAwaited) return <i class="bar" />
   const isSeen = item
     ? item.lacks !== 'right'
     : value.isWhole && (project === '' || value.catalogs.some((one) => one.project === project))

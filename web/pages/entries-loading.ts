@@ -16,6 +16,7 @@ const latest = new WeakMap<object, Inventory>()
 
 export function useColumns(): { columns: Column[]; isLoading: boolean; reload: () => void } {
   const [round, nextRound] = useRedraw()
+  const [, redraw] = useRedraw()
   const startedAt = useRef(Date.now())
   const reload = () => {
     startedAt.current = Date.now()
@@ -28,7 +29,11 @@ export function useColumns(): { columns: Column[]; isLoading: boolean; reload: (
   const columns = ENVIRONMENTS.map((env) => {
     const memory = memoryOf(env)
     const load = async () => {
-      if (sessions.has(env)) latest.set(memory, await readInventory(env))
+      const show = (inventory: Inventory) => {
+        latest.set(memory, inventory)
+        redraw()
+      }
+      if (sessions.has(env)) latest.set(memory, await readInventory(env, latest.has(memory) ? undefined : show))
       return { round, memory }
     }
     const { value: loaded, error } = useLoad(load, [memory, round])

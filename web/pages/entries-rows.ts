@@ -44,7 +44,7 @@ function isShown(item: Item): boolean {
   return isOriginal(item) && (item.entry.declared ?? item.history ?? item.lacks) !== undefined
 }
 
-export function isKnown({ lacks }: Item): boolean {
+function isKnown({ lacks }: Item): boolean {
   return lacks !== 'history' && lacks !== 'right'
 }
 

@@ -28,12 +28,19 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   )
 }
 
-export function Gaps({ env, inventory: { indexes, items, unlisted } }: { env: string; inventory: Inventory }) {
+export function Gaps({
+  env,
+  inventory: { indexes, items, unlisted, ignored, isPreview },
+}: {
+  env: string
+  inventory: Inventory
+}) {
   const projects = (state: 'absent' | 'damaged') =>
     [...indexes.values()].flatMap(({ catalog, index }) => (catalog && index === state ? catalog.project : []))
   const [absent, damaged] = [projects('absent'), projects('damaged')]
-  const unchecked = items.filter((item) => item.indexed && isIncomplete(item)).length
+  const unchecked = isPreview ? 0 : items.filter((item) => item.indexed && isIncomplete(item)).length
   const isBehind =
+    !isPreview &&
     items.some(({ asOf, indexed }) => asOf !== undefined && asOf === indexed?.at) &&
     [...indexes.values()].some(({ hasOverflowed }) => hasOverflowed)
   const toApply = [
@@ -44,6 +51,12 @@ export function Gaps({ env, inventory: { indexes, items, unlisted } }: { env: st
       : isBehind &&
         `Many entries in ${env} changed since the last apply, and some may be out of date. Refresh checks them.`,
   ].filter(Boolean)
+  const warnings = [
+    ...ignored,
+    ...unlisted.map(
+      (folder) => `${folder} in ${env} cannot be listed, so undeclared entries may be missing. Use plenum list.`,
+    ),
+  ]
   return (
     <>
       {toApply.length > 0 && (
@@ -53,11 +66,9 @@ export function Gaps({ env, inventory: { indexes, items, unlisted } }: { env: st
           </span>
         </Notice>
       )}
-      {unlisted.map((folder) => (
-        <Notice key={folder} tone="warn">
-          <span>
-            {folder} in {env} cannot be listed, so undeclared entries may be missing. Use plenum list.
-          </span>
+      {warnings.map((text) => (
+        <Notice key={text} tone="warn">
+          <span>{text}</span>
         </Notice>
       ))}
     </>

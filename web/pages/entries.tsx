@@ -5,7 +5,6 @@ import { plural } from '../../src/base/text/plural.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
 import { Button, Choice, Search, Select } from '../parts/controls.tsx'
 import { useAction, useRedraw, useTitle } from '../parts/hooks.ts'
-import { Ignored } from '../parts/ignored.tsx'
 import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import { counterpart, type Seen } from '../vault/catalogs.ts'
@@ -51,7 +50,8 @@ export function Entries() {
   const rows = views[show]
   const lacks = (what: string) => found.some(({ items }) => items.some((item) => item.lacks === what))
   const isPartial =
-    lacks('history') || columns.some((column) => sessions.has(column.env) && (column.error ?? !column.value))
+    lacks('history') ||
+    columns.some((column) => sessions.has(column.env) && (column.error ?? column.value?.isPreview ?? true))
   const mayHaveMore = (name: string) =>
     name !== '' && (isPartial || (name === 'issues' && (lacks('names') || lacks('right'))))
 
@@ -106,9 +106,6 @@ export function Entries() {
             <Pending key={column.env} of={column} />
           ),
       )}
-      {[...places.keys()].map((one) => (
-        <Ignored key={one} env={one} />
-      ))}
       {[...places].map(([one, inventory]) => (
         <Gaps key={one} env={one} inventory={inventory} />
       ))}
@@ -158,7 +155,11 @@ export function Entries() {
             ) : (
               <Ages columns={columns} rows={found} env={env} />
             )}
-            <Button look="link" isBusy={isLoading || progress !== undefined} onClick={() => refresh(found)}>
+            <Button
+              look="link"
+              isBusy={isLoading || progress !== undefined}
+              onClick={() => isLoading || refresh(found)}
+            >
               Refresh
             </Button>
           </div>
@@ -193,7 +194,7 @@ export function Entries() {
           {find && <a href={addressOf(`${env}/look-up/connection/${find.trim()}`)}>Look up {find} as Airflow does</a>}
         </div>
       )}
-      {columns.some(({ value }) => value?.isWhole === false) && (
+      {columns.some(({ value }) => value?.isWhole === false && !value.isPreview) && (
         <p class="quiet">
           You cannot list the folders that all projects share, so undeclared entries that were added outside Plenum
           since the last apply are not shown. Lookup finds them.

@@ -15,17 +15,24 @@ export interface Folder {
   readonly catalog: Catalog
   readonly path: string
   /** `refused`: for another reason than a missing permission. */
-  readonly listed: readonly Listed[] | 'denied' | 'refused'
+  readonly listed: readonly Listed[] | 'pending' | 'denied' | 'refused'
+}
+
+export function foldersOf(catalogs: Catalogs): Folder[] {
+  return KINDS.flatMap((kind) =>
+    (hasOwnFolder(catalogs[0], kind) ? catalogs : [catalogs[0]]).map((catalog) => ({
+      kind,
+      catalog,
+      path: folderOf(catalog, kind),
+      listed: 'pending' as const,
+    })),
+  )
 }
 
 export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> {
-  const folders = KINDS.flatMap((kind) =>
-    (hasOwnFolder(catalogs[0], kind) ? catalogs : [catalogs[0]]).map((catalog) => ({ kind, catalog })),
-  )
-  return mapBounded(folders, AT_ONCE, async ({ kind, catalog }) => {
+  return mapBounded(foldersOf(catalogs), AT_ONCE, async ({ kind, catalog, path }) => {
     const ofCopies =
       catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
-    const path = folderOf(catalog, kind)
     // A team can create a name that no request may have. That must not cost the other folders.
     const listed = await listFolder(env, path, ofCopies).catch((error: unknown) => {
       if (!isRefusal(error, 'denied', 'refused')) throw error

@@ -24,16 +24,18 @@ import {
 } from '../model/entry.ts'
 import { lossByNames } from '../model/fields.ts'
 import { type Indexed, indexedVersion } from '../model/published.ts'
-import { type Folder, listFolders } from './folders.ts'
+import { type Folder, foldersOf, listFolders } from './folders.ts'
 import { indexedIn, type Indexes, readIndexes } from './indexes.ts'
 import { AT_ONCE, historyOf, kv, readHistory, readNames, versionOf } from './kv.ts'
 import { memoryOf } from './memory.ts'
-import { readCatalogs } from './read-catalogs.ts'
+import { readCatalogs, readIgnored } from './read-catalogs.ts'
 import { expecting, isRefusal } from './request.ts'
 import { ownRights } from './session.ts'
 
 /** How many entries one load checks with requests of their own: one for the metadata, and one for the field names. */
 const MAX_CHECKS = 100
+/** In declared entries. */
+const PREVIEW_ABOVE = 1000
 
 export interface Item {
   readonly env: string
@@ -57,46 +59,84 @@ export interface Inventory {
   readonly items: readonly Item[]
   /** False if a folder may not be listed. Its undeclared entries are then known only from the index. */
   readonly isWhole: boolean
+  /** No folder is listed yet, and no entry is checked. */
+  readonly isPreview: boolean
   /** The folders whose listing was refused for another reason than a missing permission. */
   readonly unlisted: readonly string[]
+  /** What was ignored in the catalogs, as sentences. */
+  readonly ignored: readonly string[]
   readonly indexes: Indexes
   readonly readAt: number
 }
 
+type Preview = (inventory: Inventory) => void
+
 const PRELOAD_KEPT_FOR = 2000
-const preloaded = new WeakMap<object, Promise<Inventory>>()
+const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
 /** The next `readInventory` takes this result, so that choosing the first screen costs that screen no time. */
 export function preloadInventory(env: string): Promise<Inventory> {
   const memory = memoryOf(env)
-  const reading = readAll(env)
-  preloaded.set(memory, reading)
+  let preview: Preview | undefined
+  const first = new Promise<Inventory>((resolve) => (preview = resolve))
+  const reading = readAll(env, preview)
+  preloaded.set(memory, { first, reading })
   const expire = () => setTimeout(() => preloaded.delete(memory), PRELOAD_KEPT_FOR)
   reading.then(expire, expire)
   return reading
 }
 
-export function readInventory(env: string): Promise<Inventory> {
-  const reading = preloaded.get(memoryOf(env))
+/** For a large hub, `preview` first gets what the indexes say, because listing thousands of entries takes a while. */
+export function readInventory(env: string, preview?: Preview): Promise<Inventory> {
+  const started = preloaded.get(memoryOf(env))
   preloaded.delete(memoryOf(env))
-  return reading ?? readAll(env)
+  void started?.first.then(preview)
+  return started?.reading ?? readAll(env, preview)
 }
 
-async function readAll(env: string): Promise<Inventory> {
-  const catalogs = await readCatalogs(env)
+async function readAll(env: string, preview: Preview | undefined): Promise<Inventory> {
   const readAt = Date.now()
-  const [folders, indexes, writable] = await Promise.all([
-    listFolders(env, catalogs),
+  const [catalogs, ignored] = await Promise.all([readCatalogs(env), readIgnored(env)])
+  const isLarge =
+    preview !== undefined && catalogs.reduce((sum, { entries }) => sum + entries.length, 0) > PREVIEW_ABOVE
+  const [indexes, writable, early] = await Promise.all([
     readIndexes(env),
     writableOf(env, catalogs),
+    isLarge ? undefined : listFolders(env, catalogs),
   ])
+  const changed = new Set([
+    ...memoryOf(env).written.keys(),
+    ...[...indexes.values()].flatMap((one) => one.changed.map(({ path }) => path)),
+  ])
+  const inventoryOf = (folders: readonly Folder[]): Inventory => ({
+    catalogs,
+    writable,
+    items: itemsOf(env, { catalogs, indexes }, folders, changed),
+    isWhole: folders.every(({ listed }) => typeof listed !== 'string'),
+    isPreview: folders.some(({ listed }) => listed === 'pending'),
+    unlisted: folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : [])),
+    ignored: [...ignored.values()],
+    indexes,
+    readAt,
+  })
+  if (isLarge && [...indexes.values()].every(({ catalog, index }) => !catalog || typeof index !== 'string'))
+    preview(inventoryOf(foldersOf(catalogs)))
+  const inventory = inventoryOf(early ?? (await listFolders(env, catalogs)))
+  await mapBounded(dueChecks(inventory.items, changed, catalogs), AT_ONCE, complete)
+  return inventory
+}
+
+function itemsOf(
+  env: string,
+  sources: Item['sources'],
+  folders: readonly Folder[],
+  changed: ReadonlySet<string>,
+): Item[] {
+  const { catalogs, indexes } = sources
   const { written } = memoryOf(env)
   const declared = new Map(declaredEntries(catalogs).map((entry) => [entry.path, entry]))
-  const published = [...indexes.values()]
-  const changed = new Set([...written.keys(), ...published.flatMap((one) => one.changed.map(({ path }) => path))])
-  const copies = new Set(published.flatMap(({ index }) => (typeof index === 'string' ? [] : index.copies)))
+  const copies = new Set([...indexes.values()].flatMap(({ index }) => (typeof index === 'string' ? [] : index.copies)))
   const items = new Map<string, Item>()
-  const sources = { catalogs, indexes }
   const add = (entry: Entry): Item => {
     const item: Item = { env, entry: declared.get(entry.path) ?? entry, lacks: 'history', sources }
     items.set(entry.path, item)
@@ -123,12 +163,7 @@ async function readAll(env: string): Promise<Inventory> {
     if (entry.catalog && listedPaths.has(folderOf(entry.catalog, entry.kind))) learn(item, undefined)
     else recall(item, changed, false)
   }
-  const all = [...items.values()]
-  await mapBounded(dueChecks(all, changed, catalogs), AT_ONCE, complete)
-
-  const isWhole = listedPaths.size === folders.length
-  const unlisted = folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : []))
-  return { catalogs, writable, items: all, isWhole, unlisted, indexes, readAt }
+  return [...items.values()]
 }
 
 /** A project is judged by a name that no policy singles out. */

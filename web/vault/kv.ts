@@ -38,27 +38,36 @@ export function kv(
 /** Undefined for a path that never had a version. */
 export function historyOf(metadata: Metadata | undefined): History | undefined {
   const marks = metadata?.custom_metadata ?? {}
-  const versions = Object.entries(metadata?.versions ?? {})
-    .map(([key, one]): Version => {
-      const [version, at] = [Number(key), Date.parse(one.created_time)]
-      const deleted = { action: 'delete', version, at: Date.parse(one.deletion_time) } as const
-      // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
-      const isDeleted = deleted.at < Date.now() + 300_000
-      return {
-        ...versionOf({
-          version,
-          at,
-          by: one.created_by?.actor || undefined,
-          record: readChangeRecord(marks, { action: 'write', version, at }),
-          state: one.destroyed ? 'destroyed' : isDeleted ? 'deleted' : 'there',
-        }),
-        deletion: isDeleted
-          ? written(deleted.at, one.deleted_by?.actor || undefined, readChangeRecord(marks, deleted))
-          : undefined,
-      }
-    })
-    .reverse()
-  return versions[0] && { ...versions[0], versions, marks }
+  const stored = Object.entries(metadata?.versions ?? {}).reverse()
+  const parse = ([key, one]: (typeof stored)[number]): Version => {
+    const [version, at] = [Number(key), Date.parse(one.created_time)]
+    const deleted = { action: 'delete', version, at: Date.parse(one.deletion_time) } as const
+    // With `delete_version_after` the time lies ahead. The margin is for a browser whose clock is behind.
+    const isDeleted = deleted.at < Date.now() + 300_000
+    return {
+      ...versionOf({
+        version,
+        at,
+        by: one.created_by?.actor || undefined,
+        record: readChangeRecord(marks, { action: 'write', version, at }),
+        state: one.destroyed ? 'destroyed' : isDeleted ? 'deleted' : 'there',
+      }),
+      deletion: isDeleted
+        ? written(deleted.at, one.deleted_by?.actor || undefined, readChangeRecord(marks, deleted))
+        : undefined,
+    }
+  }
+  let versions: Version[] | undefined
+  return (
+    stored[0] && {
+      ...parse(stored[0]),
+      marks,
+      // The list has thousands of histories, and needs only the newest version of each.
+      get versions() {
+        return (versions ??= stored.map(parse))
+      },
+    }
+  )
 }
 
 export function versionOf({ version, at, by, record, state }: Omit<IndexedVersion, 'isMarked'>): Version {
