@@ -17,7 +17,6 @@ export async function serveSample(projects, ages, { dags = {}, running = {} } = 
   const { applyHub, openHub, serveUi, silent } = await built('index.js')
   const { startTestServer } = await built('testing/index.js')
   const { changeRecord } = await built('hub/change-records.js')
-  const { publishIndexes } = await built('features/publish/index.js')
   const folder = mkdtempSync(join(tmpdir(), 'plenum-page-'))
   const servers = {}
   let daysAgo = 0
@@ -64,7 +63,7 @@ export async function serveSample(projects, ages, { dags = {}, running = {} } = 
   const password = crypto.randomUUID()
   for (const [env, days] of Object.entries(ages)) {
     daysAgo = days
-    await applyHub(open(env), { ...how, afterApply: publishIndexes })
+    await applyHub(open(env), how)
     await post(env, `sys/${users}`, { type: 'userpass' })
     for (const [name, policy] of [
       ['platform', 'operator'],

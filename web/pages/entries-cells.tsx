@@ -1,10 +1,10 @@
 /** The cells of one row of the list. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { entryAddress } from '../address.ts'
-import { editedIn, type Entry, nameOf } from '../model/entry.ts'
+import { editedIn, nameOf } from '../model/entry.ts'
 import type { DagUsage } from '../model/published.ts'
 import { Age } from '../parts/notices.tsx'
-import { attentionTo } from '../vault/inventory.ts'
+import { attentionTo, type Item } from '../vault/inventory.ts'
 import { isRefusal } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
 import { type Column, detailsOf, issuesOf, type Row } from './entries-rows.ts'
@@ -43,7 +43,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           disabled={!onSelect}
           onChange={onSelect}
         />
-        <a data-row href={entryAddress((own ?? items[0])?.env ?? env, entry)} title={entry.id}>
+        <a data-row href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)} title={entry.id}>
           {nameOf(entry)}
         </a>
       </span>
@@ -59,7 +59,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           <span role="cell" class="host" title={host}>
             {host}
           </span>
-          <Usage entry={item?.entry} usage={usage} />
+          <Usage item={item} usage={usage} />
           <span role="cell" class={`rotation ${rotation ? (rotation.tone ?? '') : 'quiet'}`} title={rotation?.detail}>
             {rotation?.text ?? (item?.entry.declared?.rotate && 'unknown')}
           </span>
@@ -80,9 +80,9 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
   )
 }
 
-function Usage({ entry, usage }: { entry: Entry | undefined; usage: DagUsage | undefined }) {
+function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | undefined }) {
   // DAGs do not read service secrets.
-  if (entry === undefined || entry.kind === 'secret') return <span role="cell" class="usage" />
+  if (item === undefined || item.entry.kind === 'secret') return <span role="cell" class="usage" />
   const { dags = [], possible = [], files = [], dagCount = 0, possibleCount = 0 } = usage ?? {}
   const names = [...dags, ...possible.map((dag) => `${dag} (possibly)`), ...files]
   const count =
@@ -90,7 +90,7 @@ function Usage({ entry, usage }: { entry: Entry | undefined; usage: DagUsage | u
       ? `up to ${plural(possibleCount, 'DAG')}`
       : dagCount === 0 && files.length > 0
         ? plural(files.length, 'file')
-        : plural(dagCount, 'DAG').replace(' ', names.length > dags.length ? '+ ' : ' ')
+        : plural(dagCount, 'DAG').replace(' ', names.length > dags.length || item.indexed?.unreadFiles ? '+ ' : ' ')
   return (
     <span role="cell" class={names.length > 0 ? 'usage' : 'usage quiet'} title={abridged(names, 20) || undefined}>
       {usage ? count : 'unknown'} <small>{names.slice(0, 5).join(', ')}</small>

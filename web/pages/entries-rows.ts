@@ -93,11 +93,11 @@ export function search(rows: readonly Row[], query: string): readonly Row[] {
 }
 
 /** The worst first. */
-export function issuesOf({ items }: Row): Pick<Attention, 'tone' | 'text'>[] {
+export function issuesOf({ items }: Row): (Pick<Attention, 'tone' | 'text'> & { readonly env: string })[] {
   const issues = items.flatMap((item) => {
     const { tone, detail } = (isKnown(item) && nextRotation(item.indexed?.row, item.history, Date.now())) || {}
     const rotation = tone === 'warn' || tone === 'bad' ? { tone, text: `In ${item.env}: ${detail}` } : []
-    return [attentionTo(item) ?? [], rotation].flat()
+    return [attentionTo(item) ?? [], rotation].flat().map((issue) => ({ ...issue, env: item.env }))
   })
   return issues.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))
 }
