@@ -5,8 +5,6 @@ import type { Loaded } from '../parts/hooks.ts'
 import { attentionTo, type Inventory, isOriginal, type Item } from '../vault/inventory.ts'
 import { DAY } from '../words.ts'
 
-export { attentionTo }
-
 export const OLD_DAYS = 180
 
 export interface Column extends Loaded<Inventory | undefined> {
@@ -44,7 +42,7 @@ function isShown(item: Item): boolean {
   return isOriginal(item) && (item.entry.declared ?? item.history ?? item.lacks) !== undefined
 }
 
-function isKnown({ lacks }: Item): boolean {
+export function isKnown({ lacks }: Item): boolean {
   return lacks !== 'history' && lacks !== 'right'
 }
 
