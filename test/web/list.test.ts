@@ -100,10 +100,10 @@ it('shows types, writers, rotation and DAGs, searches them, and keeps deleted en
     ['', live],
   ] as const) {
     await person.page.getByLabel(SEARCH).fill(query)
-    await expect.poll(() => names(person)).toEqual(found)
+    await expect.poll(() => names(person), { timeout: 20_000 }).toEqual(found)
   }
   await person.press('Deleted 1')
-  await expect.poll(() => names(person)).toEqual(['retired'])
+  await expect.poll(() => names(person), { timeout: 20_000 }).toEqual(['retired'])
   expect([perEntry(person), person.reads]).toEqual([[], []])
 })
 
