@@ -130,7 +130,7 @@ export async function realVault(programs = ['bao', 'vault']) {
   if (binary === undefined) return undefined
   const version = spawnSync(binary, ['version'], { encoding: 'utf8' })
     .stdout.trim()
-    .split(/[\s(]+/)
+    .split(/[\s(,]+/)
     .slice(0, 2)
     .join(' ')
   const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-raft-'))

@@ -181,10 +181,10 @@ it('copies to another environment with exact numbers, compares, and goes on when
   await person.page.getByText('is sealed').waitFor({ state: 'detached' })
 })
 
-it('asks only for the rows in view where the server has no detailed list, and for all to filter', async () => {
+it('asks only for the rows in view without an index or a detailed list, and for all to filter', async () => {
   await call(dev, 'secret/data/airflow/variables/v249', { data: { '<img src=x>': CANARY } })
   const person = await at('dev/look-up')
-  await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404 }))
+  await person.page.route(/\/detailed-metadata\/|\/index\b/, (route) => route.fulfill({ status: 404 }))
   await person.press('Entries')
   await person.page.locator('.age').first().waitFor()
   expect(person.requests.filter((one) => one.includes('/v2'))).toEqual([])
