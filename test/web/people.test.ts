@@ -257,7 +257,7 @@ describe('on a shared Vault', () => {
 
     const admin = await visit(`${ui.address}/ui/dev/people`, { token: hub.target.token })
     await add(admin)
-    await admin.press('Add group', 'Close')
+    await admin.press('Give access', 'Close')
     await admin.inspects("<i>desk's</i> SSO groupreview trading")
     await admin.press("Remove <i>desk's</i>", 'Review', 'Remove', 'Close')
     expect((await listPeople(hub.open(), AGREEING)).holders.filter(({ kind }) => kind === 'group')).toEqual([])

@@ -28,7 +28,7 @@ type Stage =
   | { readonly name: 'review'; readonly plan: PeoplePlan; readonly failedAt?: number }
   | { readonly name: 'done'; readonly outcome: PersonOutcome; readonly warnings: readonly Warning[] }
 
-const CONFIRM = { invite: 'Create invite', 'add-group': 'Add group', change: 'Change roles', link: 'Create link' }
+const CONFIRM = { invite: 'Create invite', 'add-group': 'Give access', change: 'Change roles', link: 'Create link' }
 
 export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeProps) {
   const { action, holder } = task
