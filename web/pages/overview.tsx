@@ -2,12 +2,12 @@
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
-import { addressOf } from '../address.ts'
 import { recentChanges } from '../model/changes.ts'
 import { Button } from '../parts/controls.tsx'
 import { useAction, useLoad, useRedraw, useTitle } from '../parts/hooks.ts'
 import { Ignored } from '../parts/ignored.tsx'
 import { Pending, Trouble } from '../parts/notices.tsx'
+import { SignInLink } from '../parts/sign-in-link.tsx'
 import { complete, type Inventory, isUnconfirmed, type Item, readInventory } from '../vault/inventory.ts'
 import { AT_ONCE } from '../vault/kv.ts'
 import { sessions } from '../vault/session.ts'
@@ -91,8 +91,7 @@ export function Overview() {
               {all.map(({ env, value, error }) =>
                 !sessions.has(env) ? (
                   <li key={env}>
-                    {env}: you are not signed in.{' '}
-                    <a href={addressOf('sign-in', { env, to: '/ui/overview' })}>Sign in to {env}</a>
+                    {env}: you are not signed in. <SignInLink env={env} />
                   </li>
                 ) : value ? (
                   <Unchecked

@@ -4,7 +4,6 @@
  * Invariant: other commands work as if nothing ran. The server is unlisted, so `down` does not signal this process and no
  * Airflow gets its address. It stops as soon as it is idle and another command waits for its turn.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { StoreError } from '../../server/storage/errors.ts'
@@ -67,8 +66,8 @@ export class BorrowedStore {
     const started = new Promise<Unlisted>((resolve) => (announce = resolve))
     const served = this.#whileStopped(async (server) => {
       announce(server)
-      while (!this.#shouldEnd(loan)) await sleep(POLL_MS)
-      loan.isEnding = true
+      // Decided and marked in one step, so that no user joins in between.
+      await waitUntil({ waitMs: Infinity, intervalMs: POLL_MS }, () => (loan.isEnding = this.#shouldEnd(loan)))
     }).finally(() => (this.#loan = undefined))
     const server = Promise.race([started, served.then(() => undefined)])
     // A failure to start reaches the users through `server`. A failure to stop has no user left.
@@ -106,7 +105,7 @@ export class BorrowedStore {
         const isLocked = error instanceof StoreError && error.code === 'store-locked'
         if (!(isLocked || error === signal.reason) || this.#closing.signal.aborted) throw error
         if (Date.now() > deadline) throw isLocked ? error : new StoreError('store-locked', BUSY)
-        await sleep(POLL_MS)
+        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
       }
     }
   }
