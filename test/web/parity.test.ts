@@ -163,17 +163,21 @@ describe('in a local web UI, with teams apart', () => {
     await expectSameOutput('list *_', 'show *_uri', 'show trading/*_stripe', 'why *_json', 'remove *_limit --dry-run')
     expect(await hub.plan()).toMatchObject({ changes: [], drifted: [], unmanaged: [], missing: [] })
     expect(person.reads).toEqual([])
+  })
 
-    await person.press('web_uri', 'Delete')
+  it('removes the declaration with the entry, and puts it back', async () => {
+    await add('connection gone', URI)
+    const person = await visit(`${address}/ui/dev/connections/gone`, { token: await tokenWith('operator') })
+    await person.press('Delete')
     await person.sees(/Also removes it from .*plenum\.yaml/)
     await person.press('Delete version 1')
     await person.sees('Version 1 is deleted')
-    expect(declared('connections')).not.toHaveProperty('web_uri')
-    await person.page.goto(`${address}/ui/dev/look-up/connection/web_uri?project=trading`)
+    expect(declared('connections')).not.toHaveProperty('gone')
+    await person.page.goto(`${address}/ui/dev/look-up/connection/gone?project=trading`)
     await person.inspects('Version 1 was deleted')
     await person.press('Undelete', 'Undelete version 1')
     await person.sees('Airflow gets')
-    expect(declared('connections').web_uri).toEqual(external)
+    expect(declared('connections').gone).toEqual({ external: true })
   })
 
   it('refuses and warns as add does', async () => {
