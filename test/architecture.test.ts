@@ -113,7 +113,7 @@ const TABLE = parseTable({
   'features/lifecycle': 'features/publish',
   'features/lifecycle/cli': 'features/rotate',
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
-  'features/monitor/model': 'core/audit-log core/runtime core/verify hub node:crypto yaml',
+  'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
   'features/promote': 'features/publish',
   'features/publish': 'features/doctor features/monitor features/rotate features/uses',
   'features/revoke': 'features/people features/rotate',

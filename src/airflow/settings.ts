@@ -18,6 +18,7 @@
  * providers, and `use_team_secrets_path`, which only those providers get that know it. The namespace has to be among the
  * keywords, because hvac does not read VAULT_NAMESPACE.
  */
+import { shellQuote } from '../base/text/shell-quote.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isAtLeast, parseVersion, takesPathLists, versionWarnings } from './versions.ts'
 import { isLoopbackHost } from '../base/text/loopback.ts'
@@ -285,10 +286,7 @@ function oneOrList(paths: string | readonly string[]): Json {
   return more.length === 0 ? first : paths
 }
 
-/** Quotes text so that a POSIX shell and Python's `shlex` read it as exactly this one word. */
-export function shellQuote(text: string): string {
-  return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`
-}
+export { shellQuote }
 
 function checkOptions(options: BackendOptions): void {
   parseVersion(options.airflowVersion, 'airflow')

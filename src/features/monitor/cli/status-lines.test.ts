@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { callsOfHub } from '../../../core/runtime/same-hub.ts'
+import { callsOfHub } from '../../../base/text/same-hub.ts'
 import { PLAIN } from '../../../terminal/screen.ts'
 import { ALERTS } from '../model/alerts.ts'
 import { alertFindings, notChecked, problem, section, SECTIONS } from '../model/status.ts'

@@ -4,7 +4,7 @@
  * Invariant: a section is `ok` only if all of it was checked.
  */
 import { plural } from '../../../base/text/plural.ts'
-import { callsOfHub } from '../../../core/runtime/same-hub.ts'
+import { callsOfHub } from '../../../base/text/same-hub.ts'
 import type { StatusFinding, StatusSection } from '../../../hub/status-format.ts'
 import type { Firing } from './alerts.ts'
 
