@@ -155,6 +155,7 @@ it('loads again when the tab regains focus after a while', async () => {
   await hub.write('variables/late', { value: CANARY })
   await person.page.evaluate(`Date.now = () => ${Date.now() + 120_000}; dispatchEvent(new Event('focus'))`)
   await person.sees(/^late$/)
+  expect(person.reads).toEqual([])
 })
 
 it("takes from a project's index only valid rows about its own entries, and survives a damaged one", async () => {
@@ -244,6 +245,7 @@ it('opens a large hub from its index, and says so, while the folders are still b
   const person = await as('review', { listsAfter: new Promise((resolve) => (release = resolve)) })
   await person.sees('Versions as of 2 h ago')
   await person.sees('Issues 0+')
+  expect(perEntry(person)).toEqual([])
   release()
   await person.sees('Issues 1001')
 })
