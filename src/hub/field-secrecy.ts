@@ -39,7 +39,7 @@ export function mustDiffer(subject: FieldOfEntry, value: Sensitive<Json>): boole
   return source === 'generate' || source === 'prompt' || isSecretValue(subject, value)
 }
 
-export function isSecretValue(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
+function isSecretValue(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   const { kind, type, field } = subject
   const clear = value.reveal()
   if (kind === 'secret') return true

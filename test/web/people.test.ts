@@ -229,6 +229,7 @@ describe('on a shared Vault', () => {
     await person.press('Review')
     await person.inspects(`attaches to their existing login: ${mount}-review-trading`)
     await person.sees('plenum people add newcomer --role review --project trading --valid 24h -e dev')
+    expect(person.requests.filter((one) => one.startsWith('POST') && one.includes('/users/'))).toEqual([])
   })
 
   it('leaves the removal of a cluster administrator to the command', async () => {
@@ -238,6 +239,7 @@ describe('on a shared Vault', () => {
     await admin.press('Remove boss', 'Review')
     await admin.sees('boss is a cluster administrator')
     await admin.sees('plenum people remove boss -e dev')
+    expect(admin.requests.filter((one) => one.startsWith('DELETE'))).toEqual([])
   })
 
   it.skipIf(isEmbeddedRun())('changes a group (no OIDC on the embedded server), or shows the command', async () => {

@@ -1,5 +1,6 @@
 /** What `plenum status` says about one environment. A section that is old or was not checked never looks ok. */
 import { useEffect, useState } from 'preact/hooks'
+import { plural } from '../../src/base/text/plural.ts'
 import type { DatedSection, SectionName, StatusFinding } from '../../src/hub/status-format.ts'
 import { type Around, Button } from '../parts/controls.tsx'
 import { type Loaded, useLoad, useNow } from '../parts/hooks.ts'
@@ -11,7 +12,8 @@ import { agoText, DAY, MINUTE, timeText } from '../words.ts'
 
 /** After this, what was in order no longer counts as checked. */
 const MAX_AGE = DAY
-const MAX_FINDINGS = 3
+/** More than this are folded, so that the lists below the cards stay in view. */
+const MAX_FINDINGS = 2
 
 const TITLES: Readonly<Record<SectionName, string>> = {
   server: 'Server',
@@ -120,15 +122,16 @@ function Section({
 }: DatedSection & { now: number; showsAge: boolean }) {
   // A time in the future says nothing about the age.
   const isOld = now - at > MAX_AGE || at - now > 5 * MINUTE
-  const rest = findings.slice(MAX_FINDINGS)
+  const problems = findings.filter((one) => one.state === 'problem').length
   return (
     <Line name={name} state={isOld && state !== 'problem' ? 'not-checked' : state}>
       {summary && state !== 'problem' && <p class={isOld ? 'quiet' : undefined}>{summary}</p>}
-      {findings.slice(0, MAX_FINDINGS).map(findingOf)}
-      {rest.length > 0 && (
+      {findings.length <= MAX_FINDINGS ? (
+        findings.map(findingOf)
+      ) : (
         <details>
-          <summary>{rest.length} more</summary>
-          {rest.map(findingOf)}
+          <summary>{problems > 0 ? plural(problems, 'problem') : plural(findings.length, 'note')}</summary>
+          {findings.map(findingOf)}
         </details>
       )}
       {(showsAge || isOld) && (

@@ -1,5 +1,5 @@
 /** Applies `hub/field-secrecy.ts` to the entries that commands work with. Pure. */
-import { type FieldOfEntry, isPublishable, isSecretValue, isShowable } from '../../hub/field-secrecy.ts'
+import { type FieldOfEntry, isPublishable, isShowable } from '../../hub/field-secrecy.ts'
 import { textOf } from '../../hub/index.ts'
 import { UNREAD, type Value, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
@@ -20,10 +20,6 @@ export function mayShow(entry: Known, type: string, field: string, value: Value)
 
 export function mayPublish(entry: Known, type: string, field: string, value: Value): boolean {
   return isPublishable(fieldOf(entry, type, field), value)
-}
-
-export function looksSecret(entry: Known, type: string, field: string, value: Value): boolean {
-  return isSecretValue(fieldOf(entry, type, field), value)
 }
 
 function fieldOf({ kind, id, declared }: Known, type: string, field: string): FieldOfEntry {

@@ -122,7 +122,7 @@ async function load() {
   data = await request().catch(() => ({ error: "Airflow's API server is unavailable." }))
   render()
   clearTimeout(timer)
-  timer = setTimeout(load, data.refreshing ? 1000 : REFRESH_MS)
+  timer = setTimeout(() => void load(), data.refreshing ? 1000 : REFRESH_MS)
 }
 
 function followAirflow(airflow) {
@@ -150,6 +150,6 @@ byId('more').addEventListener('click', () => {
   limit += 5 * PAGE_SIZE
   renderRows()
 })
-document.addEventListener('visibilitychange', load)
+document.addEventListener('visibilitychange', () => void load())
 if (window.frameElement !== null) followAirflow(window.frameElement.ownerDocument)
 await load()
