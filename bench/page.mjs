@@ -24,17 +24,16 @@ async function measure() {
     await drawn()
     keys.push(performance.now() - began)
   }
-  return { usable, live, key: Math.max(...keys) }
+  const requests = performance.getEntriesByType('resource').filter(({ name }) => name.includes('/v1/')).length
+  return { usable, live, requests, key: Math.max(...keys) }
 }
 
 async function openList(context, address) {
   const tab = await context.newPage()
-  let requests = 0
-  tab.on('request', (request) => (requests += Number(request.url().includes('/v1/'))))
-  await tab.goto(`${address}/ui/entries`)
+  await tab.goto(`${address}/ui/entries`, { waitUntil: 'commit' })
   const times = await tab.evaluate(measure)
   await tab.close()
-  return { ...times, requests }
+  return times
 }
 
 /** Ten projects, each with a DAG that uses 50 of its connections. */

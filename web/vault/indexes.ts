@@ -4,7 +4,7 @@ import { parseChangeList } from '../../src/core/store/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { MAX_CATALOG_SIZE } from '../../src/hub/catalog-trust.ts'
 import { changeListPath, type IndexedEntry, indexPath, MAX_CHANGES, WHOLE_HUB } from '../../src/hub/entry-index.ts'
-import { type Catalogs, declaredEntries, type Entry, hasOwnFolder } from '../model/entry.ts'
+import { type Catalogs, type Entry, hasOwnFolder } from '../model/entry.ts'
 import { entryAt, type IndexPart, trustIndex } from '../model/index-trust.ts'
 import type { Indexed } from '../model/published.ts'
 import { AT_ONCE, kv } from './kv.ts'
@@ -13,7 +13,7 @@ import { expecting, isRefusal } from './request.ts'
 import { ask, ownRights } from './session.ts'
 import { site } from './site.ts'
 
-export interface ProjectIndex extends Pick<IndexPart, 'at' | 'usesAt' | 'unreadFiles'> {
+export interface ProjectIndex extends Pick<IndexPart, 'at' | 'changesSeen' | 'usesAt' | 'unreadFiles'> {
   /** By path. */
   readonly rows: ReadonlyMap<string, IndexedEntry>
   /** The paths that hold copies of shared entries. */
@@ -34,22 +34,63 @@ export interface Published {
 /** By the project's name in Vault, or `WHOLE_HUB`. */
 export type Indexes = ReadonlyMap<string, Published>
 
-/** Kept for as long as the catalogs that they were checked against. */
-const recent = new WeakMap<Catalogs, Promise<Indexes>>()
+/** Keeps a result for as long as the catalogs that it was checked against. */
+function cached(read: (env: string, catalogs: Catalogs) => Promise<Indexes>): (env: string) => Promise<Indexes> {
+  const recent = new WeakMap<Catalogs, Promise<Indexes>>()
+  return async (env) => {
+    const catalogs = await readCatalogs(env)
+    const known = recent.get(catalogs)
+    if (known !== undefined) return known
+    const reading = read(env, catalogs)
+    recent.set(catalogs, reading)
+    reading.catch(() => recent.delete(catalogs))
+    return reading
+  }
+}
 
-export async function readIndexes(env: string): Promise<Indexes> {
-  const catalogs = await readCatalogs(env)
-  const known = recent.get(catalogs)
-  if (known !== undefined) return known
-  const reading = readAll(env, catalogs)
-  recent.set(catalogs, reading)
-  reading.catch(() => recent.delete(catalogs))
-  return reading
+/** As `readIndexes`, with half the requests: `changed` is empty. */
+export const readBareIndexes = cached(async (env, catalogs) => {
+  const isOwn = ownership(catalogs)
+  const read = async (catalog: Catalog | undefined): Promise<[string, Published]> => {
+    const name = catalog?.vaultName ?? WHOLE_HUB
+    const parts = await readParts(env, name, catalog ?? catalogs[0])
+    const index = typeof parts === 'string' ? parts : joined(parts, (row) => isOwn(catalog, row))
+    return [name, { catalog, index, changed: [], hasOverflowed: false }]
+  }
+  const readUnowned = async () => {
+    const path = kv('data', indexPath(site.hub, WHOLE_HUB))
+    return catalogs[0].teams !== 'apart' && (await ownRights(env, [path]))('read', path) ? [await read(undefined)] : []
+  }
+  const [unowned, owned] = await Promise.all([readUnowned(), mapBounded(catalogs, AT_ONCE, read)])
+  return new Map([...owned, ...unowned])
+})
+
+export const readIndexes = cached(async (env, catalogs) => {
+  const indexes = await readBareIndexes(env)
+  const isOwn = ownership(catalogs)
+  const withChanges = await mapBounded([...indexes], AT_ONCE, async ([name, { catalog, index }]) => {
+    const list = await readRecord(env, changeListPath(site.hub, name))
+    const seen = typeof index === 'string' ? 0 : index.changesSeen
+    // A list that is behind its index was removed and begun again.
+    const newer = parseChangeList(list?.json).filter(({ since }) => since > seen || seen > (list?.version ?? 0))
+    const named = newer.flatMap(({ path }) => entryAt(catalog ?? catalogs[0], path) ?? [])
+    const changed = named.filter((entry) => isOwn(catalog, entry))
+    return [name, { catalog, index, changed, hasOverflowed: newer.length >= MAX_CHANGES }] as const
+  })
+  return new Map(withChanges)
+})
+
+/** Returns whether a project's records may describe an entry. No project stands for the whole hub. */
+function ownership(catalogs: Catalogs) {
+  const owners = new Map<string, string>()
+  for (const { vaultName, entries } of catalogs) for (const { path } of entries) owners.set(path, vaultName)
+  return (catalog: Catalog | undefined, { kind, path }: Pick<Entry, 'kind' | 'path'>): boolean =>
+    (owners.get(path) ?? catalog?.vaultName) === catalog?.vaultName && (catalog !== undefined || kind !== 'secret')
 }
 
 /** Undefined if the entry's project has no usable index. */
 export async function indexedEntry(env: string, entry: Entry): Promise<Indexed | undefined> {
-  return indexedIn(await readIndexes(env), entry)
+  return indexedIn(await readBareIndexes(env), entry)
 }
 
 export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: Entry): Indexed | undefined {
@@ -70,31 +111,6 @@ export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: E
   return Array.from(indexes.values(), lookUp).find((one) => one?.row) ?? own
 }
 
-async function readAll(env: string, catalogs: Catalogs): Promise<Indexes> {
-  const owners = new Map(declaredEntries(catalogs).map(({ path, catalog }) => [path, catalog]))
-  const read = async (catalog: Catalog | undefined): Promise<[string, Published]> => {
-    const name = catalog?.vaultName ?? WHOLE_HUB
-    const folders = catalog ?? catalogs[0]
-    const isOwn = ({ kind, path }: Pick<Entry, 'kind' | 'path'>) =>
-      (owners.get(path) ?? catalog) === catalog && (catalog !== undefined || kind !== 'secret')
-    const [parts, list] = await Promise.all([
-      readParts(env, name, folders),
-      readRecord(env, changeListPath(site.hub, name)),
-    ])
-    const index = typeof parts === 'string' ? parts : joined(parts, isOwn)
-    const seen = typeof parts === 'string' ? 0 : Math.min(...parts.map(({ changesSeen }) => changesSeen))
-    // A list that is behind its index was removed and begun again.
-    const newer = parseChangeList(list?.json).filter(({ since }) => since > seen || seen > (list?.version ?? 0))
-    const changed = newer.flatMap(({ path }) => entryAt(folders, path) ?? []).filter(isOwn)
-    return [name, { catalog, index, changed, hasOverflowed: newer.length >= MAX_CHANGES }]
-  }
-  const readUnowned = async () => {
-    const path = kv('data', indexPath(site.hub, WHOLE_HUB))
-    return catalogs[0].teams !== 'apart' && (await ownRights(env, [path]))('read', path) ? [await read(undefined)] : []
-  }
-  return new Map((await Promise.all([mapBounded(catalogs, AT_ONCE, read), readUnowned()])).flat())
-}
-
 /** While an apply is writing, the parts differ in age. The oldest counts. */
 function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boolean): ProjectIndex {
   const rows = new Map<string, IndexedEntry>()
@@ -102,6 +118,7 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
   const usesAt = Math.min(...parts.map((part) => part.usesAt ?? 0)) || null
   return {
     at: Math.min(...parts.map(({ at }) => at)),
+    changesSeen: Math.min(...parts.map(({ changesSeen }) => changesSeen)),
     usesAt,
     unreadFiles: parts[0]?.unreadFiles,
     rows,

@@ -25,7 +25,7 @@ import {
 import { lossByNames } from '../model/fields.ts'
 import { type Indexed, indexedVersion } from '../model/published.ts'
 import { type Folder, foldersOf, listFolders } from './folders.ts'
-import { indexedIn, type Indexes, readIndexes } from './indexes.ts'
+import { indexedIn, type Indexes, readBareIndexes, readIndexes } from './indexes.ts'
 import { AT_ONCE, historyOf, kv, readHistory, readNames, versionOf } from './kv.ts'
 import { memoryOf } from './memory.ts'
 import { readCatalogs, readIgnored } from './read-catalogs.ts'
@@ -99,19 +99,20 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
   const [catalogs, ignored] = await Promise.all([readCatalogs(env), readIgnored(env)])
   const isLarge =
     preview !== undefined && catalogs.reduce((sum, { entries }) => sum + entries.length, 0) > PREVIEW_ABOVE
-  const [indexes, writable, early] = await Promise.all([
-    readIndexes(env),
+  const [writable, bare, early] = await Promise.all([
     writableOf(env, catalogs),
+    readBareIndexes(env),
     isLarge ? undefined : listFolders(env, catalogs),
   ])
-  const changed = new Set([
-    ...memoryOf(env).written.keys(),
-    ...[...indexes.values()].flatMap((one) => one.changed.map(({ path }) => path)),
-  ])
-  const inventoryOf = (folders: readonly Folder[]): Inventory => ({
+  const changedIn = (indexes: Indexes) =>
+    new Set([
+      ...memoryOf(env).written.keys(),
+      ...[...indexes.values()].flatMap((one) => one.changed.map(({ path }) => path)),
+    ])
+  const inventoryOf = (indexes: Indexes, folders: readonly Folder[]): Inventory => ({
     catalogs,
     writable,
-    items: itemsOf(env, { catalogs, indexes }, folders, changed),
+    items: itemsOf(env, { catalogs, indexes }, folders, changedIn(indexes)),
     isWhole: folders.every(({ listed }) => typeof listed !== 'string'),
     isPreview: folders.some(({ listed }) => listed === 'pending'),
     unlisted: folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : [])),
@@ -119,10 +120,14 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
     indexes,
     readAt,
   })
-  if (isLarge && [...indexes.values()].every(({ catalog, index }) => !catalog || typeof index !== 'string'))
-    preview(inventoryOf(foldersOf(catalogs)))
-  const inventory = inventoryOf(early ?? (await listFolders(env, catalogs)))
-  await mapBounded(dueChecks(inventory.items, changed, catalogs), AT_ONCE, complete)
+  if (isLarge && [...bare.values()].every(({ catalog, index }) => !catalog || typeof index !== 'string')) {
+    preview(inventoryOf(bare, foldersOf(catalogs)))
+    // The requests below would compete with drawing the preview.
+    await new Promise((resolve) => setTimeout(resolve))
+  }
+  const [indexes, folders] = await Promise.all([readIndexes(env), early ?? listFolders(env, catalogs)])
+  const inventory = inventoryOf(indexes, folders)
+  await mapBounded(dueChecks(inventory.items, changedIn(indexes), catalogs), AT_ONCE, complete)
   return inventory
 }
 

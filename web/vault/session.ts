@@ -44,14 +44,20 @@ export async function resumeSessions(): Promise<void> {
   preferred = stored.preferred ?? preferred
   for (const [env, session] of stored.sessions) sessions.set(env, session)
   storeSessions(sessions, preferred)
-  tabs.addEventListener('message', ({ data }: MessageEvent<SessionMessage>) => {
-    if (data === 'who-is-there') {
-      for (const [env, session] of sessions) if (!session.hasEnded) tell([env, session])
-    } else if ((data[1]?.since ?? Infinity) >= (sessions.get(data[0])?.since ?? 0)) keep(...data)
-  })
+  const answered = new Set<string>()
+  const allAnswered = new Promise<void>((resolve) =>
+    tabs.addEventListener('message', ({ data }: MessageEvent<SessionMessage>) => {
+      if (data === 'who-is-there') {
+        for (const [env, session] of sessions) if (!session.hasEnded) tell([env, session])
+        return
+      }
+      if ((data[1]?.since ?? Infinity) >= (sessions.get(data[0])?.since ?? 0)) keep(...data)
+      if (answered.add(data[0]).size === ENVIRONMENTS.length) resolve()
+    }),
+  )
   tell('who-is-there')
   const confirmed = Promise.all(stored.sessions.map((one) => confirmSession(...one)))
-  await Promise.all([pause(WAIT_MS.tabs), Promise.race([confirmed, pause(WAIT_MS.vault)])])
+  await Promise.all([Promise.race([allAnswered, pause(WAIT_MS.tabs)]), Promise.race([confirmed, pause(WAIT_MS.vault)])])
 }
 
 function pause(ms: number): Promise<void> {
