@@ -1,80 +1,44 @@
-/** Makes the pictures of the web page in `docs/pictures`. It needs Chromium. */
-import { join } from 'node:path'
+/** Makes the pictures in `docs/pictures`: what `npm start` and `plenum ui` show for a copy of the example hub. It needs Chromium. */
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { startChromium } from './chromium.mjs'
-import { serveSample } from './sample-page.mjs'
 import { build, root } from './setup.mjs'
 
-const external = { external: true }
-const generated = { generate: {} }
-const service = (type, password = { env: 'SERVICE_PASSWORD' }) => ({
-  conn_type: type,
-  host: `${type}.example.com`,
-  login: 'airflow',
-  password,
-})
-const projects = {
-  analytics: {
-    owner: 'analytics@example.com',
-    connections: { crm: external, mail: service('smtp'), warehouse: service('redshift', generated) },
-    variables: { report_day: 'monday' },
-    secrets: { dashboards: { token: generated } },
-  },
-  trading: {
-    owner: 'trading@example.com',
-    connections: {
-      broker: service('http'),
-      ledger: external,
-      orders_db: external,
-      reports: service('sftp', generated),
-    },
-    variables: { signing_key: generated, symbols: 'AAPL,MSFT' },
-  },
-}
-
 build()
-const sample = await serveSample(projects, { dev: 12, staging: 41, prod: 86 })
-const orders = {
-  ...service('postgres', 'only-an-example'),
-  description: 'Read replica',
-  port: 5432,
-  schema: 'orders',
-  extra: { sslmode: 'verify-full' },
-}
-for (const env of ['dev', 'staging', 'prod']) {
-  await sample.write(
-    env,
-    'connections/orders_db',
-    { ...orders, host: env, ...(env === 'dev' ? { password: 'another' } : {}) },
-    190,
-    { name: 'platform', via: 'add connection' },
-  )
-  await sample.write(
-    env,
-    'connections/ledger',
-    { conn_type: 'mysql', [env === 'staging' ? 'username' : 'login']: 'airflow' },
-    5,
-  )
-  if (env !== 'prod') await sample.write(env, 'connections/crm', { conn_type: 'salesforce' }, 2)
-}
-await sample.write('prod', 'connections/orders_db', { ...orders, password: 'older' }, 64, {
-  via: 'set',
-  fields: ['host', 'password'],
+const home = mkdtempSync(join(tmpdir(), 'plenum-pictures-'))
+const cwd = join(home, 'hub')
+cpSync(join(root, 'examples/hub'), cwd, {
+  recursive: true,
+  filter: (path) => !/^\.(?:plenum|env)$/.test(basename(path)),
 })
-await sample.write('prod', 'connections/orders_db', orders, 0.13, { fields: ['password'] })
+const options = { cwd, env: { PATH: process.env.PATH, HOME: home }, stdio: ['ignore', 'pipe', 'inherit'] }
+const plenum = join(root, 'bin/plenum.js')
 
+execFileSync(process.execPath, [plenum, 'up', '--detach', '--quiet'], options)
+const ui = spawn(process.execPath, [plenum, 'ui', '--port', '0', '--print-link'], options)
 const browser = await startChromium()
-const context = await browser.newContext({ viewport: { width: 1280, height: 600 } })
-await sample.signIn(context)
-const tab = await context.newPage()
-await tab.goto(`${sample.address}/ui/entries`, { waitUntil: 'networkidle' })
-await tab.screenshot({ path: join(root, 'docs/pictures/entries.png') })
-await tab.setViewportSize({ width: 1280, height: 720 })
-await tab.goto(`${sample.address}/ui/prod/connections/orders_db`)
-await tab.getByText('Show settings').click()
-await tab.getByLabel('Database', { exact: true }).waitFor()
-await tab.getByLabel('Host', { exact: true }).fill('replica.example.com')
-await tab.getByText('Compare values').click()
-await tab.getByText('different host').nth(1).waitFor()
-await tab.screenshot({ path: join(root, 'docs/pictures/entry.png') })
-await browser.close()
-await sample.close()
+try {
+  const [link] = await once(createInterface(ui.stdout), 'line')
+  const tab = await browser.newPage()
+  await tab.goto(link)
+  await tab.getByRole('button', { name: 'Sign out' }).waitFor()
+  for (const [name, path, height] of [
+    ['entries', 'entries', 760],
+    ['entry', 'dev/connections/project_analytics_warehouse', 760],
+    ['overview', 'overview', 640],
+  ]) {
+    await tab.setViewportSize({ width: 1280, height })
+    await tab.goto(new URL(`/ui/${path}`, link).href, { waitUntil: 'networkidle' })
+    await tab.screenshot({ path: join(root, `docs/pictures/${name}.png`) })
+  }
+} finally {
+  await browser.close()
+  ui.kill()
+  await once(ui, 'exit')
+  execFileSync(process.execPath, [plenum, 'down', '--quiet'], options)
+  rmSync(home, { recursive: true })
+}

@@ -1,5 +1,6 @@
 /** The table of the list. All lines have one height, so only those near the view are in the document. */
 import { useMemo, useRef } from 'preact/hooks'
+import { nameOf } from '../model/entry.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
 import { Pending, Tag } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
@@ -37,6 +38,12 @@ export function EntriesTable(props: TableProps) {
       ),
     [rows],
   )
+  // It never shrinks, so that the columns stay in place during a search.
+  const longest = useRef(0)
+  longest.current = useMemo(
+    () => rows.reduce((most, { entry }) => Math.max(most, nameOf(entry).length), longest.current),
+    [rows],
+  )
   const [, redraw] = useRedraw()
   for (const type of ['scroll', 'resize', 'focusin']) useWindowEvent(type, redraw)
   useRestoredPosition(redraw)
@@ -60,7 +67,7 @@ export function EntriesTable(props: TableProps) {
         role="table"
         aria-label="Entries"
         aria-rowcount={lines.length + 1}
-        style={{ '--columns': columns.length }}
+        style={{ '--columns': columns.length, '--longest': longest.current }}
       >
         <div role="row" class="head" aria-rowindex={1} data-details={columns.length > 1 ? `In ${env}` : undefined}>
           <span role="columnheader" class="name">
