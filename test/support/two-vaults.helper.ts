@@ -165,9 +165,9 @@ environments:
   }
 
   /** Works in prod with a token that has only this policy of the hub. */
-  async as<T>(policy: string, job: () => Promise<T>): Promise<T> {
+  async as<T>(policy: string, job: () => Promise<T>, displayName?: string): Promise<T> {
     const made = await prod.request('POST', 'auth/token/create', {
-      body: { policies: [`plenum-${this.name}-${policy}`] },
+      body: { policies: [`plenum-${this.name}-${policy}`], ...(displayName && { display_name: displayName }) },
     })
     vi.stubEnv('PROD_TOKEN', String(field(made, 'auth', 'client_token')))
     try {

@@ -128,7 +128,8 @@ it('shows the published status with its age where hub.json was saved for another
 })
 
 it('is the first screen when entries have issues or are missing, and leads to the fix', async () => {
-  await hub.as('edit', () => hub.set('prod', 'partner', 'login', 'other'))
+  // Its own name keeps this change out of the line of the applies.
+  await hub.as('edit', () => hub.set('prod', 'partner', 'login', 'other'), 'editor')
   await hub.post('dev', 'data', 'variables/only_here', { data: { value: `${CANARY}-here` } })
   await hub.post('prod', 'delete', 'variables/legacy', { versions: [1] })
   // In both, because the first screen waits only briefly for the slower environment.
@@ -144,7 +145,9 @@ it('is the first screen when entries have issues or are missing, and leads to th
   await expect
     .poll(textOf(person, 'Missing entries'))
     .toMatch(/Declared, but deleted in prod.*only_here.*Not declared, and missing in prod/s)
-  expect(await textOf(person, 'Recent changes')()).toMatch(/partner changed: login\s+(?:just now|\d+ min ago) · token/)
+  expect(await textOf(person, 'Recent changes')()).toMatch(
+    /partner changed: login\s+(?:just now|\d+ min ago) · token-editor/,
+  )
   await person.press('Add only_here in prod')
   expect(person.page.url()).toBe(`${address}/ui/prod/variables/only_here`)
   expect(person.reads).toEqual([])

@@ -229,7 +229,7 @@ describe('on a shared Vault', () => {
     await person.press('Review')
     await person.inspects(`attaches to their existing login: ${mount}-review-trading`)
     await person.sees('plenum people add newcomer --role review --project trading --valid 24h -e dev')
-    expect(person.requests.filter((one) => one.startsWith('POST') && one.includes('/users/'))).toEqual([])
+    expect(person.requests.filter((one) => one.startsWith('POST /v1/auth/'))).toEqual([])
   })
 
   it('leaves the removal of a cluster administrator to the command', async () => {
