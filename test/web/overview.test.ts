@@ -69,7 +69,7 @@ async function landing(person: Visitor, query = ''): Promise<string> {
 
 it('opens the list while all is well, and says what it has not checked', async () => {
   const person = await inBoth({ dev: 'read', prod: 'read' })
-  await person.inspects('No problems found in what was checked')
+  await person.inspects('No problems found')
   expect(await marksOf(person, 'prod')()).toEqual(['OK', 'OK', 'OK', ...Array(4).fill('Not checked')])
   expect(await textOf(person, 'Not checked')()).toContain('Whether connections work')
   // One line for each apply, and one for each entry that was written by itself.
@@ -125,6 +125,38 @@ it('shows the published status with its age where hub.json was saved for another
   await person.sees('plenum status -e prod')
   await person.sees('Needs a role on the whole hub')
   expect(person.requests.join()).not.toContain('/local/')
+})
+
+it('checks live on Refresh, and keeps what it found after a reload', async () => {
+  const person = await inBoth({ dev: 'read', prod: 'read' })
+  await person.page.route('**/ui/hub.json', async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: undefined } }),
+  )
+  // As on HashiCorp Vault, versions then come from the index.
+  await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404, json: {} }))
+  await person.sees('No problems found')
+  await person.page.reload()
+  await person.sees(/No problems found as of/)
+  expect(await person.page.locator('h1 .good').count()).toBe(0)
+  await person.press('Refresh')
+  await person.page.locator('h1 .good').waitFor()
+
+  await hub.post('prod', 'delete', 'variables/legacy', { versions: [1] })
+  await person.press('Refresh')
+  await person.sees('Declared, but deleted in prod')
+  await person.page.reload()
+  await person.inspects('Needs attention in prod')
+  expect(await textOf(person, 'Issues')()).toContain('1 declared entry is missing')
+  await hub.post('prod', 'undelete', 'variables/legacy', { versions: [1] })
+  await person.page.reload()
+  await person.sees(/No problems found as of/)
+  expect(await person.page.evaluate(`sessionStorage.getItem('plenum-outdated')`)).toBeNull()
+
+  await person.page.route('**/env/*/v1/**', (route) => route.fulfill({ status: 502, json: {} }))
+  await person.press('Refresh')
+  await person.inspects('No entry was checked.')
+  await expect.poll(() => person.page.getByRole('alert').count()).toBe(2)
+  expect(await person.page.content()).not.toContain('None found')
 })
 
 it('is the first screen when entries have issues or are missing, and leads to the fix', async () => {

@@ -199,6 +199,7 @@ export class Visitor {
   async #strayInStorage(): Promise<string[]> {
     const items = await this.page.evaluate<[string, string][]>('Object.entries(sessionStorage)')
     return items.flatMap(([key, text]) => {
+      if (key === 'plenum-outdated' && !text.includes(CANARY)) return []
       if (key !== 'plenum-sessions' || text.includes(CANARY)) return `${key}: ${text}`
       return [...text.matchAll(/"([^"]+)":/g)].flatMap(([, name = '']) => (SESSION_FIELD.test(name) ? [] : name))
     })

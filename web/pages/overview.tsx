@@ -1,31 +1,37 @@
 /** The overview: what needs attention in the environments that the person is signed in to, and what was not checked. */
-import { useEffect, useMemo, useState } from 'preact/hooks'
-import { mapBounded } from '../../src/base/concurrency/index.ts'
+import { useMemo, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import { recentChanges } from '../model/changes.ts'
 import { Button } from '../parts/controls.tsx'
-import { useAction, useLoad, useRedraw, useTitle } from '../parts/hooks.ts'
+import { useLoad, useNow, useRedraw, useTitle } from '../parts/hooks.ts'
 import { Ignored } from '../parts/ignored.tsx'
-import { Pending, Trouble } from '../parts/notices.tsx'
+import { Notice, Pending } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
-import { complete, type Inventory, isUnconfirmed, type Item, readInventory } from '../vault/inventory.ts'
-import { AT_ONCE } from '../vault/kv.ts'
+import { type Inventory, isIncomplete, type Item, readInventory } from '../vault/inventory.ts'
+import { forgetCatalogs } from '../vault/read-catalogs.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { hasProblems } from '../vault/status.ts'
-import { agoText, listText } from '../words.ts'
+import { agoText, listText, MINUTE, messageOf } from '../words.ts'
+import { useRefresh } from './entries-loading.ts'
 import { rowsOf } from './entries-rows.ts'
 import { Compare } from './overview-compare.tsx'
-import { findGaps, findIssues, troubledBy } from './overview-findings.ts'
+import { findGaps, findIssues, isRequired, troubledBy } from './overview-findings.ts'
 import { changeLine, gapLine, issueLine, Lines, Panel } from './overview-lists.tsx'
 import { StatusCard, useStatus } from './overview-status.tsx'
 
 const entryCount = ({ length }: readonly unknown[]) => plural(length, 'entry', 'entries')
+const oldestOf = (items: readonly Item[]) => items.reduce((low, { asOf = 0 }) => Math.min(low, asOf), Infinity)
 
 export function Overview() {
   useTitle('Overview')
-  const [round, refresh] = useRedraw()
-  const [learnt, onLearnt] = useRedraw()
+  const now = useNow(MINUTE)
+  const [round, nextRound] = useRedraw()
+  const [refreshedAt, setRefreshedAt] = useState<number>()
+  const live = useRefresh(() => {
+    for (const env of ENVIRONMENTS) forgetCatalogs(env)
+    nextRound()
+  })
   // Each environment loads by itself, so that a slow one does not hold up the others.
   const all = ENVIRONMENTS.map((env) => {
     const load = async () => (sessions.has(env) ? readInventory(env) : undefined)
@@ -33,20 +39,35 @@ export function Overview() {
     return { env, value: error === undefined ? value : undefined, error, status: useStatus(env, round) }
   })
   const columns = all.filter(({ env }) => sessions.has(env))
-  const { rows, issues, gaps, changes } = useMemo(() => {
-    const found = rowsOf(columns)
-    const items = found.flatMap((row) => row.items)
-    return { rows: found, issues: findIssues(found), gaps: findGaps(found, columns), changes: recentChanges(items) }
-  }, [learnt, ...all.map(({ value }) => value)])
+  const { rows, issues, gaps, changes } = useMemo(
+    () => {
+      const found = rowsOf(columns)
+      const items = found.flatMap((row) => row.items)
+      return { rows: found, issues: findIssues(found), gaps: findGaps(found, columns), changes: recentChanges(items) }
+    },
+    all.map(({ value }) => value),
+  )
 
   const troubled = troubledBy(issues, gaps)
   const needing = columns.flatMap(({ env, status }) => (troubled.has(env) || hasProblems(status.value) ? env : []))
   const failed = columns.flatMap(({ env, error, status }) => ((error ?? status.error) === undefined ? [] : env))
   const isLoading = columns.some(({ value, error }) => (value ?? error) === undefined)
-  const isChecking = isLoading || columns.some(({ status }) => (status.value ?? status.error) === undefined)
+  const isRefreshing = columns.some(({ value }) => value !== undefined && value.readAt < (refreshedAt ?? 0))
+  const isChecking =
+    isLoading ||
+    isRefreshing ||
+    columns.some(({ status }) => status.isBusy || (status.value ?? status.error) === undefined)
+  const refresh = () => {
+    if (isRefreshing) return
+    setRefreshedAt(Date.now())
+    live.refresh(rows)
+  }
   const items = rows.flatMap((row) => row.items)
+  const unconfirmed = items.filter((item) => isIncomplete(item) || (item.asOf ?? Infinity) < (refreshedAt ?? Infinity))
   const isPartial =
-    columns.some(({ value }) => value?.isWhole !== true) || items.some((item) => item.lacks ?? item.asOf)
+    columns.some(({ value }) => value?.isWhole !== true) || unconfirmed.length > 0 || items.some((item) => item.lacks)
+  const isUnread = columns.every(({ error }) => error !== undefined)
+  const missing = gaps.filter((ofEntry) => ofEntry.some(isRequired))
   const none = (text: string) =>
     isLoading ? <Pending of={{}} /> : <p class="quiet">{isPartial ? 'None found in what was checked.' : text}</p>
   const [tone, heading] =
@@ -56,7 +77,13 @@ export function Overview() {
         ? ['warn', `Could not check ${listText(failed)}`]
         : isChecking
           ? ['quiet', 'Checking…']
-          : ['good', 'No problems found in what was checked']
+          : unconfirmed.some(isIncomplete)
+            ? ['quiet', `No problems found, ${entryCount(unconfirmed.filter(isIncomplete))} not checked`]
+            : unconfirmed.length > 0
+              ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
+              : ['good', 'No problems found in what was checked']
+  // The banner above the cards has the reason.
+  const cards = columns.filter(({ error, status }) => error === undefined || status.value !== undefined)
   return (
     <div class="overview">
       <div class="tools">
@@ -65,57 +92,78 @@ export function Overview() {
           {heading}
         </h1>
         <div class="actions">
-          <Button onClick={refresh}>Refresh</Button>
+          {live.progress && (
+            <small role="status">
+              Checked {live.progress.done} of {live.progress.total}
+            </small>
+          )}
+          <Button isBusy={isRefreshing} onClick={refresh}>
+            Refresh
+          </Button>
         </div>
       </div>
       {columns.map(({ env, value, error }) =>
         error === undefined ? value && <Ignored key={env} env={env} /> : <Pending key={env} of={{ error }} />,
       )}
+      {live.error !== undefined && failed.length === 0 && (
+        <Notice tone="warn">The last refresh did not finish. {messageOf(live.error)}</Notice>
+      )}
       <h2 class="unseen">Status</h2>
       <div class="cards">
-        {columns.map(({ env, status }) => (
+        {cards.map(({ env, status }) => (
           <StatusCard key={env} env={env} status={status} />
         ))}
       </div>
-      <div class="halves">
-        <div>
-          <Panel title="Issues" count={issues.length}>
-            {issues.length === 0 ? none('No entry has an issue.') : <Lines of={issues} line={issueLine} />}
-          </Panel>
-          <Panel title="Missing entries" count={gaps.length}>
-            {gaps.length === 0 ? none('No entry is missing.') : <Lines of={gaps} line={gapLine} />}
-          </Panel>
-          {ENVIRONMENTS.length > 1 && <Compare rows={rows} columns={all} />}
-          <Panel title="Not checked">
-            <ul class="unchecked">
-              {all.map(({ env, value, error }) =>
-                !sessions.has(env) ? (
-                  <li key={env}>
-                    {env}: you are not signed in. <SignInLink env={env} />
-                  </li>
-                ) : value ? (
-                  <Unchecked
-                    key={env}
-                    env={env}
-                    inventory={value}
-                    items={items.filter((one) => one.env === env)}
-                    onLearnt={onLearnt}
-                  />
-                ) : (
-                  error !== undefined && <li key={env}>{env}: its entries could not be listed.</li>
-                ),
+      {isUnread ? (
+        <p class="quiet">No entry was checked.</p>
+      ) : (
+        <div class="halves">
+          <div>
+            <Panel title="Issues" count={issues.length}>
+              <Lines of={issues} line={issueLine} />
+              {missing.length > 0 ? (
+                <p class="quiet">
+                  {plural(missing.length, 'declared entry is', 'declared entries are')} missing: see below.
+                </p>
+              ) : (
+                issues.length === 0 && none('No entry has an issue.')
               )}
-              <li>
-                Whether connections work, and whether Airflow can read them. <code>plenum test --all</code> and{' '}
-                <code>plenum verify</code> check that.
-              </li>
-            </ul>
+            </Panel>
+            <Panel title="Missing entries" count={gaps.length}>
+              {gaps.length === 0 ? none('No entry is missing.') : <Lines of={gaps} line={gapLine} />}
+            </Panel>
+            {ENVIRONMENTS.length > 1 && <Compare rows={rows} columns={all} />}
+            <Panel title="Not checked">
+              <ul class="unchecked">
+                {all.map(({ env, value, error }) =>
+                  !sessions.has(env) ? (
+                    <li key={env}>
+                      {env}: you are not signed in. <SignInLink env={env} />
+                    </li>
+                  ) : value ? (
+                    <Unchecked
+                      key={env}
+                      env={env}
+                      inventory={value}
+                      items={items.filter((one) => one.env === env)}
+                      unconfirmed={unconfirmed.filter((one) => one.env === env)}
+                    />
+                  ) : (
+                    error !== undefined && <li key={env}>{env}: its entries could not be listed.</li>
+                  ),
+                )}
+                <li>
+                  Whether connections work, and whether Airflow can read them. <code>plenum test --all</code> and{' '}
+                  <code>plenum verify</code> check that.
+                </li>
+              </ul>
+            </Panel>
+          </div>
+          <Panel title="Recent changes">
+            {changes.length === 0 ? none('Nothing has been written yet.') : <Lines of={changes} line={changeLine} />}
           </Panel>
         </div>
-        <Panel title="Recent changes">
-          {changes.length === 0 ? none('Nothing has been written yet.') : <Lines of={changes} line={changeLine} />}
-        </Panel>
-      </div>
+      )}
     </div>
   )
 }
@@ -124,18 +172,12 @@ interface UncheckedProps {
   readonly env: string
   readonly inventory: Inventory
   readonly items: readonly Item[]
-  readonly onLearnt: () => void
+  readonly unconfirmed: readonly Item[]
 }
 
-function Unchecked({ env, inventory, items, onLearnt }: UncheckedProps) {
-  const { isBusy, error, run } = useAction()
-  const [leaving] = useState(() => new AbortController())
-  useEffect(() => () => leaving.abort(), [])
+function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
   const denied = items.filter(({ lacks }) => lacks === 'right')
-  const unconfirmed = items.filter(isUnconfirmed)
-  const oldest = unconfirmed.reduce((low, { asOf = 0 }) => Math.min(low, asOf), Infinity)
-  const check = () =>
-    mapBounded(unconfirmed, AT_ONCE, async (item) => leaving.signal.aborted || complete(item)).finally(onLearnt)
+  const oldest = oldestOf(unconfirmed)
   return (
     <>
       {unconfirmed.length > 0 && (
@@ -144,10 +186,7 @@ function Unchecked({ env, inventory, items, onLearnt }: UncheckedProps) {
           {oldest > 0
             ? `, last seen ${agoText(Date.now() - oldest)}. Later changes outside Plenum are not shown.`
             : '.'}{' '}
-          <Button look="link" isBusy={isBusy} onClick={() => run(check)}>
-            {isBusy ? 'Checking…' : `Check ${env} now`}
-          </Button>
-          <Trouble error={error} />
+          Refresh checks them now.
         </li>
       )}
       {denied.length > 0 && (

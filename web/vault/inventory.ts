@@ -28,6 +28,7 @@ import { type Folder, foldersOf, listFolders } from './folders.ts'
 import { indexedIn, type Indexes, readBareIndexes, readIndexes } from './indexes.ts'
 import { AT_ONCE, historyOf, kv, readHistory, readNames, versionOf } from './kv.ts'
 import { memoryOf } from './memory.ts'
+import { outdatedPaths, setOutdated } from './outdated-rows.ts'
 import { readCatalogs, readIgnored } from './read-catalogs.ts'
 import { expecting, isRefusal } from './request.ts'
 import { ownRights } from './session.ts'
@@ -107,6 +108,7 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
   const changedIn = (indexes: Indexes) =>
     new Set([
       ...memoryOf(env).written.keys(),
+      ...outdatedPaths(env),
       ...[...indexes.values()].flatMap((one) => one.changed.map(({ path }) => path)),
     ])
   const inventoryOf = (indexes: Indexes, folders: readonly Folder[]): Inventory => ({
@@ -211,6 +213,14 @@ function recall(item: Item, changed: ReadonlySet<string>, isListed: boolean): vo
   if (known === undefined || (isListed && known.history === undefined)) return
   learn(item, known.history)
   item.asOf = known.at
+  if (known === earlier) compareWithIndex(item)
+}
+
+/** For an item whose history was requested after the index was published. */
+function compareWithIndex({ env, entry, history, indexed }: Item): void {
+  const published = indexed?.row && indexedHistory(indexed)
+  const isSame = (['number', 'at', 'state'] as const).every((key) => published?.[key] === history?.[key])
+  setOutdated(env, entry.path, indexed?.row !== undefined && !isSame)
 }
 
 function indexedHistory({ row, project = '' }: Indexed): History | undefined {
@@ -276,7 +286,10 @@ export function attentionTo({ env, entry, history, loss, lacks }: Item): Attenti
 export async function complete(item: Item): Promise<void> {
   const { env, entry } = item
   try {
-    if (item.lacks === 'history' || item.asOf !== undefined) learn(item, await readHistory(env, entry.path))
+    if (item.lacks === 'history' || item.asOf !== undefined) {
+      learn(item, await readHistory(env, entry.path))
+      compareWithIndex(item)
+    }
     const { history } = item
     if (item.lacks !== 'names' || history === undefined) return
     const names = await readNames(env, entry.path, history).catch(expecting('absent'))

@@ -1,7 +1,7 @@
 /** `sessionStorage`, which survives a reload and belongs to one tab. The browser may block it, and its content may be damaged. */
 import { parseRecord } from '../../src/base/json/record.ts'
 
-type Key = 'plenum-sessions' | 'plenum-sign-on'
+type Key = 'plenum-sessions' | 'plenum-sign-on' | 'plenum-outdated'
 
 /** Empty if nothing usable is stored. */
 export function readStored(key: Key): Readonly<Record<string, unknown>> {
