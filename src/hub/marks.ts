@@ -81,6 +81,11 @@ export function isBroughtIn(metadata: CustomMetadata): boolean {
   return metadata[SOURCE] !== undefined
 }
 
+/** False if no apply has taken over the entry: it was written as an external one, or by another program. */
+export function wasApplied(metadata: CustomMetadata): boolean {
+  return metadata[WRITTEN_VERSION] !== undefined && !isBroughtIn(metadata)
+}
+
 export const UI_SOURCE = 'ui'
 
 /** Whether the entry was created in this hub's web UI. */

@@ -4,7 +4,7 @@ import { checkConnectionId, checkVariableKey } from '../../src/airflow/ids.ts'
 import type { Catalog, CatalogEntry } from '../../src/hub/catalog-format.ts'
 import type { Reference } from '../../src/hub/hub.ts'
 import { objectFolder } from '../../src/hub/layout.ts'
-import { type CustomMetadata, PENDING_SET, PROJECT, writtenVersion } from '../../src/hub/marks.ts'
+import { type CustomMetadata, PENDING_SET, PROJECT, wasApplied, writtenVersion } from '../../src/hub/marks.ts'
 import { applyCommand } from '../words.ts'
 
 export type Kind = CatalogEntry['kind']
@@ -170,7 +170,8 @@ export function attentionOf(
     const text = `Airflow cannot use it in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
     return { tone: 'bad', label: 'invalid', text }
   }
-  return isDecided(entry) && !isWrittenByPlenum(history)
+  if (!isDecided(entry) || isWrittenByPlenum(history)) return undefined
+  return wasApplied(history.marks)
     ? { tone: 'warn', label: 'drift', text: `Changed outside Plenum in ${env} since the last apply.` }
-    : undefined
+    : { tone: 'warn', label: 'pending', text: `Not applied in ${env} yet. Run plenum plan -e ${env}.` }
 }

@@ -10,7 +10,7 @@ import {
   SOURCE,
   URI_FIELD,
 } from '../../hub/index.ts'
-import { isFromUi } from '../../hub/marks.ts'
+import { isFromUi, wasApplied } from '../../hub/marks.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import { type Entry, expiresAt, isInSync, isLive, type Kind } from './entry.ts'
 import { type Authorship, authorshipOf, type Trace, type Writer, writerOf } from './writers.ts'
@@ -78,7 +78,9 @@ function problemOf(hub: Hub, entry: Entry): string | null {
   const expiry = expiresAt(stored)
   const problems = [
     declared === undefined && needsDeclaration(hub, entry) && 'not declared: the next apply deletes it',
-    declared?.external === false && !isInSync(stored) && 'changed in Vault since the last apply',
+    declared?.external === false &&
+      !isInSync(stored) &&
+      (wasApplied(stored.customMetadata) ? 'changed in Vault since the last apply' : 'not applied yet'),
     expiry !== undefined && `Vault will delete it on ${expiryDate(expiry)} (delete_version_after)`,
   ]
   return problems.filter(Boolean).join('; ') || null

@@ -1,5 +1,5 @@
 /** The words of each line of a plan. `render.ts` aligns and colours the rows. */
-import { EXTERNAL_HINT, MANAGED_BY, WRITTEN_VERSION } from '../../hub/index.ts'
+import { EXTERNAL_HINT, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
 import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { returnsHint, returnsText } from './held-back.ts'
@@ -132,6 +132,8 @@ function fieldsText(fields: readonly FieldChange[], all: boolean): string {
 
 function markText(fields: readonly FieldChange[]): string {
   if (fields.some(({ field }) => field === MANAGED_BY)) return "already as declared: marked as Plenum's"
+  if (fields.some(({ field, change }) => field === SOURCE && change === 'removed'))
+    return 'already as declared: now managed by plenum.yaml'
   if (fields.every(({ field }) => field === WRITTEN_VERSION)) return 'completes an interrupted apply'
   return fieldsText(
     fields.filter(({ field }) => field !== WRITTEN_VERSION),

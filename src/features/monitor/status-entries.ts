@@ -18,6 +18,7 @@ import { otherEnvironment } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { awaitingDeclaration } from '../../core/entries/undeclared.ts'
 import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
+import { wasApplied } from '../../hub/marks.ts'
 import { type EntryStates, planSettings } from './drift.ts'
 import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
@@ -77,9 +78,16 @@ export async function entriesSection(
 /** For somebody who may not apply, and whose `.env` is not the one that counts: only the versions of entries. */
 export function driftOfVersions({ changed }: EntryStates): StatusSection {
   return section('drift', null, [
-    ...listed(changed.map(addressOfEntry), 'changed in Vault', "the hub's operator resolves it with `plenum plan`"),
+    ...versionFindings(changed, "the hub's operator resolves it with `plenum plan`"),
     notChecked("values, policies and roles, which need the operator's login"),
   ])
+}
+
+/** The values were not compared and may be as declared, so `hint` must not advise overwriting them. */
+function versionFindings(changed: readonly Entry[], hint: string): StatusFinding[] {
+  const addresses = (isApplied: boolean) =>
+    changed.filter(({ stored }) => wasApplied(stored?.customMetadata ?? {}) === isApplied).map(addressOfEntry)
+  return [...listed(addresses(true), 'changed in Vault', hint), ...listed(addresses(false), 'not applied', hint)]
 }
 
 /** Makes the plan of `plenum plan`. Without the values that plenum.yaml refers to, it judges entries as the monitor does. */
@@ -102,7 +110,6 @@ export async function driftSection(
   const missing = new Set(states.missing.map(addressOfEntry))
   const present = (all: readonly { readonly address: Address }[]) =>
     all.map(({ address }) => address).filter((address) => !missing.has(address))
-  const changed = [...present(plan.drifted), ...(hasValues ? [] : states.changed.map(addressOfEntry))]
   const atStart = isStopped ? plan.changes.filter(isOfAdministrator) : []
   const blocked = groupBy(plan.blocked, ({ hint }) => hint)
   const pending = await unlessDenied(() => readPending(session))
@@ -111,7 +118,8 @@ export async function driftSection(
       ? [notChecked('pending revocations, which this login may not see')]
       : pending.map(pendingProblem).map(({ message, hint }) => problem(message, hint))),
     ...warnings,
-    ...listed(changed, 'changed in Vault', OVERWRITE),
+    ...listed(present(plan.drifted), 'changed in Vault', OVERWRITE),
+    ...(hasValues ? [] : versionFindings(states.changed, '`plenum plan` shows whether the values differ')),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
     ...listed(present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied', 'run `plenum apply`'),
     ...[...blocked].flatMap(([hint, all]) =>
