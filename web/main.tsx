@@ -18,6 +18,7 @@ import { Button } from './parts/controls.tsx'
 import { useAction, useRedraw, useWindowEvent } from './parts/hooks.ts'
 import { Keys } from './parts/keys.tsx'
 import { Trouble } from './parts/notices.tsx'
+import { awaitPublishing } from './vault/publishing.ts'
 import { renewSessions, resumeSessions, sessions, signOut, defaultEnvironment } from './vault/session.ts'
 import { ENVIRONMENTS, site } from './vault/site.ts'
 
@@ -122,3 +123,4 @@ for (const use of ['keydown', 'pointerdown']) addEventListener(use, () => void r
 
 await resumeSessions()
 render(<Page />, document.body)
+void awaitPublishing()

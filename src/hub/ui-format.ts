@@ -21,14 +21,19 @@ export interface UiHub {
    * another web server.
    */
   readonly localOrigins?: readonly string[]
+  /** A local `plenum ui` has just started, and is still publishing the indexes of embedded environments. */
+  readonly isPublishing?: true
 }
 
 /** The request and the response of each action of a local `plenum ui`. */
 export interface LocalActions {
   readonly test: { readonly request: { readonly path: string }; readonly response: UiTestResult }
   readonly status: { readonly request: { readonly readsValues: boolean }; readonly response: readonly StatusSection[] }
+  readonly declared: { readonly request: object; readonly response: readonly DeclaredProject[] }
   readonly declarations: { readonly request: DeclarationRequest; readonly response: DeclarationResponse }
 }
+
+export type DeclaredProject = Pick<Catalog, 'project' | 'entries'>
 
 /** In one request, so that it stays below the limit for a body. */
 export const MAX_DECLARATIONS = 20

@@ -1,5 +1,6 @@
 /** The overview, with two environments: `dev` is a test server, and `prod` is the server under test. */
 import { EventEmitter, once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
 import { section, statusPath, statusText } from '../../src/hub/status-format.ts'
 import { createChildToken } from '../../src/vault/index.ts'
@@ -207,4 +208,20 @@ it('compares secrets on request as plenum compare does, and reports what it coul
   expect((await hub.compare()).sharedSecrets.flat().map(({ id, field }) => `${id} ${field}`)).toEqual(
     Array(2).fill('mail password'),
   )
+})
+
+it('follows plenum.yaml before it is applied, and loads again when the indexes are published', async () => {
+  const person = await inBoth({ dev: 'read', prod: 'read' })
+  await person.sees('Declared, but deleted in prod')
+  let isPublishing = true
+  await person.page.route('**/ui/hub.json', async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), isPublishing } }),
+  )
+  await person.page.reload()
+  await person.sees('Declared, but deleted in prod')
+  const { file } = hub.open('dev').hub
+  writeFileSync(file, readFileSync(file, 'utf8').replace('legacy:', 'modern:'))
+  isPublishing = false
+  await person.sees('Declared, but missing in prod')
+  expect(await textOf(person, 'Missing entries')()).toMatch(/^(?!.*deleted in prod).*modern sales\s+Declared/s)
 })

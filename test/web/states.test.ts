@@ -117,6 +117,7 @@ it('keeps what was typed through bad input, a sealed Vault, an ended token and a
   await person.inspects('Your session in dev has expired')
   await person.signIn(await newToken(dev, 'replace'))
   await person.sees('You do not have permission to read')
+  expect(await person.page.content()).not.toContain('has expired')
   await person.press('Save version 2')
   await person.sees('You cannot see what changed')
   await person.press('Continue from version 2')

@@ -23,6 +23,7 @@ export function useColumns(): { columns: Column[]; isLoading: boolean; reload: (
     for (const env of ENVIRONMENTS) forgetCatalogs(env)
     nextRound()
   }
+  useWindowEvent('published', reload)
   for (const type of ['focus', 'visibilitychange'])
     useWindowEvent(type, () => !document.hidden && Date.now() - startedAt.current > MINUTE && reload())
   // Each environment loads by itself, so that a slow one does not delay the others.

@@ -3,6 +3,8 @@ import { abridged, plural } from '../../src/base/text/plural.ts'
 import { useNow } from '../parts/hooks.ts'
 import { Command, Notice } from '../parts/notices.tsx'
 import { type Inventory, isIncomplete } from '../vault/inventory.ts'
+import { localStoreOf } from '../vault/local.ts'
+import { isPublishing } from '../vault/publishing.ts'
 import { agoText, applyCommand, MINUTE } from '../words.ts'
 import type { Column, Row } from './entries-rows.ts'
 
@@ -37,7 +39,8 @@ export function Gaps({
 }) {
   const projects = (state: 'absent' | 'damaged') =>
     [...indexes.values()].flatMap(({ catalog, index }) => (catalog && index === state ? catalog.project : []))
-  const [absent, damaged] = [projects('absent'), projects('damaged')]
+  const isAwaited = isPublishing() && localStoreOf(env) === 'exists'
+  const [absent, damaged] = [isAwaited ? [] : projects('absent'), projects('damaged')]
   const unchecked = isPreview ? 0 : items.filter((item) => item.indexed && isIncomplete(item)).length
   const isBehind =
     !isPreview &&

@@ -1,10 +1,15 @@
 /** A lost race: the other person's changes beside the own, field by field. Only what both have changed needs a choice. */
 import { useState } from 'preact/hooks'
+import { RENAMED_FROM } from '../../src/hub/marks.ts'
+import { entryAddress } from '../address.ts'
+import type { Entry } from '../model/entry.ts'
 import { type Changes, changesBetween, type Edits, type Fields, fieldsOf, overlap } from '../model/fields.ts'
 import { Button, Choice } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { see, type Seen } from '../vault/catalogs.ts'
+import { readInventory } from '../vault/inventory.ts'
 import { readValues } from '../vault/kv.ts'
+import { forgetCatalogs } from '../vault/read-catalogs.ts'
 import { expecting } from '../vault/request.ts'
 import { timeText } from '../words.ts'
 
@@ -12,19 +17,34 @@ export interface Race {
   readonly now: Seen
   /** Undefined if the two versions cannot be read. */
   readonly theirs: Changes | undefined
+  readonly renamedTo?: Entry | undefined
 }
 
 export async function readRace(before: Seen, mayRead: boolean): Promise<Race> {
   const now = await see(before.env, before.entry)
-  if (!mayRead || now.history?.state !== 'there') return { now, theirs: undefined }
+  if (now.history?.state !== 'there') return { now, theirs: undefined, renamedTo: await findRenamed(now) }
+  if (!mayRead) return { now, theirs: undefined }
   const read = async ({ env, entry, history }: Seen): Promise<Fields> =>
     fieldsOf(history?.state === 'there' ? await readValues(env, entry.path, history.number) : {})
   const both = await Promise.all([read(before), read(now)]).catch(expecting('absent'))
   return { now, theirs: both && changesBetween(...both) }
 }
 
+/** A rename marks only the new entry. */
+async function findRenamed({ env, entry, history }: Seen): Promise<Entry | undefined> {
+  if ((history?.deletion?.reported?.via ?? 'rename') !== 'rename') return undefined
+  forgetCatalogs(env)
+  return (await readInventory(env)).items.find(
+    (one) =>
+      one.history?.state === 'there' &&
+      one.history.marks[RENAMED_FROM] === entry.id &&
+      one.entry.kind === entry.kind &&
+      one.entry.catalog?.project === entry.catalog?.project,
+  )?.entry
+}
+
 export function RaceDialog({
-  race: { now, theirs },
+  race: { now, theirs, renamedTo },
   edits,
   onClose,
   onSettle,
@@ -43,7 +63,14 @@ export function RaceDialog({
   if (history?.state !== 'there') {
     return (
       <Dialog title="Nothing was saved" onClose={settle}>
-        <p>Someone deleted this entry while you were editing. Undelete it, then review your changes again.</p>
+        {renamedTo ? (
+          <p>
+            This entry was renamed to <a href={entryAddress(now.env, renamedTo)}>{renamedTo.id}</a> while you were
+            editing. Make your changes there.
+          </p>
+        ) : (
+          <p>Someone deleted this entry while you were editing. Undelete it, then review your changes again.</p>
+        )}
         <div class="actions">
           <Button look="main" onClick={settle}>
             Back to the entry

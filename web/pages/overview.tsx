@@ -3,8 +3,7 @@ import { useMemo, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import { recentChanges } from '../model/changes.ts'
 import { Button } from '../parts/controls.tsx'
-import { useLoad, useNow, useRedraw, useTitle } from '../parts/hooks.ts'
-import { Ignored } from '../parts/ignored.tsx'
+import { useLoad, useNow, useRedraw, useTitle, useWindowEvent } from '../parts/hooks.ts'
 import { Notice, Pending } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
 import { type Inventory, isIncomplete, type Item, readInventory } from '../vault/inventory.ts'
@@ -35,7 +34,8 @@ export function Overview() {
   // Each environment loads by itself, so that a slow one does not hold up the others.
   const all = ENVIRONMENTS.map((env) => {
     const load = async () => (sessions.has(env) ? readInventory(env) : undefined)
-    const { value, error } = useLoad(load, [sessions.get(env)?.token, round])
+    const { value, error, reload } = useLoad(load, [sessions.get(env)?.token, round])
+    useWindowEvent('published', reload)
     return { env, value: error === undefined ? value : undefined, error, status: useStatus(env, round) }
   })
   const columns = all.filter(({ env }) => sessions.has(env))
@@ -103,7 +103,15 @@ export function Overview() {
         </div>
       </div>
       {columns.map(({ env, value, error }) =>
-        error === undefined ? value && <Ignored key={env} env={env} /> : <Pending key={env} of={{ error }} />,
+        error === undefined ? (
+          value?.ignored.map((text) => (
+            <Notice key={text} tone="warn">
+              {text}
+            </Notice>
+          ))
+        ) : (
+          <Pending key={env} of={{ error }} />
+        ),
       )}
       {live.error !== undefined && failed.length === 0 && (
         <Notice tone="warn">The last refresh did not finish. {messageOf(live.error)}</Notice>
@@ -194,6 +202,7 @@ function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
           {env}: {entryCount(denied)} that you may not see.
         </li>
       )}
+      {inventory.isAsApplied && <li>{env}: what was added to plenum.yaml or removed from it since its last apply.</li>}
       {!inventory.isWhole && <li>{env}: undeclared entries in folders that could not be listed.</li>}
     </>
   )

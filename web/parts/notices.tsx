@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Version } from '../model/entry.ts'
 import { isRefusal } from '../vault/request.ts'
+import { isSignedInAgain } from '../vault/session.ts'
 import { site } from '../vault/site.ts'
 import { ageText, messageOf, timeText } from '../words.ts'
 import { type Around, Button } from './controls.tsx'
@@ -57,6 +58,12 @@ export function Command({ text }: { text: string }) {
 
 export function Trouble({ error, owner, children }: Around & { error: unknown; owner?: string | null | undefined }) {
   if (error === undefined) return null
+  if (isSignedInAgain(error))
+    return (
+      <Notice>
+        <span>You are signed in again. Repeat your last step. {children}</span>
+      </Notice>
+    )
   const isDenied = isRefusal(error, 'denied')
   return (
     <Notice tone={isDenied || isRefusal(error, 'absent') ? 'warn' : 'bad'}>

@@ -24,9 +24,11 @@ import {
 } from '../model/entry.ts'
 import { lossByNames } from '../model/fields.ts'
 import { type Indexed, indexedVersion } from '../model/published.ts'
+import { withCurrentDeclarations } from './declared-now.ts'
 import { type Folder, foldersOf, listFolders } from './folders.ts'
 import { indexedIn, type Indexes, readBareIndexes, readIndexes } from './indexes.ts'
 import { AT_ONCE, historyOf, kv, readHistory, readNames, versionOf } from './kv.ts'
+import { isLocal } from './local.ts'
 import { memoryOf } from './memory.ts'
 import { outdatedPaths, setOutdated } from './outdated-rows.ts'
 import { readCatalogs, readIgnored } from './read-catalogs.ts'
@@ -54,6 +56,7 @@ export interface Item {
 }
 
 export interface Inventory {
+  /** As applied, because writes follow them. `items` may have newer declarations. */
   readonly catalogs: Catalogs
   /** Those of the projects in which the person may add entries. */
   readonly writable: readonly Catalog[]
@@ -66,6 +69,8 @@ export interface Inventory {
   readonly unlisted: readonly string[]
   /** What was ignored in the catalogs, as sentences. */
   readonly ignored: readonly string[]
+  /** The declarations are those of the last apply, and plenum.yaml may have changed since. */
+  readonly isAsApplied: boolean
   readonly indexes: Indexes
   readonly readAt: number
 }
@@ -97,14 +102,17 @@ export function readInventory(env: string, preview?: Preview): Promise<Inventory
 
 async function readAll(env: string, preview: Preview | undefined): Promise<Inventory> {
   const readAt = Date.now()
-  const [catalogs, ignored] = await Promise.all([readCatalogs(env), readIgnored(env)])
-  const isLarge =
-    preview !== undefined && catalogs.reduce((sum, { entries }) => sum + entries.length, 0) > PREVIEW_ABOVE
-  const [writable, bare, early] = await Promise.all([
-    writableOf(env, catalogs),
+  const [applied, ignored] = await Promise.all([readCatalogs(env), readIgnored(env)])
+  const isSmall = applied.reduce((sum, { entries }) => sum + entries.length, 0) <= PREVIEW_ABOVE
+  const isLarge = preview !== undefined && !isSmall
+  const [writable, bare, early, current] = await Promise.all([
+    writableOf(env, applied),
     readBareIndexes(env),
-    isLarge ? undefined : listFolders(env, catalogs),
+    isLarge ? undefined : listFolders(env, applied),
+    // Parsing a large plenum.yaml would hold up the list.
+    isLocal && isSmall ? withCurrentDeclarations(env, applied) : undefined,
   ])
+  const catalogs = current?.catalogs ?? applied
   const changedIn = (indexes: Indexes) =>
     new Set([
       ...memoryOf(env).written.keys(),
@@ -112,13 +120,14 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
       ...[...indexes.values()].flatMap((one) => one.changed.map(({ path }) => path)),
     ])
   const inventoryOf = (indexes: Indexes, folders: readonly Folder[]): Inventory => ({
-    catalogs,
+    catalogs: applied,
     writable,
     items: itemsOf(env, { catalogs, indexes }, folders, changedIn(indexes)),
     isWhole: folders.every(({ listed }) => typeof listed !== 'string'),
     isPreview: folders.some(({ listed }) => listed === 'pending'),
     unlisted: folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : [])),
-    ignored: [...ignored.values()],
+    ignored: [...ignored.values(), ...(current?.warning === undefined ? [] : [current.warning])],
+    isAsApplied: catalogs === applied,
     indexes,
     readAt,
   })

@@ -200,7 +200,17 @@ export async function askWhole<Data>(
       if (sessions.get(env)?.token === token) share(env, { ...session, hasEnded: true })
     }
   }
-  throw new Refusal('ended', `Your session in ${env} has expired. Sign in and try again.`)
+  const refusal = new Refusal('ended', `Your session in ${env} has expired. Sign in and try again.`)
+  expiredIn.set(refusal, env)
+  throw refusal
+}
+
+const expiredIn = new WeakMap<Refusal, string>()
+
+/** Whether `error` is about an expired session, and the person has signed in again since. */
+export function isSignedInAgain(error: unknown): boolean {
+  const session = error instanceof Refusal ? sessions.get(expiredIn.get(error) ?? '') : undefined
+  return session !== undefined && !session.hasEnded
 }
 
 export async function ask<Data>(env: string, method: Method, path: string, sending: Sending = {}): Promise<Data> {

@@ -6,6 +6,7 @@ import { type LocalActions, MAX_DECLARATIONS } from '../../hub/ui-format.ts'
 import { followUi } from '../entries/index.ts'
 import { readStatus, withEnvironment } from '../monitor/index.ts'
 import { testConnections } from '../test/index.ts'
+import { declaredProjects } from './declared.ts'
 
 type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
 
@@ -47,6 +48,7 @@ const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name][
       async (hub, signal) =>
         withEnvironment(await readStatus(hub, { signal, skipsValues: !readsValues }), hub.environment),
   ),
+  declared: action(z.strictObject({}), () => declaredProjects),
   declarations: action(
     DECLARATIONS,
     (request) => (hub, signal) => followUi(hub, request, { observer: silent, signal }),

@@ -59,11 +59,12 @@ interface Site {
   /** Undefined if the web UI is served to others. */
   readonly local: LocalRoutes | undefined
   announcement?: Announcement
+  isPublishing?: boolean
 }
 
 /** What only the command does with a local server. */
 export interface UiServer extends ServedUi {
-  /** Lets a later `plenum ui` find this one. */
+  /** Lets a later `plenum ui` find this one. Pages that open from now on wait for `refreshIndexes`. */
   announce(): void
   /** Ends early with the `signal` of the options. */
   refreshIndexes(): Promise<void>
@@ -121,13 +122,14 @@ async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: type
       return { link: made.link, file: made.file, environments: made.environments }
     },
     announce() {
+      site.isPublishing = true
       try {
         site.announcement = announce(hub, vaults, { origin, host: place.host, port })
       } catch (error) {
         report('a second plenum ui will not find this one', error)
       }
     },
-    refreshIndexes: () => refreshIndexes(vaults, hub.environment, options),
+    refreshIndexes: () => refreshIndexes(vaults, hub.environment, options).finally(() => (site.isPublishing = false)),
     async close() {
       site.announcement?.withdraw()
       for (const one of site.handOvers) one.removeFile()
@@ -168,7 +170,7 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
   }
 }
 
-function describe({ hub: open, vaults, local, origins }: Site): UiHub {
+function describe({ hub: open, vaults, local, origins, isPublishing }: Site): UiHub {
   const { hub, environment } = open
   return {
     hub: hub.name,
@@ -178,6 +180,7 @@ function describe({ hub: open, vaults, local, origins }: Site): UiHub {
     userpass: peopleMount(hub),
     oidcRole: oidcRole(hub),
     ...(local && { localOrigins: origins, signedOut: readSignedOut(open) }),
+    ...(isPublishing && { isPublishing }),
     layout: {
       vault: hub.vault,
       teams: hub.teams ?? 'together',

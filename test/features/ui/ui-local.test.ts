@@ -125,6 +125,26 @@ it('reads no value for the status unless asked to, and checks only what the toke
   expect(reads().join()).toContain(BROKER)
 })
 
+it("tells what plenum.yaml declares only for the token's projects", async () => {
+  const token = await tokenOf(hub, `plenum-${hub.name}-read-analytics`)
+  const answer = JSON.stringify(await ask('', { path: '/local/dev/declared', token, body: '{}' }))
+  expect([answer.includes('"id":"day"'), answer.includes('broker')]).toEqual([true, false])
+})
+
+it('does not call an entry drifted that no apply has taken over, and advises no overwrite without values', async () => {
+  const token = await tokenOf(hub, `plenum-${hub.name}-operator`)
+  const drift = async () =>
+    JSON.stringify(await ask('', { path: '/local/dev/status', token, body: '{"readsValues":false}' }))
+  onTestFinished(async () => void (await hub.apply()))
+  await hub.write('variables/analytics/day', { value: 'monday' })
+  expect(await drift()).toMatch(/^(?!.*--overwrite).*1 changed in Vault: day/)
+  const custom_metadata = { 'managed-by': 'plenum', hub: hub.name, project: 'analytics', source: 'ui' }
+  await hub.target.request('POST', `${hub.name}/metadata/airflow/variables/analytics/day`, {
+    body: { custom_metadata },
+  })
+  expect(await drift()).toMatch(/^(?!.*(?:--overwrite|changed in Vault)).*1 not applied: day/)
+})
+
 it.each<[number, Asking]>([
   [403, { headers: { host: 'other.example.com' } }],
   [403, { headers: { origin: 'https://other.example.com' } }],

@@ -1,0 +1,21 @@
+/** What plenum.yaml declares now. An environment's catalogs have only what it declared at the last apply there. */
+import { rightsOn } from '../../core/apply/index.ts'
+import { inSession } from '../../core/entries/find.ts'
+import { silent } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { catalogOf, catalogPath, projectsLeftOut, vaultNameOf } from '../../hub/index.ts'
+import type { DeclaredProject } from '../../hub/ui-format.ts'
+
+/** Only the projects whose catalog the token may read. */
+export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<DeclaredProject[]> {
+  return inSession(open, { observer: silent, signal }, 'look', async ({ hub, client, mount }) => {
+    const leftOut = projectsLeftOut(hub)
+    const projects = hub.projects.filter(({ name }) => !leftOut.has(name))
+    const pathOf = (name: string) => `${mount}/data/${catalogPath(hub.name, vaultNameOf(hub, name))}`
+    const paths = projects.map(({ name }) => pathOf(name))
+    const may = await rightsOn(client, paths, signal)
+    return projects
+      .filter(({ name }) => may(pathOf(name), 'read') === true)
+      .map((one) => ({ project: one.name, entries: catalogOf(hub, one).flatMap(({ entries }) => entries) }))
+  })
+}

@@ -1,0 +1,24 @@
+/** A local `plenum ui` publishes the indexes while the browser opens. The event `published` says that it has finished. */
+import type { UiHub } from '../../src/hub/ui-format.ts'
+import { forgetCatalogs } from './read-catalogs.ts'
+import { ENVIRONMENTS, site } from './site.ts'
+
+const POLL_MS = 1000
+
+let isRunning = site.isPublishing === true
+
+export function isPublishing(): boolean {
+  return isRunning
+}
+
+export async function awaitPublishing(): Promise<void> {
+  if (!isRunning) return
+  do {
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+    // If plenum ui has stopped, the screens report that as they load again.
+    const [now] = await Promise.allSettled([fetch('/ui/hub.json').then((one) => one.json() as Promise<UiHub>)])
+    isRunning = now.status === 'fulfilled' && now.value.isPublishing === true
+  } while (isRunning)
+  for (const env of ENVIRONMENTS) forgetCatalogs(env)
+  dispatchEvent(new Event('published'))
+}
