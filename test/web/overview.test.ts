@@ -153,7 +153,7 @@ it('checks live on Refresh, and keeps what it found after a reload', async () =>
   await person.sees(/No problems found as of/)
   expect(await person.page.evaluate(`sessionStorage.getItem('plenum-outdated')`)).toBeNull()
 
-  await person.page.route('**/env/*/v1/**', (route) => route.fulfill({ status: 502, json: {} }))
+  await person.page.route('**/v1/**', (route) => route.fulfill({ status: 502, json: {} }))
   await person.press('Refresh')
   await person.inspects('No entry was checked.')
   await expect.poll(() => person.page.getByRole('alert').count()).toBe(2)

@@ -180,6 +180,16 @@ describe('in a local web UI, with teams apart', () => {
     expect(declared('connections').gone).toEqual({ external: true })
   })
 
+  it('names the new id of an entry that was renamed while it was edited', async () => {
+    await add('variable before', 'x')
+    const person = await visit(`${address}/ui/dev/variables/before`, { token: await tokenWith('operator') })
+    await person.enter('value', 'y')
+    await person.sees('Save version 2')
+    expect(await plenum('rename before after --yes')).toMatchObject({ status: 0 })
+    await person.press('Save version 2')
+    await person.sees('This entry was renamed to after')
+  })
+
   it('refuses and warns as add does', async () => {
     const person = await open('edit-analytics', 'local')
     await person.press('New entry')
