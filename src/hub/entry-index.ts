@@ -28,6 +28,13 @@ export interface EntryIndex {
   readonly usesAt: number | null
   /** How many files of the DAG code could not be read or parsed, so that `uses` may lack something. Default 0. */
   readonly unreadFiles?: number | undefined
+  /** The lookups whose whole id is only known at run time, and which may be for any entry of their kind. */
+  readonly computed?: Readonly<Partial<Record<'connection' | 'variable', ComputedUses | undefined>>> | undefined
+  /**
+   * What `plenum uses` calls missing. `ids` may be cut short. Only the index of `WHOLE_HUB` has it, because a team must
+   * not learn the ids of others.
+   */
+  readonly missing?: { readonly count: number; readonly ids: readonly IndexedNeed[] } | undefined
   readonly parts: number
   readonly entries: readonly IndexedEntry[]
   /** The paths in the project's folders that hold copies of shared entries. */
@@ -42,6 +49,16 @@ export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'
   readonly uses?: readonly IndexedUse[] | undefined
   /** Only if `uses` was cut short. `possibleDags` counts the DAGs that have only uses with `isPossible`. */
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
+  /** Without its value, `plenum uses` would call the id missing. */
+  readonly isNeeded?: true | undefined
+}
+
+export type IndexedNeed = Pick<IndexedEntry, 'kind' | 'id' | 'uses' | 'useTotals'>
+
+export interface ComputedUses {
+  readonly count: number
+  /** The first few. None in the index of a team that is isolated from the others. */
+  readonly uses: readonly IndexedUse[]
 }
 
 export interface IndexedVersion {

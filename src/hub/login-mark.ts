@@ -30,7 +30,7 @@ export function readLoginMark(marks: Marks): { readonly state: LoginState; reado
 }
 
 /** Whether a change of this field can change the result of a login. */
-function affectsLogin({ by, field }: RotationRule, name: string): boolean {
+export function affectsLogin({ by, field }: Pick<RotationRule, 'by' | 'field'>, name: string): boolean {
   if (name === field || field.startsWith(`${name}.`) || ['login', 'host', 'port', 'conn_uri', 'uri'].includes(name))
     return true
   return (by === 'postgres' || by === 'mysql') && (['schema', 'extra'].includes(name) || name.startsWith('extra.ssl'))

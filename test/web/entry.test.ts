@@ -1,10 +1,15 @@
 /** The entry screen: what it shows without a read, how it reveals secrets, and what is beside the form. */
+import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
+import { recordRevoked } from '../../src/core/replaced/index.ts'
 import { readSummaryRecord, summaryRecord } from '../../src/hub/connection-summary.ts'
 import { indexPath } from '../../src/hub/entry-index.ts'
 import { applyHub, type ServedUi } from '../../src/index.ts'
+import { inSession } from '../../src/core/entries/find.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { AGREEING, CANARY, serve, useBrowser, type Visitor, visit } from './visitor.helper.ts'
@@ -215,6 +220,36 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   expect((await metadataOf('feed')).marks['plenum-login']).toBe('stale 2')
   await person.sees('Not tested since the last change')
   await person.sees('The entry has changed since')
+
+  await person.press('Restore version 1')
+  await person.inspects('The login will fail if the provider has another password')
+  await person.sees('Not checked for revoked values')
+  const feed = {
+    kind: 'connection',
+    id: 'feed',
+    project: 'trading',
+    path: 'airflow/connections/feed',
+    version: 1,
+  } as const
+  await inSession(hub.open(), AGREEING, 'change', (session) => recordRevoked(session, [feed]))
+  const operator = await as('operator', 'connections/feed')
+  await operator.press('Restore version 1')
+  await operator.sees('Danger: this value of password was revoked.')
+})
+
+it('names the version that was tested, and drops the result when there is a newer one', async () => {
+  const server = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const connection = { conn_type: 'http', host: '127.0.0.1', port: (server.address() as AddressInfo).port }
+  await hub.write('connections/tested', connection)
+  const person = await as('read', 'connections/tested')
+  await person.press('Test')
+  await person.sees(/Version 1, tested just now against \S*127.0.0.1/)
+  await hub.write('connections/tested', { ...connection, login: 'other' })
+  await person.page.evaluate(`dispatchEvent(new Event('focus'))`)
+  await person.sees('The entry has changed since the test began')
+  expect(await section(person, 'Airflow')).not.toContain('tested just now')
 })
 
 it('shows an unfinished rotation, and says what a hub without an index cannot know', async () => {

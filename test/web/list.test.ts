@@ -41,6 +41,11 @@ beforeAll(async () => {
     const tasks = '    Operator(task_id="a", conn_id="orders")\n    Operator(task_id="b", conn_id="orders")\n'
     writeFileSync(join(hub.folder, `dags/${dag}.py`), `from airflow.sdk import DAG\n\nwith DAG("${dag}"):\n${tasks}`)
   }
+  const lookups = 'BaseHook.get_connection(name()), BaseHook.get_connection("crm")'
+  writeFileSync(
+    join(hub.folder, 'dags/copy.py'),
+    `from airflow.sdk import DAG\n\nwith DAG("postgres_copy"):\n    ${lookups}, Variable.get("symbols")\n`,
+  )
   await hub.apply()
   for (const id of ['orders', 'ledger', 'project_trading_scratch', 'retired'])
     await hub.write(`connections/${id}`, POSTGRES)
@@ -88,12 +93,12 @@ it('shows types, writers, rotation and DAGs, searches them, and keeps deleted en
   expect(await cells('orders', 'type', 'host', 'usage')).toEqual([
     'postgres',
     'orders.internal:5432',
-    '2 DAGs daily_load, hourly_sync',
+    '2+ DAGs daily_load, hourly_sync',
   ])
   const [usage, rotation, writer = ''] = await cells('broker', 'usage', 'rotation', 'by')
-  expect([usage?.trim(), rotation, writer]).toEqual(['0 DAGs', 'in 89 d', expect.stringMatching(/\w/)])
+  expect([usage?.trim(), rotation, writer]).toEqual(['none found', 'in 89 d', expect.stringMatching(/\w/)])
   for (const [query, found] of [
-    ['postgres', ['ledger', 'orders', 'project_trading_scratch']],
+    ['postgres', ['ledger', 'orders', 'project_trading_scratch', 'symbols']],
     ['orders.internal ledger', ['ledger']],
     ['hourly_sync', ['orders']],
     [`${writer} redshift`, ['warehouse']],
@@ -102,6 +107,9 @@ it('shows types, writers, rotation and DAGs, searches them, and keeps deleted en
     await person.page.getByLabel(SEARCH).fill(query)
     await expect.poll(() => names(person), { timeout: 20_000 }).toEqual(found)
   }
+  await person.page.getByLabel(SEARCH).fill('postgres')
+  await person.sees('Search matches: DAG postgres_copy')
+  await person.page.getByLabel(SEARCH).fill('')
   await person.press('Deleted 1')
   await expect.poll(() => names(person), { timeout: 20_000 }).toEqual(['retired'])
   expect([perEntry(person), person.reads]).toEqual([[], []])
@@ -158,6 +166,26 @@ it('loads again when the tab regains focus after a while', async () => {
   expect(person.reads).toEqual([])
 })
 
+it('names the DAGs before a deletion, and shows what DAGs need and Vault lacks', async () => {
+  const person = await as('operator')
+  const missing = () => person.page.getByRole('region', { name: 'Missing entries' }).innerText()
+  await person.sees('1 lookup uses an id that is only known at run time')
+  await person.press('project_trading_scratch')
+  await person.inspects('None found, but a DAG may still use it.')
+  await person.press('Entries', 'orders', 'Delete')
+  await person.inspects('Used by 2 DAGs (daily_load, hourly_sync).')
+  await person.press('Delete version 1')
+  await person.sees('Version 1 is deleted')
+  await person.press('Overview')
+  await person.inspects('Used by 1 DAG (postgres_copy), but not in Vault in dev')
+  await person.sees('Deleted in dev, but used by 2 DAGs')
+  await hub.write('connections/crm', POSTGRES)
+  await person.press('Refresh')
+  await expect.poll(missing, { timeout: 20_000 }).not.toContain('crm')
+  await person.press('Restore orders in dev', 'Undelete', 'Undelete version 1')
+  await person.sees('Secrets hidden')
+})
+
 it("takes from a project's index only valid rows about its own entries, and survives a damaged one", async () => {
   const [trading, analytics] = [await storedIndex('trading'), await storedIndex('analytics')]
   const [own] = analytics.entries
@@ -169,7 +197,7 @@ it("takes from a project's index only valid rows about its own entries, and surv
   await store(indexPath(hub.name, 'trading'), { ...trading, entries: 'none' })
   const person = await as('operator', { isPlain: true })
   await person.inspects('The index of trading in dev is damaged')
-  expect(await cell(person, 'warehouse', 'usage')).toBe('1 DAG <img src=x>')
+  expect(await cell(person, 'warehouse', 'usage')).toBe('1+ DAG <img src=x>')
   expect(await cell(person, 'orders', 'usage')).toContain('unknown')
   expect(person.requests.filter((one) => one.includes('sys/x'))).toEqual([])
 })

@@ -4,6 +4,8 @@ import { nearIds } from '../../src/airflow/near-ids.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import { NO_TYPE } from '../../src/hub/connection-text.ts'
 import { assembleData, flattenData } from '../../src/hub/entry-data.ts'
+import { entryName } from '../../src/hub/entry-name.ts'
+import { affectsLogin } from '../../src/hub/login-mark.ts'
 import { objectIn } from '../../src/hub/stored-fields.ts'
 import { FERNET_KEY_WARNINGS, misspeltType, problemsOfFields } from '../../src/hub/value-problems.ts'
 import { sentence } from '../words.ts'
@@ -45,6 +47,17 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
       }),
     ],
   }
+}
+
+/** For a change of these fields. `plenum restore` tests the login afterwards, which a browser cannot. */
+export function rotationWarnings(env: string, entry: Entry, changed: readonly string[]): string[] {
+  const rule = entry.declared?.rotate
+  if (rule === undefined || rule.by === 'generate' || !changed.some((name) => affectsLogin(rule, name))) return []
+  const check = `plenum rotate ${entryName(entry.catalog?.entries ?? [], entry)} --check -e ${env}`
+  const advice = rule.by === 'hand' ? 'Test it after saving.' : `After saving, run \`${check}\`.`
+  return [
+    `This entry is rotated, and saving changes it only in Vault. The login will fail if the provider has another ${rule.field}, as it does after a rotation. ${advice}`,
+  ]
 }
 
 /** What `plenum add` refuses in the data of a whole entry. */

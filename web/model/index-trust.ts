@@ -9,14 +9,16 @@ import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { checkedRecord } from '../../src/hub/change-records.ts'
 import { checkedSummary } from '../../src/hub/connection-summary.ts'
 import type {
+  ComputedUses,
   EntryIndex,
   IndexedEntry,
+  IndexedNeed,
   IndexedRotation,
   IndexedUse,
   IndexedVersion,
   RotationState,
 } from '../../src/hub/entry-index.ts'
-import { type Entry, entryIn, folderOf, KINDS } from './entry.ts'
+import { type Entry, entryIn, folderOf, KINDS, nameProblem } from './entry.ts'
 
 const MAX_PARTS = 100
 /** The last moment that a `Date` can print with a year of four digits. */
@@ -26,12 +28,13 @@ type Fields = Readonly<Record<string, unknown>>
 
 export type IndexPart = Pick<
   EntryIndex,
-  'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'parts' | 'entries' | 'copies'
+  'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'computed' | 'missing' | 'parts' | 'entries' | 'copies'
 >
 
 /** Undefined if the part is damaged. A row that is invalid, or outside the folders of `catalog`, is left out. */
 export function trustIndex(json: string, catalog: Catalog, now: number): IndexPart | undefined {
-  const { format, at, changesSeen, usesAt, unreadFiles, parts, entries, copies } = parseRecord(json) ?? {}
+  const { format, at, changesSeen, usesAt, unreadFiles, computed, missing, parts, entries, copies } =
+    parseRecord(json) ?? {}
   const isValid =
     format === 1 &&
     isWhole(at) &&
@@ -49,6 +52,11 @@ export function trustIndex(json: string, catalog: Catalog, now: number): IndexPa
     ...times,
     changesSeen,
     unreadFiles: isWhole(unreadFiles) ? unreadFiles : undefined,
+    computed: {
+      connection: computedOf(fieldsIn(computed)['connection']),
+      variable: computedOf(fieldsIn(computed)['variable']),
+    },
+    missing: missingOf(fieldsIn(missing)),
     parts,
     entries: rows,
     copies: copies.flatMap((path) => entryAt(catalog, path)?.path ?? []),
@@ -66,7 +74,7 @@ export function entryAt(catalog: Catalog, path: unknown): Entry | undefined {
 }
 
 function rowOf(
-  { path, newest, rotation, uses = [], useTotals }: Fields,
+  { path, newest, rotation, uses = [], useTotals, isNeeded }: Fields,
   catalog: Catalog,
   now: number,
 ): IndexedEntry | undefined {
@@ -78,8 +86,9 @@ function rowOf(
     path: entry.path,
     newest: newest === undefined ? undefined : versionOf(fieldsIn(newest), now),
     rotation: rotation === undefined ? undefined : rotationOf(fieldsIn(rotation)),
-    uses: uses.flatMap((use) => useOf(fieldsIn(use)) ?? []),
+    uses: usesOf(uses),
     useTotals: totalsOf(fieldsIn(useTotals)),
+    isNeeded: isNeeded === true || undefined,
   }
   // Half a row would read as "no value", "no rotation" or "unused".
   const isComplete =
@@ -122,6 +131,28 @@ function stateOf({ checkedAt, rotatedAt, dueAt, stage, isStopped, login }: Field
     isStopped: isStopped === true,
     login: login === null ? null : isOneOf(login, ['works', 'expiring', 'stale']) ? login : 'untested',
   }
+}
+
+function computedOf(value: unknown): ComputedUses | undefined {
+  const { count, uses } = fieldsIn(value)
+  return isWhole(count) ? { count, uses: usesOf(uses) } : undefined
+}
+
+function missingOf({ count, ids }: Fields): EntryIndex['missing'] {
+  return isWhole(count) && Array.isArray(ids)
+    ? { count, ids: ids.flatMap((one) => needOf(fieldsIn(one)) ?? []) }
+    : undefined
+}
+
+/** The id becomes part of a link. */
+function needOf({ kind, id, uses, useTotals }: Fields): IndexedNeed | undefined {
+  if (!isOneOf(kind, ['connection', 'variable']) || typeof id !== 'string' || id !== textOf(id)) return undefined
+  if (nameProblem(kind, id) !== undefined || /(?:^|\/)\.{0,2}(?:\/|$)/.test(id)) return undefined
+  return { kind, id, uses: usesOf(uses), useTotals: totalsOf(fieldsIn(useTotals)) }
+}
+
+function usesOf(uses: unknown): IndexedUse[] {
+  return Array.isArray(uses) ? uses.flatMap((use) => useOf(fieldsIn(use)) ?? []) : []
 }
 
 function useOf({ file, line, dags, isPossible }: Fields): IndexedUse | undefined {

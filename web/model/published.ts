@@ -1,7 +1,7 @@
 /** What the index and the metadata say about an entry, without its value. Pure. */
 import { type ConnectionSummary, readSummaryRecord, summarize } from '../../src/hub/connection-summary.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
-import type { IndexedEntry, IndexedVersion } from '../../src/hub/entry-index.ts'
+import type { ComputedUses, IndexedEntry, IndexedNeed, IndexedVersion } from '../../src/hub/entry-index.ts'
 import { ageText, agoText, MINUTE } from '../words.ts'
 import { type Entry, type History, isDecided, matchesCatalog } from './entry.ts'
 
@@ -14,6 +14,8 @@ export interface Indexed {
   readonly usesAt: number | null
   /** How many files of the DAG code could not be read or parsed. */
   readonly unreadFiles?: number | undefined
+  /** The lookups of its kind whose id is only known at run time. */
+  readonly computed?: ComputedUses | undefined
   /** Whose index it is. */
   readonly project?: string | undefined
 }
@@ -113,8 +115,10 @@ export interface DagUsage {
 
 /** Undefined if the usage is unknown, which is not the same as unused. */
 export function dagsOf(indexed: Indexed | undefined): DagUsage | undefined {
-  if (indexed?.row === undefined || indexed.usesAt === null) return undefined
-  const { uses = [], useTotals } = indexed.row
+  return indexed?.row === undefined || indexed.usesAt === null ? undefined : dagUsage(indexed.row)
+}
+
+export function dagUsage({ uses = [], useTotals }: IndexedNeed): DagUsage {
   const distinct = (names: readonly string[]) => [...new Set(names)].sort()
   const dags = distinct(uses.flatMap((use) => (use.isPossible ? [] : use.dags)))
   const possible = distinct(uses.flatMap((use) => use.dags)).filter((dag) => !dags.includes(dag))

@@ -3,6 +3,7 @@ import { abridged, plural } from '../../src/base/text/plural.ts'
 import { entryAddress } from '../address.ts'
 import { editedIn, nameOf } from '../model/entry.ts'
 import type { DagUsage } from '../model/published.ts'
+import { usageCaveats } from '../model/usage.ts'
 import { Age } from '../parts/notices.tsx'
 import { attentionTo, type Item } from '../vault/inventory.ts'
 import { isRefusal } from '../vault/request.ts'
@@ -85,14 +86,21 @@ function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | unde
   if (item === undefined || item.entry.kind === 'secret') return <span role="cell" class="usage" />
   const { dags = [], possible = [], files = [], dagCount = 0, possibleCount = 0 } = usage ?? {}
   const names = [...dags, ...possible.map((dag) => `${dag} (possibly)`), ...files]
+  const caveats = usageCaveats(item.entry.kind, item.indexed)
   const count =
-    dagCount === 0 && possibleCount > 0
-      ? `up to ${plural(possibleCount, 'DAG')}`
-      : dagCount === 0 && files.length > 0
-        ? plural(files.length, 'file')
-        : plural(dagCount, 'DAG').replace(' ', names.length > dags.length || item.indexed?.unreadFiles ? '+ ' : ' ')
+    names.length === 0 && caveats.length > 0
+      ? 'none found'
+      : dagCount === 0 && possibleCount > 0
+        ? `${caveats.length > 0 ? 'maybe' : 'up to'} ${plural(possibleCount, 'DAG')}`
+        : dagCount === 0 && files.length > 0
+          ? plural(files.length, 'file')
+          : plural(dagCount, 'DAG').replace(' ', names.length > dags.length || caveats.length > 0 ? '+ ' : ' ')
   return (
-    <span role="cell" class={names.length > 0 ? 'usage' : 'usage quiet'} title={abridged(names, 20) || undefined}>
+    <span
+      role="cell"
+      class={names.length > 0 ? 'usage' : 'usage quiet'}
+      title={[abridged(names, 20), ...caveats].join('\n').trim() || undefined}
+    >
       {usage ? count : 'unknown'} <small>{names.slice(0, 5).join(', ')}</small>
     </span>
   )

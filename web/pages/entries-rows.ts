@@ -16,6 +16,8 @@ export interface Row {
   readonly entry: Entry
   readonly project: string
   readonly items: Item[]
+  /** What a search matched, unless that is the name, the type or the project. */
+  readonly match?: string
 }
 
 export function rowsOf(columns: readonly Column[]): Row[] {
@@ -59,35 +61,47 @@ export function detailsOf(item: Item, now: number) {
   }
 }
 
-const texts = new WeakMap<Row, string>()
-
-/** Built at the first search, so that the list appears sooner. */
-function searchText(row: Row): string {
-  const { entry, project, items } = row
-  const text =
-    texts.get(row) ??
-    items
-      .flatMap((item) => {
-        const { summary, by, usage } = detailsOf(item, 0)
-        return [
-          isKnown(item) ? summary?.type : declaredType(item.entry),
-          summary?.host,
-          by,
-          ...(usage?.dags ?? []),
-          ...(usage?.possible ?? []),
-        ]
-      })
-      .concat(entry.id, entry.kind, project, entry.catalog?.owner ?? '')
-      .join(' ')
-      .toLowerCase()
-  texts.set(row, text)
-  return text
+interface Searchable {
+  /** In lowercase: what every row shows, however narrow the window is. */
+  readonly evident: string
+  /** Each has a text in lowercase, and how to name a match in it. */
+  readonly details: readonly (readonly [text: string, label: string])[]
 }
 
-/** The rows that have every word, in any environment. */
+const searchables = new WeakMap<Row, Searchable>()
+
+/** Built at the first search, so that the list appears sooner. */
+function searchableOf(row: Row): Searchable {
+  const known = searchables.get(row)
+  if (known !== undefined) return known
+  const { entry, project, items } = row
+  const evident = [entry.id, entry.kind, project, entry.catalog?.owner]
+  const details: [string, string][] = []
+  for (const item of items) {
+    const { summary, by = '', usage } = detailsOf(item, 0)
+    evident.push(isKnown(item) ? summary?.type : declaredType(item.entry))
+    details.push([summary?.host?.toLowerCase() ?? '', 'host'], [by.toLowerCase(), `changed by ${by}`])
+    for (const dag of [...(usage?.dags ?? []), ...(usage?.possible ?? [])])
+      details.push([dag.toLowerCase(), `DAG ${dag}`])
+  }
+  const searchable = { evident: evident.join(' ').toLowerCase(), details }
+  searchables.set(row, searchable)
+  return searchable
+}
+
+/** The rows that have every word, in any environment. Those that match by a detail come last, and say by which. */
 export function search(rows: readonly Row[], query: string): readonly Row[] {
   const words = query.toLowerCase().split(' ').filter(Boolean)
-  return rows.filter((row) => words.every((word) => searchText(row).includes(word)))
+  if (words.length === 0) return rows
+  const found = rows.flatMap((row): Row | [] => {
+    const { evident, details } = searchableOf(row)
+    const labels = words.flatMap((word) =>
+      evident.includes(word) ? [] : [details.find(([text]) => text.includes(word))?.[1]],
+    )
+    if (labels.includes(undefined)) return []
+    return labels.length === 0 ? row : { ...row, match: [...new Set(labels)].join(', ') }
+  })
+  return found.sort(({ match: a = '' }, { match: b = '' }) => Number(a > b) - Number(a < b))
 }
 
 /** The worst first. */

@@ -21,11 +21,17 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
     }
   }
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
+  const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
+  // Each index has the count of the whole folder.
+  const lookups = Array.from(indexes, ({ index }) =>
+    typeof index === 'string' ? 0 : (index.computed?.connection?.count ?? 0) + (index.computed?.variable?.count ?? 0),
+  ).reduce((most, count) => Math.max(most, count), 0)
   const isSame = ages.every(({ text }) => text === ages[0]?.text)
   return (
     <span>
       Versions as of {isSame ? ages[0]?.text : ages.map(({ where, text }) => `${text} in ${where}`).join(', ')}
       {published < Infinity && ` · DAGs and rotation published ${agoText(now - published)}`}
+      {lookups > 0 && ` · ${plural(lookups, 'lookup uses', 'lookups use')} an id that is only known at run time`}
     </span>
   )
 }

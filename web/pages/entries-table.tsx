@@ -29,12 +29,14 @@ interface TableProps {
   readonly onLearnt: () => void
 }
 
+const groupOf = (row: Row | undefined) => row && `${row.project} ${row.match ?? ''}`
+
 export function EntriesTable(props: TableProps) {
   const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onLearnt } = props
   const lines = useMemo(
     () =>
       rows.flatMap((row, index) =>
-        (rows[index - 1]?.project === row.project ? [false] : [true, false]).map((isHead) => ({ row, isHead })),
+        (groupOf(rows[index - 1]) === groupOf(row) ? [false] : [true, false]).map((isHead) => ({ row, isHead })),
       ),
     [rows],
   )
@@ -93,13 +95,14 @@ export function EntriesTable(props: TableProps) {
           {near.map(({ row, isHead }, index) => (
             <div
               role="row"
-              key={isHead ? row.project : row.key}
+              key={isHead ? groupOf(row) : row.key}
               class={isHead ? 'group' : undefined}
               aria-rowindex={first + index + 2}
             >
               {isHead ? (
                 <span role="rowheader">
-                  <b>{row.project || 'No project'}</b> {row.entry.catalog?.owner}
+                  <b>{row.project || 'No project'}</b>{' '}
+                  {row.match ? `Search matches: ${row.match}` : row.entry.catalog?.owner}
                 </span>
               ) : (
                 <Cells

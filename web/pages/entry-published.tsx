@@ -6,6 +6,7 @@ import { entryName } from '../../src/hub/entry-name.ts'
 import { type LoginState, readLoginMark } from '../../src/hub/login-mark.ts'
 import { isDecided } from '../model/entry.ts'
 import { dagsOf, type Indexed, indexedVersion, nextRotation } from '../model/published.ts'
+import { usageCaveats } from '../model/usage.ts'
 import { useNow } from '../parts/hooks.ts'
 import { Command } from '../parts/notices.tsx'
 import type { Seen } from '../vault/catalogs.ts'
@@ -17,7 +18,7 @@ interface PublishedProps {
   readonly indexed: Indexed | undefined
 }
 
-export function UsedBy({ seen: { env }, indexed }: PublishedProps) {
+export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
   const usage = dagsOf(indexed)
   if (!usage || !indexed?.usesAt) {
     return (
@@ -38,6 +39,8 @@ export function UsedBy({ seen: { env }, indexed }: PublishedProps) {
   const places = (indexed.row?.uses ?? []).flatMap((use) =>
     (use.dags.length > 0 ? use.dags : ['']).map((dag) => ({ dag, ...use })),
   )
+  const caveats = usageCaveats(entry.kind, indexed)
+  const lookups = indexed.computed?.uses ?? []
   const byDag = groupBy(places, ({ dag }) => dag)
   const items = [...usage.dags, ...usage.possible, ...(usage.files.length > 0 ? [''] : [])].map((dag) => (
     <li key={dag} class="use">
@@ -50,14 +53,28 @@ export function UsedBy({ seen: { env }, indexed }: PublishedProps) {
   ))
   return (
     <Section title="Used by" aside={usage.dagCount > 0 && <span class="quiet">{plural(usage.dagCount, 'DAG')}</span>}>
-      {items.length > 0 ? <Folded items={items} /> : <p>No DAG in the hub’s folder uses it.</p>}
+      {items.length > 0 ? (
+        <Folded items={items} />
+      ) : (
+        <p>{caveats.length > 0 ? 'None found, but a DAG may still use it.' : 'No DAG in the hub’s folder uses it.'}</p>
+      )}
       {indexed.row?.useTotals && (
         <p class="quiet">
           This list is cut short. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
         </p>
       )}
-      {Boolean(indexed.unreadFiles) && (
-        <p class="quiet">{plural(indexed.unreadFiles ?? 0, 'file')} could not be parsed, so uses may be missing.</p>
+      {caveats.length > 0 && <p class="quiet">{caveats.join(' ')}</p>}
+      {lookups.length > 0 && (
+        <details class="use">
+          <summary>
+            {lookups.length < (indexed.computed?.count ?? 0)
+              ? `The first ${lookups.length} lookups`
+              : 'Show the lookups'}
+          </summary>
+          {placesText(lookups).map((text) => (
+            <small key={text}>{text}</small>
+          ))}
+        </details>
       )}
       <small>
         DAG code scanned <Ago at={indexed.usesAt} />

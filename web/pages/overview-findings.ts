@@ -16,12 +16,12 @@ function hasValue(item: Item): boolean {
   return isKnown(item) && item.history?.state === 'there'
 }
 
-/** About entries that have a value, the worst first. */
+/** The worst first. A declared entry without a value is a gap instead. */
 export function findIssues(rows: readonly Row[]): Issue[] {
   return rows
     .flatMap((row) =>
       row.items
-        .filter(hasValue)
+        .filter((item) => hasValue(item) || !item.entry.declared)
         .flatMap((item) =>
           issuesOf({ ...row, items: [item] }).map((one) => ({ ...one, env: item.env, entry: item.entry })),
         ),

@@ -17,6 +17,7 @@ import { rowsOf } from './entries-rows.ts'
 import { Compare } from './overview-compare.tsx'
 import { findGaps, findIssues, isRequired, troubledBy } from './overview-findings.ts'
 import { changeLine, gapLine, issueLine, Lines, Panel } from './overview-lists.tsx'
+import { findNeeds, needLine, uncheckedNeeds } from './overview-needs.tsx'
 import { StatusCard, useStatus } from './overview-status.tsx'
 
 const entryCount = ({ length }: readonly unknown[]) => plural(length, 'entry', 'entries')
@@ -48,6 +49,7 @@ export function Overview() {
     all.map(({ value }) => value),
   )
 
+  const needs = useMemo(() => findNeeds(columns), [rows])
   const troubled = troubledBy(issues, gaps)
   const needing = columns.flatMap(({ env, status }) => (troubled.has(env) || hasProblems(status.value) ? env : []))
   const failed = columns.flatMap(({ env, error, status }) => ((error ?? status.error) === undefined ? [] : env))
@@ -68,8 +70,13 @@ export function Overview() {
     columns.some(({ value }) => value?.isWhole !== true) || unconfirmed.length > 0 || items.some((item) => item.lacks)
   const isUnread = columns.every(({ error }) => error !== undefined)
   const missing = gaps.filter((ofEntry) => ofEntry.some(isRequired))
-  const none = (text: string) =>
-    isLoading ? <Pending of={{}} /> : <p class="quiet">{isPartial ? 'None found in what was checked.' : text}</p>
+  const lacksNeeds = columns.some(({ env, value }) => value && uncheckedNeeds(env, value))
+  const none = (text: string, mayLack = false) =>
+    isLoading ? (
+      <Pending of={{}} />
+    ) : (
+      <p class="quiet">{isPartial || mayLack ? 'None found in what was checked.' : text}</p>
+    )
   const [tone, heading] =
     needing.length > 0
       ? ['warn', `Needs attention in ${listText(needing)}`]
@@ -77,11 +84,13 @@ export function Overview() {
         ? ['warn', `Could not check ${listText(failed)}`]
         : isChecking
           ? ['quiet', 'Checking…']
-          : unconfirmed.some(isIncomplete)
-            ? ['quiet', `No problems found, ${entryCount(unconfirmed.filter(isIncomplete))} not checked`]
-            : unconfirmed.length > 0
-              ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
-              : ['good', 'No problems found in what was checked']
+          : needs.length > 0
+            ? ['quiet', 'DAGs use ids that are not in Vault']
+            : unconfirmed.some(isIncomplete)
+              ? ['quiet', `No problems found, ${entryCount(unconfirmed.filter(isIncomplete))} not checked`]
+              : unconfirmed.length > 0
+                ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
+                : ['good', 'No problems found in what was checked']
   // The banner above the cards has the reason.
   const cards = columns.filter(({ error, status }) => error === undefined || status.value !== undefined)
   return (
@@ -137,8 +146,12 @@ export function Overview() {
                 issues.length === 0 && none('No entry has an issue.')
               )}
             </Panel>
-            <Panel title="Missing entries" count={gaps.length}>
-              {gaps.length === 0 ? none('No entry is missing.') : <Lines of={gaps} line={gapLine} />}
+            <Panel title="Missing entries" count={gaps.length + needs.length}>
+              {gaps.length + needs.length === 0 && none('No entry is missing.', lacksNeeds)}
+              <Lines
+                of={[...missing, ...needs, ...gaps.slice(missing.length)]}
+                line={(one) => (Array.isArray(one) ? gapLine(one) : needLine(one))}
+              />
             </Panel>
             {ENVIRONMENTS.length > 1 && <Compare rows={rows} columns={all} />}
             <Panel title="Not checked">
@@ -184,6 +197,7 @@ interface UncheckedProps {
 }
 
 function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
+  const ofDags = uncheckedNeeds(env, inventory)
   const denied = items.filter(({ lacks }) => lacks === 'right')
   const oldest = oldestOf(unconfirmed)
   return (
@@ -203,6 +217,11 @@ function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
         </li>
       )}
       {inventory.isAsApplied && <li>{env}: what was added to plenum.yaml or removed from it since its last apply.</li>}
+      {ofDags && (
+        <li>
+          {env}: {ofDags}
+        </li>
+      )}
       {!inventory.isWhole && <li>{env}: undeclared entries in folders that could not be listed.</li>}
     </>
   )

@@ -2,10 +2,12 @@
 import { useEffect, useState } from 'preact/hooks'
 import { shellQuote } from '../../src/airflow/settings.ts'
 import type { UiTestResult } from '../../src/hub/ui-format.ts'
-import type { Entry } from '../model/entry.ts'
+import type { Entry, History } from '../model/entry.ts'
+import { readHistory } from '../vault/kv.ts'
 import { isLocal, runLocally } from '../vault/local.ts'
+import { agoText, MINUTE, timeText } from '../words.ts'
 import { Button } from './controls.tsx'
-import { useAction } from './hooks.ts'
+import { useAction, useNow, useWindowEvent } from './hooks.ts'
 import { Command, Prose, Trouble } from './notices.tsx'
 
 interface Props {
@@ -32,29 +34,54 @@ export function ConnectionTest({ env, entry }: Props) {
   )
 }
 
+interface Tested extends UiTestResult {
+  readonly version: History
+  readonly testedAt: number
+}
+
+/** A number alone is not enough: a path can be removed and created again. */
+function isSameVersion(one: History, other: History | undefined): boolean {
+  return other?.state === 'there' && one.number === other.number && one.at === other.at
+}
+
 function LocalTest({ env, entry }: Props) {
-  const [result, setResult] = useState<UiTestResult>()
+  const [result, setResult] = useState<Tested | 'outdated'>()
   const [leaving] = useState(() => new AbortController())
   useEffect(() => () => leaving.abort(), [])
   const { isBusy, error, run } = useAction()
+  const recheck = useAction()
   const test = async () => {
     setResult(undefined)
-    setResult(await runLocally(env, 'test', { path: entry.path }, leaving.signal))
+    // The test reads the newest version, which may not be the one on screen.
+    const version = await readHistory(env, entry.path)
+    const outcome = await runLocally(env, 'test', { path: entry.path }, leaving.signal)
+    const isCurrent = version !== undefined && isSameVersion(version, await readHistory(env, entry.path))
+    setResult(isCurrent ? { ...outcome, version, testedAt: Date.now() } : 'outdated')
   }
-  const isIncomplete = error !== undefined || (result !== undefined && result.status !== 'ok')
+  // Somebody may have changed the entry meanwhile, for example in a terminal.
+  useWindowEvent('focus', () => {
+    if (typeof result === 'object')
+      void recheck.run(async () => {
+        if (!isSameVersion(result.version, await readHistory(env, entry.path)))
+          setResult((now) => (now === result ? 'outdated' : now))
+      })
+  })
+  const isIncomplete = error !== undefined || (typeof result === 'object' && result.status !== 'ok')
   return (
     <div class="connection-test">
       <Button onClick={() => run(test)} isBusy={isBusy}>
         {isBusy ? 'Testing…' : 'Test'}
       </Button>
       <div role="status">
-        {result ? (
+        {result === 'outdated' ? (
+          <p class="warn">The entry has changed since the test began. Test it again.</p>
+        ) : result ? (
           <Outcome {...result} />
         ) : (
           <small>Connects from this machine with the saved values. The audit log records a read.</small>
         )}
       </div>
-      <Trouble error={error} />
+      <Trouble error={error ?? recheck.error} />
       {isIncomplete && (
         <>
           <small>The command has more options, and can use Airflow’s own hooks:</small>
@@ -65,7 +92,8 @@ function LocalTest({ env, entry }: Props) {
   )
 }
 
-function Outcome({ status, method, message, address, note, hint, differs }: UiTestResult) {
+function Outcome({ status, method, message, address, note, hint, differs, version, testedAt }: Tested) {
+  const now = useNow(MINUTE)
   const [tone, heading] = HEADINGS[status]
   const isOnlyReachable = status === 'unverified' && method === 'reachability'
   const difference = differs.length > 0 && `plenum.yaml differs from the tested value: ${differs.join(', ')}`
@@ -73,7 +101,16 @@ function Outcome({ status, method, message, address, note, hint, differs }: UiTe
     <>
       <p>
         <b class={tone}>{isOnlyReachable ? 'Reachable, login not tested' : heading}</b>
-        {!isOnlyReachable && `: ${message}`} {address && <code class="quiet">{address}</code>}
+        {!isOnlyReachable && `: ${message}`}
+      </p>
+      <p class="quiet" title={timeText(testedAt)}>
+        Version {version.number}, tested {agoText(now - testedAt)}
+        {address && (
+          <>
+            {' '}
+            against <code>{address}</code>
+          </>
+        )}
       </p>
       {[note, hint, difference].map(
         (text) =>

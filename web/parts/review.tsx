@@ -11,7 +11,7 @@ import { isLocal } from '../vault/local.ts'
 import { isRefusal } from '../vault/request.ts'
 import { environmentNotes, idFindings } from '../vault/surroundings.ts'
 import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
-import { declareCommand, messageOf } from '../words.ts'
+import { declareCommand, messageOf, sentence } from '../words.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction, useLoad } from './hooks.ts'
@@ -167,7 +167,7 @@ function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edi
           {isRemoval ? `Also removes ${them} from` : `Also declares ${them} as external in`}{' '}
           <code>{edit.files.join(', ')}</code>. Commit that change afterwards.
         </p>
-        <Lines tone="quiet" texts={edit.notes} />
+        <Lines tone="quiet" texts={edit.notes.map(sentence)} />
       </section>
     )
   }
@@ -175,7 +175,9 @@ function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edi
   if (!isLeftUndeclared && removed.length === 0) return null
   return (
     <section class="declaration">
-      {'refused' in edit && <Lines tone="warn" texts={[`plenum.yaml will not be changed. ${edit.refused}`]} />}
+      {'refused' in edit && (
+        <Lines tone="warn" texts={[`plenum.yaml will not be changed. ${sentence(edit.refused)}`]} />
+      )}
       {isLeftUndeclared ? (
         <>
           <p>

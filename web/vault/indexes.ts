@@ -13,7 +13,8 @@ import { expecting, isRefusal } from './request.ts'
 import { ask, ownRights } from './session.ts'
 import { site } from './site.ts'
 
-export interface ProjectIndex extends Pick<IndexPart, 'at' | 'changesSeen' | 'usesAt' | 'unreadFiles'> {
+export interface ProjectIndex
+  extends Pick<IndexPart, 'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'computed' | 'missing'> {
   /** By path. */
   readonly rows: ReadonlyMap<string, IndexedEntry>
   /** The paths that hold copies of shared entries. */
@@ -54,12 +55,12 @@ export const readBareIndexes = cached(async (env, catalogs) => {
   const read = async (catalog: Catalog | undefined): Promise<[string, Published]> => {
     const name = catalog?.vaultName ?? WHOLE_HUB
     const parts = await readParts(env, name, catalog ?? catalogs[0])
-    const index = typeof parts === 'string' ? parts : joined(parts, (row) => isOwn(catalog, row))
+    const index = typeof parts === 'string' ? parts : joined(parts, (row) => isOwn(catalog, row), catalog === undefined)
     return [name, { catalog, index, changed: [], hasOverflowed: false }]
   }
   const readUnowned = async () => {
     const path = kv('data', indexPath(site.hub, WHOLE_HUB))
-    return catalogs[0].teams !== 'apart' && (await ownRights(env, [path]))('read', path) ? [await read(undefined)] : []
+    return (await ownRights(env, [path]))('read', path) ? [await read(undefined)] : []
   }
   const [unowned, owned] = await Promise.all([readUnowned(), mapBounded(catalogs, AT_ONCE, read)])
   return new Map([...owned, ...unowned])
@@ -85,7 +86,8 @@ function ownership(catalogs: Catalogs) {
   const owners = new Map<string, string>()
   for (const { vaultName, entries } of catalogs) for (const { path } of entries) owners.set(path, vaultName)
   return (catalog: Catalog | undefined, { kind, path }: Pick<Entry, 'kind' | 'path'>): boolean =>
-    (owners.get(path) ?? catalog?.vaultName) === catalog?.vaultName && (catalog !== undefined || kind !== 'secret')
+    (owners.get(path) ?? catalog?.vaultName) === catalog?.vaultName &&
+    (catalog !== undefined || !hasOwnFolder(catalogs[0], kind))
 }
 
 /** Undefined if the entry's project has no usable index. */
@@ -102,6 +104,7 @@ export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: E
           at: index.at,
           usesAt: index.usesAt,
           unreadFiles: index.unreadFiles,
+          computed: kind === 'secret' ? undefined : index.computed?.[kind],
           project: owner?.project,
         }
   const published = indexes.get(catalog?.vaultName ?? WHOLE_HUB)
@@ -112,7 +115,7 @@ export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: E
 }
 
 /** While an apply is writing, the parts differ in age. The oldest counts. */
-function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boolean): ProjectIndex {
+function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boolean, isOfHub: boolean): ProjectIndex {
   const rows = new Map<string, IndexedEntry>()
   for (const { entries } of parts) for (const row of entries) if (isOwn(row)) rows.set(row.path, row)
   const usesAt = Math.min(...parts.map((part) => part.usesAt ?? 0)) || null
@@ -121,6 +124,9 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
     changesSeen: Math.min(...parts.map(({ changesSeen }) => changesSeen)),
     usesAt,
     unreadFiles: parts[0]?.unreadFiles,
+    computed: parts[0]?.computed,
+    // A team could otherwise put any id before the others.
+    missing: isOfHub ? parts[0]?.missing : undefined,
     rows,
     copies: parts.flatMap(({ copies }) => copies),
   }

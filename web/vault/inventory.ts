@@ -23,7 +23,8 @@ import {
   projectOf,
 } from '../model/entry.ts'
 import { lossByNames } from '../model/fields.ts'
-import { type Indexed, indexedVersion } from '../model/published.ts'
+import { dagUsage, type Indexed, indexedVersion } from '../model/published.ts'
+import { usersText } from '../model/usage.ts'
 import { withCurrentDeclarations } from './declared-now.ts'
 import { type Folder, foldersOf, listFolders } from './folders.ts'
 import { indexedIn, type Indexes, readBareIndexes, readIndexes } from './indexes.ts'
@@ -287,8 +288,15 @@ export function isUnconfirmed(item: Item): boolean {
 }
 
 /** Undefined also for an item that was not checked: see `lacks` and `asOf`. */
-export function attentionTo({ env, entry, history, loss, lacks }: Item): Attention | undefined {
-  return lacks === 'history' || lacks === 'right' ? undefined : attentionOf(env, entry, history, loss)
+export function attentionTo({ env, entry, history, loss, lacks, indexed }: Item): Attention | undefined {
+  if (lacks === 'history' || lacks === 'right') return undefined
+  if (entry.declared || !indexed?.row?.isNeeded || history === undefined || history.state === 'there')
+    return attentionOf(env, entry, history, loss)
+  return {
+    tone: 'warn',
+    label: history.state,
+    text: `Deleted in ${env}, but used by ${usersText(dagUsage(indexed.row), 3)}.`,
+  }
 }
 
 /** Requests what the item lacks, or knows only from the index. */

@@ -30,7 +30,7 @@ import {
   WRITTEN_VERSION,
 } from '../../src/hub/marks.ts'
 import type { DeclarationRequest } from '../../src/hub/ui-format.ts'
-import { inStoredForm, missingParts, valueFindings } from '../model/checks.ts'
+import { inStoredForm, missingParts, rotationWarnings, valueFindings } from '../model/checks.ts'
 import { editedIn, isDecided, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
   type Changes,
@@ -42,11 +42,15 @@ import {
   lossByNames,
   lossOf,
 } from '../model/fields.ts'
+import { rowsOf } from '../model/form.ts'
 import { summaryOf } from '../model/published.ts'
+import { deletionFindings } from '../model/usage.ts'
 import { applyCommand } from '../words.ts'
 import { counterpart, type Seen } from './catalogs.ts'
+import { indexedEntry } from './indexes.ts'
 import { AT_ONCE, kvMount, readValues } from './kv.ts'
 import { rememberWrite } from './memory.ts'
+import { findRevoked } from './revoked.ts'
 import { site } from './site.ts'
 
 interface Step {
@@ -158,10 +162,38 @@ function onlyWarning({ errors = [], warnings = [], ...write }: Write): Write {
   return { ...write, warnings: [...errors, ...warnings] }
 }
 
-/** Fields that are set in plenum.yaml stay as they are, because their old values would be drift. */
+/** For a write of stored values, which may have been replaced for a reason. */
+async function withOldValues(write: Write, data: JsonObject, isRestore: boolean): Promise<Write> {
+  const { seen, changes, steps, warnings = [], notes } = write
+  if (steps.length === 0) return write
+  const all = fieldsOf(data)
+  const values = new Map([...all].filter(([name]) => changes?.has(name)))
+  const type = typeof data['conn_type'] === 'string' ? data['conn_type'] : ''
+  const rows = rowsOf(seen.entry, type, [...all.keys()])
+  const secrets = rows.flatMap(({ name, isSecret }) => (isSecret && values.has(name) ? name : []))
+  const { fields, isChecked } = await findRevoked(seen, values, secrets)
+  const names = secrets.join(', ')
+  const earlier = `This brings back an earlier ${names}, which may no longer work or may have been replaced after a leak.`
+  return {
+    ...write,
+    warnings: [
+      ...fields.map((name) => `Danger: this value of ${name} was revoked.`),
+      ...(isRestore && fields.length === 0 && secrets.length > 0 ? [earlier] : []),
+      ...warnings,
+      ...(isRestore ? rotationWarnings(seen.env, seen.entry, [...(changes?.keys() ?? [])]) : []),
+    ],
+    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the record of them.', ...notes],
+  }
+}
+
 export async function restoring(seen: Seen, version: number): Promise<Write> {
+  const data = await readValues(seen.env, seen.entry.path, version)
+  return withOldValues(await restoreWrite(seen, version, data), data, true)
+}
+
+/** Fields that are set in plenum.yaml stay as they are, because their old values would be drift. */
+async function restoreWrite(seen: Seen, version: number, data: JsonObject): Promise<Write> {
   const { env, entry, history } = seen
-  const data = await readValues(env, entry.path, version)
   if (history?.state !== 'there') return onlyWarning(putWrite(seen, data))
   const old = fieldsOf(data)
   const current = await readValues(env, entry.path, history.number)
@@ -180,20 +212,24 @@ export async function copying({ env, entry, history }: Seen, to: string): Promis
   const target = await counterpart(to, entry)
   if (history?.state !== 'there') return skipped(target, `It is not in ${env}.`)
   // What will be skipped is not read.
-  return onlyWarning(putWrite(target, isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number)))
+  const data = isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number)
+  return withOldValues(onlyWarning(putWrite(target, data)), data, false)
 }
 
-export function deleting(seen: Seen): Write {
+export async function deleting(seen: Seen): Promise<Write> {
   const { env, entry, history } = seen
   if (history?.state !== 'there') return skipped(seen, `It is not in ${env}.`)
   if (isDecided(entry)) return skipped(seen, 'It is set in plenum.yaml. Delete it with `plenum remove`.')
+  const usage = deletionFindings(entry.kind, await indexedEntry(env, entry), Date.now())
   const notes = [
+    ...usage.notes,
     `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer get it. You can undo this.`,
     ...skippedCopies(seen),
   ]
   return {
     seen,
     action: `Delete version ${history.number}`,
+    warnings: usage.warnings,
     notes,
     declaration: 'remove',
     steps: switching(seen, 'delete', history.number),

@@ -37,16 +37,18 @@ const ROTATION = z.object({
     .optional(),
 })
 
+const USES = z.array(z.object({ file: text, line: whole, dags: z.array(text), isPossible: z.literal(true).optional() }))
+const COMPUTED = z.object({ count: whole, uses: USES }).optional()
+
 const ENTRY = z.object({
   kind: z.enum(['connection', 'variable', 'secret']),
   id: text,
   path: text,
   newest: VERSION.optional(),
   rotation: ROTATION.optional(),
-  uses: z
-    .array(z.object({ file: text, line: whole, dags: z.array(text), isPossible: z.literal(true).optional() }))
-    .optional(),
+  uses: USES.optional(),
   useTotals: z.object({ uses: whole, dags: whole, possibleDags: whole }).optional(),
+  isNeeded: z.literal(true).optional(),
 })
 
 const PART = z.object({
@@ -57,6 +59,10 @@ const PART = z.object({
   changesSeen: whole,
   usesAt: whole.nullable(),
   unreadFiles: whole.optional(),
+  computed: z.object({ connection: COMPUTED, variable: COMPUTED }).optional(),
+  missing: z
+    .object({ count: whole, ids: z.array(ENTRY.pick({ kind: true, id: true, uses: true, useTotals: true })) })
+    .optional(),
   parts: z.int().min(1).max(MAX_PARTS),
   entries: z.array(ENTRY),
   copies: z.array(text),

@@ -58,7 +58,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
   const elsewhere = (other: string): string =>
     declared?.external === true
-      ? `${other} keeps it until \`plenum remove ${nameOf(session, entry)} -e ${other}\``
+      ? `if ${other} has it too, it stays there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
       : `\`plenum apply -e ${other}\` then deletes it there too`
   return propose(
     session,

@@ -1,17 +1,39 @@
 /** Limits the uses in a row, because one helper module can tie every DAG to every entry. Pure. */
-import type { IndexedEntry, IndexedUse } from '../../hub/entry-index.ts'
+import type { ComputedUses, EntryIndex, IndexedEntry, IndexedNeed, IndexedUse } from '../../hub/entry-index.ts'
 
-export type BoundedUses = Pick<IndexedEntry, 'uses' | 'useTotals'>
+type BoundedUses = Pick<IndexedEntry, 'uses' | 'useTotals'>
 
 const CERTAIN = { places: 50, names: 200 }
 /** One id that is built at run time can match thousands of entries. */
 const POSSIBLE = { places: 3, names: 10 }
 
-export function boundUses(certain: readonly IndexedUse[], possible: readonly IndexedUse[]): BoundedUses {
+const COMPUTED = { places: 20, names: 100 }
+/** These are repeated in each part of an index. */
+const MISSING = { ids: 100, places: 3, names: 3, idLength: 250 }
+
+export function boundComputed(uses: readonly IndexedUse[], withPlaces: boolean): ComputedUses | undefined {
+  if (uses.length === 0) return undefined
+  const short = uses.map((use) => ({ ...use, dags: use.dags.slice(0, 5) }))
+  return { count: uses.length, uses: withPlaces ? limited(short, COMPUTED) : [] }
+}
+
+export function boundMissing(needs: readonly IndexedNeed[]): EntryIndex['missing'] {
+  const kept = needs.filter(({ id }) => id.length <= MISSING.idLength).slice(0, MISSING.ids)
+  return {
+    count: needs.length,
+    ids: kept.map(({ kind, id, uses = [] }) => ({ kind, id, ...boundUses(uses, [], MISSING) })),
+  }
+}
+
+export function boundUses(
+  certain: readonly IndexedUse[],
+  possible: readonly IndexedUse[],
+  limits: { places: number; names: number } = CERTAIN,
+): BoundedUses {
   const all = [...certain, ...possible]
   if (all.length === 0) return {}
   const uses = [
-    ...limited(certain, CERTAIN),
+    ...limited(certain, limits),
     ...limited(possible, POSSIBLE).map((use) => ({ ...use, isPossible: true as const })),
   ]
   if (uses.length === all.length && namesIn(uses).length === namesIn(all).length) return { uses }

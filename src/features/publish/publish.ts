@@ -49,7 +49,7 @@ async function publish(session: Session, project: string | undefined, planned: P
   const at = planned?.at ?? Date.now()
   const known = planned && reusableReads(hub, planned, targets)
   const survey = await surveyEntries(session, { project, known })
-  const usage = await orWarn(session, 'DAG usage', async () => (await import('./uses.ts')).findUses(session))
+  const usage = await orWarn(session, 'DAG usage', async () => (await import('./uses.ts')).findUses(session, survey))
   const { entries, copies } = byProject(hub, survey)
   await mapBounded(targets, client.pace, async ({ name, what, stored, changesSeen }) => {
     const folders = name === undefined ? placesOf(hub).map(({ folder }) => folder) : foldersOfProject(hub, name)
@@ -61,7 +61,11 @@ async function publish(session: Session, project: string | undefined, planned: P
       at,
       changesSeen,
       usesAt: usage === undefined ? (before?.usesAt ?? null) : at,
-      unreadFiles: (usage ?? before)?.unreadFiles || undefined,
+      ...(usage?.headOf(name) ?? {
+        unreadFiles: before?.unreadFiles,
+        computed: before?.computed,
+        missing: before?.missing,
+      }),
       entries: await rowsOf(session, entries.get(name) ?? [], before, usage),
       copies: copies.get(name)?.sort() ?? [],
     })
@@ -116,11 +120,11 @@ function rowsOf(
   return mapBounded(sorted, session.client.pace, async (entry) => {
     const { kind, id, path, declared } = entry
     const row = earlier.get(path)
-    const { uses, useTotals } = usage?.of(entry) ?? row ?? {}
+    const { uses, useTotals, isNeeded } = usage?.of(entry) ?? row ?? {}
     const newest = await newestOf(session, entry, row?.newest)
     // A hub without rules need not load the database drivers.
     const rotation =
       declared?.rotate && (await (await import('../rotate/index.ts')).indexedRotation(session, entry, row))
-    return { kind, id, path, newest, rotation, uses, useTotals }
+    return { kind, id, path, newest, rotation, uses, useTotals, isNeeded }
   })
 }

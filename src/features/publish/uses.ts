@@ -1,38 +1,76 @@
 /** Finds the DAG code in a hub's folder that uses each connection and variable, as `plenum uses` does. */
-import type { Entry } from '../../core/entries/entry.ts'
+import { resolve } from 'node:path'
+import { groupBy } from '../../base/collections/groups.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
+import type { Survey } from '../../core/entries/inventory.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { isCodeFile, readDagCode } from '../../sources/dags/index.ts'
-import { projectFiles } from '../doctor/index.ts'
-import { joinUses, mayBe, type Needed } from '../uses/index.ts'
-import { type BoundedUses, boundUses } from './bound-uses.ts'
+import type { EntryIndex, IndexedEntry } from '../../hub/entry-index.ts'
+import { isCodeFile } from '../../sources/dags/index.ts'
+import { gatherFacts, projectFiles } from '../doctor/index.ts'
+import { isWhollyComputed, joinUses, mayBe, type Needed, withoutSamples } from '../uses/index.ts'
+import { boundComputed, boundMissing, boundUses } from './bound-uses.ts'
 
 export interface Usage {
-  readonly of: (entry: Pick<Entry, 'kind' | 'id'>) => BoundedUses
-  readonly unreadFiles: number
+  readonly of: (entry: Pick<Entry, 'kind' | 'id' | 'path'>) => Pick<IndexedEntry, 'uses' | 'useTotals' | 'isNeeded'>
+  /** No project stands for the whole hub. */
+  readonly headOf: (project: string | undefined) => Pick<EntryIndex, 'unreadFiles' | 'computed' | 'missing'>
 }
 
+const keyOf = ({ kind, id }: { readonly kind: string; readonly id: string }): string => `${kind} ${id}`
+
+const placesOf = (one: Needed | undefined) => one?.uses.map(({ file, line, dags }) => ({ file, line, dags })) ?? []
+
 /** Undefined if the folder has no DAG code, which does not show that an entry is unused. */
-export async function findUses({ hub, env }: OpenHub): Promise<Usage | undefined> {
+export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Survey): Promise<Usage | undefined> {
   const files = projectFiles(hub.folder, env.all())
-  const facts = await readDagCode(
-    files.paths.filter(isCodeFile).map((path) => ({
-      path,
-      get text() {
-        return files.read(path) ?? ''
-      },
-    })),
+  // The hub's own files are loaded already, and can be large.
+  const own = new Set([hub.file, ...hub.projects.map(({ file }) => file)])
+  const paths = files.paths.filter((path) => !own.has(resolve(hub.folder, path)))
+  const facts = await gatherFacts({ ...files, paths })
+  const { dags } = facts
+  if (dags.files.length + dags.uses.length === 0) return undefined
+  // Without the hub's entries, `missing` is what only Vault can provide.
+  const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
+    ({ store }) => store !== 'hub' && store !== 'vault',
   )
-  if (facts.files.length + facts.uses.length === 0) return undefined
-  const needed = joinUses(facts.uses, { definitions: [], hasHub: true, valueless: [] })
-  const exact = new Map(needed.map((one) => [`${one.kind} ${one.id}`, one]))
+  const needed = joinUses(dags.uses, { definitions, hasHub: true, valueless: [] })
+  const exact = new Map(needed.map((one) => [keyOf(one), one]))
   const patterns = needed.filter(({ state }) => state === 'dynamic')
-  const placesOf = (one: Needed | undefined) => one?.uses.map(({ file, line, dags }) => ({ file, line, dags })) ?? []
+  const unseen = new Set(hidden)
+  const live = groupBy(
+    entries.filter(({ path, stored }) => isLive(stored) || unseen.has(path)),
+    keyOf,
+  )
+  const missing = boundMissing(
+    needed.flatMap((one) =>
+      one.state === 'missing' && one.kind !== 'environment' && !live.has(keyOf(one))
+        ? { kind: one.kind, id: one.id, uses: placesOf(one) }
+        : [],
+    ),
+  )
+  const unread = [...files.unread.keys()].filter((path) => isCodeFile(path) || !paths.includes(path))
   return {
-    of: ({ kind, id }) =>
-      boundUses(
-        placesOf(exact.get(`${kind} ${id}`)),
-        patterns.filter((one) => one.kind === kind && mayBe(one.id, id)).flatMap(placesOf),
-      ),
-    unreadFiles: new Set([...files.unread.keys(), ...facts.unparsed.map(({ file }) => file)]).size,
+    of(entry) {
+      const one = exact.get(keyOf(entry))
+      const possible = patterns.filter(({ kind, id }) => kind === entry.kind && mayBe(id, entry.id))
+      const isOnlySource = (live.get(keyOf(entry)) ?? []).every(({ path }) => path === entry.path)
+      return {
+        ...boundUses(placesOf(one), possible.flatMap(placesOf)),
+        isNeeded: (one?.state === 'missing' && isOnlySource) || undefined,
+      }
+    },
+    headOf(project) {
+      const computed = (kind: Needed['kind']) =>
+        boundComputed(
+          patterns.filter((one) => one.kind === kind && isWhollyComputed(one.id)).flatMap(placesOf),
+          // Nothing tells which team a file belongs to.
+          project === undefined || hub.teams === undefined,
+        )
+      return {
+        unreadFiles: new Set([...unread, ...dags.unparsed.map(({ file }) => file)]).size || undefined,
+        computed: { connection: computed('connection'), variable: computed('variable') },
+        missing: project === undefined ? missing : undefined,
+      }
+    },
   }
 }

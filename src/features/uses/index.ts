@@ -1,2 +1,3 @@
 /** What other features use of `uses`. */
-export { joinUses, mayBe, type Needed } from './join.ts'
+export { isWhollyComputed, joinUses, mayBe, type Needed } from './join.ts'
+export { withoutSamples } from './samples.ts'

@@ -65,7 +65,11 @@ export function joinUses(all: readonly Use[], known: Known): Needed[] {
 
 /** Whether an id that is built at run time may be this one. One without any fixed word says nothing. */
 export function mayBe(pattern: string, id: string): boolean {
-  return pattern.includes('*') && /[^\W_]/.test(pattern) && matchesText(pattern, id)
+  return pattern.includes('*') && !isWhollyComputed(pattern) && matchesText(pattern, id)
+}
+
+export function isWhollyComputed(id: string): boolean {
+  return id.includes('*') && !/[^\W_]/.test(id)
 }
 
 /** `Variable.update` needs the variable, and `Variable.delete` makes none. */

@@ -14,6 +14,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
 import { type Defined, joinUses, mayBe, type Needed } from './join.ts'
+import { withoutSamples } from './samples.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { denied } from '../../core/entries/refusals.ts'
 
@@ -41,7 +42,8 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
   const file = options.hub ?? (nearestHub(options.dags) ?? nearestHub())?.file
   const hub =
     file === undefined && !options.duplicates ? undefined : openHub({ ...options, hub: file }, observer, 'unchecked')
-  const files = projectFiles(options.dags ?? hub?.hub.folder ?? '.', processEnvOf(options))
+  const folder = options.dags ?? hub?.hub.folder ?? '.'
+  const files = projectFiles(folder, processEnvOf(options))
   const facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.dags.uses.length === 0)
     throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, {
@@ -66,7 +68,7 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
         stored.filter((one) => isLive(one.stored)),
         'vault',
       ),
-      ...facts.definitions.filter(
+      ...withoutSamples(facts, folder, hub?.hub.envFiles ?? []).filter(
         ({ store }) => (store === 'hub' ? hub : store === 'vault' ? vault : undefined) === undefined,
       ),
     ],

@@ -229,6 +229,22 @@ describe('the index', () => {
     expect(await hub.index()).toMatchObject({ version: (first?.version ?? 0) + 1, entries: first?.entries })
   })
 
+  it.each(['together', 'apart'])('has computed lookups and missing ids, with teams %s', async (teams) => {
+    const hub = await applied(teams)
+    hub.put('.env.example', 'AIRFLOW_CONN_CRM=http://crm\n').put('airflow.env', 'AIRFLOW_VAR_ZONE=eu\n')
+    hub.dag('orders', 'BaseHook.get_connection("broker"), BaseHook.get_connection("crm"), Variable.get("zone")')
+    await hub
+      .dag('any', 'BaseHook.get_connection(name()), Variable.get("symbols", 1), Variable.get("spare", 1)')
+      .apply()
+    const [team, whole] = [await hub.index(), await hub.index('_hub')]
+    const uses = [{ file: 'dags/any.py', line: 3, dags: ['any'] }]
+    expect(whole?.computed).toEqual({ connection: { count: 1, uses } })
+    expect(team?.computed).toEqual({ connection: { count: 1, uses: teams === 'apart' ? [] : uses } })
+    expect(whole?.missing).toMatchObject({ count: 1, ids: [{ kind: 'connection', id: 'crm' }] })
+    expect(JSON.stringify(team)).not.toContain('crm')
+    expect(team?.entries.flatMap(({ id, isNeeded }) => (isNeeded ? id : []))).toEqual(['broker'])
+  })
+
   it('has the uses that `plenum uses` lists, and keeps them where there is no DAG code', async () => {
     const hub = await applied('together')
     expect((await hub.index())?.usesAt).toBeNull()

@@ -1,5 +1,6 @@
 /** What DAG code needs, beside a hub and its Vault. */
 import { beforeAll, expect, it } from 'vitest'
+import { withoutSamples } from '../../../src/features/uses/index.ts'
 import { listUses, type UsesOptions, type UsesReport } from '../../../src/index.ts'
 import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
@@ -48,6 +49,18 @@ it('says what is missing and what is unused', async () => {
     stale: 'optional',
     FEED_TOKEN: 'unknown',
   })
+})
+
+it('believes a sample file only if compose or env_files load it', async () => {
+  const stateOf = async () => states(await uses({ offline: true, id: 'mark' }))['mark']
+  hub.put('.env.example', 'AIRFLOW_VAR_MARK=1\n').put('env.template', 'AIRFLOW_VAR_MARK=1\n')
+  expect(await stateOf()).toBe('missing')
+  hub.put('compose.yaml', 'services: { worker: { image: apache/airflow, env_file: [env.template] } }\n')
+  expect(await stateOf()).toBe('ok')
+  const at = { file: 'env.template', line: 1, column: 1 }
+  const definitions = [{ kind: 'variable', id: 'mark', store: 'environment', at } as const]
+  expect(withoutSamples({ definitions, services: [] }, '/hub', ['/hub/env.template'])).toEqual(definitions)
+  hub.put('compose.yaml', '')
 })
 
 it('believes the declaration when Vault is not asked', async () => {

@@ -1,0 +1,16 @@
+/** Leaves out definitions that never reach Airflow. Pure. */
+import { resolve } from 'node:path'
+import { isSampleFile } from '../../hub/index.ts'
+import { type Definition, type Facts, isSample } from '../doctor/index.ts'
+
+/** A sample counts only if compose or the hub's `env_files` load it. The paths in `facts` are relative to `folder`. */
+export function withoutSamples(
+  { definitions, services }: Pick<Facts, 'definitions' | 'services'>,
+  folder: string,
+  hubEnvFiles: readonly string[],
+): Definition[] {
+  const isReal = (at: Exclude<Definition['at'], string>): boolean => !isSample(at) && !isSampleFile(at.file)
+  const ofCompose = services.flatMap(({ at, envFiles }) => (isReal(at) ? envFiles : []))
+  const loaded = new Set([...hubEnvFiles, ...ofCompose].map((file) => resolve(folder, file)))
+  return definitions.filter(({ at }) => typeof at === 'string' || isReal(at) || loaded.has(resolve(folder, at.file)))
+}
