@@ -167,10 +167,10 @@ describe('the list', () => {
     const inDatabase = ['broker', 'day', 'broken', 'outside', 'synced', 'only_in_database']
     const second = await list(hub, inDatabase)
     expect(second.rows[0]).toMatchObject({ id: 'added', type: 'ftp' })
-    expect(idsOf(second)).not.toContain('day')
     expect(databaseOf(second)).toEqual({
       broker: ['shadowed'],
       broken: ['invalid'],
+      day: ['deleted'],
       outside: ['unchecked'],
       synced: ['synced'],
     })
@@ -178,6 +178,9 @@ describe('the list', () => {
     expect(databaseOf(await list(hub, ['broker'], 'AIRFLOW__SECRETS__BACKEND=other.Backend;'))).toEqual({
       broker: ['unchecked'],
     })
+    await target.request('DELETE', `${name}/metadata/airflow/variables/symbols`)
+    expect(databaseOf(await list(hub, ['symbols']))).toEqual({ symbols: ['deleted'] })
+    expect(idsOf(await list(hub))).not.toContain('symbols')
 
     for (const project of ['_hub', 'trading', 'analytics'])
       await target.request('DELETE', `${name}/metadata/plenum/${name}/catalog/${project}/index`)

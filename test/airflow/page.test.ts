@@ -194,7 +194,9 @@ it('says that Vault is sealed', async () => {
   await expect.poll(async () => (await entries()).error, SLOW).toBe('Vault is unavailable: it is sealed.')
   const page = await browser?.contexts()[0]?.newPage()
   await page?.goto(`${base}/plenum/`)
-  await page?.getByText(/it is sealed\. This list is from .* ago and may be out of date/).waitFor()
+  await page
+    ?.getByText(/it is sealed\. This list is from .* ago and may be out of date.*fall back to .* database/)
+    .waitFor()
 })
 
 async function loadPlugin(line: AirflowLine): Promise<unknown> {

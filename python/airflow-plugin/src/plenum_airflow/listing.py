@@ -36,6 +36,13 @@ def read_listing(vault: Vault, settings: Settings, in_database: Mapping[Kind, Co
             for path, metadata in _walk(vault, settings.mount, settings.folders[kind], is_detailed=True)
             if (place := place_of(settings, indexes.names, kind, path))
         }
+        # An entry that was removed with its metadata is no longer listed.
+        for path, row in indexes.rows.items():
+            for kind in KINDS:
+                is_entry = row.newest and path.startswith(f"{settings.folders[kind]}/")
+                place = place_of(settings, indexes.names, kind, path) if is_entry else None
+                if place and place.id in in_database[kind]:
+                    found.setdefault(place, {"current_version": 0})
         without_metadata = [place for place, metadata in found.items() if metadata is None]
         outdated = [place for place in without_metadata if _is_outdated(place.path, indexes)]
         shadowing = [place for place in without_metadata if place.id in in_database[place.kind]]

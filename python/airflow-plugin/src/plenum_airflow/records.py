@@ -61,7 +61,8 @@ def from_metadata(hub: str, metadata: Record, row: Indexed | None, now_ms: float
     version = metadata["current_version"]
     newest = record(record(metadata.get("versions")).get(str(version)))
     if not newest:
-        return Details(checked=True, live=False)
+        project, owner = (row.project, row.owner) if row else (None, None)
+        return Details(checked=True, live=False, project=project, owner=owner)
     marks = record(metadata.get("custom_metadata"))
     at = _unix_ms(newest["created_time"])
 

@@ -23,9 +23,9 @@ class Place:
 
 
 class DatabaseRow(TypedDict):
-    state: Literal["shadowed", "synced", "invalid", "unchecked"]
+    state: Literal["shadowed", "synced", "invalid", "deleted", "unchecked"]
     teams: list[str]
-    """If not empty, only these teams' tasks get Vault's value."""
+    """If not empty, the state holds only for these teams' tasks."""
 
 
 class Row(TypedDict):
@@ -64,6 +64,12 @@ def make_rows(
     for place, one in details.items():
         if one.live and one.copy_of is not None:
             copies[one.copy_of, place.id].append(place)
+    live = {(place.kind, place.id) for place, one in details.items() if one.live and not one.is_copy}
+
+    def exposes_row(place: Place) -> bool:
+        """Whether deleting this entry has left tasks with the database row."""
+        return place.id in in_database[place.kind] and (place.kind, place.id) not in live
+
     rows = [
         Row(
             kind=place.kind,
@@ -79,7 +85,7 @@ def make_rows(
             else None,
         )
         for place, one in details.items()
-        if one.live and not one.is_copy and (place.team is None or settings.teams == "apart")
+        if (one.live or exposes_row(place)) and not one.is_copy and (place.team is None or settings.teams == "apart")
     ]
     return sorted(rows, key=lambda row: (row["kind"], row["id"].lower(), row["project"] or ""))
 
@@ -87,7 +93,15 @@ def make_rows(
 def _database_row(settings: Settings, places: list[Place], original: Details) -> DatabaseRow:
     """`places` are the original and its live copies."""
     kind = places[0].kind
-    if not original.checked or not reads_hub(settings, kind) or original.format == "unknown":
+    if not original.checked or not reads_hub(settings, kind):
+        return DatabaseRow(state="unchecked", teams=[])
+    if not original.live:
+        # A deletion outside Plenum leaves the copies, which their teams still get.
+        team = places[0].team
+        if len(places) > 1 and (team is None or any(place.team == SHARED for place in places)):
+            return DatabaseRow(state="unchecked", teams=[])
+        return DatabaseRow(state="deleted", teams=[settings.renamed.get(team, team)] if team and places[1:] else [])
+    if original.format == "unknown":
         return DatabaseRow(state="unchecked", teams=[])
     if original.format == "invalid":
         return DatabaseRow(state="invalid", teams=[])

@@ -10,8 +10,12 @@ const DATABASE = {
   shadowed: ['warning', 'Shadowed by Vault', "Airflow uses Vault's value. Editing the database row has no effect."],
   synced: ['', 'Synced to Vault', 'plenum sync copied the database row to Vault.'],
   invalid: ['error', 'Has a row; invalid in Vault', "Airflow cannot use Vault's value, and may use the database row."],
+  deleted: ['error', 'Deleted in Vault; tasks get the row', 'Airflow finds nothing in Vault, and uses the database row.'],
   unchecked: ['', 'Has a row; not checked', 'The page could not check which of the two values Airflow uses.'],
 }
+
+const FALLBACK =
+  ' While Airflow cannot reach Vault, tasks fall back to environment variables and its database, which may have old values.'
 
 const byId = (id) => document.getElementById(id)
 const relative = new Intl.RelativeTimeFormat('en')
@@ -44,6 +48,7 @@ function badgeOf({ state, teams }) {
   const [tone, label, title] = DATABASE[state]
   const properties = { className: `badge ${tone}`, title }
   if (teams.length === 0) return element('span', properties, label)
+  if (state === 'deleted') return element('span', properties, `Deleted in Vault; tasks of ${teams.join(', ')} get the row`)
   const only = "These teams' tasks use Vault's value. The others get the database row."
   return element('span', { ...properties, title: only }, `${label} for ${teams.join(', ')}`)
 }
@@ -57,7 +62,7 @@ function rowOf(row) {
     [element('a', { href: addressOf(row), target: '_blank', rel: 'noreferrer' }, row.id)],
     [row.type ?? element('span', { className: 'quiet' }, row.kind)],
     [row.project ?? ''],
-    [row.owner ?? ''],
+    ...(byId('owner').hidden ? [] : [[row.owner ?? '']]),
     change,
     row.database === null ? [] : [badgeOf(row.database)],
   ]
@@ -68,12 +73,13 @@ function renderRows() {
   const words = byId('search').value.toLowerCase().split(/\s+/)
   const filter = byId('filter').value
   const all = data.rows ?? []
+  byId('owner').hidden = all.every((row) => row.owner === null)
   const rows = all.filter((row) => {
     if (filter === 'database' ? row.database === null : filter !== '' && row.kind !== filter) return false
     const text = [row.id, row.type, row.project, row.owner, row.by].join(' ').toLowerCase()
     return words.every((word) => text.includes(word))
   })
-  const empty = element('td', { colSpan: 6, className: 'quiet' }, all.length === 0 ? 'No entries' : 'No matches')
+  const empty = element('td', { colSpan: byId('owner').hidden ? 5 : 6, className: 'quiet' }, all.length === 0 ? 'No entries' : 'No matches')
   byId('rows').replaceChildren(...(rows.length === 0 ? [element('tr', {}, empty)] : rows.slice(0, limit).map(rowOf)))
   const total = `${all.length.toLocaleString('en')} ${all.length === 1 ? 'entry' : 'entries'}`
   byId('count').textContent = rows.length === all.length ? total : `${rows.length.toLocaleString('en')} of ${total}`
@@ -86,7 +92,7 @@ function sourceText() {
   const indexed =
     data.indexedAt === null
       ? ''
-      : ` Details as of \`plenum apply\` ${ago(data.indexedAt)}, with later edits made in Plenum.`
+      : ` Details are from an index published ${ago(data.indexedAt)}, plus later edits made in Plenum.`
   return `${read}${indexed}${data.refreshing ? ' Waiting for Vault…' : ''}`
 }
 
@@ -94,8 +100,9 @@ function render() {
   const hasList = data.rows !== undefined
   const notice = (tone, text) => element('p', { className: `notice ${tone}` }, ...withCode(text))
   const stale = hasList ? ` This list is from ${ago(data.at)} and may be out of date.` : ''
+  const fallback = data.error?.startsWith('Vault is unavailable') ? FALLBACK : ''
   byId('notices').replaceChildren(
-    ...(data.error ? [notice('error', data.error + stale)] : []),
+    ...(data.error ? [notice('error', data.error + stale + fallback)] : []),
     ...(data.notices ?? []).map((text) => notice('warning', text)),
   )
   byId('source').replaceChildren(...withCode(sourceText()))
