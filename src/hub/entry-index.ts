@@ -15,7 +15,7 @@ import type { LoginState } from './login-mark.ts'
 /** Stands for a project's name where something belongs to none. No project's name begins with `_`. */
 export const WHOLE_HUB = '_hub'
 
-/** All times are Unix ms. A large project has several parts, which differ only in `entries` and `copies`. */
+/** All times are Unix ms. A large project has several parts, which differ only in `entries`, `copies` and `shared`. */
 export interface EntryIndex {
   readonly format: 1
   /** Null for the entries that belong to no project. */
@@ -39,12 +39,23 @@ export interface EntryIndex {
   readonly entries: readonly IndexedEntry[]
   /** The paths in the project's folders that hold copies of shared entries. */
   readonly copies: readonly string[]
+  /** What other projects share with this one. Default: nothing. */
+  readonly shared?: readonly SharedEntry[] | undefined
+}
+
+/** `path` is the one that the project's tasks read. Here a missing `newest` means that it was not seen. */
+export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' | 'newest'> {
+  readonly sharedBy: string
+  /** When `newest` was seen. A team's pipeline may not look, and keeps the earlier row. */
+  readonly checkedAt: number
 }
 
 /** Declared or not. An entry that the publisher could not see has no row. */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
   /** Missing if Vault has never had a value. */
   readonly newest?: IndexedVersion | undefined
+  /** The copies that are missing, differ from `newest` or were written by someone else. Missing if not checked. */
+  readonly staleCopies?: readonly string[] | undefined
   readonly rotation?: IndexedRotation | undefined
   readonly uses?: readonly IndexedUse[] | undefined
   /** Only if `uses` was cut short. `possibleDags` counts the DAGs that have only uses with `isPossible`. */

@@ -136,6 +136,11 @@ export function isUnchangedCopy(metadata: CustomMetadata, version: number): bool
   return isCopy(metadata) && (writtenVersion(metadata) ?? version) === version
 }
 
+/** The path of a copy's original. */
+export function copiedFrom(metadata: CustomMetadata): string | undefined {
+  return metadata[COPY_OF]
+}
+
 export function isCopyOf(metadata: CustomMetadata, original: string): boolean {
   return metadata[COPY_OF] === original
 }

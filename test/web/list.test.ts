@@ -75,7 +75,9 @@ const cell = ({ page }: Visitor, id: string, column: string) =>
 /** Such as `metadata broker`. With teams apart, a folder is named after its team. */
 const perEntry = ({ requests }: Visitor) =>
   requests.flatMap(
-    (one) => /\/(metadata|subkeys)\/airflow\/\w+\/(?:trading\/|(?!trading ))(\w+) /.exec(one)?.slice(1).join(' ') ?? [],
+    (one) =>
+      /\/(metadata|subkeys)\/airflow\/\w+\/(?:trading\/|(?!trading |shared ))(\w+) /.exec(one)?.slice(1).join(' ') ??
+      [],
   )
 
 async function storedIndex(project: string): Promise<EntryIndex> {

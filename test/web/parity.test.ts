@@ -204,7 +204,8 @@ describe('in a local web UI, with teams apart', () => {
     const lines = [
       `AIRFLOW_CONN_GCP='{"conn_type":"google_cloud_platform","extra":{"keyfile_dict":"{${CANARY}"}}'`,
       `AIRFLOW_VAR_CERT='-----BEGIN CERTIFICATE-----\n${CANARY}'`,
-      'AIRFLOW_CONN_LOGS=postgress://db',
+      'AIRFLOW_CONN_LOGS=postgres://db',
+      'AIRFLOW_CONN_TYPO=postgress://db',
     ]
     await person.type('Lines', lines.join('\n'))
     await person.page.getByRole('button', { name: /^Review \d/ }).press('Enter')
@@ -212,7 +213,7 @@ describe('in a local web UI, with teams apart', () => {
     for (const text of [
       'value is PEM that is cut off',
       'did you mean postgres?',
-      'Another project shares a connection',
+      'trading shares a connection with this id',
     ])
       await person.sees(text)
     await person.sees('plenum.yaml will not be changed')
@@ -221,7 +222,8 @@ describe('in a local web UI, with teams apart', () => {
     expect([await hub.read('connections/analytics/gcp'), await hub.read('variables/analytics/cert')]).toEqual([
       404, 404,
     ])
-    expect(await hub.read('connections/analytics/logs')).toEqual({ conn_type: 'postgress', host: 'db' })
+    expect(await hub.read('connections/analytics/logs')).toBe(404)
+    expect(await hub.read('connections/analytics/typo')).toEqual({ conn_type: 'postgress', host: 'db' })
   })
 
   it('edits plenum.yaml only for an entry that the token may write, and deletes no value', async () => {

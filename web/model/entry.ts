@@ -18,6 +18,8 @@ export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   /** The catalog of its project, if the person may see that. */
   readonly catalog: Catalog | undefined
   readonly declared?: CatalogEntry
+  /** The project that shares it with that of `catalog`, which may only read it. With teams apart, `path` is a copy. */
+  readonly sharedBy?: string | undefined
 }
 
 export interface Written {

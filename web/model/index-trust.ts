@@ -2,7 +2,7 @@
  * Validates a stored index. Pure.
  *
  * Invariant: the result has only paths in the folders of the project under whose name the index is stored, because
- * with teams apart a team writes its own.
+ * with teams apart a team writes its own. Only what is shared with it may also be in the folder that all teams read.
  */
 import { parseRecord } from '../../src/base/json/record.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -17,7 +17,9 @@ import type {
   IndexedUse,
   IndexedVersion,
   RotationState,
+  SharedEntry,
 } from '../../src/hub/entry-index.ts'
+import { objectPath, SHARED } from '../../src/hub/layout.ts'
 import { type Entry, entryIn, folderOf, KINDS, nameProblem } from './entry.ts'
 
 const MAX_PARTS = 100
@@ -28,12 +30,12 @@ type Fields = Readonly<Record<string, unknown>>
 
 export type IndexPart = Pick<
   EntryIndex,
-  'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'computed' | 'missing' | 'parts' | 'entries' | 'copies'
+  'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'computed' | 'missing' | 'parts' | 'entries' | 'copies' | 'shared'
 >
 
 /** Undefined if the part is damaged. A row that is invalid, or outside the folders of `catalog`, is left out. */
 export function trustIndex(json: string, catalog: Catalog, now: number): IndexPart | undefined {
-  const { format, at, changesSeen, usesAt, unreadFiles, computed, missing, parts, entries, copies } =
+  const { format, at, changesSeen, usesAt, unreadFiles, computed, missing, parts, entries, copies, shared } =
     parseRecord(json) ?? {}
   const isValid =
     format === 1 &&
@@ -60,6 +62,7 @@ export function trustIndex(json: string, catalog: Catalog, now: number): IndexPa
     parts,
     entries: rows,
     copies: copies.flatMap((path) => entryAt(catalog, path)?.path ?? []),
+    shared: (Array.isArray(shared) ? shared : []).flatMap((row) => sharedRowOf(fieldsIn(row), catalog, now) ?? []),
   }
 }
 
@@ -73,8 +76,30 @@ export function entryAt(catalog: Catalog, path: unknown): Entry | undefined {
   return undefined
 }
 
+function sharedRowOf(
+  { kind, id, path, newest, sharedBy, checkedAt }: Fields,
+  catalog: Catalog,
+  now: number,
+): SharedEntry | undefined {
+  const owner = textOf(sharedBy)
+  if (!isOneOf(kind, ['connection', 'variable']) || typeof id !== 'string' || owner === undefined) return undefined
+  if (!isWhole(checkedAt)) return undefined
+  const own = entryAt(catalog, entryIn(catalog, kind, id).path)?.path
+  const allowed = own && [own, objectPath(catalog.vault, kind, id, SHARED)].find((one) => one === path)
+  return allowed
+    ? {
+        kind,
+        id,
+        path: allowed,
+        sharedBy: owner,
+        checkedAt: Math.min(checkedAt, now),
+        newest: versionOf(fieldsIn(newest), now),
+      }
+    : undefined
+}
+
 function rowOf(
-  { path, newest, rotation, uses = [], useTotals, isNeeded }: Fields,
+  { path, newest, staleCopies, rotation, uses = [], useTotals, isNeeded }: Fields,
   catalog: Catalog,
   now: number,
 ): IndexedEntry | undefined {
@@ -85,6 +110,7 @@ function rowOf(
     id: entry.id,
     path: entry.path,
     newest: newest === undefined ? undefined : versionOf(fieldsIn(newest), now),
+    staleCopies: Array.isArray(staleCopies) ? staleCopies.filter((one) => typeof one === 'string') : undefined,
     rotation: rotation === undefined ? undefined : rotationOf(fieldsIn(rotation)),
     uses: usesOf(uses),
     useTotals: totalsOf(fieldsIn(useTotals)),

@@ -8,7 +8,7 @@ import { Age } from '../parts/notices.tsx'
 import { attentionTo, type Item } from '../vault/inventory.ts'
 import { isRefusal } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
-import { type Column, detailsOf, issuesOf, type Row } from './entries-rows.ts'
+import { type Column, detailsOf, issuesOf, type Row, sharingText } from './entries-rows.ts'
 
 const KIND_NAMES = { connection: 'connection', variable: 'variable', secret: 'service secret' }
 const SOURCES = { here: 'Vault', both: 'both', 'plenum.yaml': 'plenum.yaml' }
@@ -33,6 +33,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
     ? detailsOf(item, Date.now())
     : {}
   const host = summary?.host && `${summary.host}${summary.port === undefined ? '' : `:${summary.port}`}`
+  const sharing = sharingText(item?.entry ?? entry)
   const issues = showsIssues ? issuesOf(row) : []
   return (
     <>
@@ -47,6 +48,11 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
         <a data-row href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)} title={entry.id}>
           {nameOf(entry)}
         </a>
+        {sharing && (
+          <span class="tag" title={sharing}>
+            shared
+          </span>
+        )}
       </span>
       <span role="cell" class={summary?.type ? 'type' : 'type quiet'} title={summary?.type}>
         {summary?.type ?? KIND_NAMES[entry.kind]}
@@ -65,7 +71,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
             {rotation?.text ?? (item?.entry.declared?.rotate && 'unknown')}
           </span>
           <span role="cell" class="source">
-            {item && SOURCES[editedIn(item.entry)]}
+            {item && (item.entry.sharedBy ?? SOURCES[editedIn(item.entry)])}
           </span>
           <span role="cell" class="by" title={by}>
             {by}

@@ -26,7 +26,7 @@ export function rowsOf(columns: readonly Column[]): Row[] {
     const { entry } = item
     const { kind, id, catalog } = entry
     const project = catalog?.project ?? ''
-    const common = `${KINDS.indexOf(kind)} ${id}`
+    const common = `${KINDS.indexOf(kind)} ${id}${entry.sharedBy === undefined ? '' : ' (shared)'}`
     // Teams that are apart may each have an entry of the same id.
     const isOther = catalog && hasOwnFolder(catalog, kind) && (rows.get(common)?.project ?? project) !== project
     const key = isOther ? `${common} ${project}` : common
@@ -41,6 +41,7 @@ export function rowsOf(columns: readonly Column[]): Row[] {
 
 /** An index or a change list may name an undeclared entry that no longer exists. */
 function isShown(item: Item): boolean {
+  if (item.entry.sharedBy !== undefined) return item.history ? item.history.state === 'there' : item.lacks !== undefined
   return isOriginal(item) && (item.entry.declared ?? item.history ?? item.lacks) !== undefined
 }
 
@@ -61,6 +62,13 @@ export function detailsOf(item: Item, now: number) {
   }
 }
 
+/** Undefined for an entry that is not shared. */
+export function sharingText({ sharedBy, declared }: Entry): string | undefined {
+  if (sharedBy !== undefined) return `Shared by ${sharedBy || 'another project'}`
+  const teams = declared?.sharedWith ?? []
+  return teams.length === 0 ? undefined : `Shared with ${teams === 'all' ? 'all teams' : teams.join(', ')}`
+}
+
 interface Searchable {
   /** In lowercase: what every row shows, however narrow the window is. */
   readonly evident: string
@@ -75,7 +83,7 @@ function searchableOf(row: Row): Searchable {
   const known = searchables.get(row)
   if (known !== undefined) return known
   const { entry, project, items } = row
-  const evident = [entry.id, entry.kind, project, entry.catalog?.owner]
+  const evident = [entry.id, entry.kind, project, entry.catalog?.owner, sharingText(entry)]
   const details: [string, string][] = []
   for (const item of items) {
     const { summary, by = '', usage } = detailsOf(item, 0)

@@ -8,12 +8,14 @@ import { sessions } from '../vault/session.ts'
 import { Cells } from './entries-cells.tsx'
 import { useCompletion } from './entries-loading.ts'
 import { rememberPosition, useRestoredPosition } from './entries-position.ts'
-import type { Column, Row } from './entries-rows.ts'
+import { type Column, type Row, sharingText } from './entries-rows.ts'
 
 const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', source: 'Source', by: 'Changed by' }
 
 /** Lines above and below the view, so that the keys always find a next one. */
 const MARGIN = 12
+/** Of the tag "shared", in characters. */
+const TAG_WIDTH = 8
 
 interface TableProps {
   readonly columns: readonly Column[]
@@ -43,7 +45,11 @@ export function EntriesTable(props: TableProps) {
   // It never shrinks, so that the columns stay in place during a search.
   const longest = useRef(0)
   longest.current = useMemo(
-    () => rows.reduce((most, { entry }) => Math.max(most, nameOf(entry).length), longest.current),
+    () =>
+      rows.reduce(
+        (most, { entry }) => Math.max(most, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
+        longest.current,
+      ),
     [rows],
   )
   const [, redraw] = useRedraw()

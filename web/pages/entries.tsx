@@ -53,14 +53,15 @@ export function Entries() {
     lacks('history') ||
     columns.some((column) => sessions.has(column.env) && (column.error ?? column.value?.isPreview ?? true))
   const mayHaveMore = (name: string) =>
-    name !== '' && (isPartial || (name === 'issues' && (lacks('names') || lacks('right'))))
+    name !== '' && (isPartial || (name === 'issues' && (lacks('names') || lacks('copies') || lacks('right'))))
 
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set())
   const [dialog, setDialog] = useState<'new' | 'paste'>()
   const [review, setReview] = useState<Batch>()
   const places = new Map(columns.flatMap(({ env, value }) => (value ? [[env, value] as const] : [])))
   const writable = new Map([...places].filter(([, one]) => one.writable.length > 0))
-  const mayWrite = (where: string, { entry: { catalog } }: Row) =>
+  const mayWrite = (where: string, { entry: { catalog, sharedBy } }: Row) =>
+    sharedBy === undefined &&
     writable.get(where)?.writable.some(({ project }) => catalog === undefined || project === catalog.project) === true
   const finish = ({ verb, writes }: Batch, written: readonly Write[]) => {
     setReview(undefined)

@@ -34,8 +34,9 @@ interface SideProps {
 
 export function EntrySide(props: SideProps) {
   const { seen, indexed, mayRead, mayWrite, prepare } = props
-  const { env, entry, history } = seen
-  const sharedWith = entry.declared?.sharedWith ?? []
+  const { entry, history } = seen
+  // Only the owner's index has the DAGs and the rotation of a shared entry.
+  const isOwn = entry.sharedBy === undefined
   const restore = (number: number) => {
     setParameter('version', String(number))
     prepare(() => restoring(seen, number))
@@ -46,11 +47,11 @@ export function EntrySide(props: SideProps) {
         {entry.kind !== 'secret' && (
           <div>
             <InAirflow {...props} />
-            <UsedBy seen={seen} indexed={indexed} />
+            {isOwn && <UsedBy seen={seen} indexed={indexed} />}
           </div>
         )}
         <div>
-          <Rotation seen={seen} indexed={indexed} />
+          {isOwn && <Rotation seen={seen} indexed={indexed} />}
           {history && (
             <EntryHistory
               history={history}
@@ -59,15 +60,11 @@ export function EntrySide(props: SideProps) {
           )}
         </div>
       </div>
-      <div class="side below">
-        {ENVIRONMENTS.length > 1 && <Environments {...props} />}
-        <Section title="Access" aside={<a href={addressOf(`${env}/access`, { find: entry.path })}>Who can read it</a>}>
-          {entry.catalog?.owner && <p class="quiet">Owner: {entry.catalog.owner}</p>}
-          {sharedWith.length > 0 && (
-            <p class="quiet">Shared with {sharedWith === 'all' ? 'all teams' : sharedWith.join(', ')}</p>
-          )}
-        </Section>
-      </div>
+      {isOwn && ENVIRONMENTS.length > 1 && (
+        <div class="side below">
+          <Environments {...props} />
+        </div>
+      )}
     </>
   )
 }
@@ -91,7 +88,7 @@ function InAirflow({ seen: { env, entry, history, names }, indexed, reading, may
               <span class="quiet">(provider {entry.airflow.provider})</span>
             </p>
           )}
-          {mayRead && <ConnectionTest key={history.number} env={env} entry={entry} />}
+          {mayRead && entry.sharedBy === undefined && <ConnectionTest key={history.number} env={env} entry={entry} />}
         </>
       )}
     </Section>

@@ -12,6 +12,7 @@ import { plural } from '../../src/base/text/plural.ts'
 import { type ConnectionSummary, LEFT_OUT } from '../../src/hub/connection-summary.ts'
 import { addressOf, setParameter } from '../address.ts'
 import {
+  type Attention,
   attentionOf,
   declaredType,
   editedIn,
@@ -35,12 +36,14 @@ import { Review } from '../parts/review.tsx'
 import { useUnsaved } from '../parts/unsaved.ts'
 import { Undeclared } from '../parts/undeclared.tsx'
 import { Copied, useValues } from '../parts/values.tsx'
-import { locate, type Seen } from '../vault/catalogs.ts'
+import type { Seen } from '../vault/catalogs.ts'
 import { indexedEntry } from '../vault/indexes.ts'
 import { kv, readValues } from '../vault/kv.ts'
 import { type May, ownRights, sessions } from '../vault/session.ts'
+import { locateToRead, sharingIssue } from '../vault/sharing.ts'
 import { deleting, patching, takingBack, type Write } from '../vault/writes.ts'
 import { applyCommand } from '../words.ts'
+import { sharingText } from './entries-rows.ts'
 import { EntryForm } from './entry-form.tsx'
 import { type Race, RaceDialog, readRace } from './entry-race.tsx'
 import { EntrySide } from './entry-side.tsx'
@@ -50,8 +53,9 @@ export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind;
   useTitle(`${id} in ${env}`)
   const [draft] = useState(takeDraft)
   const found = useLoad(async () => {
-    const seen = await locate(env, kind, id, project)
-    return { ...seen, indexed: await indexedEntry(env, seen.entry) }
+    const seen = await locateToRead(env, kind, id, project)
+    const [indexed, issue] = await Promise.all([indexedEntry(env, seen.entry), sharingIssue(seen)])
+    return { ...seen, indexed, issue }
   })
   const path = found.value?.entry.path
   const rights = useLoad(
@@ -76,7 +80,7 @@ export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind;
 }
 
 interface OpenProps {
-  readonly loaded: Seen & { readonly indexed: Indexed | undefined }
+  readonly loaded: Seen & { readonly indexed: Indexed | undefined; readonly issue: Attention | undefined }
   readonly may: May
   readonly draft: Edits
   readonly reload: () => void
@@ -99,7 +103,9 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
   const isThere = history?.state === 'there'
   const badName = history ? undefined : nameProblem(entry.kind, nameOf(entry))
   const mayRead = may('read', kv('data', entry.path))
+  const isOwn = entry.sharedBy === undefined
   const mayWrite =
+    isOwn &&
     may(isThere ? 'patch' : history ? 'update' : 'create', kv('data', entry.path)) &&
     (isThere || !isDecided(entry)) &&
     !badName
@@ -183,6 +189,10 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
               </>
             )}{' '}
             / {entry.kind === 'secret' ? 'service secret' : entry.kind}
+            {[isOwn && entry.catalog?.owner && `Owner: ${entry.catalog.owner}`, sharingText(entry)].map(
+              (fact) => fact && ` · ${fact}`,
+            )}{' '}
+            · <a href={addressOf(`${env}/access`, { find: entry.path })}>Who can read it</a>
           </p>
           <h1>
             <code>{entry.id}</code> <Tag env={env} />
@@ -192,7 +202,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
         {isThere && (
           <div class="actions">
             <Menu label="Copy as" items={[...forms, ['YAML for plenum.yaml', copyYaml]]} />
-            {!isDecided(entry) && may('update', kv('delete', entry.path)) && (
+            {isOwn && !isDecided(entry) && may('update', kv('delete', entry.path)) && (
               <Button onClick={() => prepare(() => deleting(seen))}>Delete</Button>
             )}
           </div>
@@ -203,7 +213,21 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           <Trouble error={error} owner={entry.catalog?.owner} />
           {saved !== undefined && saved === history?.number && <Notice>You saved version {saved}.</Notice>}
           {copied && <Copied what={copied} onCleared={() => setCopied(undefined)} />}
-          <Undeclared seen={seen} />
+          {isOwn ? (
+            !loaded.issue && <Undeclared seen={seen} />
+          ) : (
+            <Notice>
+              <span>
+                Read-only: {entry.sharedBy} shares this {entry.kind} with {project}, and only {entry.sharedBy} can
+                change it.
+              </span>
+            </Notice>
+          )}
+          {loaded.issue && (
+            <Notice tone={loaded.issue.tone}>
+              <span>{loaded.issue.text}</span>
+            </Notice>
+          )}
           {drift && (
             <Notice tone="warn">
               <span>{drift.text}</span>
@@ -238,7 +262,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
                   : `This ${entry.kind} does not exist in ${env}.`}{' '}
                 {badName} {mayWrite && `Fill in the fields to ${history ? 'save a new version' : 'create it'}.`}
               </span>
-              {history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (
+              {isOwn && history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (
                 <Button look="link" onClick={() => prepare(() => takingBack(seen))}>
                   Undelete
                 </Button>

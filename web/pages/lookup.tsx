@@ -151,7 +151,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
       </>
     )
   }
-  const { outcome, seen, isExact, asker, mayWrite } = found
+  const { outcome, seen, isExact, asker, mayWrite, issue } = found
   const isUsable = outcome.is === 'found' && outcome.loss === undefined
   const isLost = !isUsable && outcome.is !== 'unseen'
   const message =
@@ -172,7 +172,7 @@ function Answer(asked: Asked & { mayRead: boolean }) {
   ]
   return (
     <div class="lookup stack">
-      <div class={`verdict ${isLost ? 'lost' : isUsable && isExact ? 'found' : ''}`} role="status">
+      <div class={`verdict ${isLost || issue ? 'lost' : isUsable && isExact ? 'found' : ''}`} role="status">
         <p class="quiet">
           {isLost
             ? 'Unless it has a fallback, Airflow reports'
@@ -185,14 +185,16 @@ function Answer(asked: Asked & { mayRead: boolean }) {
             <code>{message}</code>
           ) : (
             <>
-              {isUsable ? 'Airflow gets' : 'You have no access to'} <code>{id}</code>
+              {!isUsable ? 'You have no access to' : issue ? 'Airflow may get the wrong value of' : 'Airflow gets'}{' '}
+              <code>{id}</code>
             </>
           )}
         </h2>
         <p>{reason}</p>
+        {issue && <p>{issue.text}</p>}
         <div class="tools">
           {fix}
-          {seen && (
+          {seen && (seen.history || seen.entry.declared || mayWrite) && (
             <a class="button" href={entryAddress(seen.env, seen.entry)}>
               {seen.history || isDecided(seen.entry) || !mayWrite ? 'Open the entry' : `Add this ${kind}`}
             </a>
@@ -241,7 +243,9 @@ function explain(
   if (outcome.is === 'forbidden')
     return { reason: 'The policy of Airflow’s role does not allow this path.', fix: apply }
   if (outcome.is === 'found') {
-    if (outcome.loss === undefined) return { reason: `It reads version ${outcome.version} from Vault in ${asked.env}.` }
+    const shared = seen?.entry.sharedBy === undefined ? '' : ` ${seen.entry.sharedBy} shares it with ${asker.project}.`
+    if (outcome.loss === undefined)
+      return { reason: `It reads version ${outcome.version} from Vault in ${asked.env}.${shared}` }
     const reason = `It is in Vault, but ${outcome.loss}.`
     if (seen && isDecided(seen.entry))
       return { reason, fix: <Command text={`${applyCommand(asked.env)} --overwrite`} /> }

@@ -23,6 +23,7 @@ import { see } from '../vault/catalogs.ts'
 import { kv } from '../vault/kv.ts'
 import { Refusal } from '../vault/request.ts'
 import { ownRights } from '../vault/session.ts'
+import { sharedIdErrors } from '../vault/surroundings.ts'
 
 let draft: Edits | undefined
 
@@ -65,7 +66,7 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
     const data = kind !== 'connection' ? {} : isFromFields ? { conn_type: connType } : connectionFrom(fresh.id, text)
     const entry = findDeclared([catalog], kind, fresh.id) ?? findDeclared(catalogs, kind, fresh.id) ?? fresh
     if (isElsewhere(entry, catalog)) throw new Error(declaredElsewhere(entry))
-    const [clash] = idErrors(entry, catalogs)
+    const [clash] = [...idErrors(entry, catalogs), ...(await sharedIdErrors(env, entry))]
     if (clash !== undefined) throw new Error(clash)
     const path = kv('data', entry.path)
     if (!(await ownRights(env, [path]))('create', path))

@@ -42,6 +42,7 @@ export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[
 }
 
 function gapOf({ entry, items }: Row, env: string, inventory: Inventory): Gap | undefined {
+  if (entry.sharedBy !== undefined) return undefined
   const item = items.find((one) => one.env === env)
   if (item !== undefined && (!isKnown(item) || hasValue(item))) return undefined
   if (item?.entry.declared) return { env, entry: item.entry, reason: item.history ? 'deleted' : 'missing' }

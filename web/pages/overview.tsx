@@ -153,7 +153,9 @@ export function Overview() {
                 line={(one) => (Array.isArray(one) ? gapLine(one) : needLine(one))}
               />
             </Panel>
-            {ENVIRONMENTS.length > 1 && <Compare rows={rows} columns={all} />}
+            {ENVIRONMENTS.length > 1 && (
+              <Compare rows={rows.filter(({ entry }) => entry.sharedBy === undefined)} columns={all} />
+            )}
             <Panel title="Not checked">
               <ul class="unchecked">
                 {all.map(({ env, value, error }) =>

@@ -1,7 +1,7 @@
 /** Lists the folders that hold entries, with each entry's metadata where the server has `detailed-metadata`. */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
-import { SHARED } from '../../src/hub/layout.ts'
+import { OBJECT_KINDS, objectFolder, SHARED } from '../../src/hub/layout.ts'
 import { type Catalogs, folderOf, hasOwnFolder, type Kind, KINDS } from '../model/entry.ts'
 import { AT_ONCE, kv, type Metadata } from './kv.ts'
 import { expecting, isRefusal } from './request.ts'
@@ -14,12 +14,24 @@ export interface Folder {
   /** For a common folder, the first. */
   readonly catalog: Catalog
   readonly path: string
+  /** With teams apart, the folder of the copies that all teams read. */
+  readonly isShared?: true
   /** `refused`: for another reason than a missing permission. */
   readonly listed: readonly Listed[] | 'pending' | 'denied' | 'refused'
 }
 
 export function foldersOf(catalogs: Catalogs): Folder[] {
-  return KINDS.flatMap((kind) =>
+  const [first] = catalogs
+  const shared = (first.teams === 'apart' ? OBJECT_KINDS : []).map(
+    (kind): Folder => ({
+      kind,
+      catalog: first,
+      path: objectFolder(first.vault, kind, SHARED),
+      isShared: true,
+      listed: 'pending',
+    }),
+  )
+  const own = KINDS.flatMap((kind) =>
     (hasOwnFolder(catalogs[0], kind) ? catalogs : [catalogs[0]]).map((catalog) => ({
       kind,
       catalog,
@@ -27,10 +39,12 @@ export function foldersOf(catalogs: Catalogs): Folder[] {
       listed: 'pending' as const,
     })),
   )
+  return [...own, ...shared]
 }
 
 export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> {
-  return mapBounded(foldersOf(catalogs), AT_ONCE, async ({ kind, catalog, path }) => {
+  return mapBounded(foldersOf(catalogs), AT_ONCE, async (folder) => {
+    const { kind, catalog, path } = folder
     const ofCopies =
       catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
     // A team can create a name that no request may have. That must not cost the other folders.
@@ -38,7 +52,7 @@ export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> 
       if (!isRefusal(error, 'denied', 'refused')) throw error
       return isRefusal(error, 'denied') ? ('denied' as const) : ('refused' as const)
     })
-    return { kind, catalog, path, listed }
+    return { ...folder, listed }
   })
 }
 

@@ -3,7 +3,14 @@ import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { parseChangeList } from '../../src/core/store/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { MAX_CATALOG_SIZE } from '../../src/hub/catalog-trust.ts'
-import { changeListPath, type IndexedEntry, indexPath, MAX_CHANGES, WHOLE_HUB } from '../../src/hub/entry-index.ts'
+import {
+  changeListPath,
+  type IndexedEntry,
+  indexPath,
+  MAX_CHANGES,
+  type SharedEntry,
+  WHOLE_HUB,
+} from '../../src/hub/entry-index.ts'
 import { type Catalogs, type Entry, hasOwnFolder } from '../model/entry.ts'
 import { entryAt, type IndexPart, trustIndex } from '../model/index-trust.ts'
 import type { Indexed } from '../model/published.ts'
@@ -19,6 +26,8 @@ export interface ProjectIndex
   readonly rows: ReadonlyMap<string, IndexedEntry>
   /** The paths that hold copies of shared entries. */
   readonly copies: readonly string[]
+  /** What other projects share with this one, by kind and id. */
+  readonly shared: ReadonlyMap<string, SharedEntry>
 }
 
 export interface Published {
@@ -95,7 +104,14 @@ export async function indexedEntry(env: string, entry: Entry): Promise<Indexed |
   return indexedIn(await readBareIndexes(env), entry)
 }
 
-export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: Entry): Indexed | undefined {
+/** What the index of the entry's project says is shared with it under this id. */
+export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): SharedEntry | undefined {
+  const index = catalog && indexes.get(catalog.vaultName)?.index
+  return typeof index === 'object' ? index.shared.get(`${kind} ${id}`) : undefined
+}
+
+export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
+  const { kind, path, catalog, declared, sharedBy } = entry
   const lookUp = ({ index, catalog: owner }: Published): Indexed | undefined =>
     typeof index === 'string'
       ? undefined
@@ -109,6 +125,17 @@ export function indexedIn(indexes: Indexes, { kind, path, catalog, declared }: E
         }
   const published = indexes.get(catalog?.vaultName ?? WHOLE_HUB)
   const own = published && lookUp(published)
+  if (sharedBy !== undefined) {
+    const row = sharedWith(indexes, entry)
+    // Only the owner's index has the DAGs that use it.
+    return (
+      own && {
+        at: Math.min(own.at, row?.checkedAt ?? own.at),
+        usesAt: null,
+        row: row?.newest && row.path === path ? row : undefined,
+      }
+    )
+  }
   if (own?.row || declared || (catalog && hasOwnFolder(catalog, kind))) return own
   // The project of an undeclared entry in a common folder is a guess.
   return Array.from(indexes.values(), lookUp).find((one) => one?.row) ?? own
@@ -129,6 +156,7 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
     missing: isOfHub ? parts[0]?.missing : undefined,
     rows,
     copies: parts.flatMap(({ copies }) => copies),
+    shared: new Map(parts.flatMap(({ shared = [] }) => shared.map((row) => [`${row.kind} ${row.id}`, row] as const))),
   }
 }
 

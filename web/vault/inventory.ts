@@ -24,33 +24,38 @@ import {
 } from '../model/entry.ts'
 import { lossByNames } from '../model/fields.ts'
 import { dagUsage, type Indexed, indexedVersion } from '../model/published.ts'
+import { type Copies, copyIssue, hidingIssue, ownerOfCopy, publishedStale } from '../model/sharing.ts'
 import { usersText } from '../model/usage.ts'
 import { withCurrentDeclarations } from './declared-now.ts'
 import { type Folder, foldersOf, listFolders } from './folders.ts'
 import { indexedIn, type Indexes, readBareIndexes, readIndexes } from './indexes.ts'
-import { AT_ONCE, historyOf, kv, readHistory, readNames, versionOf } from './kv.ts'
+import { AT_ONCE, historyOf, kv, type Metadata, readHistory, readNames, versionOf } from './kv.ts'
 import { isLocal } from './local.ts'
 import { memoryOf } from './memory.ts'
 import { outdatedPaths, setOutdated } from './outdated-rows.ts'
-import { readCatalogs, readIgnored } from './read-catalogs.ts'
+import { projectOf as projectNamed, readCatalogs, readIgnored } from './read-catalogs.ts'
 import { expecting, isRefusal } from './request.ts'
 import { ownRights } from './session.ts'
+import { knownSharer, readCopies } from './sharing.ts'
 
 /** How many entries one load checks with requests of their own: one for the metadata, and one for the field names. */
 const MAX_CHECKS = 100
 /** In declared entries. */
 const PREVIEW_ABOVE = 1000
+const NO_COPIES: Copies = new Map()
 
 export interface Item {
   readonly env: string
   entry: Entry
   /** What `complete` still has to request, or that the person may not read it. */
-  lacks: 'history' | 'names' | 'right' | undefined
+  lacks: 'history' | 'names' | 'copies' | 'right' | undefined
   /** From the index it has only the newest version. */
   history?: History | undefined
   /** When `history` was true, if it comes from the index or from an earlier request. */
   asOf?: number | undefined
   loss?: string | undefined
+  /** Those of its copies whose metadata is known. */
+  copies?: Copies | undefined
   /** Undefined if its project has no usable index. */
   indexed?: Indexed | undefined
   readonly sources: Pick<Inventory, 'catalogs' | 'indexes'>
@@ -124,7 +129,7 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
     catalogs: applied,
     writable,
     items: itemsOf(env, { catalogs, indexes }, folders, changedIn(indexes)),
-    isWhole: folders.every(({ listed }) => typeof listed !== 'string'),
+    isWhole: folders.every(({ listed, isShared }) => isShared || typeof listed !== 'string'),
     isPreview: folders.some(({ listed }) => listed === 'pending'),
     unlisted: folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : [])),
     ignored: [...ignored.values(), ...(current?.warning === undefined ? [] : [current.warning])],
@@ -153,23 +158,36 @@ function itemsOf(
   const { written } = memoryOf(env)
   const declared = new Map(declaredEntries(catalogs).map((entry) => [entry.path, entry]))
   const copies = new Set([...indexes.values()].flatMap(({ index }) => (typeof index === 'string' ? [] : index.copies)))
+  const declaredCopies = new Set([...declared.values()].flatMap((entry) => entry.declared?.copies ?? []))
+  const shared = sharedEntries(sources)
+  const listedCopies = copiesIn(folders, declaredCopies)
   const items = new Map<string, Item>()
-  const add = (entry: Entry): Item => {
-    const item: Item = { env, entry: declared.get(entry.path) ?? entry, lacks: 'history', sources }
+  const add = (found: Entry): Item => {
+    const entry = declared.get(found.path) ?? shared.get(found.path) ?? found
+    const item: Item = { env, entry, lacks: 'history', sources }
+    const listed = entry.declared?.copies?.filter((path) => listedCopies.has(path))
+    if (listed?.length) item.copies = new Map(listed.map((path) => [path, historyOf(listedCopies.get(path))]))
     items.set(entry.path, item)
     return item
   }
 
   for (const folder of folders) {
-    const { kind, catalog, listed } = folder
+    const { kind, catalog, listed, isShared } = folder
+    if (isShared && typeof listed === 'string') continue
     if (typeof listed === 'string') {
       for (const entry of knownIn(folder, indexes, [...written.values()])) recall(add(entry), changed, false)
       continue
     }
     for (const [name, metadata] of listed) {
-      const entry = entryIn(catalog, kind, name)
+      const own = entryIn(catalog, kind, name)
+      const entry = isShared ? { ...own, path: `${folder.path}/${name}`, sharedBy: '' } : own
+      if (isShared && declaredCopies.has(entry.path)) continue
       if (metadata !== undefined) learn(add(entry), historyOf(metadata))
-      else if (!copies.has(entry.path) || declared.has(entry.path) || changed.has(entry.path))
+      else if (
+        !(copies.has(entry.path) && declaredCopies.has(entry.path)) ||
+        declared.has(entry.path) ||
+        changed.has(entry.path)
+      )
         recall(add(entry), changed, true)
     }
   }
@@ -180,7 +198,42 @@ function itemsOf(
     if (entry.catalog && listedPaths.has(folderOf(entry.catalog, entry.kind))) learn(item, undefined)
     else recall(item, changed, false)
   }
+  for (const entry of shared.values())
+    if (!items.has(entry.path) && !isIn(listedPaths, entry)) recall(add(entry), changed, false)
   return [...items.values()]
+}
+
+function isIn(folders: ReadonlySet<string>, { id, path }: Entry): boolean {
+  return folders.has(path.slice(0, -id.length - 1))
+}
+
+/** By path: what is shared with the person's projects by those that they cannot see. */
+function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entry> {
+  const open = new Set(catalogs.map(({ project }) => project))
+  const entries = [...indexes.values()].flatMap(({ catalog, index }) =>
+    catalog === undefined || typeof index === 'string'
+      ? []
+      : [...index.shared.values()]
+          .filter(({ sharedBy }) => !open.has(sharedBy))
+          .map(({ kind, id, path, sharedBy }) => ({ ...entryIn(catalog, kind, id), path, sharedBy })),
+  )
+  return new Map(entries.map((entry) => [entry.path, entry]))
+}
+
+/** What the listings say about these copies: their metadata, or undefined for one that does not exist. */
+function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<string, Metadata | undefined> {
+  const known = new Map<string, Metadata | undefined>()
+  for (const { path, listed, catalog } of copies.size === 0 ? [] : folders) {
+    // While teams are moving, the listing of a common folder skips the copies.
+    if (typeof listed === 'string' || catalog.teams !== 'apart') continue
+    const names = new Map(listed)
+    for (const copy of copies) {
+      if (!copy.startsWith(`${path}/`)) continue
+      const name = copy.slice(path.length + 1)
+      if (!names.has(name) || names.get(name)) known.set(copy, names.get(name))
+    }
+  }
+  return known
 }
 
 /** A project is judged by a name that no policy singles out. */
@@ -203,11 +256,20 @@ function knownIn({ kind, catalog, path }: Folder, indexes: Indexes, written: rea
 }
 
 /** Finds the item's row in the indexes, and the project of an undeclared entry in a common folder. */
-function place(item: Item, history: History | undefined): void {
+function place(item: Item, history: History | undefined, isIndexed = false): void {
   const { entry } = item
   const { catalogs, indexes } = item.sources
-  if (!entry.declared && !hasOwnFolder(catalogs[0], entry.kind))
+  if (!entry.declared && entry.sharedBy === undefined && !hasOwnFolder(catalogs[0], entry.kind))
     item.entry = { ...entry, catalog: projectOf(catalogs, entry.id, history) }
+  // Only a history from Vault, and not from an index, tells a copy from a team's own entry.
+  if (!entry.declared && catalogs[0].teams === 'apart' && history && !isIndexed) {
+    const owner = ownerOfCopy(entry, history)
+    const isOwn =
+      owner === undefined && entry.catalog && entry.path.startsWith(`${folderOf(entry.catalog, entry.kind)}/`)
+    const isListedElsewhere = catalogs.some(({ vaultName }) => vaultName === owner)
+    const sharedBy = owner === undefined ? entry.sharedBy : projectNamed(owner)
+    item.entry = { ...entry, sharedBy: isOwn || isListedElsewhere ? undefined : sharedBy }
+  }
   item.indexed = indexedIn(indexes, item.entry)
 }
 
@@ -221,16 +283,17 @@ function recall(item: Item, changed: ReadonlySet<string>, isListed: boolean): vo
   const known = earlier && earlier.at > (indexed?.at ?? 0) ? earlier : published
   // A listed name was created after it was found missing.
   if (known === undefined || (isListed && known.history === undefined)) return
-  learn(item, known.history)
-  item.asOf = known.at
+  learn(item, known.history, known === published)
+  item.asOf = Math.min(known.at, item.asOf ?? Infinity)
   if (known === earlier) compareWithIndex(item)
 }
 
 /** For an item whose history was requested after the index was published. */
-function compareWithIndex({ env, entry, history, indexed }: Item): void {
+function compareWithIndex(item: Item): void {
+  const { env, entry, history, indexed, copies = NO_COPIES } = item
   const published = indexed?.row && indexedHistory(indexed)
   const isSame = (['number', 'at', 'state'] as const).every((key) => published?.[key] === history?.[key])
-  setOutdated(env, entry.path, indexed?.row !== undefined && !isSame)
+  setOutdated(env, entry.path, indexed?.row !== undefined && (!isSame || copyIssue(item, copies) !== undefined))
 }
 
 function indexedHistory({ row, project = '' }: Indexed): History | undefined {
@@ -241,8 +304,8 @@ function indexedHistory({ row, project = '' }: Indexed): History | undefined {
   return { ...version, versions: [version], marks }
 }
 
-function learn(item: Item, history: History | undefined): void {
-  place(item, history)
+function learn(item: Item, history: History | undefined, isIndexed = false): void {
+  place(item, history, isIndexed)
   const { env, entry, indexed } = item
   const published = indexedVersion(indexed?.row, history)?.loss
   const checked = memoryOf(env).formats.get(entry.path)
@@ -252,6 +315,21 @@ function learn(item: Item, history: History | undefined): void {
   item.asOf = undefined
   item.loss = published === undefined && isChecked ? checked.loss : (published ?? undefined)
   item.lacks = needsCheck && published === undefined && !isChecked && isOriginal(item) ? 'names' : undefined
+  if (history?.state === 'there') recallCopies(item, history)
+}
+
+/** A copy that no listing describes is known from an earlier request or from the index, or has to be requested. */
+function recallCopies(item: Item, history: History): void {
+  const { env, entry, indexed } = item
+  for (const path of entry.declared?.copies ?? []) {
+    if (item.copies?.has(path)) continue
+    const earlier = memoryOf(env).histories.get(path)
+    const isRecent = earlier !== undefined && earlier.at > Math.max(history.at, indexed?.at ?? 0)
+    const at = isRecent ? earlier.at : publishedStale(indexed, history) && indexed?.at
+    if (isRecent) item.copies = new Map(item.copies).set(path, earlier.history)
+    if (at === undefined) item.lacks ??= 'copies'
+    else item.asOf = Math.min(at, item.asOf ?? Infinity)
+  }
 }
 
 /** Most urgent first. Without an index only the copies are due, which would otherwise be counted as entries. */
@@ -264,7 +342,7 @@ function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalog
     if (lacks === 'history' && copies.has(entry.path)) return 4
     if (indexed === undefined) return 0
     if (lacks === 'history') return 4
-    return asOf !== undefined && attentionTo(item) ? 2 : Number(lacks === 'names')
+    return asOf !== undefined && attentionTo(item) ? 2 : Number(lacks !== undefined)
   }
   return items
     .map((item) => ({ item, rank: urgency(item) }))
@@ -279,7 +357,7 @@ export function isOriginal({ entry, history }: Item): boolean {
 }
 
 export function isIncomplete({ lacks }: Item): boolean {
-  return lacks === 'history' || lacks === 'names'
+  return lacks !== undefined && lacks !== 'right'
 }
 
 /** Whether `complete` would request anything. */
@@ -288,10 +366,13 @@ export function isUnconfirmed(item: Item): boolean {
 }
 
 /** Undefined also for an item that was not checked: see `lacks` and `asOf`. */
-export function attentionTo({ env, entry, history, loss, lacks, indexed }: Item): Attention | undefined {
+export function attentionTo(item: Item): Attention | undefined {
+  const { env, entry, history, loss, lacks, indexed, copies = NO_COPIES, sources } = item
   if (lacks === 'history' || lacks === 'right') return undefined
+  const sharer = history?.state === 'there' ? knownSharer(entry, sources.catalogs, sources.indexes) : undefined
+  if (sharer !== undefined) return hidingIssue(env, entry, sharer)
   if (entry.declared || !indexed?.row?.isNeeded || history === undefined || history.state === 'there')
-    return attentionOf(env, entry, history, loss)
+    return attentionOf(env, entry, history, loss) ?? copyIssue(item, copies)
   return {
     tone: 'warn',
     label: history.state,
@@ -303,10 +384,13 @@ export function attentionTo({ env, entry, history, loss, lacks, indexed }: Item)
 export async function complete(item: Item): Promise<void> {
   const { env, entry } = item
   try {
-    if (item.lacks === 'history' || item.asOf !== undefined) {
-      learn(item, await readHistory(env, entry.path))
-      compareWithIndex(item)
-    }
+    const isOld = item.lacks === 'history' || item.asOf !== undefined
+    const current = isOld ? await readHistory(env, entry.path) : item.history
+    // After the original, because a write reaches the copies last.
+    if (current?.state === 'there' && entry.declared?.copies?.length)
+      item.copies = await readCopies(env, entry.declared.copies)
+    learn(item, current)
+    if (isOld) compareWithIndex(item)
     const { history } = item
     if (item.lacks !== 'names' || history === undefined) return
     const names = await readNames(env, entry.path, history).catch(expecting('absent'))

@@ -9,14 +9,15 @@ import { AUTH_MOUNT, ROLES } from '../../src/hub/access-policies.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { objectFolder, type ObjectKind, SHARED } from '../../src/hub/layout.ts'
 import { BORROWED_FOR } from '../../src/hub/team-ci-policy.ts'
-import { type Entry, entryIn, findDeclared, folderOf } from '../model/entry.ts'
+import { type Attention, type Entry, entryIn, findDeclared, folderOf } from '../model/entry.ts'
 import { lossByNames, lossOf } from '../model/fields.ts'
 import { PREFIX, readPolicy } from './access.ts'
-import { locate, type Seen } from './catalogs.ts'
+import type { Seen } from './catalogs.ts'
 import { kv, readHistory, readNames } from './kv.ts'
 import { readCatalogs } from './read-catalogs.ts'
 import { expecting, isRefusal, send } from './request.ts'
 import { ask, list, ownRights } from './session.ts'
+import { findSharer, locateToRead, sharingIssue } from './sharing.ts'
 import { tokenOf } from './sign-in.ts'
 
 export interface LookupStep {
@@ -42,6 +43,8 @@ export interface Lookup {
   readonly seen: Seen | undefined
   /** Whether the person may write that entry. */
   readonly mayWrite: boolean
+  /** Why the task may not get the value of the original. */
+  readonly issue?: Attention | undefined
   /** The ids that could have been meant. */
   readonly others: readonly string[]
 }
@@ -64,11 +67,14 @@ const TEXTS = {
 
 export async function lookUp({ env, kind, id, project, mayRead }: Question): Promise<Lookup> {
   const catalogs = await readCatalogs(env)
-  const find = (within?: string) => locate(env, kind, id, within).catch(expecting('denied', 'refused'))
+  const find = (within?: string) => locateToRead(env, kind, id, within).catch(expecting('denied', 'refused'))
   const own = project ? await find(project) : undefined
-  const seen = own?.history ? own : await find()
+  const original = own?.history && own.entry.sharedBy === undefined ? own : await find()
+  const seen = original?.entry.declared || !own?.history ? original : own
   const data = seen && kv('data', seen.entry.path)
-  const mayWrite = data !== undefined && (await ownRights(env, [data]))('update', data)
+  // An id that is shared with the team cannot be added.
+  const sharer = seen && (seen.entry.sharedBy ?? (seen.history ? undefined : await findSharer(env, seen.entry)))
+  const mayWrite = data !== undefined && sharer === undefined && (await ownRights(env, [data]))('update', data)
   const asker =
     catalogs.find((one) => one.project === project) ??
     (seen?.entry ?? findDeclared(catalogs, kind, id))?.catalog ??
@@ -110,7 +116,9 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
         },
   ]
   let outcome: Outcome = { is: 'absent' }
+  const asked: string[] = []
   for (const folder of folders) {
+    asked.push(`${folder}/${id}`)
     const entry = { ...entryIn(asker, kind, id), path: `${folder}/${id}` }
     const path = kv('data', entry.path)
     if (acl && grantedBy(acl, 'read', path).length === 0) outcome = { is: 'forbidden' }
@@ -123,6 +131,13 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
     })
     if (outcome.is !== 'absent') break
   }
+  // Finding nothing in the team's own folder is no failure if the shared one is next.
+  if (asked.length > 1 && outcome.is !== 'absent' && steps[1])
+    steps[1] = {
+      ...steps[1],
+      state: 'passed',
+      text: 'The team has none of its own, so Airflow tries the shared folder.',
+    }
   if (outcome.is === 'found') {
     const valid = isExact
       ? 'Airflow can use its fields and values.'
@@ -134,7 +149,16 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
       request: `provider ${asker.airflow.provider}`,
       text: loss ? `Airflow cannot use it: ${loss}.` : valid,
     })
-    return { outcome, steps, isExact, asker, seen, mayWrite, others: [] }
+    return {
+      outcome,
+      steps,
+      isExact,
+      asker,
+      seen,
+      mayWrite,
+      issue: seen && (await sharingIssue(seen, asked)),
+      others: [],
+    }
   }
   const listed = await Promise.all(
     folders.map((folder) => list(env, kv('metadata', folder)).catch(expecting('denied'))),

@@ -133,7 +133,7 @@ async function readStored(env: string, vaultName: string): Promise<Named[]> {
   return [{ ...head, vaultName, entries: parts.flatMap(({ entries }) => entries) }]
 }
 
-function projectOf(vaultName: string): string {
+export function projectOf(vaultName: string): string {
   return site.layout?.renamed.find((one) => one.vaultName === vaultName)?.project ?? vaultName
 }
 

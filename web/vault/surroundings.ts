@@ -1,12 +1,12 @@
 /** What the review of a new entry says about other entries and environments. It reads no value. */
-import { objectFolder, SHARED } from '../../src/hub/layout.ts'
 import { idErrors, type Findings, similarIdWarnings } from '../model/checks.ts'
-import { declaredEntries, folderOf, nameOf } from '../model/entry.ts'
+import { declaredEntries, type Entry, folderOf, nameOf } from '../model/entry.ts'
 import { counterpart, type Seen } from './catalogs.ts'
 import { kv, readHistory } from './kv.ts'
 import { readCatalogs } from './read-catalogs.ts'
 import { expecting } from './request.ts'
 import { list, signedIn } from './session.ts'
+import { findSharer } from './sharing.ts'
 import { ENVIRONMENTS } from './site.ts'
 
 /** `batch` has the entries that are saved together. Each folder is listed once. */
@@ -32,8 +32,8 @@ export async function idFindings(batch: readonly Seen[]): Promise<Map<Seen, Find
       const warnings = known.includes(name) ? [] : similarIdWarnings(nameOf(entry), [name])
       if (warnings.length > 0 && (await exists(env, `${folder}/${name}`))) similar.push(...warnings)
     }
-    const errors = idErrors(entry, catalogs)
-    found.set(seen, { errors, warnings: errors.length > 0 ? [] : [...similar, ...(await shadowWarnings(seen))] })
+    const errors = [...idErrors(entry, catalogs), ...(await sharedIdErrors(env, entry))]
+    found.set(seen, { errors, warnings: errors.length > 0 ? [] : similar })
   }
   return found
 }
@@ -42,12 +42,12 @@ async function exists(env: string, path: string): Promise<boolean> {
   return (await readHistory(env, path).catch(expecting('denied', 'refused')))?.state === 'there'
 }
 
-/** Airflow asks a team's own folder before the shared one. */
-async function shadowWarnings({ env, entry: { kind, id, catalog, declared } }: Seen): Promise<string[]> {
-  if (catalog?.teams !== 'apart' || kind === 'secret' || declared !== undefined) return []
-  return (await exists(env, `${objectFolder(catalog.vault, kind, SHARED)}/${id}`))
-    ? [`Another project shares a ${kind} with this id. The DAGs of ${catalog.project} will get this one instead.`]
-    : []
+/** Airflow asks a team's own folder first, so the new entry would hide the shared one. `plenum add` refuses it too. */
+export async function sharedIdErrors(env: string, entry: Entry): Promise<string[]> {
+  const owner = await findSharer(env, entry)
+  return owner === undefined
+    ? []
+    : [`${owner} shares a ${entry.kind} with this id. Use that one, or choose another id.`]
 }
 
 /** Which other environments lack the entry, and which could not be checked. */

@@ -24,6 +24,8 @@ export interface Survey {
   readonly hidden: readonly string[]
   /** The paths that hold copies of shared entries. */
   readonly copies: readonly string[]
+  /** The metadata that was read, also of copies, by path. */
+  readonly stored: ReadonlyMap<string, SecretVersions | undefined>
   /** Whether the token may list this folder. Elsewhere only declared entries are found. */
   isListed(folder: string): boolean
 }
@@ -96,7 +98,7 @@ export async function surveyEntries(given: Reading, { project, known }: Narrowin
   ]
   const hidden = [...seen.keys()].filter((path) => !shown.has(path))
   const copies = [...shown].flatMap(([path, stored]) => (stored && isCopy(stored.customMetadata) ? path : []))
-  return { entries, hidden, copies, isListed: (folder) => isListed(`${folder}/`) }
+  return { entries, hidden, copies, stored: shown, isListed: (folder) => isListed(`${folder}/`) }
 }
 
 /** For commands that only read: a copy stands in for each shared entry that is hidden. @throws {CommandError | VaultError} */

@@ -45,6 +45,7 @@ const ENTRY = z.object({
   id: text,
   path: text,
   newest: VERSION.optional(),
+  staleCopies: z.array(text).optional(),
   rotation: ROTATION.optional(),
   uses: USES.optional(),
   useTotals: z.object({ uses: whole, dags: whole, possibleDags: whole }).optional(),
@@ -66,6 +67,9 @@ const PART = z.object({
   parts: z.int().min(1).max(MAX_PARTS),
   entries: z.array(ENTRY),
   copies: z.array(text),
+  shared: z
+    .array(ENTRY.pick({ kind: true, id: true, path: true, newest: true }).extend({ sharedBy: text, checkedAt: whole }))
+    .optional(),
 })
 
 /** Undefined for a damaged part, or one of a later format. */

@@ -6,6 +6,7 @@ import {
   type EntryIndex,
   type IndexedEntry,
   indexPath,
+  type SharedEntry,
 } from '../../hub/entry-index.ts'
 import { readSecret, VaultError, writeSecret } from '../../vault/index.ts'
 import { rightsOn } from '../apply/index.ts'
@@ -73,7 +74,9 @@ export async function readIndex(session: Session, vaultName: string): Promise<St
     return { vaultName, index: undefined, parts }
   const { parts: _, ...head } = first
   const entries = parsed.flatMap((part) => part.entries)
-  return { vaultName, index: { ...head, entries, copies: parsed.flatMap(({ copies }) => copies) }, parts }
+  const copies = parsed.flatMap((part) => part.copies)
+  const shared = parsed.flatMap((part) => part.shared ?? [])
+  return { vaultName, index: { ...head, entries, copies, ...(shared.length > 0 && { shared }) }, parts }
 }
 
 async function readPart({ client, mount, hub, signal }: Session, vaultName: string, part: number): Promise<StoredPart> {
@@ -107,10 +110,11 @@ export async function updateIndex(
 
 function isCurrent(before: WholeIndex | undefined, after: WholeIndex): boolean {
   if (before === undefined) return false
-  const timesOf = ({ at, usesAt, entries }: WholeIndex): number[] => [
+  const timesOf = ({ at, usesAt, entries, shared = [] }: WholeIndex): number[] => [
     at,
     usesAt ?? 0,
     ...entries.flatMap(({ rotation }) => rotation?.state?.checkedAt ?? []),
+    ...shared.map(({ checkedAt }) => checkedAt),
   ]
   const withoutTimes = (index: WholeIndex): string =>
     canonicalJson(
@@ -134,10 +138,10 @@ async function writeParts(session: Session, { vaultName, parts }: StoredIndex, w
   }
 }
 
-function partsOf({ entries, copies, ...head }: WholeIndex): EntryIndex[] {
-  const parts: (IndexedEntry | string)[][] = [[]]
+function partsOf({ entries, copies, shared = [], ...head }: WholeIndex): EntryIndex[] {
+  const parts: (IndexedEntry | SharedEntry | string)[][] = [[]]
   let size = 0
-  for (const item of [...entries, ...copies]) {
+  for (const item of [...entries, ...copies, ...shared]) {
     const { length } = JSON.stringify(item)
     if (size > 0 && size + length > MAX_PART_SIZE) {
       parts.push([])
@@ -146,10 +150,12 @@ function partsOf({ entries, copies, ...head }: WholeIndex): EntryIndex[] {
     size += length
     parts.at(-1)?.push(item)
   }
+  const isShared = (item: IndexedEntry | string): item is SharedEntry => typeof item !== 'string' && 'sharedBy' in item
   return parts.map((items) => ({
     ...head,
     parts: parts.length,
-    entries: items.filter((item) => typeof item !== 'string'),
+    entries: items.filter((item) => typeof item !== 'string').filter((item) => !isShared(item)),
     copies: items.filter((item) => typeof item === 'string'),
+    ...(items.some(isShared) && { shared: items.filter(isShared) }),
   }))
 }

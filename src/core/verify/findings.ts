@@ -27,6 +27,8 @@ export type LookupOutcome =
       readonly kind: 'resolved'
       readonly digests: Readonly<Record<string, string>>
       readonly warning: string | undefined
+      /** The path of a team's own entry, which Airflow finds before the shared one. */
+      readonly hiddenBy?: string
     }
   /** 404: Airflow says "isn't defined". `deleted`: the newest version is deleted or destroyed. */
   | { readonly kind: 'missing'; readonly deleted: boolean }

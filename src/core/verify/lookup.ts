@@ -15,6 +15,7 @@ import {
   type Hub,
   type HubRole,
   interruptedHistory,
+  isCopy,
   isMeantFor,
 } from '../../hub/index.ts'
 import type { FingerprintKey } from '../../base/sensitive/index.ts'
@@ -81,7 +82,9 @@ export async function makeLookup(
   try {
     for (const path of lookup.before ?? []) {
       const first = await readSecret(client, mount, path, { signal })
-      if (first.kind === 'found') return found(first.data)
+      if (first.kind !== 'found') continue
+      const outcome = found(first.data)
+      return outcome.kind === 'resolved' && !isCopy(first.customMetadata) ? { ...outcome, hiddenBy: path } : outcome
     }
     const read = await readSecret(client, mount, lookup.path, { signal })
     options.onRead?.(lookup.path, read)

@@ -175,7 +175,12 @@ function comparedWithOriginals(
     const original = originals.get(`${one.kind}:${one.id}`)
     if (one.outcome.kind !== 'resolved' || original?.kind !== 'resolved') return one
     const fields = differingFields(original.digests, one.outcome.digests)
-    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: \`plenum apply\` renews an old copy, and \`plenum apply --overwrite\` one that was changed in Vault`
+    const { hiddenBy } = one.outcome
+    const advice =
+      hiddenBy === undefined
+        ? '`plenum apply` renews an old copy, and says what to do about one that somebody else wrote'
+        : `its team has an entry of its own at ${hiddenBy}. Save that under another id, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
+    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
   })
 }

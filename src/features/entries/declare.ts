@@ -5,6 +5,7 @@
  */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
 import { declareExternal, requireNotLeftOut } from '../../core/entries/declarations.ts'
 import { type Entry, isLive, type Kind, titleOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
@@ -14,6 +15,8 @@ import { declarationIn } from '../../core/entries/sources.ts'
 import { awaitingDeclaration } from '../../core/entries/undeclared.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
+import { isCopy, objectPath, vaultNameOf } from '../../hub/index.ts'
+import { readSecretVersions } from '../../vault/index.ts'
 
 export interface DeclarationReview {
   readonly entries: readonly { readonly kind: Kind; readonly id: string; readonly project: string }[]
@@ -49,6 +52,7 @@ export function declareEntries(
     for (const name of new Set(names)) {
       const entry = await findEntry(session, name)
       if (!isLive(entry.stored)) throw missing(session, entry)
+      await requireNoNamesake(session, entry)
       entries.push({ ...entry, project: project ?? entry.project })
     }
     const notes = others.map(
@@ -57,6 +61,22 @@ export function declareEntries(
     )
     return declareIn(session, entries, (review) => approve({ ...review, notes: [...notes, ...review.notes] }))
   })
+}
+
+/** An id is declared once in a hub, so a team's own entry with the id of a declared one cannot be. */
+async function requireNoNamesake({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
+  const { kind, id, declared } = entry
+  if (hub.teams !== 'apart' || kind === 'secret' || declared === undefined) return
+  for (const { name } of hub.projects.filter((one) => one.name !== declared.project)) {
+    const path = objectPath(hub.vault, kind, id, vaultNameOf(hub, name))
+    const stored = await unlessDenied(() => readSecretVersions(client, mount, path, signal))
+    if (stored === 'hidden' || stored === undefined || !isLive(stored) || isCopy(stored.customMetadata)) continue
+    throw new CommandError(
+      'entry-exists',
+      `${titleOf(entry)} is declared in project ${declared.project}, so the one that ${name} has at ${visible(path)} cannot be declared`,
+      { hint: `save the one of ${name} under another id, then delete it in the web UI` },
+    )
+  }
 }
 
 /** Skips entries that are declared. The token must be allowed to write each of the others. */

@@ -26,6 +26,7 @@ import { type IndexedEntry, WHOLE_HUB } from '../../hub/entry-index.ts'
 import { foldersOfProject, type Hub, projectNamed, projectsLeftOut, teamFolders, vaultNameOf } from '../../hub/index.ts'
 import { projectByPrefix } from '../../hub/people-policies.ts'
 import { type Planned, reusableReads } from './reuse.ts'
+import { sharedRowsOf, staleCopiesOf } from './sharing.ts'
 import { publishStatus } from './status.ts'
 import type { Usage } from './uses.ts'
 
@@ -66,8 +67,9 @@ async function publish(session: Session, project: string | undefined, planned: P
         computed: before?.computed,
         missing: before?.missing,
       }),
-      entries: await rowsOf(session, entries.get(name) ?? [], before, usage),
+      entries: await rowsOf(session, survey, entries.get(name) ?? [], before, usage),
       copies: copies.get(name)?.sort() ?? [],
+      shared: name === undefined ? undefined : await sharedRowsOf(session, survey, name, before, at),
     })
     await orWarn(session, what, () => unlessDenied(() => updateIndex(session, stored, make)))
   })
@@ -111,6 +113,7 @@ function byProject(hub: Hub, { entries, hidden, copies }: Survey) {
 /** Without DAG code, the rows keep their earlier uses. */
 function rowsOf(
   session: Session,
+  survey: Survey,
   entries: readonly Entry[],
   before: WholeIndex | undefined,
   usage: Usage | undefined,
@@ -122,9 +125,10 @@ function rowsOf(
     const row = earlier.get(path)
     const { uses, useTotals, isNeeded } = usage?.of(entry) ?? row ?? {}
     const newest = await newestOf(session, entry, row?.newest)
+    const staleCopies = await staleCopiesOf(session, survey, entry, row)
     // A hub without rules need not load the database drivers.
     const rotation =
       declared?.rotate && (await (await import('../rotate/index.ts')).indexedRotation(session, entry, row))
-    return { kind, id, path, newest, rotation, uses, useTotals, isNeeded }
+    return { kind, id, path, newest, staleCopies, rotation, uses, useTotals, isNeeded }
   })
 }

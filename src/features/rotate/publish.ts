@@ -77,7 +77,9 @@ async function withRotations(
     if (row === undefined || stored === 'hidden') return
     const entry = declaredEntry(declared, stored)
     const newest = await newestOf(session, entry, row.newest)
-    rows.set(row.path, { ...row, newest, rotation: await indexedRotation(session, entry, row) })
+    // The copies were checked against the earlier version.
+    const staleCopies = newest?.version === row.newest?.version ? row.staleCopies : undefined
+    rows.set(row.path, { ...row, newest, staleCopies, rotation: await indexedRotation(session, entry, row) })
   })
   return { ...index, entries: [...rows.values()] }
 }

@@ -1,0 +1,76 @@
+/** What an index says about sharing: whether an entry's copies are current, and what other projects share with this one. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
+import type { Session } from '../../core/entries/find.ts'
+import type { Survey } from '../../core/entries/inventory.ts'
+import { entriesSharedWith } from '../../core/entries/team-copies.ts'
+import { newestOf, type WholeIndex } from '../../core/entry-index/index.ts'
+import type { IndexedEntry, SharedEntry } from '../../hub/entry-index.ts'
+import { isCopy, isUnchangedCopy } from '../../hub/index.ts'
+import { readSecret, readSecretVersions } from '../../vault/index.ts'
+import { isSameData } from '../../vault/kv-mount.ts'
+
+/**
+ * Undefined if a copy may not be checked. Values are compared only where the metadata leaves a doubt: an apply does not
+ * write a copy again whose original was rewritten with the same value. @throws {VaultError}
+ */
+export async function staleCopiesOf(
+  session: Session,
+  survey: Survey,
+  { path, stored, declared }: Entry,
+  before: IndexedEntry | undefined,
+): Promise<string[] | undefined> {
+  const newest = stored?.versions.at(-1)
+  if (!declared?.copies?.length || newest === undefined || !isLive(stored)) return undefined
+  const isSeen = before?.newest?.version === newest.version && before.newest.at === newest.createdAt
+  const hasSkipped = (before?.newest?.version ?? newest.version) + 1 < newest.version
+  const stale: string[] = []
+  for (const copyPath of declared.copies) {
+    const copy = await versionsAt(session, survey, copyPath)
+    if (copy === 'hidden') return undefined
+    if (copy === undefined || !isLive(copy) || !isUnchangedCopy(copy.customMetadata, copy.currentVersion)) {
+      stale.push(copyPath)
+      continue
+    }
+    const wasStale = before?.staleCopies?.includes(copyPath)
+    const isOlder = (copy.versions.at(-1)?.createdAt ?? 0) < newest.createdAt
+    if ((isSeen && wasStale === false) || !(isOlder || hasSkipped || wasStale)) continue
+    const isEqual = await unlessDenied(() => haveSameValue(session, path, copyPath))
+    if (isEqual === 'hidden') return undefined
+    if (!isEqual) stale.push(copyPath)
+  }
+  return stale
+}
+
+async function haveSameValue({ client, mount, signal }: Session, ...paths: [string, string]): Promise<boolean> {
+  const [a, b] = await Promise.all(paths.map((path) => readSecret(client, mount, path, { signal })))
+  return a?.kind === 'found' && b?.kind === 'found' && isSameData(a.data, b.data)
+}
+
+/** Undefined if nothing is shared with the project. It makes no request for what the survey has not seen. @throws {VaultError} */
+export async function sharedRowsOf(
+  session: Session,
+  survey: Survey,
+  project: string,
+  before: WholeIndex | undefined,
+  at: number,
+): Promise<SharedEntry[] | undefined> {
+  const earlier = new Map(before?.shared?.map((row) => [row.path, row]))
+  const rows = await mapBounded(entriesSharedWith(session.hub, project), session.client.pace, async (entry) => {
+    const { kind, id, path, declared } = entry
+    const row = earlier.get(path)
+    const sharedBy = entry.project ?? ''
+    if (row && !survey.stored.has(path)) return { ...row, sharedBy }
+    const stored = survey.stored.get(path)
+    // The project may have an entry of its own at the copy's path.
+    const isShared = stored !== undefined && (path === declared?.path || isCopy(stored.customMetadata))
+    const newest = isShared ? await newestOf(session, { ...entry, stored }, row?.newest) : undefined
+    return { kind, id, path, sharedBy, newest, checkedAt: at }
+  })
+  return rows.length === 0 ? undefined : rows
+}
+
+async function versionsAt({ client, mount, signal }: Session, survey: Survey, path: string) {
+  return survey.stored.get(path) ?? unlessDenied(() => readSecretVersions(client, mount, path, signal))
+}

@@ -1,0 +1,128 @@
+/** Shared entries in the web UI: for their owners, and for the teams that get them. */
+import { expect, it } from 'vitest'
+import type { ServedUi } from '../../src/index.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
+import { field } from '../support/target.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
+import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+
+useTeamsTarget()
+useBrowser()
+
+let hub: TeamsHub
+let ui: ServedUi
+
+async function start(teams: string): Promise<void> {
+  hub = new TeamsHub().declare({ teams }).edit('symbols: AAPL', 'limit: { external: true, share_with: [analytics] }')
+  await hub.apply()
+  await hub.write(teams === 'apart' ? 'variables/trading/limit' : 'variables/limit', { value: CANARY })
+  ui = await serve((await hub.up()).open())
+  await plenum('apply', '--yes')
+}
+
+async function plenum(...args: string[]): Promise<string> {
+  const env = { VAULT_TOKEN: hub.target.token, XDG_CONFIG_HOME: process.env['XDG_CONFIG_HOME'] ?? '' }
+  const { stdout, stderr } = await runPlenum([...args, '--hub', hub.folder], { env })
+  return stdout + stderr
+}
+
+async function as(policy: string, path = 'entries'): Promise<Visitor> {
+  const body = { policies: [`plenum-${hub.name}-${policy}`], display_name: policy }
+  const token = String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
+  return visit(`${ui.address}/ui/${path}`, { token })
+}
+
+const open = ({ page }: Visitor, path: string) => page.goto(`${ui.address}/ui/${path}`)
+const tagged = ({ page }: Visitor) => page.locator('.name:has(.tag) [data-row]').allInnerTexts()
+
+it.for(['together', 'apart'])('shows a team what is shared with it, read-only, with teams %s', async (teams) => {
+  await start(teams)
+  // A team's own apply does not see the entries of others, and must keep their details.
+  await plenum('apply', '--yes', '--project', 'analytics')
+  const person = await as('edit-analytics')
+  await person.inspects('Versions as of')
+  expect(await tagged(person)).toEqual(['logs', 'prices', 'limit', 'region'])
+  expect(await person.page.locator('[role=row]:has([title=logs][data-row]) :is(.type, .host)').allInnerTexts()).toEqual(
+    ['http', 'logs'],
+  )
+  expect(await person.field('Select logs').isDisabled()).toBe(true)
+  expect(person.requests.filter((one) => /\/(?:logs|prices|limit|region) /.test(one))).toEqual([])
+  for (const id of ['logs', 'limit']) {
+    await person.press('Entries', id)
+    await person.inspects(/Read-only: trading shares this \w+ with analytics/)
+    expect(await person.page.getByRole('button', { name: /^(?:Delete|Generate|Restore)/ }).count()).toBe(0)
+  }
+  expect(person.reads).toEqual([])
+  await person.page.getByRole('button', { name: /^Reveal/ }).press('Enter')
+  await expect.poll(() => person.holdsValue(), { timeout: 20_000 }).toBe(true)
+  await person.press('Entries')
+  await person.sees('warehouse')
+})
+
+it('reports a copy that missed a change, and none after a normal write', async () => {
+  const person = await as('edit', 'dev/variables/limit?project=trading')
+  await person.sees('Shared with analytics')
+  await person.type('value', 'first')
+  await person.key('Control+Enter')
+  await person.save(2)
+  await person.press('Entries')
+  await person.press('Issues 0', 'All 9')
+  expect(await tagged(person)).toEqual(['logs', 'prices', 'limit', 'region'])
+
+  // The same value again: an apply has no copy to write, and must still clear the issue.
+  await hub.write('variables/trading/limit', { value: 'first' })
+  const stale = 'Its copy for analytics in dev missed a change'
+  await person.press('Refresh', 'Issues 1')
+  await person.inspects(stale)
+  await person.press('Overview')
+  await person.sees(stale)
+  await open(person, 'dev/look-up/variable/limit?project=analytics')
+  await person.inspects(stale)
+  await open(person, 'dev/variables/limit?project=trading')
+  await person.inspects(stale)
+  await plenum('apply', '--yes')
+  await open(person, 'entries')
+  await person.press('Refresh', 'Issues 0')
+
+  // A later edit reaches the copy, but need not include what that has missed.
+  await hub.write('variables/trading/limit', { value: 'outside' })
+  await open(person, 'dev/variables/limit?project=trading')
+  await person.type('value', 'second')
+  await person.key('Control+Enter')
+  await person.save(5)
+  await person.sees(stale)
+  await plenum('apply', '--yes')
+
+  await hub.write('variables/shared/region', { value: 'south' })
+  await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/analytics/prices`)
+  const owner = await as('review-trading')
+  await owner.press('Refresh', 'Issues 2')
+  await owner.sees('Its copy for all teams in dev was changed outside Plenum')
+  await owner.sees('Its copy for analytics in dev is missing')
+  await plenum('apply', '--yes', '--overwrite')
+  expect(await hub.problems()).toEqual([])
+})
+
+it('refuses the id of a shared entry, and gives advice that ends an existing conflict', async () => {
+  const person = await as('edit-analytics', 'dev/look-up/connection/logs')
+  await person.inspects('trading shares it with analytics')
+  expect(await person.page.locator('.steps .failed').or(person.page.getByText('Add this')).count()).toBe(0)
+  await person.press('Entries', 'New entry')
+  await person.enter('Name', 'logs')
+  await person.sees('trading shares a connection with this id')
+  await person.press('Cancel')
+
+  await hub.write('connections/analytics/logs', { conn_type: 'ftp' })
+  expect(await plenum('declare', 'connection:logs', '--yes')).toContain('is declared in project trading')
+  expect(await hub.problems()).toEqual([expect.stringContaining('its team has an entry of its own')])
+  const conflict = 'it hides the connection that trading shares with analytics'
+  await (await as('review', 'overview')).sees(conflict)
+  await person.press('Refresh', 'Issues 1')
+  await person.sees(conflict)
+  await person.press('logs')
+  await person.inspects(conflict)
+  await person.press('Delete', 'Delete version 1')
+  await person.sees('Read-only: trading shares')
+  expect(await hub.plan()).toMatchObject({ changes: [], blocked: [] })
+  expect(await hub.problems()).toEqual([])
+})

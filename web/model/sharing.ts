@@ -1,0 +1,84 @@
+/** What is wrong with the sharing of an entry, judged from metadata alone. Pure. */
+import type { Catalog } from '../../src/hub/catalog-format.ts'
+import { objectFolder, SHARED } from '../../src/hub/layout.ts'
+import { copiedFrom, isCopy, isUnchangedCopy } from '../../src/hub/marks.ts'
+import { applyCommand } from '../words.ts'
+import type { Attention, Entry, History } from './entry.ts'
+import { type Indexed, indexedVersion } from './published.ts'
+
+/** Older versions may have lost their change record, and would seem to be written outside Plenum. */
+const RECORDED_VERSIONS = 5
+
+/** By path. Undefined for a copy that does not exist. One that is not in the map was not requested. */
+export type Copies = ReadonlyMap<string, History | 'hidden' | undefined>
+
+/** The name of the team's folder that has this path of a connection or variable. */
+function teamAt({ vault }: Catalog, kind: Entry['kind'], path: string): string {
+  return kind === 'secret' ? '' : (path.slice(objectFolder(vault, kind).length + 1).split('/')[0] ?? '')
+}
+
+/** The name in Vault of the project that has the original. Undefined if this is no copy. */
+export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefined): string | undefined {
+  const original = history && copiedFrom(history.marks)
+  return catalog && original !== undefined ? teamAt(catalog, kind, original) : undefined
+}
+
+/** The copies that were stale when this version was published. Undefined if it was not, or they were not checked. */
+export function publishedStale(indexed: Indexed | undefined, history: History): readonly string[] | undefined {
+  return indexedVersion(indexed?.row, history) && indexed?.row?.staleCopies
+}
+
+/** The first problem among the copies at `paths`. For one that is not in `copies`, the index decides. */
+export function copyIssue(
+  {
+    env,
+    entry,
+    history,
+    indexed,
+  }: { env: string; entry: Entry; history?: History | undefined; indexed?: Indexed | undefined },
+  copies: Copies,
+  paths = entry.declared?.copies ?? [],
+): Attention | undefined {
+  if (history?.state !== 'there' || entry.catalog === undefined) return undefined
+  const apply = applyCommand(env)
+  for (const path of paths) {
+    const team = teamAt(entry.catalog, entry.kind, path)
+    const its = `Its copy for ${team === SHARED ? 'all teams' : team} in ${env}`
+    const stale = (text: string): Attention => ({ tone: 'bad', label: 'stale copy', text })
+    const copy = copies.get(path)
+    if (copy === 'hidden' || !copies.has(path)) {
+      if (publishedStale(indexed, history)?.includes(path))
+        return stale(`${its} is out of date. Run plenum plan -e ${env}.`)
+    } else if (copy?.state !== 'there') return stale(`${its} is missing. Run ${apply}.`)
+    else if (!isCopy(copy.marks))
+      return stale(`${its} is missing, because another entry is stored at ${path}. Run plenum plan -e ${env}.`)
+    else if (!isUnchangedCopy(copy.marks, copy.number))
+      return stale(`${its} was changed outside Plenum. To replace it, run ${apply} --overwrite.`)
+    else if (isBehind(history, copy, path, indexed))
+      return stale(`${its} missed a change, so DAGs may get an old value. Run ${apply}.`)
+  }
+  return undefined
+}
+
+function isBehind(original: History, copy: History, path: string, indexed: Indexed | undefined): boolean {
+  // The publisher compares values, so it knows of an original that was rewritten with the same value.
+  const published = publishedStale(indexed, original)
+  if (indexed && published) return published.includes(path) && copy.at <= indexed.at
+  if (copy.at < original.at) return true
+  // A later change of single fields is repeated on the copy, and does not bring along an earlier one that it missed.
+  const { newest, staleCopies } = indexed?.row ?? {}
+  if (indexed === undefined || newest === undefined) return false
+  const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)
+  const isCopied = (from: number, until = Infinity) => copy.versions.some(({ at }) => at >= from && at < until)
+  if (staleCopies?.includes(path) && !isCopied(indexed.at, later.at(-1)?.at)) return true
+  return later.some(({ at, reported }, index) => reported === undefined && !isCopied(at, later[index - 1]?.at))
+}
+
+/** For a team's own entry that has the id of one that `owner` shares with it. */
+export function hidingIssue(env: string, { kind, catalog }: Entry, owner: string): Attention {
+  return {
+    tone: 'bad',
+    label: 'conflict',
+    text: `In ${env} it hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, and delete it.`,
+  }
+}
