@@ -288,7 +288,8 @@ describe('with a catalog that its team has forged', () => {
     await person.sees(/sharing cannot be confirmed: \S+shared\/logs, \S+trading\/logs/)
     await person.save(2)
     expect(await hub.read('connections/shared/logs')).toEqual(before)
-    await person.press('Entries', 'planted')
+    // A local list has only what plenum.yaml declares, so it has no link to this.
+    await person.page.goto(person.page.url().replace('/logs?', '/planted?'))
     await person.type('Connection type', 'http')
     await person.enter('Password', CANARY)
     await person.save(1)

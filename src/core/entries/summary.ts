@@ -80,7 +80,7 @@ function problemOf(hub: Hub, entry: Entry): string | null {
     declared === undefined && needsDeclaration(hub, entry) && 'not declared: the next apply deletes it',
     declared?.external === false &&
       !isInSync(stored) &&
-      (wasApplied(stored.customMetadata) ? 'changed in Vault since the last apply' : 'not applied yet'),
+      (wasApplied(stored?.customMetadata ?? {}) ? 'changed in Vault since the last apply' : 'not applied yet'),
     expiry !== undefined && `Vault will delete it on ${expiryDate(expiry)} (delete_version_after)`,
   ]
   return problems.filter(Boolean).join('; ') || null
