@@ -3,7 +3,7 @@
  * HashiCorp Vault an apply would otherwise request every entry twice. Pure.
  */
 import { type Actual, type ActualEntry, isEntry, type Plan } from '../../core/plan/index.ts'
-import { type ChangeList, type EntryIndex, MAX_CHANGES } from '../../hub/entry-index.ts'
+import { type ChangeList, type EntryIndex, type IndexedEntry, MAX_CHANGES } from '../../hub/entry-index.ts'
 import { type Hub, isCopy } from '../../hub/index.ts'
 import type { SecretVersions } from '../../vault/index.ts'
 
@@ -28,7 +28,7 @@ export function planReads(at: number = Date.now()): PlanReads {
 }
 
 interface Earlier {
-  readonly index: Pick<EntryIndex, 'changesSeen' | 'entries'> | undefined
+  readonly index: Pick<EntryIndex, 'changesSeen' | 'entries' | 'shared'> | undefined
   readonly changed: ChangeList['changed']
 }
 
@@ -41,7 +41,12 @@ export function reusableReads(
   // What somebody changed while the plan waited for approval is in a change list, or in a row that differs from the plan's.
   const news = earlier.map(({ index, changed }) => changed.filter(({ since }) => since > (index?.changesSeen ?? 0)))
   if (news.some(({ length }) => length >= MAX_CHANGES)) return new Map()
-  const rows = new Map(earlier.flatMap(({ index }) => index?.entries ?? []).map(({ path, newest }) => [path, newest]))
+  // An owner's row wins over that of a team that the entry is shared with.
+  const rows = new Map(
+    (['shared', 'entries'] as const)
+      .flatMap((key) => earlier.flatMap<Pick<IndexedEntry, 'path' | 'newest'>>(({ index }) => index?.[key] ?? []))
+      .map(({ path, newest }) => [path, newest]),
+  )
   const written = new Set([...plan.changes, ...(plan.arrivals ?? [])].map(({ address }) => address))
   // The due date of a rotation needs the oldest version too.
   const rotated = hub.entries.filter(({ rotate }) => rotate !== undefined)
@@ -51,11 +56,12 @@ export function reusableReads(
     const row = rows.get(path)
     const isSame = row?.version === version && row.at === liveSince && row.state === 'there'
     if (!isSame && !isCopy(metadata)) return []
-    const writer = row?.by === undefined ? {} : { createdBy: row.by }
+    const known = isSame ? row : undefined
+    const writer = known?.by === undefined ? {} : { createdBy: known.by }
     const newest = {
       version,
       createdAt: liveSince,
-      deletedAt: expiresAt ?? row?.expiresAt,
+      deletedAt: expiresAt ?? known?.expiresAt,
       destroyed: false,
       ...writer,
     }
