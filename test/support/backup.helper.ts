@@ -59,9 +59,11 @@ export async function valuesOf(client: VaultClient, path: string): Promise<numbe
   return read.map((one) => (one.kind === 'found' ? Number(/\d+/.exec(JSON.stringify(one.data.reveal()))) : 0))
 }
 
-/** The versions, times and marks of every entry but one. */
+/** The versions, times and marks of every entry but one. Change lists are left out, because they name what was written. */
 export async function allBut(client: VaultClient, left: string): Promise<unknown[]> {
-  const paths = (await listAllSecrets(client, 'secret', '', { concurrency: 4 })).filter((path) => path !== left)
+  const paths = (await listAllSecrets(client, 'secret', '', { concurrency: 4 })).filter(
+    (path) => path !== left && !/\/catalog\/[^/]+\/changes$/.test(path),
+  )
   return Promise.all(paths.map(async (path) => [path, await readSecretVersions(client, 'secret', path)]))
 }
 

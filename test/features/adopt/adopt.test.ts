@@ -201,12 +201,11 @@ it('lists .plenum in .dockerignore even if it fails before it writes the other f
   const folder = project(files)
   commit(folder)
   const controller = new AbortController()
-  const approve = async () => {
-    controller.abort(new Error('interrupted'))
-    return true
+  const tell = () => {
+    if (existsSync(join(folder, '.plenum'))) controller.abort(new Error('interrupted'))
   }
   const quick = { ...YES, skip: ['proof'] }
-  await expect(adopt(folder, { ...quick, approve, signal: controller.signal })).rejects.toThrow('interrupted')
+  await expect(adopt(folder, { ...quick, observer: { tell }, signal: controller.signal })).rejects.toThrow('interrupted')
   expect(existsSync(join(folder, '.plenum'))).toBe(true)
   expect(filesOf(folder)).toEqual({ ...files, '.dockerignore': 'logs\n.plenum\n' })
 

@@ -255,7 +255,7 @@ it('backs up a running hub from the command line, and restores it where nothing 
   expect(refused).toContain('is running')
   const port = readFileSync(hub.run.portFile, 'utf8')
   expect(JSON.parse(taken.stdout)).toMatchObject({
-    backup: { proof: { entries: 5, versions: 8 }, port: Number(port) },
+    backup: { proof: { entries: 9, versions: 13 }, port: Number(port) },
     notIncluded: { keyFile: keyFile(place), environments: [] },
   })
   expect(taken.stderr).toMatch(/not in the backup: the unseal key[^]*--seal/)
