@@ -114,6 +114,7 @@ describe('a Vault in plenum.yaml', () => {
     'adopt',
     'adopt --undo',
     'apply',
+    'declare',
     'edit shift',
     'import env-file .env',
     'import env-file .env --finish',
