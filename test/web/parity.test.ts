@@ -216,7 +216,7 @@ describe('in a local web UI, with teams apart', () => {
       'trading shares a connection with this id',
     ])
       await person.sees(text)
-    await person.sees('plenum.yaml will not be changed')
+    await person.sees('Also declares it as external')
     await person.page.getByRole('button', { name: /^Save \d/ }).press('Enter')
     await saved(person)
     expect([await hub.read('connections/analytics/gcp'), await hub.read('variables/analytics/cert')]).toEqual([
