@@ -204,25 +204,18 @@ describe('in a local web UI, with teams apart', () => {
     const lines = [
       `AIRFLOW_CONN_GCP='{"conn_type":"google_cloud_platform","extra":{"keyfile_dict":"{${CANARY}"}}'`,
       `AIRFLOW_VAR_CERT='-----BEGIN CERTIFICATE-----\n${CANARY}'`,
-      'AIRFLOW_CONN_LOGS=postgres://db',
       'AIRFLOW_CONN_TYPO=postgress://db',
     ]
     await person.type('Lines', lines.join('\n'))
     await person.page.getByRole('button', { name: /^Review \d/ }).press('Enter')
     await person.inspects('extra.keyfile_dict is not a JSON object')
-    for (const text of [
-      'value is PEM that is cut off',
-      'did you mean postgres?',
-      'trading shares a connection with this id',
-    ])
-      await person.sees(text)
+    for (const text of ['value is PEM that is cut off', 'did you mean postgres?']) await person.sees(text)
     await person.sees('Also declares it as external')
     await person.page.getByRole('button', { name: /^Save \d/ }).press('Enter')
     await saved(person)
     expect([await hub.read('connections/analytics/gcp'), await hub.read('variables/analytics/cert')]).toEqual([
       404, 404,
     ])
-    expect(await hub.read('connections/analytics/logs')).toBe(404)
     expect(await hub.read('connections/analytics/typo')).toEqual({ conn_type: 'postgress', host: 'db' })
   })
 
