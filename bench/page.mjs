@@ -1,7 +1,7 @@
 /** Measures the list of the web UI in Chromium, with 5,000 entries beside 50, on the embedded server and HashiCorp Vault. */
 import { findChromium, NO_CHROMIUM, startChromium } from '../scripts/chromium.mjs'
-import { serveSample } from '../scripts/sample-page.mjs'
 import { vaultProgram } from '../scripts/vault.mjs'
+import { serveHub } from './served-hub.mjs'
 import { plenumServer, realVault } from './servers.mjs'
 
 const PROJECTS = 10
@@ -65,8 +65,7 @@ export async function page({ quick, print, note }) {
         break
       }
       try {
-        const { projects, dags } = hubOf(entries)
-        const sample = await serveSample(projects, { dev: 0 }, { dags, running: { dev: server } })
+        const sample = await serveHub(hubOf(entries), server)
         const context = await browser.newContext()
         await sample.signIn(context)
         const rounds = []
