@@ -61,7 +61,7 @@ function LocalTest({ env, entry }: Props) {
   // Somebody may have changed the entry meanwhile, for example in a terminal.
   useWindowEvent('focus', () => {
     if (typeof result === 'object')
-      void recheck.run(async () => {
+      recheck.run(async () => {
         if (!isSameVersion(result.version, await readHistory(env, entry.path)))
           setResult((now) => (now === result ? 'outdated' : now))
       })

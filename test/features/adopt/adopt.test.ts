@@ -205,7 +205,9 @@ it('lists .plenum in .dockerignore even if it fails before it writes the other f
     if (existsSync(join(folder, '.plenum'))) controller.abort(new Error('interrupted'))
   }
   const quick = { ...YES, skip: ['proof'] }
-  await expect(adopt(folder, { ...quick, observer: { tell }, signal: controller.signal })).rejects.toThrow('interrupted')
+  await expect(adopt(folder, { ...quick, observer: { tell }, signal: controller.signal })).rejects.toThrow(
+    'interrupted',
+  )
   expect(existsSync(join(folder, '.plenum'))).toBe(true)
   expect(filesOf(folder)).toEqual({ ...files, '.dockerignore': 'logs\n.plenum\n' })
 
