@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { connect } from '../../../src/core/runtime/connect.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
+import { vaultsOf } from '../../../src/features/ui/environment-vault.ts'
 import { handOver } from '../../../src/features/ui/hand-over.ts'
 import { openHub, silent } from '../../../src/index.ts'
 import { lookupSelf } from '../../../src/vault/index.ts'
@@ -34,7 +35,10 @@ it("uses the person's login for commands and the web UI, but not for jobs, until
 
   const sessions = join(config, 'plenum/sessions')
   const { token } = JSON.parse(readFileSync(join(sessions, readdirSync(sessions)[0]), 'utf8'))
-  const handed = await handOver(hub, 'http://127.0.0.1:8190', AbortSignal.timeout(100_000))
+  const vaults = vaultsOf(hub, true, silent)
+  const target = { origin: 'http://127.0.0.1:8190', environment: 'dev' }
+  const handed = await handOver(vaults, 'dev', target, { observer: silent, signal: AbortSignal.timeout(100_000) })
+  await vaults.get('dev').close()
   handed.removeFile()
   expect(handed.hasLent(token)).toBe(true)
 

@@ -100,7 +100,8 @@ it('reports a rotation that failed, also after a rename by a token that cannot s
   await expect(hub.rotate('api')).rejects.toMatchObject({ code: 'rotation-provider' })
   expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api'])
   await expect(hub.rename('api', 'partner')).rejects.toMatchObject({ code: 'rotation-unfinished' })
-  await hub.as('ci', () => hub.rename('api', 'partner'))
+  await expect(hub.as('ci', () => hub.rename('api', 'partner'))).rejects.toMatchObject({ code: 'rotation-unfinished' })
+  await hub.as('ci-trading', () => hub.rename('api', 'partner'))
   expect(await alerts(hub)).toEqual(['PlenumRotationStopped connection:api', 'PlenumLoginUntested connection:partner'])
 })
 
