@@ -147,7 +147,7 @@ it('pastes a .env file, and tries again only what failed', async () => {
   })
   await person.press('Save 2 entries')
   await person.sees('The entry was saved, but not its metadata')
-  await person.press('Retry the rest')
+  await person.retry()
   await person.sees('You saved 2 entries')
   expect(JSON.parse(await call(dev, `${DATA}/pasted`)).data).toMatchObject({
     data: { password: CANARY },

@@ -156,6 +156,12 @@ export class Visitor {
     await this.page.keyboard.type(option)
   }
 
+  /** A failure is shown while the other writes still run, and the button ignores a press until they end. */
+  async retry(): Promise<void> {
+    await this.#wait(this.page.getByRole('button', { name: 'Retry the rest', disabled: false }))
+    await this.press('Retry the rest')
+  }
+
   async save(version: number): Promise<void> {
     await this.press(`Save version ${version}`)
     await this.sees(`You saved version ${version}.`)
