@@ -3,23 +3,11 @@ import { relative } from 'node:path'
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { DeclaredEntry, Hub, Project } from './hub.ts'
 import { newIdsOf } from './people-policies.ts'
-
-/** In characters. With escapes and UTF-8 a part still stays below Vault's 1 MB. */
-const MAX_PART_SIZE = 200_000
+import { splitIntoParts } from './record-parts.ts'
 
 /** Returns its parts, at least one. */
 export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
-  const parts: CatalogEntry[][] = [[]]
-  let size = 0
-  for (const entry of hub.entries.flatMap((one) => (one.project === name ? entryOf(hub, one) : []))) {
-    const { length } = JSON.stringify(entry)
-    if (size > 0 && size + length > MAX_PART_SIZE) {
-      parts.push([])
-      size = 0
-    }
-    size += length
-    parts.at(-1)?.push(entry)
-  }
+  const parts = splitIntoParts(hub.entries.flatMap((one) => (one.project === name ? entryOf(hub, one) : [])))
   const {
     airflow: { version, provider },
     vault,

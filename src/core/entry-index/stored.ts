@@ -8,14 +8,13 @@ import {
   indexPath,
   type SharedEntry,
 } from '../../hub/entry-index.ts'
+import { splitIntoParts } from '../../hub/record-parts.ts'
 import { readSecret, VaultError, writeSecret } from '../../vault/index.ts'
 import { rightsOn } from '../apply/index.ts'
 import type { Session } from '../entries/find.ts'
 import { parseChangeList } from '../store/index.ts'
 import { parsePart } from './schema.ts'
 
-/** In characters. With escapes and UTF-8 a part still stays below Vault's 1 MB. */
-const MAX_PART_SIZE = 200_000
 /** An index that differs only in its times is written again after this long, so that the age shown stays close. */
 const REFRESH_MS = 600_000
 const ATTEMPTS = 3
@@ -139,17 +138,7 @@ async function writeParts(session: Session, { vaultName, parts }: StoredIndex, w
 }
 
 function partsOf({ entries, copies, shared = [], ...head }: WholeIndex): EntryIndex[] {
-  const parts: (IndexedEntry | SharedEntry | string)[][] = [[]]
-  let size = 0
-  for (const item of [...entries, ...copies, ...shared]) {
-    const { length } = JSON.stringify(item)
-    if (size > 0 && size + length > MAX_PART_SIZE) {
-      parts.push([])
-      size = 0
-    }
-    size += length
-    parts.at(-1)?.push(item)
-  }
+  const parts = splitIntoParts([...entries, ...copies, ...shared])
   const isShared = (item: IndexedEntry | string): item is SharedEntry => typeof item !== 'string' && 'sharedBy' in item
   return parts.map((items) => ({
     ...head,
