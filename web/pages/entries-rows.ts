@@ -54,7 +54,7 @@ export function detailsOf(item: Item, now: number) {
   const { entry, history, indexed } = item
   const version = history?.origin ?? history
   return {
-    // plenum.yaml must not stand in for a version that has not been seen.
+    // A version that has not been seen may differ from plenum.yaml.
     summary: isKnown(item) ? summaryOf(entry, history, indexed?.row) : undefined,
     by: history?.state === 'there' ? version?.by : undefined,
     rotation: isKnown(item) ? nextRotation(indexed?.row, history, now) : undefined,

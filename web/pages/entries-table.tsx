@@ -14,7 +14,7 @@ const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', sou
 
 /** Lines above and below the view, so that the keys always find a next one. */
 const MARGIN = 12
-/** Of the tag "shared", in characters. */
+/** The width of the tag "shared", in characters. */
 const TAG_WIDTH = 8
 
 interface TableProps {

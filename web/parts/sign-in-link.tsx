@@ -1,4 +1,4 @@
-/** Stands in for an environment that the person is not signed in to. */
+/** Shown in place of an environment that the person is not signed in to. */
 import { addressOf, here } from '../address.ts'
 import { localStoreOf } from '../vault/local.ts'
 

@@ -88,7 +88,7 @@ async function readDigests({ env, entry }: Located, digest: Digest): Promise<Dig
 }
 
 function sharedAmong(all: readonly Located[], read: ReadonlyMap<Located, DigestedFields>): Comparison['shared'] {
-  // Teams that are apart may have the same id, so the position stands in for it.
+  // Teams that are apart may have the same id, so the position is used instead.
   const columns = all.map((one, index) => ({
     environment: one.env,
     entries: new Map([['', { kind: one.entry.kind, id: String(index), isDeclared: false, fields: read.get(one) }]]),

@@ -11,7 +11,7 @@ type Reason = 'absent' | 'denied' | 'ended' | 'race' | 'away' | 'refused'
 
 export class Refusal extends Error {
   readonly reason: Reason
-  /** Of a 404, if it is JSON. */
+  /** The body of a 404 response, if it is JSON. */
   readonly body: { readonly errors?: string[] } | undefined
 
   constructor(reason: Reason, message: string, body?: Refusal['body']) {

@@ -1,6 +1,6 @@
 /**
- * Publishes each project's index after an apply, for the web UI and the page in Airflow. Like the catalog it is no part
- * of a plan.
+ * Publishes each project's index after an apply, for the web UI and the page in Airflow. Like the catalog, it is not
+ * part of a plan.
  *
  * Invariant: a row without `newest` says that Vault has no value. So an entry that the token may not see gets no row, and a
  * project whose folders it may not list keeps its earlier index.
