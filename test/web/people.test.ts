@@ -242,7 +242,8 @@ describe('on a shared Vault', () => {
     expect(admin.requests.filter((one) => one.startsWith('DELETE'))).toEqual([])
   })
 
-  it.skipIf(isEmbeddedRun())('changes a group (no OIDC on the embedded server), or shows the command', async () => {
+  it('changes a group, or shows the command', async ({ skip }) => {
+    skip(isEmbeddedRun(), 'the embedded server has no OIDC login')
     const issuer = await startOidcIssuer()
     onTestFinished(() => issuer.close())
     await configureOidc(hub.target, issuer)

@@ -121,12 +121,17 @@ it('advises no role that the person has, and names own entries that are hidden',
   })
 })
 
-it('advises --overwrite for a copy that its team has changed', async () => {
+it('leads from verify through apply to --overwrite for a copy that its team has changed', async () => {
   const hub = await declared('apart').up()
   const token = await tokenOf(hub, `plenum-${hub.name}-edit-sales`)
   const body = { data: { conn_type: 'http', host: 'other' } }
   await hub.target.request('POST', `${hub.name}/data/airflow/connections/sales/ledger`, { token, body })
-  expect(await hub.problems()).toEqual([expect.stringContaining('`plenum apply --overwrite`')])
+  // verify cannot tell a changed copy from a team's own entry, which --overwrite would destroy. apply can.
+  expect(await hub.problems()).toEqual([expect.stringContaining('`plenum apply`')])
+  const env = { HOME: hub.folder, VAULT_ADDR: hub.target.address, VAULT_TOKEN: hub.target.token }
+  const applied = await runPlenum(['apply', '--yes'], { cwd: hub.folder, env })
+  expect(applied.status).toBe(1)
+  expect(applied.stdout + applied.stderr).toContain('--overwrite')
   expect((await hub.plan()).drifted).toMatchObject([{ address: expect.stringContaining('ledger') }])
   expect(await (await cloneFor(hub, 'read-sales'))('status')).toMatchObject({
     status: 1,
