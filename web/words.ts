@@ -1,5 +1,6 @@
 /** How the page words times, amounts and failures. */
 import { shellQuote } from '../src/airflow/index.ts'
+import { plural } from '../src/base/text/plural.ts'
 
 export const MINUTE = 60_000
 export const DAY = 24 * 60 * MINUTE
@@ -16,6 +17,10 @@ export function agoText(milliseconds: number): string {
 
 export function timeText(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+}
+
+export function entryCount(count: number): string {
+  return plural(count, 'entry', 'entries')
 }
 
 export function listText(names: readonly string[]): string {

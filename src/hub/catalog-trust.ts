@@ -8,6 +8,7 @@
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'
+import { fieldsIn } from '../base/json/record.ts'
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
@@ -153,10 +154,6 @@ function parseJson(text: string): unknown {
   } catch (cause) {
     throw new CatalogError('is damaged', { cause })
   }
-}
-
-function fieldsIn(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
 }
 
 function isText(value: unknown): value is string {

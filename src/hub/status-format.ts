@@ -4,7 +4,7 @@
  *
  * Invariant: a section is `ok` only if it has no finding, whatever the record claims.
  */
-import { parseRecord } from '../base/json/record.ts'
+import { fieldsIn, parseRecord } from '../base/json/record.ts'
 import { catalogFolder } from './catalog-format.ts'
 import { WHOLE_HUB } from './entry-index.ts'
 
@@ -59,14 +59,10 @@ export function parseStatus(json: unknown): DatedSection[] {
   const { format, sections } = (typeof json === 'string' ? parseRecord(json) : undefined) ?? {}
   if (format !== FORMAT || !Array.isArray(sections)) return []
   return SECTIONS.flatMap((name) => {
-    const { summary, findings, at } = sections.map(membersOf).find((one) => one['name'] === name) ?? {}
+    const { summary, findings, at } = sections.map(fieldsIn).find((one) => one['name'] === name) ?? {}
     const isValid = isTextOrNull(summary) && Array.isArray(findings) && findings.every(isFinding) && isTime(at)
     return isValid ? { ...section(name, summary, findings), at } : []
   })
-}
-
-function membersOf(value: unknown): Readonly<Record<string, unknown>> {
-  return { ...(value as object) }
 }
 
 function isTextOrNull(value: unknown): value is string | null {
@@ -78,6 +74,6 @@ function isTime(value: unknown): value is number {
 }
 
 function isFinding(value: unknown): value is StatusFinding {
-  const { state, message, hint } = membersOf(value)
+  const { state, message, hint } = fieldsIn(value)
   return STATES.some((one) => one === state) && typeof message === 'string' && isTextOrNull(hint)
 }

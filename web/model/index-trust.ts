@@ -4,7 +4,7 @@
  * Invariant: the result has only paths in the folders of the project under whose name the index is stored, because
  * with teams apart a team writes its own. Only what is shared with it may also be in the folder that all teams read.
  */
-import { parseRecord } from '../../src/base/json/record.ts'
+import { fieldsIn, parseRecord } from '../../src/base/json/record.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { checkedRecord } from '../../src/hub/change-records.ts'
 import { checkedSummary } from '../../src/hub/connection-summary.ts'
@@ -194,10 +194,6 @@ function useOf({ file, line, dags, isPossible }: Fields): IndexedUse | undefined
 
 function totalsOf({ uses, dags, possibleDags }: Fields): IndexedEntry['useTotals'] {
   return isWhole(uses) && isWhole(dags) && isWhole(possibleDags) ? { uses, dags, possibleDags } : undefined
-}
-
-function fieldsIn(value: unknown): Fields {
-  return typeof value === 'object' && value !== null ? (value as Fields) : {}
 }
 
 function isWhole(value: unknown): value is number {

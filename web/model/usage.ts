@@ -1,9 +1,15 @@
 /** Sentences about the DAGs that use an entry, and about what the scan of the DAG code could not tell. Pure. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
+import type { EntryIndex } from '../../src/hub/entry-index.ts'
 import { agoText } from '../words.ts'
 import type { Findings } from './checks.ts'
 import type { Kind } from './entry.ts'
 import { type DagUsage, dagsOf, type Indexed } from './published.ts'
+
+/** The lookups of both kinds whose id is only known at run time. */
+export function computedCount({ computed }: Pick<EntryIndex, 'computed'>): number {
+  return (computed?.connection?.count ?? 0) + (computed?.variable?.count ?? 0)
+}
 
 /** Why an entry may have more uses than were found. */
 export function usageCaveats(kind: Kind, { computed, unreadFiles = 0 }: Partial<Indexed> = {}): string[] {

@@ -1,11 +1,12 @@
 /** Says how old and how complete the list is. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
+import { computedCount } from '../model/usage.ts'
 import { useNow } from '../parts/hooks.ts'
 import { Command, Notice } from '../parts/notices.tsx'
 import { type Inventory, isIncomplete } from '../vault/inventory.ts'
 import { localStoreOf } from '../vault/local.ts'
 import { isPublishing } from '../vault/publishing.ts'
-import { agoText, applyCommand, MINUTE } from '../words.ts'
+import { agoText, applyCommand, entryCount, MINUTE } from '../words.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /** The age of the oldest version among `rows` in each environment, and of what was published for `env`. */
@@ -23,9 +24,10 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
   // Each index has the count of the whole folder.
-  const lookups = Array.from(indexes, ({ index }) =>
-    typeof index === 'string' ? 0 : (index.computed?.connection?.count ?? 0) + (index.computed?.variable?.count ?? 0),
-  ).reduce((most, count) => Math.max(most, count), 0)
+  const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
+    (most, count) => Math.max(most, count),
+    0,
+  )
   const isSame = ages.every(({ text }) => text === ages[0]?.text)
   return (
     <span>
@@ -56,7 +58,7 @@ export function Gaps({
     absent.length > 0 && `No index is published for ${abridged(absent, 3)} in ${env}, so some details are unknown.`,
     damaged.length > 0 && `The index of ${abridged(damaged, 3)} in ${env} is damaged and was ignored.`,
     unchecked > 0
-      ? `Not checked in ${env}: ${plural(unchecked, 'entry', 'entries')} that changed since the last apply. Refresh checks them.`
+      ? `Not checked in ${env}: ${entryCount(unchecked)} that changed since the last apply. Refresh checks them.`
       : isBehind &&
         `Many entries in ${env} changed since the last apply, and some may be out of date. Refresh checks them.`,
   ].filter(Boolean)

@@ -1,7 +1,6 @@
 /** Entries: the whole hub in one table, with a column for each environment. No value is read for it. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { plural } from '../../src/base/text/plural.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
 import { Button, Choice, Search, Select } from '../parts/controls.tsx'
 import { useAction, useRedraw, useTitle } from '../parts/hooks.ts'
@@ -9,10 +8,10 @@ import { Command, Notice, Pending, Tag, Trouble } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import { counterpart, type Seen } from '../vault/catalogs.ts'
 import { AT_ONCE } from '../vault/kv.ts'
-import { sessions, signedIn, defaultEnvironment } from '../vault/session.ts'
+import { defaultEnvironment, sessions, signedIn } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { copying, deleting, takingBack, type Write } from '../vault/writes.ts'
-import { applyCommand } from '../words.ts'
+import { applyCommand, entryCount } from '../words.ts'
 import { useColumns, useRefresh } from './entries-loading.ts'
 import { filtered, OLD_DAYS, type Row, rowsOf, search } from './entries-rows.ts'
 import { Ages, Gaps } from './entries-status.tsx'
@@ -114,7 +113,7 @@ export function Entries() {
       {done && (
         <Notice>
           <span>
-            You {PAST[done.verb]} {plural(done.writes.length, 'entry', 'entries')}.
+            You {PAST[done.verb]} {entryCount(done.writes.length)}.
           </span>
           {done.verb === 'Delete' && (
             <Button

@@ -4,8 +4,8 @@ import { groupBy } from '../../src/base/collections/groups.ts'
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { Button } from '../parts/controls.tsx'
 import { Notice, Trouble } from '../parts/notices.tsx'
-import { compareAll, type Comparison } from '../vault/compare.ts'
-import { listText } from '../words.ts'
+import { type Comparison, compareAll } from '../vault/compare.ts'
+import { entryCount, listText } from '../words.ts'
 import { type Column, isKnown, type Row } from './entries-rows.ts'
 import { EntryLink, Lines, Panel } from './overview-lists.tsx'
 
@@ -20,8 +20,6 @@ interface Finished {
   /** What had no list of entries to compare. */
   readonly skipped: readonly string[]
 }
-
-const entryCount = (count: number) => plural(count, 'entry', 'entries')
 
 /** `columns` has every environment of the hub. */
 export function Compare({ rows, columns }: { rows: readonly Row[]; columns: readonly Column[] }) {

@@ -3,7 +3,7 @@ import { plural } from '../../src/base/text/plural.ts'
 import { type IndexedNeed, WHOLE_HUB } from '../../src/hub/entry-index.ts'
 import { addressOf, FOLDERS } from '../address.ts'
 import { dagUsage } from '../model/published.ts'
-import { usersText } from '../model/usage.ts'
+import { computedCount, usersText } from '../model/usage.ts'
 import type { Inventory } from '../vault/inventory.ts'
 import { agoText, applyCommand } from '../words.ts'
 import { type Column, isKnown } from './entries-rows.ts'
@@ -71,8 +71,8 @@ export function uncheckedNeeds(env: string, { indexes }: Inventory): string | un
   if (index === undefined) return `${all} That needs a role on the whole hub.`
   if (typeof index === 'string' || index.missing === undefined)
     return `${all} Run ${applyCommand(env)} for the whole hub, in a folder with the DAG code.`
-  const { missing, computed, unreadFiles = 0 } = index
-  const lookups = (computed?.connection?.count ?? 0) + (computed?.variable?.count ?? 0)
+  const { missing, unreadFiles = 0 } = index
+  const lookups = computedCount(index)
   const more = missing.count - missing.ids.length
   const parts = [
     lookups > 0 && `${plural(lookups, 'lookup')} in DAG code whose id is only known at run time`,

@@ -6,12 +6,12 @@ import { Button } from '../parts/controls.tsx'
 import { useLoad, useNow, useRedraw, useTitle, useWindowEvent } from '../parts/hooks.ts'
 import { Notice, Pending } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
-import { type Inventory, isIncomplete, type Item, readInventory } from '../vault/inventory.ts'
+import { type Inventory, type Item, isIncomplete, readInventory } from '../vault/inventory.ts'
 import { forgetCatalogs } from '../vault/read-catalogs.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { hasProblems } from '../vault/status.ts'
-import { agoText, listText, MINUTE, messageOf } from '../words.ts'
+import { agoText, entryCount, listText, MINUTE, messageOf } from '../words.ts'
 import { useRefresh } from './entries-loading.ts'
 import { rowsOf } from './entries-rows.ts'
 import { Compare } from './overview-compare.tsx'
@@ -20,7 +20,6 @@ import { changeLine, gapLine, issueLine, Lines, Panel } from './overview-lists.t
 import { findNeeds, needLine, uncheckedNeeds } from './overview-needs.tsx'
 import { StatusCard, useStatus } from './overview-status.tsx'
 
-const entryCount = ({ length }: readonly unknown[]) => plural(length, 'entry', 'entries')
 const oldestOf = (items: readonly Item[]) => items.reduce((low, { asOf = 0 }) => Math.min(low, asOf), Infinity)
 
 export function Overview() {
@@ -87,7 +86,7 @@ export function Overview() {
           : needs.length > 0
             ? ['quiet', 'DAGs use ids that are not in Vault']
             : unconfirmed.some(isIncomplete)
-              ? ['quiet', `No problems found, ${entryCount(unconfirmed.filter(isIncomplete))} not checked`]
+              ? ['quiet', `No problems found, ${entryCount(unconfirmed.filter(isIncomplete).length)} not checked`]
               : unconfirmed.length > 0
                 ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
                 : ['good', 'No problems found in what was checked']
@@ -206,7 +205,7 @@ function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
     <>
       {unconfirmed.length > 0 && (
         <li>
-          {env}: {entryCount(unconfirmed)}
+          {env}: {entryCount(unconfirmed.length)}
           {oldest > 0
             ? `, last seen ${agoText(Date.now() - oldest)}. Later changes outside Plenum are not shown.`
             : '.'}{' '}
@@ -215,7 +214,7 @@ function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
       )}
       {denied.length > 0 && (
         <li>
-          {env}: {entryCount(denied)} that you may not see.
+          {env}: {entryCount(denied.length)} that you may not see.
         </li>
       )}
       {inventory.isAsApplied && <li>{env}: what was added to plenum.yaml or removed from it since its last apply.</li>}

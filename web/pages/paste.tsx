@@ -1,7 +1,6 @@
 /** Paste .env: each line says what it becomes, before anything is written. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { plural } from '../../src/base/text/plural.ts'
 import { fieldsOf } from '../model/fields.ts'
 import { readPasted } from '../model/paste.ts'
 import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
@@ -12,6 +11,7 @@ import { type Places, usePlace } from '../parts/place.tsx'
 import { see } from '../vault/catalogs.ts'
 import { AT_ONCE } from '../vault/kv.ts'
 import { patching, replacing, type Write } from '../vault/writes.ts'
+import { entryCount } from '../words.ts'
 
 const EXAMPLE = 'AIRFLOW_CONN_ORDERS=postgres://app:password@db:5432/orders\nAIRFLOW_VAR_REGION=eu-west-1'
 
@@ -99,7 +99,7 @@ export function Paste({
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button look="main" isBusy={isBusy || targets.length === 0}>
-            {targets.length === 0 ? 'Review' : `Review ${plural(targets.length, 'entry', 'entries')}`}
+            {targets.length === 0 ? 'Review' : `Review ${entryCount(targets.length)}`}
           </Button>
         </div>
       </Form>

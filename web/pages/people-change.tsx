@@ -8,7 +8,7 @@ import { commandOf, type PeopleRequest } from '../model/people.ts'
 import { Button, Form } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useAction } from '../parts/hooks.ts'
-import { Command, Notice } from '../parts/notices.tsx'
+import { Command, Notice, Prose } from '../parts/notices.tsx'
 import { type PeoplePlan, planRequest, type Warning } from '../vault/people.ts'
 import { messageOf } from '../words.ts'
 import { type Choices, DraftFields, draftOf, requestOf, type Task } from './people-form.tsx'
@@ -197,9 +197,7 @@ function Message({ tone, of: { text, hint } }: { tone: 'warn' | 'bad'; of: Warni
       <div class="people-message">
         {[text, ...(hint === undefined ? [] : [hint])].map((line) => (
           <p key={line}>
-            {capitalized(line)
-              .split('`')
-              .map((part, index) => (index % 2 === 0 ? part : <code>{part}</code>))}
+            <Prose text={capitalized(line)} />
           </p>
         ))}
       </div>

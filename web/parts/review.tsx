@@ -1,7 +1,6 @@
 /** Every write goes through this dialog. It shows what will change, without a value, and afterwards what failed. */
 import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { plural } from '../../src/base/text/plural.ts'
 import type { DeclarationResponse } from '../../src/hub/ui-format.ts'
 import type { Findings } from '../model/checks.ts'
 import type { Seen } from '../vault/catalogs.ts'
@@ -11,11 +10,11 @@ import { isLocal } from '../vault/local.ts'
 import { isRefusal } from '../vault/request.ts'
 import { environmentNotes, idFindings } from '../vault/surroundings.ts'
 import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
-import { declareCommand, messageOf, sentence } from '../words.ts'
+import { declareCommand, entryCount, messageOf, sentence } from '../words.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction, useLoad } from './hooks.ts'
-import { Command, Pending, Tag, Trouble } from './notices.tsx'
+import { Command, Pending, Prose, Tag, Trouble } from './notices.tsx'
 import { untilDeclared } from './undeclared.tsx'
 
 interface ReviewProps {
@@ -89,11 +88,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
         <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
         {due.length > 0 && (
           <Button look="main" isBusy={isBusy} onClick={() => run(save)}>
-            {isPartial
-              ? 'Retry the rest'
-              : writes.length === 1
-                ? due[0]?.action
-                : `${verb} ${plural(due.length, 'entry', 'entries')}`}
+            {isPartial ? 'Retry the rest' : writes.length === 1 ? due[0]?.action : `${verb} ${entryCount(due.length)}`}
           </Button>
         )}
       </div>
@@ -200,16 +195,12 @@ function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edi
   )
 }
 
-/** The command line's messages have their commands in backticks. */
 function Lines({ tone, texts }: { tone: 'bad' | 'warn' | 'quiet'; texts: readonly string[] }) {
   return (
     <>
       {texts.map((text) => (
         <p key={text} class={tone === 'quiet' ? tone : `finding ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
-          {text
-            .replace(/(?<![.?])$/, '.')
-            .split('`')
-            .map((part, index) => (index % 2 === 1 ? <code>{part}</code> : part))}
+          <Prose text={text.replace(/(?<![.?])$/, '.')} />
         </p>
       ))}
     </>

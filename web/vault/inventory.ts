@@ -15,8 +15,8 @@ import {
   type Entry,
   entryIn,
   folderOf,
-  hasOwnFolder,
   type History,
+  hasOwnFolder,
   isWrittenByPlenum,
   KINDS,
   nameOf,
@@ -28,11 +28,12 @@ import { type Copies, copyIssue, hidingIssue, ownerOfCopy, publishedStale } from
 import { usersText } from '../model/usage.ts'
 import { withCurrentDeclarations } from './declared-now.ts'
 import { type Folder, foldersOf, listFolders } from './folders.ts'
-import { indexedIn, type Indexes, readBareIndexes, readIndexes } from './indexes.ts'
+import { type Indexes, indexedIn, readBareIndexes, readIndexes } from './indexes.ts'
 import { AT_ONCE, historyOf, kv, type Metadata, readHistory, readNames, versionOf } from './kv.ts'
 import { isLocal } from './local.ts'
 import { memoryOf } from './memory.ts'
 import { outdatedPaths, setOutdated } from './outdated-rows.ts'
+import { pause } from './pause.ts'
 import { projectOf as projectNamed, readCatalogs, readIgnored } from './read-catalogs.ts'
 import { expecting, isRefusal } from './request.ts'
 import { ownRights } from './session.ts'
@@ -140,7 +141,7 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
   if (isLarge && [...bare.values()].every(({ catalog, index }) => !catalog || typeof index !== 'string')) {
     preview(inventoryOf(bare, foldersOf(catalogs)))
     // The requests below would compete with drawing the preview.
-    await new Promise((resolve) => setTimeout(resolve))
+    await pause(0)
   }
   const [indexes, folders] = await Promise.all([readIndexes(env), early ?? listFolders(env, catalogs)])
   const inventory = inventoryOf(indexes, folders)

@@ -1,5 +1,6 @@
 /** A local `plenum ui` publishes the indexes while the browser opens. The event `published` says that it has finished. */
 import type { UiHub } from '../../src/hub/ui-format.ts'
+import { pause } from './pause.ts'
 import { forgetCatalogs } from './read-catalogs.ts'
 import { ENVIRONMENTS, site } from './site.ts'
 
@@ -14,7 +15,7 @@ export function isPublishing(): boolean {
 export async function awaitPublishing(): Promise<void> {
   if (!isRunning) return
   do {
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+    await pause(POLL_MS)
     // If plenum ui has stopped, the screens report that as they load again.
     const [now] = await Promise.allSettled([fetch('/ui/hub.json').then((one) => one.json() as Promise<UiHub>)])
     isRunning = now.status === 'fulfilled' && now.value.isPublishing === true

@@ -2,7 +2,8 @@
  * The person's token for each environment. Tokens are kept in the tab's `sessionStorage`, and open tabs share them.
  * Every change is announced by the event `session`.
  */
-import { type Answer, expecting, isRefusal, type Method, Refusal, send, type Sending } from './request.ts'
+import { pause } from './pause.ts'
+import { type Answer, expecting, isRefusal, type Method, Refusal, type Sending, send } from './request.ts'
 import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
 import { type Login, readSessions, type Session, storeSessions } from './stored-sessions.ts'
 
@@ -58,10 +59,6 @@ export async function resumeSessions(): Promise<void> {
   tell('who-is-there')
   const confirmed = Promise.all(stored.sessions.map((one) => confirmSession(...one)))
   await Promise.all([Promise.race([allAnswered, pause(WAIT_MS.tabs)]), Promise.race([confirmed, pause(WAIT_MS.vault)])])
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms))
 }
 
 /** Another tab may have revoked or renewed the token while this one was closed. It is kept while Vault is unavailable. */

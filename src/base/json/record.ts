@@ -10,3 +10,8 @@ export function parseRecord(text: string): Readonly<Record<string, unknown>> | u
     return undefined
   }
 }
+
+/** The members of a value of unknown shape. Empty if it is not an object. */
+export function fieldsIn(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
+}

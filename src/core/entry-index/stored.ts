@@ -15,8 +15,8 @@ import type { Session } from '../entries/find.ts'
 import { parseChangeList } from '../store/index.ts'
 import { parsePart } from './schema.ts'
 
-/** An index that differs only in its times is written again after this long, so that the age shown stays close. */
-const REFRESH_MS = 600_000
+/** An unchanged index or status is written again after this long, so that the age shown stays close. */
+export const REFRESH_MS = 600_000
 const ATTEMPTS = 3
 
 export type WholeIndex = Omit<EntryIndex, 'parts'>

@@ -1,13 +1,10 @@
 /** Publishes the sections of `plenum status` that need the operator's login, for a web UI that serves a company. */
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { mayPublish } from '../../core/entry-index/index.ts'
+import { mayPublish, REFRESH_MS } from '../../core/entry-index/index.ts'
 import { WHOLE_HUB } from '../../hub/entry-index.ts'
-import { type DatedSection, parseStatus, statusPath, type StatusSection, statusText } from '../../hub/status-format.ts'
+import { type DatedSection, parseStatus, type StatusSection, statusPath, statusText } from '../../hub/status-format.ts'
 import { readSecret, VaultError, writeSecret } from '../../vault/index.ts'
-
-/** A section that has not changed is written again after this long, so that the age shown stays close. */
-const REFRESH_MS = 600_000
 
 /** @throws {VaultError} */
 export async function publishStatus(session: Session): Promise<void> {
