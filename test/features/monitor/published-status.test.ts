@@ -13,9 +13,10 @@ let hub: TeamsHub
 let path: string
 
 beforeAll(async () => {
+  // 30.5 days, so the whole days that are left do not depend on how fast the apply is.
   hub = await new TeamsHub()
     .declare({ teams: 'together' })
-    .edit('symbols: AAPL', 'key: { generate: {}, rotate: { by: generate, every: 30d } }')
+    .edit('symbols: AAPL', 'key: { generate: {}, rotate: { by: generate, every: 732h } }')
     .up()
   path = `${hub.name}/data/${statusPath(hub.name)}`
 })
@@ -39,12 +40,12 @@ it('is written once, and again only when it has changed or aged', async () => {
   const first = await stored()
   expect(first.sections).toMatchObject([
     { name: 'credentials', state: 'ok' },
-    { name: 'rotations', state: 'ok', summary: 'the next is due in 29 days' },
+    { name: 'rotations', state: 'ok', summary: 'the next is due in 30 days' },
     { name: 'backup', state: 'note' },
   ])
   await hub.apply()
   expect(await stored()).toEqual(first)
-  await hub.edit(', rotate: { by: generate, every: 30d }', '').apply()
+  await hub.edit(', rotate: { by: generate, every: 732h }', '').apply()
   expect((await stored()).sections).toMatchObject([first.sections[0], { state: 'note' }, first.sections[2]])
   await age()
   await hub.apply()
