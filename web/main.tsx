@@ -64,11 +64,15 @@ function Page() {
   const isOverview = location.pathname === '/ui/overview'
   const place = tab === 'look-up' ? tab : location.pathname
   const main = useRef<HTMLElement>(null)
-  useLayoutEffect(
-    () =>
-      (main.current?.querySelector<HTMLElement>('form.first input') ?? main.current)?.focus({ preventScroll: true }),
-    [place],
-  )
+  const wasHome = useRef(false)
+  useLayoutEffect(() => {
+    // The home screen redirects after a delay, when the user may already be tabbing through the header.
+    const keepsFocus = wasHome.current && document.activeElement?.matches('header :not([aria-current=true])')
+    wasHome.current = parts[0] === ''
+    if (keepsFocus) return
+    const target = main.current?.querySelector<HTMLElement>('form.first input') ?? main.current
+    target?.focus({ preventScroll: true })
+  }, [place])
   return (
     <>
       <header>
