@@ -55,8 +55,8 @@ export async function readGranted(session: Session): Promise<Granted & { readonl
   if (unseen.length > 0)
     warn(
       observer,
-      `these could not be read or judged, and may grant more: ${unseen.join(', ')}`,
-      "an administrator's token reads them all",
+      `could not read or evaluate these paths, which may grant more access: ${unseen.join(', ')}`,
+      "use an administrator's token to read all of them",
       'access-unseen',
     )
   return { holders, policies, unseen }

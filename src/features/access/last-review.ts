@@ -39,7 +39,11 @@ async function read(client: VaultClient, hub: Hub): Promise<{ last?: LastReview;
   if (found.kind !== 'found') return { cas: found.kind === 'absent' ? 0 : found.version }
   const { data } = STORED.safeParse(found.data.reveal())
   if (data !== undefined) return { last: data.last, cas: found.version }
-  throw new CommandError('access-record-format', `${hub.vault.mount}/${pathOf(hub)} is no record of version 1`, {
-    hint: 'use the newer Plenum that wrote it, or delete the record',
-  })
+  throw new CommandError(
+    'access-record-format',
+    `${hub.vault.mount}/${pathOf(hub)} is not a valid access review record (expected format version 1)`,
+    {
+      hint: 'use the newer Plenum release that wrote it, or delete the record',
+    },
+  )
 }

@@ -40,11 +40,11 @@ export async function reviewAccess(
   const { hub, environment } = open
   const until = Date.now()
   const { since = until - QUARTER, maxSilence, observer, signal } = options
-  if (since >= until) throw wrongCall('--since lies in the future', 'give 90d, or a past date')
+  if (since >= until) throw wrongCall('--since must be in the past', 'pass a duration such as 90d, or a past date')
   const { logs, writers } = await openAuditLogs(open, options.auditLog, signal)
   if (logs.length === 0)
-    throw new CommandError('access-no-log', `this machine has no audit log of environment ${environment}`, {
-      hint: 'give --audit-log the audit file of each node, or its folder',
+    throw new CommandError('access-no-log', `no audit log for environment ${environment} found on this machine`, {
+      hint: "pass each node's audit log file or folder with --audit-log",
     })
   const { granted, ...vault } = await inSession(open, options, 'look', async (session) => ({
     granted: await readGranted(session),
@@ -93,7 +93,12 @@ export async function reviewAccess(
     unlessDenied(() => recordReview(client, hub, last)),
   )
   if (recorded === 'hidden')
-    warn(observer, 'this token may not record the review in Vault', "the operator's may", 'vault-denied')
+    warn(
+      observer,
+      'this token does not have permission to record the review in Vault',
+      'use a token with the `operator` role',
+      'vault-denied',
+    )
   return { ...review, folder }
 }
 
@@ -106,5 +111,5 @@ export async function requireRecentReview(open: OpenHub, options: EntryOptions):
 }
 
 function whyNeeded(hub: Hub, policy: string): string | undefined {
-  return policy.startsWith(personPolicyPrefix(hub)) ? 'it lets the person change their password' : undefined
+  return policy.startsWith(personPolicyPrefix(hub)) ? 'it allows the user to change their password' : undefined
 }

@@ -59,9 +59,9 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
 function unknownName(unseen: readonly string[]): CommandError {
   const text =
     unseen.length === 0
-      ? 'the hub has no entry, role, person or group of this name'
-      : 'could not check this name: it is not among the entries, roles, people and groups that this token may see'
+      ? 'the hub has no entry, role, person or group with this name'
+      : 'no entry, role, person or group with this name is visible to this token'
   return new CommandError('access-name-unknown', text, {
-    hint: '`plenum access` lists who has access, and `plenum list` the entries',
+    hint: 'run `plenum access` to list who has access, or `plenum list` to list the entries',
   })
 }

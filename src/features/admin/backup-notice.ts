@@ -3,7 +3,7 @@ import { backupRole } from '../../core/backups/policy.ts'
 import { AUTH_MOUNT, type Hub } from '../../hub/index.ts'
 
 export function backupReach({ vault }: Hub): string {
-  return `downloads a snapshot of the whole Vault, with every team's data (encrypted with Vault's keys), and reads every secret in the mount ${vault.mount} in plaintext, other teams' too`
+  return `can download a snapshot of the whole Vault, with every team's data (encrypted with Vault's keys), and can read every secret in the mount ${vault.mount} in plaintext, including other teams' secrets`
 }
 
 /** Comment lines, for the shell and for Terraform. */

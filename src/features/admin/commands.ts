@@ -24,7 +24,8 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
   const policies = ofKind(written, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
   const seen = new Map(ofKind(stored, 'policy').map((one) => [idOf(one.address), rulesOf(one)]))
   const gone = ofKind(deleted, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
-  const again = "Nothing was changed: this hub is set up already. Have `plenum admin` run with the operator's token."
+  const again =
+    'Nothing was changed: this hub is already set up. Ask its operator to run `plenum admin` with their token.'
   // The operator may issue credentials of these roles, so their names must not be another hub's.
   const timers = timerRoles(open).flatMap(({ name, policy }) =>
     actionOf.has(`policy:${operator}`) && !actionOf.has(`policy:${name}`) ? [[name, policy] as const] : [],
@@ -62,16 +63,16 @@ function unlessMounted(table: 'secrets' | 'auth', path: string, comment: string,
 }
 
 function enableMount(path: string): string {
-  return unlessMounted('secrets', path, 'The KV engine, version 2. An existing mount is left as it is.', [
+  return unlessMounted('secrets', path, 'Enable the KV version 2 secrets engine. An existing mount is not changed.', [
     command('secrets', 'enable', `-path=${path}`, '-version=2', `-description=${MOUNT_DESCRIPTION}`, 'kv'),
   ])
 }
 
 function enableAppRole({ hub, target }: OpenHub, path: string): string {
   const ttl = `-max-lease-ttl=${maxLeaseTtlOf(accessOf(hub, target))}s`
-  return unlessMounted('auth', path, 'AppRole. An existing mount is left as it is, with its tuning.', [
+  return unlessMounted('auth', path, 'Enable AppRole. An existing mount and its tuning are not changed.', [
     command('auth', 'enable', `-path=${path}`, ttl, `-description=${AUTH_DESCRIPTION}`, 'approle'),
-    '# Otherwise five logins with a retired secret ID lock the whole role.',
+    '# Disable lockout, or five logins with a revoked secret ID would lock the whole role.',
     command('auth', 'tune', '-user-lockout-disable=true', path),
   ])
 }
@@ -81,6 +82,6 @@ function requireMethod({ address, settings: { type } }: DesiredSettings): string
   const path = idOf(address)
   const enable = command('auth', 'enable', `-path=${path}`, typeof type === 'string' ? type : 'TYPE')
   return unlessMounted('auth', path, 'The hub has roles in this auth method.', [
-    `stop ${shellQuote(`Nothing was changed: first run \`${enable}\`, and write auth/${path}/config.`)}`,
+    `stop ${shellQuote(`Nothing was changed: first run \`${enable}\` and configure auth/${path}/config.`)}`,
   ])
 }

@@ -37,22 +37,26 @@ export interface AdminSetup {
 export async function planAdminSetup(open: OpenHub, options: AdminOptions): Promise<AdminSetup> {
   if (!isConfined(open.target))
     throw wrongCall(
-      `environment ${open.environment} is not confined: \`plenum apply\` writes its policies and roles`,
+      `environment ${open.environment} is not confined, so \`plenum apply\` writes its policies and roles itself`,
       open.target.kind === 'embedded'
-        ? 'choose an environment on your own Vault with -e'
+        ? 'use -e to select an environment that uses your own Vault'
         : `set environments.${open.environment}.vault.confined to true in plenum.yaml`,
     )
   if (options.offline === true) return firstSetup(open, options.adding ?? [])
   const plan = await planHub(open, options).catch((cause: unknown) => {
     if (!(cause instanceof CommandError) || cause.code !== 'token-missing') throw cause
-    const hint = "`plenum admin --offline` prints the first setup; later changes need the operator's token"
+    const hint = "run `plenum admin --offline` to print the initial setup; later changes require the operator's token"
     throw new CommandError('token-missing', cause.message, { hint, cause })
   })
   const drifted = plan.drifted.find(isOfAdministrator)
   if (drifted !== undefined)
-    throw new CommandError('plan-drifted', `${drifted.address} was not made by Plenum for this hub, and differs`, {
-      hint: 'have its owner rename it; or, if it does belong to this hub, add --overwrite',
-    })
+    throw new CommandError(
+      'plan-drifted',
+      `${drifted.address} already exists with different settings and was not created by Plenum for this hub`,
+      {
+        hint: 'ask its owner to rename it, or pass --overwrite if it belongs to this hub',
+      },
+    )
   const blocked = plan.blocked.find((one) => isOfAdministrator(one) && one.hint !== ASK_ADMINISTRATOR)
   if (blocked !== undefined) throw new CommandError('plan-blocked', blocked.text, { hint: blocked.hint })
   return setupOf(open, plan)

@@ -20,10 +20,10 @@ export function terraformModule(open: OpenHub, { wanted }: AdminSetup): string {
   const policies = ofKind('policy')
   const notes = [
     heading(open),
-    '# Use it as a module of its own, and replace the whole file when the hub changes.',
+    '# Use this file as a separate module, and replace the whole file when the hub changes.',
     `# Before the first apply, check that no other team has entries in these folders: ${quoted(folderGrant(hub))}.`,
     ...(target.kind === 'remote' && target.namespace !== undefined
-      ? [`# Give the provider the namespace ${quoted(target.namespace)}.`]
+      ? [`# Set the provider's namespace to ${quoted(target.namespace)}.`]
       : []),
     ...ofKind('auth').flatMap(({ isForeign, address }) =>
       isForeign ? `# Enable and configure the auth method ${quoted(idOf(address))} first.` : [],
@@ -82,7 +82,7 @@ resource "vault_auth_backend" "approle" {
   }
 }
 
-# With lockout on, five logins with a retired secret ID lock the whole role.
+# With lockout on, five logins with a revoked secret ID lock the whole role.
 resource "vault_generic_endpoint" "approle_tuning" {
   count          = var.create_approle ? 1 : 0
   path           = "sys/auth/\${vault_auth_backend.approle[0].path}/tune"

@@ -94,9 +94,9 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   // Where nothing changes nobody is asked, so the DAGs are loaded only if the call says so.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
   if (airflow !== undefined)
-    project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which runs their files` })
+    project.draft.remarks.unshift({ where: 'proof', text: `${airflow} will load the DAGs, which executes their code` })
   for (const { file, why, call } of planned.survey.sources.passedOver)
-    project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; \`${call}\` reads it` })
+    project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; run \`${call}\` to read it` })
   const proposal = { files: diffsOf(edits), remarks: project.draft.remarks, findings, vault }
   options.show(proposal)
   const services = after.flatMap(({ name, readsHub }) => (readsHub ? name : []))
@@ -171,9 +171,9 @@ async function importValues(
   ]
   const why =
     outcome === undefined
-      ? 'Vault has changed since the plan'
-      : `Vault does not have ${missing.join(', ')} as the project does`
-  throw new CommandError('adopt-not-in-vault', `no file was changed: ${why}`)
+      ? 'Vault changed after the plan was made'
+      : `Vault does not have the project's values for ${missing.join(', ')}`
+  throw new CommandError('adopt-not-in-vault', `no files were changed: ${why}`)
 }
 
 /** `isNew`: before this run, no Airflow was given the address of the embedded server. */

@@ -47,13 +47,16 @@ export function chartFlags(options: Omit<ChartOptions, 'signal'>): [flag: string
 export function amendHub(options: ChartOptions): (text: string, isNew: boolean) => string {
   for (const [flag, value] of chartFlags(options))
     if (flag.endsWith('-address') && !(/^https?:\/\/[^\s@]+$/.test(value) && URL.canParse(value)))
-      throw wrongCall(`${flag} takes a URL without a login, such as https://vault.example.com:8200`)
+      throw wrongCall(`${flag} must be a URL without credentials, such as https://vault.example.com:8200`)
   return (text, isNew) => {
     try {
       return withVaultOptions(text, options, isNew)
     } catch (error) {
       if (!(error instanceof NotEditable)) throw error
-      throw wrongCall(`${HUB_FILE} cannot take the environment: ${error.message}`, 'add it there by hand')
+      throw wrongCall(
+        `cannot add the environment to ${HUB_FILE}: ${error.message}`,
+        'add the environment to the file manually',
+      )
     }
   }
 }
@@ -71,23 +74,29 @@ export function requireFitting(
     vaultAddress !== undefined &&
     (target.kind === 'embedded' || new URL(target.address).href !== new URL(vaultAddress).href)
   )
-    throw wrongCall(`the environment ${environment} has another Vault`, 'name a new environment with -e')
+    throw wrongCall(`environment ${environment} already uses a different Vault`, 'pass a new environment name with -e')
   const [twin] = [...hub.environments].find(([name, other]) => name !== environment && isSameVault(target, other)) ?? []
   if (twin !== undefined)
     throw wrongCall(
-      `the environment ${twin} has the same Vault, so both would have the same entries and roles`,
-      'give each environment a Vault or a Vault namespace of its own',
+      `environment ${twin} already uses this Vault, so the two environments would share entries and roles`,
+      'use a separate Vault or Vault namespace for each environment',
     )
   if (teams !== undefined && hub.teams === undefined)
-    throw wrongCall(`--teams is for a new ${HUB_FILE}`, 'docs/teams.md shows how to move an existing hub')
+    throw wrongCall(
+      `--teams can only be used when creating a new ${HUB_FILE}`,
+      'see docs/teams.md to migrate an existing hub',
+    )
   if (login === 'approle' && target.kind === 'remote' && target.airflowAuth !== undefined)
-    throw wrongCall(`${HUB_FILE} has airflow_auth for ${environment}`, 'remove that key, or leave out --login')
+    throw wrongCall(
+      `--login approle conflicts with airflow_auth for environment ${environment} in ${HUB_FILE}`,
+      'remove airflow_auth, or omit --login',
+    )
   if (target.kind === 'embedded' && (doubts.length > 0 || chartFlags(options).length > 0))
-    throw wrongCall(NO_EMBEDDED, `name your Vault: \`${WITH_VAULT}\``)
+    throw wrongCall(NO_EMBEDDED, `specify your Vault: \`${WITH_VAULT}\``)
   if (doubts.length > 0 && deployment.chart?.isOfficial === true && options.airflowVersion === undefined)
     throw wrongCall(
-      "the values do not show one version of Airflow, on which the chart's accounts depend",
-      'name it with --airflow-version',
+      "cannot determine the Airflow version from the chart values, and the chart's service accounts depend on it",
+      'pass --airflow-version',
     )
 }
 
@@ -105,12 +114,12 @@ export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['
   const taken = changes.filter(({ kind, action }) => kind === 'role' && action === 'update')
   if (hasLogin(before) || !hasLogin(after) || taken.length === 0) return
   throw wrongCall(
-    `Vault has ${someOf(taken.map(({ address }) => address))} already, for other service accounts, which would be locked out`,
-    'choose another Vault, or add --overwrite if no release uses these roles',
+    `Vault already has ${someOf(taken.map(({ address }) => address))} for other service accounts, which would be locked out`,
+    'use a different Vault, or pass --overwrite if no release uses these roles',
   )
 }
 
-export const NO_EMBEDDED = 'pods do not reach the embedded server'
+export const NO_EMBEDDED = 'pods cannot reach the embedded server'
 export const WITH_VAULT = 'plenum adopt -e prod --vault-address URL'
 
 /** `vault` has the hub's values. @throws {CommandError} */

@@ -56,7 +56,10 @@ export async function chooseWay(
   const up = inEnvironment('plenum up', hub)
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
-    throw wrongCall('--vault and --listen are for a compose project without a Vault of its own', 'leave them out')
+    throw wrongCall(
+      '--vault and --listen apply only to a compose project that does not use your own Vault',
+      'omit these options',
+    )
   const declare = (old: string): string => {
     const text =
       hasContainers && target.containers !== true ? withEnvironment(old, [environment, 'containers'], true) : old

@@ -60,7 +60,7 @@ export async function recoverInClone(
   if (ids.length > 0)
     project.draft.remarks.push({
       where: someOf(ids),
-      text: 'taken from the commit before the adoption. If a colleague has replaced a value since, ask for the new one',
+      text: 'recovered from the commit before the adoption. If a colleague has changed a value since then, ask them for the new one',
     })
   const entries = wanted.map((entry) => ({ ...entry, origins: entry.origins.filter((origin) => !isOld(origin)) }))
   const used = entries.flatMap(({ origins }) =>
@@ -92,8 +92,8 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
         draft.setVariable(variable, key === '' ? newKey() : key)
         const text =
           key === ''
-            ? 'is a new key, which decrypts no earlier rows'
-            : 'is the key that git has from before the adoption'
+            ? 'was newly generated and cannot decrypt existing database rows'
+            : 'was restored from the commit before the adoption'
         draft.remarks.push({ where: draft.dotenv, text: `${variable} ${text}` })
       }
     })

@@ -52,9 +52,10 @@ export function withSharing(project: Project, survey: Survey, entries: readonly 
     const sharedWith = sharingFor(entry, code)
     if (sharedWith !== undefined && !declared.has(`${entry.kind}:${entry.id}`)) {
       const reader = refusedReader({ ...entry, sharedWith: sharedWith === 'all' ? code.teams : [] }, code)
-      const why = reader === undefined ? 'because it belongs to no single team' : `for ${reader.why}`
+      const why =
+        reader === undefined ? 'because it does not belong to a single team' : `because it is needed by ${reader.why}`
       const whom = sharedWith === 'all' ? 'all teams' : someOf(sharedWith)
-      project.draft.remarks.push({ where: entry.id, text: `shared with ${whom}, ${why}` })
+      project.draft.remarks.push({ where: entry.id, text: `shared with ${whom} ${why}` })
     }
     return { ...entry, sharedWith }
   })
@@ -106,7 +107,7 @@ export async function connectChart(
   hub: OpenHub,
   options: SurveyOptions,
 ): Promise<Connection | NotEditable> {
-  if (hub.target.kind === 'embedded') return new NotWirable(`${NO_EMBEDDED}. Name your Vault`, [WITH_VAULT])
+  if (hub.target.kind === 'embedded') return new NotWirable(`${NO_EMBEDDED}. Specify your Vault`, [WITH_VAULT])
   const { draft, deployment } = project
   const endpoint = await locateVault(hub)
   const pods = podsOf(hub, endpoint)
@@ -120,7 +121,7 @@ export async function connectChart(
     const foreign = settings.find(({ value }) => !leadsToHub(value, place))
     if (foreign !== undefined)
       throw new NotWirable(
-        `${foreign.where} sets another secrets backend. Import its secrets, and remove that setting`,
+        `${foreign.where} configures another secrets backend. Import its secrets, then remove that setting`,
         [importVaultCommand(survey.facts.backends[0]?.kwargs), AGAIN],
       )
     if (settings.length === 0 && options.provider === undefined) requireProvider(project, survey, release.values, facts)
@@ -140,10 +141,10 @@ export async function connectChart(
   const isNamed = (options.release ?? options.namespace ?? options.file) !== undefined
   const reminder = isNamed ? remindOfRelease(project, facts) : ''
   project.ownText = reminder + renderChartValues(pods, { ...release, values: { executor: executorOf(release.values) } })
-  const guess = facts.isGuess ? ' (a guess: --release and --namespace name others)' : ''
+  const guess = facts.isGuess ? ' (guessed; override with --release and --namespace)' : ''
   draft.remarks.push({
     where: someOf(deployment.files),
-    text: `the release ${facts.name} in the namespace ${facts.namespace}${guess}`,
+    text: `release ${facts.name} in namespace ${facts.namespace}${guess}`,
   })
   const rebuilt = draft.changed().filter((path) => !others.has(path) && !deployment.files.includes(path))
   const usual = placeOfRelease(hub, {})
@@ -155,7 +156,7 @@ export async function connectChart(
   const isChanged = (): boolean => draft.changed().length > 0
   const check: Item[] = isChanged()
     ? []
-    : [['notes', 'proof', 'Adopt does not look at the release. This checks it', verify]]
+    : [['notes', 'proof', 'Adopt does not check the deployed release. To check it, run', verify]]
   return {
     environment: hub.environment,
     isInUse: false,
@@ -178,7 +179,7 @@ export async function connectChart(
         ? [
             ...(rebuilt.length === 0
               ? []
-              : [`# build and push Airflow's image, which needs the new ${someOf(rebuilt)}`]),
+              : [`# rebuild and push the Airflow image to include the changes to ${someOf(rebuilt)}`]),
             ...secretCommands(hub, pods, facts.namespace),
             upgradeCommand(project, facts),
             verify,

@@ -59,7 +59,7 @@ export async function readProjectDatabase(
     }
   } catch (error) {
     if (error instanceof ImportError && error.code === 'address-untrusted')
-      return unread(`${error.message}; --trust accepts it`)
+      return unread(`${error.message}; pass --trust to allow the connection`)
     if (error instanceof AirflowDatabaseError || error instanceof ImportError) return unread(error.message)
     throw error
   }
@@ -73,8 +73,8 @@ async function locateDatabase(
 ): Promise<DatabaseSource | string | undefined> {
   const { kind } = project.deployment
   // The Astro CLI chooses the port at each start, and another project may have the usual one.
-  if (kind === 'astro') return 'the Astro CLI runs it'
-  if (kind === 'helm') return 'only the cluster reaches it'
+  if (kind === 'astro') return 'it is managed by the Astro CLI'
+  if (kind === 'helm') return 'it is only reachable from inside the cluster'
   const { cfg, usedHome, path: airflowHome } = homeOf(project, isInstalled)
   const environment = processesOf(project, NO_STORES).find(({ runsDags }) => runsDags)?.environment
   const env: EnvSource = {
@@ -91,9 +91,9 @@ async function locateDatabase(
     if (usedHome !== undefined && dsn.path === join(usedHome, 'airflow.db')) return undefined
     if (kind === 'cfg')
       return existsSync(join(airflowHome, 'airflow.db'))
-        ? `${cfg} names another file than the airflow.db beside it`
+        ? `${cfg} points to a different file than the airflow.db next to it`
         : undefined
-    return kind === 'compose' ? 'it is inside a container' : 'no file says where it is'
+    return kind === 'compose' ? 'it is inside a container' : 'no project file specifies its location'
   }
   if (kind !== 'compose') return source
   const [{ path: host, port }] = dsn.endpoints
@@ -103,7 +103,9 @@ async function locateDatabase(
   const published = service.ports.find(
     ({ target, address }) => target === port && /^(?:|0\.0\.0\.0|127\.0\.0\.1)$/.test(address),
   )
-  return published === undefined ? `the service ${host} publishes no port` : onLoopback(source, published.published)
+  return published === undefined
+    ? `the service ${host} does not publish a port`
+    : onLoopback(source, published.published)
 }
 
 /** `usedHome` is the home of an installed Airflow that no file of the project starts. */

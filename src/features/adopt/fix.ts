@@ -67,10 +67,14 @@ function requireWayBack(project: Project, edits: readonly FileEdit[]): void {
       hunks.reveal().some(({ before, after }) => !after.startsWith(before)) && !mayBeTracked(path, project.env.all()),
   )
   if (lost.length === 0) return
-  throw new CommandError('adopt-tree-dirty', `git could not bring back ${lost.map(({ shown }) => shown).join(', ')}`, {
-    hint: 'keep a copy of what git does not track, and add --allow-dirty',
-    status: 2,
-  })
+  throw new CommandError(
+    'adopt-tree-dirty',
+    `cannot safely edit files that git does not track: ${lost.map(({ shown }) => shown).join(', ')}`,
+    {
+      hint: 'back up the untracked files, then pass --allow-dirty',
+      status: 2,
+    },
+  )
 }
 
 const STOPS_AIRFLOW = new Set([
@@ -81,7 +85,8 @@ const STOPS_AIRFLOW = new Set([
 
 function faultAtStart(facts: Facts): string | undefined {
   const given = facts.settings.filter(({ name, value }) => name.startsWith('AIRFLOW__SECRETS__BACKEND') && value !== '')
-  if (given.every(({ value }) => value.endsWith('.VaultBackend'))) return 'no file has the settings for its login'
+  if (given.every(({ value }) => value.endsWith('.VaultBackend')))
+    return "no file contains the backend's login settings"
   return checkRules(facts).find(({ code }) => STOPS_AIRFLOW.has(code))?.text
 }
 
@@ -107,12 +112,13 @@ async function correctOptions(
   const fault = faultAtStart(await gatherFacts({ ...files, read }))
   const where = [...texts.keys()].join(', ')
   draft.attempt(where, () => {
-    if (twin !== undefined) throw new NotEditable(`${twin.at.file} has ${twin.name} already`)
-    if (fault !== undefined) throw new NotEditable(`with the option spelt right, Airflow may not start: ${fault}`)
+    if (twin !== undefined) throw new NotEditable(`${twin.at.file} already sets ${twin.name}`)
+    if (fault !== undefined)
+      throw new NotEditable(`Airflow may fail to start if the option's spelling is corrected: ${fault}`)
     for (const [file, text] of texts) draft.write(file, text)
     draft.remarks.push({
       where,
-      text: 'with the option spelt right, Airflow asks that backend before its environment and database',
+      text: "with the option's spelling corrected, Airflow checks the secrets backend before its environment and database",
     })
   })
 }
@@ -132,7 +138,7 @@ function correctEntries(project: Project, findings: readonly DoctorFinding[], op
         try {
           openHubText(hub, draft.read(HUB_FILE), options, silent, 'unchecked')
         } catch (error) {
-          throw error instanceof ProblemsError ? new NotEditable(`${HUB_FILE} would not be valid with ${id}`) : error
+          throw error instanceof ProblemsError ? new NotEditable(`adding ${id} would make ${HUB_FILE} invalid`) : error
         }
       })
   }

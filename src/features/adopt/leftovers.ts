@@ -37,7 +37,7 @@ export function removeLeftovers(
   for (const { id, origins } of kept)
     draft.remarks.push({
       where: origins[0]?.where ?? '',
-      text: `${id} stays: other releases use this file`,
+      text: `${id} was not removed because other releases use this file`,
       isDetail: true,
     })
   const declared = declaredEntries(hub)
@@ -76,7 +76,7 @@ export function removeLeftovers(
   const stay = left.filter(({ reason }) => reason !== 'gone')
   const manual = byHand.filter(({ where: [first = ''] }) => !gone.has(first))
   for (const { where, name, id, text } of stay)
-    draft.remarks.push({ where, text: `${name ?? id} stays: ${text}`, isDetail: true })
+    draft.remarks.push({ where, text: `${name ?? id} was not removed: ${text}`, isDetail: true })
   for (const { where, text } of manual) draft.remarks.push({ where: where[0] ?? '', text })
   const ids = new Set([...stay.map(({ id }) => id), ...manual.flatMap((one) => one.ids)])
   const copies = [...kept, ...entries.filter(({ id }) => ids.has(id) || !isEdited)]

@@ -71,8 +71,8 @@ export async function loadDags(project: Project, options: LoadOptions): Promise<
   )
   const answer = /^PLENUM (.*)/m.exec(stdout)?.[1]
   if (answer === undefined)
-    throw new CommandError('python-not-started', `${python} did not load the project's DAGs`, {
-      hint: 'run it again with --airflow and a Python that has Airflow and its HashiCorp provider, or with --skip proof',
+    throw new CommandError('python-not-started', `could not load the project's DAGs with ${python}`, {
+      hint: 'pass --airflow with a Python that has Airflow and its HashiCorp provider installed, or pass --skip proof',
     })
   const { ids, broken } = JSON.parse(answer) as LoadedDags
   return { ids, broken: broken.map((file) => relative(project.folder, resolve(dags, file))) }

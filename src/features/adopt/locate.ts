@@ -29,8 +29,8 @@ export function locateAirflow(folder: string, options: LocateOptions): readonly 
     const [first, ...rest] = found
     if (first?.kind === 'helm') return [first, ...rest]
     throw wrongCall(
-      `${flag?.[0]} is for a Helm chart, and no values of Airflow's chart were found`,
-      'name them with --file',
+      `${flag?.[0]} applies only to a Helm chart, but no values files for the Airflow chart were found`,
+      'specify the values files with --file',
     )
   }
   if (named.length > 0) {
@@ -84,8 +84,10 @@ function namedDeployment(folder: string, named: readonly string[], tree: FolderF
   if (wrong === undefined && startsAirflow(folder, files, env))
     return { kind: 'compose', home: posix.dirname(files[0] ?? ''), files, isNamed: true }
   const message =
-    wrong === undefined ? `${named.join(', ')} starts no Airflow` : `${wrong} is not a file in ${resolve(folder)}`
-  throw wrongCall(message, "give --file the project's compose file, or the values of Airflow's chart")
+    wrong === undefined
+      ? `no Airflow deployment found in ${named.join(', ')}`
+      : `${wrong} is not a file in ${resolve(folder)}`
+  throw wrongCall(message, "use --file with the project's compose file or the values file of the Airflow chart")
 }
 
 function astroProjects({ paths }: FolderFiles): Deployment[] {

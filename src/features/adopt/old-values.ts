@@ -13,10 +13,11 @@ export function warnOfOldValues(entries: readonly Entry[], since: number, observ
   if (replaced !== '')
     warn(
       observer,
-      `Vault has a newer value of ${replaced}: after the undo, the project uses the one from before adopt`,
-      'Vault keeps the newer value; `plenum show ID --reveal FIELD` prints it while plenum.yaml exists',
+      `Vault has a newer value for ${replaced}; after the undo, the project will use the value from before the adoption`,
+      'the newer value remains in Vault; print it with `plenum show ID --reveal FIELD` while plenum.yaml still exists',
     )
-  if (removed !== '') warn(observer, `the undo brings back what was removed from Vault since adopt: ${removed}`)
+  if (removed !== '')
+    warn(observer, `the undo will restore values that were removed from Vault after the adoption: ${removed}`)
 }
 
 function changeOf({ stored }: Entry, since: number): 'replaced' | 'removed' | undefined {

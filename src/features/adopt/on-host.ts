@@ -70,21 +70,23 @@ const STARTS_AIRFLOW = /^(?!.*\bplenum run\b).*\bairflow["']? +(?:standalone|sch
 /** @throws {NotEditable} */
 export function requireRunnable(project: Project, { installed, facts, code }: Surveyed, place: HubPlace): void {
   if (facts.hasAirflowImage)
-    throw new NotEditable('it runs in a container that no compose file, Astro project or chart values here start')
+    throw new NotEditable(
+      'Airflow runs in a container that is not started by any compose file, Astro project or chart values in this project',
+    )
   if (installed === undefined)
     throw new NotEditable(
-      'no file here starts it, and there is no `airflow` on PATH. If you start it on this machine, activate its virtualenv and run adopt again: `plenum run` then starts it with Vault',
+      'no project file starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run adopt again. You can then start it with `plenum run` to use Vault',
     )
   const { python, airflow, provider } = installed
   if (provider === undefined)
-    throw new NotWirable(`Airflow ${airflow} lacks the provider that \`plenum run\` needs. Install it`, [
-      [python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '),
-      AGAIN,
-    ])
+    throw new NotWirable(
+      `Airflow ${airflow} does not have the HashiCorp provider, which \`plenum run\` requires. Install the provider`,
+      [[python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '), AGAIN],
+    )
   const script = readingCode(code).find(({ path, text }) => !/\.(?:py|txt)$/.test(path) && STARTS_AIRFLOW.test(text))
   if (script !== undefined)
     throw new NotEditable(
-      `${script.path} starts it without Vault. Put \`plenum run --\` before each airflow command there, and run adopt again`,
+      `${script.path} starts Airflow without Vault. Prefix each airflow command in that file with \`plenum run --\`, then run adopt again`,
     )
   const path = variableOf(project, 'AIRFLOW_CONFIG') ?? join(airflowHomeOf(project) ?? '', 'airflow.cfg')
   const cfg = filesNamed(new Map()).read(project.at(path))
@@ -93,7 +95,7 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
   const backend = setting('AIRFLOW__SECRETS__BACKEND')
   if (backend !== '' && !(backend === BACKEND && leadsToHub(setting(KWARGS) || setting(`${KWARGS}_CMD`), place)))
     throw new NotWirable(
-      `its environment or ${path} sets another secrets backend, which \`plenum run\` would replace. Import its secrets, and remove that setting`,
+      `Airflow's environment or ${path} configures another secrets backend, which \`plenum run\` would replace. Import its secrets, then remove that setting`,
       [AGAIN],
     )
 }
@@ -123,7 +125,7 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
     ...exported('AIRFLOW_HOME', home ?? ofShell('AIRFLOW_HOME')),
     ...exported('AIRFLOW_CONFIG', cfg),
     ...exported(DAGS_FOLDER, needsDags ? dags : ofShell(DAGS_FOLDER)),
-    through === undefined ? `${airflow}  # or restart it, if it runs` : `${through} -- ${airflow}`,
+    through === undefined ? `${airflow}  # or restart it, if it is already running` : `${through} -- ${airflow}`,
   ]
 }
 
@@ -135,6 +137,6 @@ function loadEnvFiles(project: Project): string[] {
     if (settingsInText(path, text).length === 0) return []
     return isShellSafe(text)
       ? `set -a; . ${shellQuote(`./${path}`)}; set +a`
-      : `# load ${path} as you did before: Airflow does not read it, and a shell would misread it`
+      : `# load ${path} as you did before: Airflow does not read it, and it is not safe to source in a shell`
   })
 }

@@ -79,7 +79,7 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
     const fresh = changes.filter((one) => !known.has(caselessKey(one)))
     if (fresh.length > 0) limits = { ...limits, kept: [...limits.kept, ...fresh] }
     else if (limits.refusal === undefined) limits = { kept: [], refusal: refusalFor(change, survey) }
-    else throw new Error(`a lookup changes although nothing is wired: ${change.text}`)
+    else throw new Error(`a lookup would change even though Airflow is not being connected to Vault: ${change.text}`)
   }
 }
 
@@ -113,7 +113,7 @@ async function attempt(
   const takesValues = !skip.includes('secrets')
   const { movable, held } = choose(survey, before, containers, limits)
   for (const { where, pattern } of acceptedEntries(survey.examination.silenced, project.settings))
-    draft.remarks.push({ where, text: `${pattern} stays: a comment accepts it` })
+    draft.remarks.push({ where, text: `${pattern} was not moved because a comment suppresses its finding` })
 
   const recovered = takesValues ? await recoverInClone(survey, project, before) : NOTHING_RECOVERED
   const { release } = survey
@@ -284,7 +284,7 @@ function choose(
     if (first === undefined) continue
     const why =
       kind === 'environment'
-        ? ({ reason: 'environment', text: 'code reads it from the environment' } as const)
+        ? ({ reason: 'environment', text: 'code reads it directly from the environment' } as const)
         : ({ reason: 'differs', text } as const)
     held.push({ kind, id, where: first.origin.where, ...why })
   }

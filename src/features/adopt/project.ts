@@ -140,7 +140,7 @@ export class Project {
     for (const { path, text } of files) {
       this.draft.attempt(path, () => {
         if (![before.get(path), text].includes(this.draft.read(path)))
-          throw new NotEditable('it has changed since it was read')
+          throw new NotEditable('the file changed after it was read')
         this.draft.write(path, text)
       })
     }
@@ -197,7 +197,7 @@ export class Project {
     const below = [...edited].filter((folder) => folder !== this.folder && existsSync(folder))
     const isClean = own?.length === 0 && below.every((folder) => statusOf(folder)?.length === 0)
     if (own === undefined ? !needsGit && !existsSync(this.at('.git')) : isClean) return
-    const why = own === undefined ? 'is in no repository that git can read' : 'has changes that are not committed'
+    const why = own === undefined ? 'is not in a readable git repository' : 'has uncommitted changes'
     throw new CommandError('adopt-tree-dirty', `${this.folder} ${why}`, { status: 2 })
   }
 
@@ -218,9 +218,9 @@ export class Project {
     if (bytes === undefined && lstatSync(this.at(path), { throwIfNoEntry: false }) === undefined) return undefined
     if (bytes === undefined) throw new NotEditable(`${path} cannot be read`)
     if (!isInside(realpathSync(this.folder), realpathSync(this.at(path))))
-      throw new NotEditable(`${path} lies outside of the project`)
+      throw new NotEditable(`${path} is outside the project`)
     const { text, badLines } = decodeText({ bytes })
-    if (badLines.length > 0) throw new NotEditable(`line ${badLines[0]} of ${path} is not UTF-8`)
+    if (badLines.length > 0) throw new NotEditable(`line ${badLines[0]} of ${path} is not valid UTF-8`)
     return text
   }
 }
@@ -229,9 +229,13 @@ export class Project {
 export function prepareFiles(edits: readonly FileEdit[]): void {
   for (const { path, before } of edits) {
     if (!before.reveal().equals(filesNamed(new Map()).read(path)?.bytes ?? Buffer.alloc(0)))
-      throw new CommandError('finish-file-changed', `${shown(path)} was edited meanwhile, and no file was changed`, {
-        hint: 'run it again',
-      })
+      throw new CommandError(
+        'finish-file-changed',
+        `${shown(path)} was modified while the command was running, so no files were changed`,
+        {
+          hint: 'run the command again',
+        },
+      )
   }
   for (const { path } of edits) if (!existsSync(path)) writePublicFile(path, '', path.endsWith('.env') ? 0o600 : 0o666)
 }

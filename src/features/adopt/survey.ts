@@ -94,8 +94,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const first = new Project(path, deployment, options)
   if (options.wired === true && !existsSync(first.at(HUB_FILE)))
     throw wrongCall(
-      `there is no ${HUB_FILE} yet, so Airflow cannot be reading its Vault`,
-      'run `plenum adopt --skip wiring`, give Airflow what `plenum airflow config` prints, and then use --wired',
+      `cannot use --wired: ${HUB_FILE} does not exist yet, so Airflow cannot already be using the hub's Vault`,
+      'run `plenum adopt --skip wiring`, apply the settings that `plenum airflow config` prints, then use --wired',
     )
   const isOnHost = ['cfg', 'elsewhere'].includes(deployment.kind) && !facts.hasAirflowImage
   const installed = isOnHost ? await findAirflow(first.folder, first.env.all(), signal) : undefined
@@ -161,7 +161,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     ],
   })
   if (options.teams !== undefined && teams.rules.projects.length < 2)
-    throw wrongCall('--teams needs two teams or more', "put each team's DAGs into dags/TEAM, or leave out --teams")
+    throw wrongCall('--teams requires at least two teams', "put each team's DAGs in dags/TEAM, or omit --teams")
   return {
     open,
     examination,
@@ -266,7 +266,7 @@ export async function readEntryOrNothing(
 export function requireOwnVault({ target, env }: OpenHub): void {
   if (target.kind === 'remote' || (env.get('VAULT_ADDR') ?? '') === '') return
   throw wrongCall(
-    'VAULT_ADDR is set, and plenum.yaml does not name that Vault',
-    'unset VAULT_ADDR, or add its Vault to the environments of plenum.yaml and choose it with -e',
+    'VAULT_ADDR is set, but this environment in plenum.yaml does not use that Vault',
+    'unset VAULT_ADDR, or add that Vault as an environment in plenum.yaml and select it with -e',
   )
 }

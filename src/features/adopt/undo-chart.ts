@@ -21,7 +21,7 @@ export function conflictsInValues(records: readonly UndoRecord[], read: (path: s
       if (result.left.length > 0)
         return {
           where: file.shown,
-          text: `edited since adopt (${places}), so no file was changed. git has its earlier versions`,
+          text: `this file was edited after the adoption (${places}), so no files were restored. Use git to recover an earlier version`,
         }
       text = result.text
     }

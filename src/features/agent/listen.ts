@@ -25,16 +25,17 @@ export async function listen(server: Server, { port, socket, socketMode = 0o600 
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException
-    const why = code === 'EADDRINUSE' ? 'it is taken, perhaps by an agent that runs already' : message
+    const why = code === 'EADDRINUSE' ? 'the address is already in use, possibly by another agent' : message
     throw new CommandError('agent-address', `cannot listen on ${socket ?? `127.0.0.1:${port}`}: ${why}`, {
-      hint: 'free it, or choose another address with --port or --socket',
+      hint: 'stop the process that uses the address, or choose another with --port or --socket',
       cause,
     })
   }
 }
 
 async function listenOnSocket(server: Server, path: string, mode: number): Promise<string> {
-  if (Buffer.byteLength(path) > MAX_SOCKET_LENGTH) throw new Error(`the path has more than ${MAX_SOCKET_LENGTH} bytes`)
+  if (Buffer.byteLength(path) > MAX_SOCKET_LENGTH)
+    throw new Error(`the socket path is longer than ${MAX_SOCKET_LENGTH} bytes`)
   if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true && (await isDead(path))) rmSync(path)
   // Nobody else may connect before the socket has its mode.
   const mask = process.umask(0o177)

@@ -57,7 +57,7 @@ export class StoreFile {
       opened = `cannot be used: ${(error as Error).message}`
     }
     if (typeof opened !== 'string') return opened
-    warn(this.#observer, `${this.#path} ${opened}`, 'the agent starts with an empty store', 'agent-store')
+    warn(this.#observer, `${this.#path} ${opened}`, 'the agent will start with an empty cache', 'agent-store')
     return []
   }
 
@@ -75,9 +75,9 @@ export class StoreFile {
   #remove(): string {
     try {
       if (existsSync(this.#path)) rmSync(this.#path)
-      return 'the agent serves from memory, and a restart would lose that: make room, or choose a folder with --store'
+      return 'the cache is only in memory and will be lost on restart; free up disk space, or choose another folder with --store'
     } catch (error) {
-      return `delete the outdated store before the next start (${(error as Error).message})`
+      return `delete the outdated cache file before the agent next starts (${(error as Error).message})`
     }
   }
 

@@ -17,7 +17,7 @@ export function prepareAgentService(choice: AgentChoice): ServiceJob {
   const needed = socketFolder === undefined || runtimeFolder !== undefined ? [] : [socketFolder]
   for (const path of needed)
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
-      throw wrongCall(`the socket's folder ${path} does not exist`, 'create it, or choose a folder below /run')
+      throw wrongCall(`the socket's folder ${path} does not exist`, 'create it, or choose a folder under /run')
   const own = [resolve(choice.store ?? folder), keyFolder(processEnvOf(choice))]
   for (const path of own) if (statSync(path, { throwIfNoEntry: false }) === undefined) makePrivateFolder(path)
   // Only one agent can listen at an address, so that makes the name unique.

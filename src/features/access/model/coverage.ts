@@ -29,13 +29,13 @@ export class Coverage {
     const hours = [...this.#hours.values()].sort((a, b) => a.first - b.first)
     const [oldest] = hours
     if (oldest === undefined || !hours.some(({ first, last }) => last >= since && first <= until + HOUR))
-      return ['has no request in the period']
+      return ['contains no requests from the review period']
     const between = maxSilence ?? Math.min(24 * HOUR, (until - since) / 10)
-    const gaps = oldest.first > since ? [`begins only at ${isoSecond(oldest.first)}`] : []
+    const gaps = oldest.first > since ? [`does not start until ${isoSecond(oldest.first)}`] : []
     let end = oldest.last
     for (const { first, last } of hours.slice(1).filter((hour) => hour.first <= until + HOUR)) {
       if (first > since && first - end >= between)
-        gaps.push(`has nothing from ${isoSecond(end)} to ${isoSecond(first)}`)
+        gaps.push(`has no records from ${isoSecond(end)} to ${isoSecond(first)}`)
       end = last
     }
     if (until - end > (maxSilence ?? Math.min(HOUR, between))) gaps.push(`ends at ${isoSecond(end)}`)

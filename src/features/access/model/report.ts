@@ -46,18 +46,20 @@ export function reportFiles(review: AccessReview): Record<string, string> {
   const having = (...verdicts: string[]) => table(grantRows(grants.filter(({ verdict }) => verdicts.includes(verdict))))
   const page = [
     `# Access review of ${plain(review.hub)}, environment ${plain(review.environment)}`,
-    `From ${isoSecond(review.since)} to ${isoSecond(review.until)} there are ${review.requests} requests in these logs:`,
+    `These audit logs contain ${review.requests} requests from ${isoSecond(review.since)} to ${isoSecond(review.until)}:`,
     list(review.logs),
     gaps.length === 0
       ? 'The logs cover the period.'
-      : `**The logs do not cover the period, so no grant is shown to be unused.**\n\n${list(gaps)}`,
-    maxSilence === undefined ? '' : `A silence of up to ${maxSilence / 3_600_000} hours was declared to be no gap.`,
-    unseen.length === 0 ? '' : `These could not be read or judged, and may grant more:\n\n${list(unseen)}`,
-    `## Grants that can go\n\n${having('unused')}`,
-    `## Grants without proof\n\n${having('unproven')}`,
-    `## Grants that stay\n\n${having('used', 'kept')}`,
+      : `**The logs do not cover the whole period, so no grant can be reported as unused.**\n\n${list(gaps)}`,
+    maxSilence === undefined ? '' : `Idle periods of up to ${maxSilence / 3_600_000} hours were not counted as gaps.`,
+    unseen.length === 0
+      ? ''
+      : `These paths could not be read or evaluated, and may grant more access:\n\n${list(unseen)}`,
+    `## Grants that can be removed\n\n${having('unused')}`,
+    `## Grants with inconclusive evidence\n\n${having('unproven')}`,
+    `## Grants to keep\n\n${having('used', 'kept')}`,
     `## Who read what\n\n${table(reads)}`,
-    readsLeftOut === 0 ? '' : `**The table is full. It lacks ${readsLeftOut} reads.**`,
+    readsLeftOut === 0 ? '' : `**The table reached its size limit. ${readsLeftOut} reads were omitted.**`,
   ]
   return {
     'review.md': `${page.filter((part) => part !== '').join('\n\n')}\n`,

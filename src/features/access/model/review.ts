@@ -51,7 +51,7 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
   const usage = new Usage(granted, survey.until)
   const reads = new Map<string, EntryReads>()
   const { isActiveOnly, missing, nodes } = writers
-  const gaps = !isActiveOnly && missing > 0 ? [`there are logs of ${logs.length} of the ${nodes} nodes`] : []
+  const gaps = !isActiveOnly && missing > 0 ? [`found audit logs for only ${logs.length} of the ${nodes} nodes`] : []
   const union = new Coverage()
   const timeline = new Timeline(survey.maxSilence)
   let requests = 0
@@ -84,19 +84,19 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
       usage.add(record)
       if (mountAccessor) mounts.add(accessors.has(mountAccessor) ? 'own' : 'other')
       if (operation === 'delete' && outcome === 'ok' && path.startsWith('sys/audit/'))
-        faults.add('shows that an audit device was turned off')
+        faults.add('shows that an audit device was disabled')
       const isRead = operation === 'read' && (outcome === 'ok' || outcome === 'denied')
       if (isRead && path.startsWith(below) && isOfNamespace(record, namespace)) countRead(record)
     }
     const { damaged } = await readAuditLogs([log], visit, { signal, progress })
-    if (mounts.has('other') && !mounts.has('own')) faults.add('names no mount of this Vault')
+    if (mounts.has('other') && !mounts.has('own')) faults.add("does not refer to any of this Vault's mounts")
     gaps.push(
       ...[...(isActiveOnly ? [] : coverage.gaps(survey)), ...faults].map((text) => `${log.name} ${text}`),
       ...lossesOf([log], damaged),
     )
   }
   if (isActiveOnly) {
-    const name = logs.length === 1 ? logs[0]?.name : 'the union of the logs'
+    const name = logs.length === 1 ? logs[0]?.name : 'the combined audit log'
     gaps.push(
       ...union.gaps(survey).map((text) => `${name} ${text}`),
       ...timeline.gaps(writers, since).map(({ text }) => text),

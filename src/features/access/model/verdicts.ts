@@ -32,17 +32,18 @@ export function judgeGrants(granted: Granted, usage: Usage, how: Judging): Revie
     const needed = how.whyNeeded(policy)
     if (needed !== undefined) return { policy, verdict: 'kept', why: needed }
     if (holder && limits(granted, holder, policy, how.now))
-      return { policy, verdict: 'kept', why: 'it limits what other policies allow' }
-    const why = doubt(policy, holder)
+      return { policy, verdict: 'kept', why: 'it restricts what other policies allow' }
+    const why = whyUnproven(policy, holder)
     return why === undefined ? { policy, verdict: 'unused' } : { policy, verdict: 'unproven', why }
   }
 
-  function doubt(policy: string, holder: PolicyHolder | undefined): string | undefined {
+  function whyUnproven(policy: string, holder: PolicyHolder | undefined): string | undefined {
     const rules = granted.policies.get(policy)?.rules
     if (!how.isCovered) return 'the logs do not cover the period'
     if (rules === undefined || policy === 'root') return 'its rules cannot be read'
-    if (holder && rules.some(({ path }) => path.kind === 'template')) return 'its paths depend on who asks'
-    return usage.wasWritten(policy, holder) ? 'it was written during the period' : undefined
+    if (holder && rules.some(({ path }) => path.kind === 'template'))
+      return 'its paths are templated and depend on the caller'
+    return usage.wasWritten(policy, holder) ? 'it was created or changed during the period' : undefined
   }
 
   const held = granted.holders.flatMap((holder) =>

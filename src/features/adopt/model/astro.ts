@@ -39,6 +39,6 @@ export function hideFromCompose(draft: Draft, override: string, base: string, se
   // With one of Astro's services in it, docker compose refuses it already.
   if (others.length === names.length)
     throw new NotEditable(
-      `docker compose merges ${override} into ${base}, and would refuse Astro's services in it. Rename ${base}`,
+      `docker compose merges ${override} into ${base} and would reject Astro's services. Rename ${base}`,
     )
 }

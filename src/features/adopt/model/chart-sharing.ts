@@ -64,7 +64,7 @@ function readersOfUse(use: Use, code: Code): Reader[] {
   const defining = (file: CodeFile): boolean =>
     use.dags.some((dag) => [`"${dag}"`, `'${dag}'`, `def ${dag}(`].some((text) => file.text.includes(text)))
   const dagFiles = [...own, ...code.files.filter(defining)].filter(({ text }) => /\bDAG\(|@(?:\w+\.)?dag\b/.test(text))
-  if (dagFiles.length === 0) return [{ team: undefined, why: `code outside of a team's DAGs (${place})` }]
+  if (dagFiles.length === 0) return [{ team: undefined, why: `code outside any team's DAGs (${place})` }]
   const texts = [...own, ...dagFiles].map(({ text }) => text)
   if (texts.some((text) => IS_DEFERRED.test(text)) || /default_deferrable":"?true/i.test(code.config))
     return [{ team: undefined, why: `the triggerer (${place})` }]

@@ -78,7 +78,7 @@ function wired(given: readonly ComposeFile[], addsToBase: boolean): string[] {
     const before = new SharedYaml(given[index]?.text ?? '')
     for (const name of before.keysAt(['services']))
       if (!airflow.includes(name) && !isSameJson(before.at(['services', name]), yaml.at(['services', name])))
-        throw new NotEditable(`the service ${name} shares an anchor with Airflow, and would change with it`)
+        throw new NotEditable(`the service ${name} shares a YAML anchor with Airflow and would be changed too`)
   }
   for (const name of devServers)
     if (!wiring.stays(name) && !files.some((yaml) => isNeeded(yaml, name, name in services)))
@@ -93,7 +93,7 @@ function replacesEarlier(yaml: SharedYaml, service: string): boolean {
   const parts = [[], ['volumes'], ['extra_hosts'], ['environment'], ['env_file']]
   const tags = parts.map((keys) => yaml.tagAt(['services', service, ...keys]))
   if (tags.includes('!reset'))
-    throw new NotEditable(`!reset in the service ${service} would drop the settings for Vault`)
+    throw new NotEditable(`!reset in the service ${service} would discard the Vault settings`)
   return tags.includes('!override')
 }
 
@@ -103,7 +103,7 @@ function addServices(yaml: SharedYaml, { services, volumes }: ComposeWiring, net
       yaml.set(['services', name], service)
       if (networks.length > 0) yaml.set(['services', name, 'networks'], [...new Set([...networks, 'default'])])
     } else if (!volumes.every((volume) => written(yaml, name, 'volumes').includes(volume)))
-      throw new NotEditable(`another service has the name ${name}`)
+      throw new NotEditable(`a service named ${name} already exists`)
   }
   for (const name of volumes) if (yaml.at(['volumes', name]) === undefined) yaml.set(['volumes', name], {})
 }
@@ -111,7 +111,7 @@ function addServices(yaml: SharedYaml, { services, volumes }: ComposeWiring, net
 function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
   const at = (...keys: string[]): string[] => ['services', name, ...keys]
   if (yaml.at(at('network_mode')) !== undefined && Object.keys(wiring.services).length > 0)
-    throw new NotWirable(`${name} has a network_mode, and would not reach a Vault service`, [
+    throw new NotWirable(`${name} sets network_mode, so it could not reach a Vault compose service`, [
       'plenum adopt --allow-dirty --vault embedded',
     ])
   for (const [setting, value] of wiring.settings) setEnvironment(yaml, name, setting, value)

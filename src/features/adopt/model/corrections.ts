@@ -44,7 +44,7 @@ export function keepDollar(
   const hasBraces = isEnv && linesOf(draft.read(file)).some((line) => line.includes(id) && line.includes('${'))
   const isVariable = (word: string): boolean => /^\$[A-Z_][A-Z\d_]+$/.test(word) || draft.variable(word.slice(1)) !== ''
   if (hasBraces || /\$[{$]|(?:^|[:/@"=])\$/.test(value) || words.some(isVariable))
-    throw new NotEditable(`a $ in ${id} may be meant as a variable`)
+    throw new NotEditable(`a $ in ${id} may be an intentional variable reference`)
   // A database keeps the password of its first start, which Airflow has then sent shortened in the same way.
   const sharing = linesOf(draft.read(file)).filter((line) => words.some((word) => line.includes(word)))
   const isShared = composeFiles.some((compose) => {
@@ -54,7 +54,7 @@ export function keepDollar(
     return [id, ...words, ...(isEnv ? ['"env_file"'] : [])].some((one) => text.includes(one))
   })
   if (isShared || sharing.length > 1 || /^(?:AIRFLOW__|_AIRFLOW_)/.test(id))
-    throw new NotEditable(`a service may have been set up with the shortened ${id}`)
+    throw new NotEditable(`a service may have been initialized with the truncated value of ${id}`)
   setSetting(draft, file, id, isEnv ? value : value.replaceAll('$', '$$$$'))
 }
 
@@ -64,8 +64,8 @@ export function declareConnection(draft: Draft, { file }: FilePlace, id: string,
   const projects = yaml.keysAt(['projects'])
   const [project, another] = projects.filter((name) => projects.length === 1 || file.split(/[/.]/).includes(name))
   if (project === undefined || another !== undefined)
-    throw new NotEditable(`nothing shows which project ${id} belongs to`)
+    throw new NotEditable(`cannot determine which project ${id} belongs to`)
   yaml.set(['projects', project, 'connections', id], { external: true })
   draft.write(hubFile, yaml.text)
-  draft.remarks.push({ where: hubFile, text: `${id} has no value yet: import it, or write its fields there` })
+  draft.remarks.push({ where: hubFile, text: `${id} has no value yet; import it, or add its fields to this file` })
 }

@@ -78,7 +78,7 @@ export class Draft {
   setVariable(name: string, value: string): void {
     if (this.variable(name) === value) return
     const text = setVariable(this.read(this.dotenv), name, value)
-    if (text === undefined) throw new NotEditable(`${this.dotenv} cannot take ${name}`)
+    if (text === undefined) throw new NotEditable(`cannot write ${name} to ${this.dotenv}`)
     this.write(this.dotenv, text)
     const beside = posix.join(posix.dirname(this.dotenv), '.gitignore')
     const isIgnored = /^[/*]*\.env\*?\s*$/m.test(this.read(beside)) || /^\**\.env\*?\s*$/m.test(this.read('.gitignore'))

@@ -61,9 +61,9 @@ const FIXERS: readonly (readonly [FindingCode, Fixer])[] = [
 ]
 
 export function applyFixes(draft: Draft, findings: readonly DoctorFinding[], options: FixOptions): void {
-  for (const [mended, edit] of FIXERS) {
+  for (const [fixedCode, edit] of FIXERS) {
     for (const { code, severity, at, where, id = '' } of findings) {
-      if (code === mended && severity !== 'note' && at !== undefined)
+      if (code === fixedCode && severity !== 'note' && at !== undefined)
         draft.attempt(where, () => options.guarded(() => edit(draft, { ...at, id }, options, findings)))
     }
   }
@@ -78,7 +78,9 @@ function limitCryptography(draft: Draft, { file }: FixableFinding, { requirement
 function closePort(draft: Draft, { file, line }: FixableFinding, { usesHostPorts }: FixOptions): void {
   if (formatOf(file) !== 'compose') return
   if (usesHostPorts)
-    throw new NotEditable('containers use host.docker.internal, and would not reach a port on 127.0.0.1')
+    throw new NotEditable(
+      'containers connect through host.docker.internal and could not reach a port bound to 127.0.0.1',
+    )
   const closed = (text: string): string =>
     text.replaceAll(/(?<=(?:^\s*- +|ports: *\[(?:[^\]]*,)? *)["']?)(?:0\.0\.0\.0:)?(\d+:\d+)\b/g, '127.0.0.1:$1')
   draft.write(
@@ -87,7 +89,10 @@ function closePort(draft: Draft, { file, line }: FixableFinding, { usesHostPorts
       .map((text, index) => (index === line - 1 ? closed(text) : text))
       .join(''),
   )
-  draft.remarks.push({ where: `${file}:${line}`, text: 'workers on other machines do not reach a port on 127.0.0.1' })
+  draft.remarks.push({
+    where: `${file}:${line}`,
+    text: 'workers on other machines cannot reach a port bound to 127.0.0.1',
+  })
 }
 
 /** The old key is kept, because rows that it encrypted would be lost with it. */
@@ -96,14 +101,15 @@ function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions
   const [, variable = id, key = value] = /^\$\{(\w+):?-(.*)\}$/.exec(value) ?? []
   if (key === '' || key.includes('$') || formatOf(file) === 'env') return
   const isCfg = formatOf(file) === 'cfg' && options.settings.includes(file) && options.movesToDotenv(file)
-  if (!isCfg && file !== options.compose) throw new NotEditable(`nothing shows that this Airflow reads ${draft.dotenv}`)
-  if (![key, ''].includes(draft.variable(variable))) throw new NotEditable(`${draft.dotenv} has another ${variable}`)
+  if (!isCfg && file !== options.compose) throw new NotEditable(`cannot confirm that Airflow reads ${draft.dotenv}`)
+  if (![key, ''].includes(draft.variable(variable)))
+    throw new NotEditable(`${draft.dotenv} already sets a different ${variable}`)
   requireOneKey(draft, id, [value, key], options)
   keepKey(draft, variable, key, options)
   setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: file,
-    text: `${id} moves to ${draft.dotenv}: every Airflow that used this file needs it from there. Git's history keeps the key, so replace it`,
+    text: `${id} moves to ${draft.dotenv}, so every Airflow that used this file must now read it from there. Replace the key, because it remains in git history`,
   })
 }
 
@@ -116,13 +122,15 @@ function makeKey(draft: Draft, { file }: FixableFinding, options: FixOptions, al
   for (const { code, severity, at, where } of all) {
     if (code !== 'cryptography-too-new-for-airflow-2' || severity === 'note' || at === undefined) continue
     if (!draft.read(at.file).includes('cryptography<51'))
-      throw new NotEditable(`with a key Airflow 2 would find no connection: require cryptography<51 in ${where} first`)
+      throw new NotEditable(
+        `once a Fernet key is set, Airflow 2 would fail to load any connection; first require cryptography<51 in ${where}`,
+      )
   }
   keepKey(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)
   if (file !== draft.dotenv) setSetting(draft, file, FERNET, `\${${FERNET}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: draft.dotenv,
-    text: 'keep a copy of the Fernet key; rows stay in clear until they are saved again',
+    text: 'back up the Fernet key; existing database rows remain in plaintext until they are saved again',
   })
 }
 
@@ -133,14 +141,17 @@ function requireOneKey(draft: Draft, name: string, own: readonly string[], { set
   const other = settings.find((file) =>
     formatOf(file) === undefined ? draft.read(file).includes(name) : settingsIn(draft, file).some(isOther),
   )
-  if (other !== undefined) throw new NotEditable(`${other} has another ${name}: keep the one that Airflow uses`)
+  if (other !== undefined)
+    throw new NotEditable(`${other} sets a different ${name}; keep only the key that Airflow uses`)
 }
 
 function keepKey(draft: Draft, name: string, key: string, { isDotenvTracked, otherDotenvReader }: FixOptions): void {
   if (otherDotenvReader !== undefined && draft.variable(name) !== key)
-    throw new NotEditable(`the service ${otherDotenvReader} gets all of ${draft.dotenv}, and would get the key too`)
+    throw new NotEditable(`the service ${otherDotenvReader} loads all of ${draft.dotenv} and would receive the key too`)
   if (isDotenvTracked)
-    throw new NotEditable(`git tracks ${draft.dotenv}, so it takes no key: run \`git rm --cached ${draft.dotenv}\``)
+    throw new NotEditable(
+      `cannot store a key in ${draft.dotenv} because git tracks that file; run \`git rm --cached ${draft.dotenv}\``,
+    )
   draft.setVariable(name, key)
 }
 
@@ -207,6 +218,6 @@ function unquoteVersion(draft: Draft, { file }: FixableFinding): void {
 /** Empty if the file does not set it. @throws {NotEditable} */
 export function onlyValue(draft: Draft, file: string, name: string): string {
   const [value = '', ...others] = new Set(settingsIn(draft, file).flatMap(([one, text]) => (one === name ? text : [])))
-  if (others.length > 0) throw new NotEditable(`its services differ in ${name}`)
+  if (others.length > 0) throw new NotEditable(`the services in this file have different values for ${name}`)
   return value
 }

@@ -10,7 +10,7 @@ import { isMapping, type Mapping } from '../../../hub/value.ts'
 import { endOf, lineEndAfter } from '../../../hub/yaml-edit.ts'
 import { NotEditable, startOf } from '../../../hub/yaml-insert.ts'
 
-const UNREADABLE = 'is not one YAML mapping. If it is a template, adopt the file that is made from it'
+const UNREADABLE = 'is not a single YAML mapping. If it is a template, adopt the rendered file instead'
 const LAYOUT = 'has a layout that Plenum cannot edit'
 
 /** `name` is for messages. @throws {NotEditable} */

@@ -50,11 +50,11 @@ function howToConnect(service: ManagedService, { facts, early }: Surveyed): stri
       ? []
       : [`Plenum's settings replace the secrets backend in ${other.at.file}, so copy its secrets to Vault first`]),
     early.target.kind === 'embedded'
-      ? 'It cannot reach the embedded server, so ENVIRONMENT is an environment of plenum.yaml with another Vault. Set that up, and load the settings into the service'
-      : 'Load the settings into the service',
+      ? 'The managed service cannot reach the embedded server. Add an environment with a different Vault to plenum.yaml, use its name for ENVIRONMENT below, and load the generated settings into the service'
+      : 'Load the generated settings into the managed service',
     ...(service === 'astro' &&
     facts.settings.some(({ source, name }) => source === 'dockerfile' && /^AIRFLOW_(?:CONN|VAR)_/.test(name))
-      ? ['Until then it needs the ENV lines of the Dockerfile']
+      ? ['Until then, keep the ENV lines in the Dockerfile']
       : []),
   ].join('. ')
 }
@@ -65,7 +65,7 @@ export function requireUnmanaged(deployment: Deployment, survey: Surveyed): void
   if (sole === undefined) return
   const { service, at } = sole
   throw new NotWirable(
-    `it runs on ${SERVICE_TITLES[service]} (${at.file}), whose settings Plenum cannot edit. ${howToConnect(service, survey)}`,
+    `Airflow runs on ${SERVICE_TITLES[service]} (${at.file}), whose settings Plenum cannot edit. ${howToConnect(service, survey)}`,
     [...connectCommands(service, survey), inRemoteEnvironment(WIRED, survey)],
   )
 }
@@ -75,8 +75,8 @@ export function requireReachableVault(deployment: Deployment, { facts, early }: 
   const service = soleEnvironment(deployment, facts)?.service
   if (service === undefined || early.target.kind !== 'embedded') return
   throw wrongCall(
-    `--wired says that Airflow reads this Vault, but ${SERVICE_TITLES[service]} cannot reach the embedded server`,
-    'choose the environment that it reads: -e',
+    `--wired means that Airflow already uses this Vault, but ${SERVICE_TITLES[service]} cannot reach the embedded server`,
+    'use -e to select the environment that Airflow uses',
   )
 }
 
@@ -97,19 +97,19 @@ export function withManagedSteps(
   const promotes = isEmbedded && hub.hub.entries.some(({ external }) => external)
   const fill = promotes ? [`plenum promote --from ${hub.environment} --to ENVIRONMENT`] : []
   const caution = promotes
-    ? '. Promote copies the local values: if the service needs others, use `plenum add` instead'
+    ? '. `plenum promote` copies the local values, so use `plenum add` instead if the service needs different ones'
     : ''
   const all = items.map((item) => (sole === undefined ? item : withoutShell(item, sole.service)))
   for (const { service, at } of new Map(environments.toReversed().map((one) => [one.service, one])).values()) {
     const [title, config] = [SERVICE_TITLES[service], configCommand(service, survey)]
     if (items.some((item) => item.includes(config))) continue
-    const text = `${title} (${at.file}) does not get Vault's settings from these files. ${howToConnect(service, survey)}${caution}`
+    const text = `${title} (${at.file}) does not get its Vault settings from these files. ${howToConnect(service, survey)}${caution}`
     const commands = connectCommands(service, survey, ...fill)
     if (wired && !isEmbedded)
       all.push([
         'notes',
         'deployment',
-        `Plenum cannot see the settings of ${title}. Run a task there that reads a connection`,
+        `Plenum cannot check the settings in ${title}. To test them, run a task that reads a connection`,
       ])
     else if (skip.includes('wiring')) all.push(['notes', 'deployment', text, ...commands])
     else all.push(['left', 'deployment', text, ...commands, inRemoteEnvironment(WIRED, survey)])
@@ -118,7 +118,7 @@ export function withManagedSteps(
     all.push([
       'notes',
       'deployment',
-      `Only \`astro dev\` reads ${deployment.files.join(', ')}. A Deployment on Astro needs settings of its own. ${howToConnect('astro', survey)}${caution}`,
+      `Only \`astro dev\` reads ${deployment.files.join(', ')}. A Deployment on Astro needs its own settings. ${howToConnect('astro', survey)}${caution}`,
       ...connectCommands('astro', survey, ...fill),
     ])
   return all
@@ -128,11 +128,11 @@ export function withManagedSteps(
 function withoutShell(item: Item, service: ManagedService): Item {
   const [list, kind, text, ...commands] = item
   if (kind !== 'database' || !commands.some((one) => one.includes('airflow connections export'))) return item
-  const needed = /, and may have (.*?)\. Export/.exec(text)?.[1]
+  const needed = /, and may contain (.*?)\. Export/.exec(text)?.[1]
   return [
     list,
     kind,
-    `Plenum cannot read the database of ${SERVICE_TITLES[service]}${needed === undefined ? '' : `, which may have ${needed}`}. Its connections and variables keep working, unless Vault has the same ID${list === 'left' ? '. To go on without it' : ''}`,
+    `Plenum cannot read the ${SERVICE_TITLES[service]} database${needed === undefined ? '' : `, which may contain ${needed}`}. Its connections and variables keep working unless Vault has an entry with the same ID${list === 'left' ? '. To continue without the database, run' : ''}`,
     ...commands.filter((one) => one.includes('--skip database')),
   ]
 }

@@ -71,26 +71,32 @@ function whyHeld(
   if (unset.length > 0)
     return {
       reason: 'shell',
-      text: 'it uses a default, which the shell can replace at each start. Set the variable in .env, and adopt moves it',
+      text: 'it uses a default that the shell can override at each start. Set the variable in .env so that adopt can move it',
     }
   if (kind === 'name' || kind === 'secret') return undefined
   if (setter !== undefined)
-    return { reason: 'written', text: `${setter} sets it in the environment, and Vault would hide that value` }
+    return {
+      reason: 'written',
+      text: `${setter} sets it as an environment variable, and Vault would override that value`,
+    }
   const results = processes.flatMap((process) => resultOf(process, { kind, id }) ?? [])
-  if (results.length === 0) return { reason: 'unused', text: 'no Airflow service gets it from there' }
+  if (results.length === 0) return { reason: 'unused', text: 'no Airflow service reads it from that location' }
   const backend = new Map([[`${kind}:${id}`, data]])
   const after = processes.map((process) => ({ ...process, backend }))
   const [change] = lookupChanges([{ kind, id }], processes, after)
   if (change !== undefined) {
     if (results.some((one) => isSameData(one.data, data))) return { reason: 'differs', text: change.text }
     return results.every(({ from }) => from === 'Vault')
-      ? { reason: 'in-vault', text: 'Airflow gets another value from Vault; --overwrite replaces that one' }
-      : { reason: 'unused', text: 'Airflow gets another value, from a place that it asks first' }
+      ? {
+          reason: 'in-vault',
+          text: 'Airflow already gets a different value from Vault; pass --overwrite to replace it',
+        }
+      : { reason: 'unused', text: 'Airflow gets a different value from a source with higher precedence' }
   }
   if (isUnchecked(found) && results.some(({ from }) => from === 'the database'))
     return { reason: 'unchecked', text: "Airflow's database was not read, and may have newer values" }
   const writer = uses.find((use) => use.kind === kind && use.how === 'written' && matchesText(use.id, id))
   return writer !== undefined && results.some(({ from }) => from === 'the database')
-    ? { reason: 'written', text: `${writer.file} writes it to the database, and Vault would hide each new value` }
+    ? { reason: 'written', text: `${writer.file} writes it to the database, and Vault would override every update` }
     : undefined
 }

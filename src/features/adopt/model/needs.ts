@@ -73,7 +73,8 @@ export class OldValues {
   #dataOf(need: NeededEntry): Record<string, Json> {
     const valueOf = (source: ValueSource): string => {
       const [value] = this.#valuesOf(source)
-      if (value === undefined) throw new Error(`an edit needs ${source.name}, which was not offered to it`)
+      if (value === undefined)
+        throw new Error(`a code edit needs ${source.name}, which is not among the available values`)
       return value
     }
     if (need.kind === 'variable') return { value: valueOf(need.source) }

@@ -54,7 +54,7 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
   if (dockerfile !== undefined && /apache\/airflow:slim/.test(base) && !/^USER +(?:root|0)\b(?![^]*^USER)/m.test(text))
     return draft.addLine(dockerfile, `RUN pip install --no-cache-dir ${PROVIDER}${pinOf(options.version)}`)
   throw new NotWirable(
-    `nothing shows that the image of ${service} has ${PROVIDER}, without which Airflow would not start. Install it there, and name its version`,
+    `cannot confirm that the image of ${service} includes ${PROVIDER}, which Airflow would need to start. Install the provider in the image, then specify its version`,
     [options.check(service), 'plenum adopt --allow-dirty --provider VERSION'],
   )
 }
@@ -107,6 +107,7 @@ export function pinOf(version: string | undefined): string {
 export function addRequirement(draft: Draft, file: string, name: string, versions: string): void {
   const text = draft.read(file)
   if (new RegExp(String.raw`^${name.replaceAll('-', '[-_]')}(?![\w-])`, 'im').test(text)) return
-  if (text.includes('--hash=')) throw new NotEditable(`${file} is generated: add ${name}${versions} to its source`)
+  if (text.includes('--hash='))
+    throw new NotEditable(`${file} is a generated file; add ${name}${versions} to the file that it is generated from`)
   draft.addLine(file, name + versions)
 }

@@ -49,7 +49,7 @@ const ENV: Format = {
     const own = statementsOf(text).filter((one) => one.name === name)
     if (value === undefined) return own.reduceRight((rest, { start, end }) => splice(rest, start, end, ''), text)
     const edited = setVariable(text, name, value)
-    if (edited === undefined) throw new NotEditable(`${name} cannot be written there`)
+    if (edited === undefined) throw new NotEditable(`cannot write ${name} to this env file`)
     return edited
   },
 }
@@ -82,7 +82,7 @@ const HELM: Format = {
     const yaml = new SharedYaml(text)
     const ruling = ['extraEnv', 'extraSecrets', 'extraConfigMaps'].find((key) => textOf(yaml.at([key])).includes(name))
     if (ruling !== undefined)
-      throw new NotEditable(`${ruling} has ${name}, and would overrule an edit: change it there`)
+      throw new NotEditable(`${ruling} sets ${name} and would override an edit; change the setting there`)
     yaml.drop(['env'], (one) => valueAt(one, ['name']) === name)
     if (value === undefined) yaml.remove(['config', ...optionOf(name)])
     else yaml.set(['config', ...optionOf(name)], value)

@@ -12,7 +12,7 @@ import { lineEndOf, splice } from '../../../base/text/edit.ts'
 
 type Keys = readonly string[]
 
-const LAYOUT = 'its YAML cannot be read, or has a layout that Plenum cannot edit'
+const LAYOUT = 'the YAML is invalid, or has a layout that Plenum cannot edit'
 
 /** Every method throws {NotEditable} where the text does not come to mean what was asked. */
 export class SharedYaml {
@@ -79,13 +79,13 @@ export class SharedYaml {
   }
 
   /** Takes items out of a list. */
-  drop(keys: Keys, isMeant: (item: Json) => boolean): void {
+  drop(keys: Keys, matches: (item: Json) => boolean): void {
     const items = this.listAt(keys)
-    const rest = items.filter((item) => !isMeant(item))
+    const rest = items.filter((item) => !matches(item))
     if (rest.length === items.length) return
     const list = this.#listOf(keys)
     if (list.flow === true || rest.length === 0) return this.set(keys, rest)
-    const gone = list.items.filter((_, index) => isMeant(items[index] ?? null)).filter(isNode)
+    const gone = list.items.filter((_, index) => matches(items[index] ?? null)).filter(isNode)
     this.#become(
       gone.reduceRight(
         (text, node) => splice(text, lineEndBefore(text, startOf(node)), lineEndAfter(text, endOf(text, node)), ''),
@@ -119,7 +119,7 @@ export class SharedYaml {
       this.#layersOf(map.get(key, true)).slice(0, 1),
     )
     if (own === undefined || hidden?.anchor === undefined)
-      throw new NotEditable(`it hides no ${key} that has an anchor`)
+      throw new NotEditable(`it does not override an inherited ${key} that has a YAML anchor`)
     if (own.flow === true || this.#layersOf(own).length > 1) throw new NotEditable(LAYOUT)
     const at = startOf(own)
     const indent = ' '.repeat(this.#parsed.lines.linePos(at).col - 1)
@@ -134,7 +134,7 @@ export class SharedYaml {
 
   #listOf(keys: Keys): YAMLSeq {
     const list = this.#resolved(this.#parsed.document.getIn(this.#placeOf(keys), true))
-    if (!isSeq(list)) throw new NotEditable(`${keys.join('.')} is no list`)
+    if (!isSeq(list)) throw new NotEditable(`${keys.join('.')} is not a list`)
     return list
   }
 

@@ -70,10 +70,10 @@ function wireServices(draft: Draft, wiring: Wiring): void {
     setSetting(draft, draft.dotenv, OLD_FOLDER_VARIABLE, undefined)
   for (const name of wiring.devServers) {
     const stays = wired.some((text) => new SharedYaml(text).at(['services', name]) !== undefined)
-    const fate = stays ? 'stays, because others use it or a comment accepts it' : 'is removed'
+    const fate = stays ? 'is kept, because it is still in use or a comment suppresses its finding' : 'is removed'
     draft.remarks.push({
       where: files.join(', '),
-      text: `the dev server ${name} ${fate}. If it runs and has secrets for Airflow, copy them before you stop it: \`${wiring.importVault}\``,
+      text: `the Vault dev server ${name} ${fate}. If it is running and has secrets for Airflow, import them before you stop it: \`${wiring.importVault}\``,
     })
   }
 }
@@ -115,16 +115,16 @@ export function requireNoOtherStore(draft: Draft, { files, devServers, importVau
   for (const path of files) {
     if (formatOf(path) === undefined) {
       if (!/^[^#]*AIRFLOW__SECRETS__BACKEND/m.test(draft.read(path))) continue
-      throw new NotEditable(`${path} sets a secrets backend: remove that setting first`)
+      throw new NotEditable(`${path} configures a secrets backend; remove that setting first`)
     }
     for (const [name, written] of settingsIn(draft, path)) {
       const value = written.replaceAll(/\$\{(\w+)[^}]*\}/g, (all, used: string) => draft.variable(used) || all)
       if (!BACKEND_SETTING.test(name) || ['', '{}', BACKEND].includes(value)) continue
       if (!leadsToHub(value, place) && !devServers.some((server) => value.includes(`//${server}:`)))
-        throw new NotWirable(`${name} in ${path} leads to another store. Import its secrets, and remove that setting`, [
-          importVault,
-          'plenum adopt --allow-dirty',
-        ])
+        throw new NotWirable(
+          `${name} in ${path} points to another secret store. Import its secrets, then remove that setting`,
+          [importVault, 'plenum adopt --allow-dirty'],
+        )
     }
   }
 }

@@ -69,9 +69,9 @@ const AT_ONCE = 4
 export class Keeper {
   readonly #options: KeeperOptions
   readonly #held: Map<string, Held>
-  readonly #asking = new Map<string, Promise<VaultResponse | undefined>>()
+  readonly #inFlight = new Map<string, Promise<VaultResponse | undefined>>()
   /** What the log has said of each key in this outage. */
-  readonly #told = new Set<string>()
+  readonly #reported = new Set<string>()
   #trouble: UpstreamFailure['trouble'] | undefined
   #steps = 0
   #probeAt = 0
@@ -92,7 +92,7 @@ export class Keeper {
     let held = this.#held.get(key)
     if (held !== undefined) held.wantedAt = time
     if (this.#trouble === undefined && (held === undefined || time - held.confirmedAt >= refreshMs)) {
-      const said = await this.#ask(key)
+      const said = await this.#refresh(key)
       if (said !== undefined) return { said, ageMs: 0, isStale: false }
       time = now()
       held = this.#held.get(key)
@@ -114,7 +114,7 @@ export class Keeper {
     if (trouble !== undefined) return this.#backOff(trouble)
     if (this.#trouble !== undefined) this.#options.tell({ kind: 'back' })
     this.#trouble = undefined
-    this.#told.clear()
+    this.#reported.clear()
   }
 
   /** Does what is due. Call it several times a second, one call after the other. */
@@ -130,7 +130,7 @@ export class Keeper {
     }
     // The longest wait comes first, so that a path that always fails cannot hide the revocation of another.
     due.sort((a, b) => a.triedAt - b.triedAt)
-    await mapBounded(due, AT_ONCE, async ({ key }) => this.#trouble ?? this.#ask(key))
+    await mapBounded(due, AT_ONCE, async ({ key }) => this.#trouble ?? this.#refresh(key))
     if (now() >= this.#saveAt) this.save()
   }
 
@@ -139,13 +139,13 @@ export class Keeper {
     this.#options.save([...this.#held.values()])
   }
 
-  #ask(key: string): Promise<VaultResponse | undefined> {
-    const asking = this.#asking.get(key) ?? this.#learn(key).finally(() => this.#asking.delete(key))
-    this.#asking.set(key, asking)
-    return asking
+  #refresh(key: string): Promise<VaultResponse | undefined> {
+    const pending = this.#inFlight.get(key) ?? this.#fetch(key).finally(() => this.#inFlight.delete(key))
+    this.#inFlight.set(key, pending)
+    return pending
   }
 
-  async #learn(key: string): Promise<VaultResponse | undefined> {
+  async #fetch(key: string): Promise<VaultResponse | undefined> {
     const time = this.#options.now()
     const last = this.#held.get(key)
     const said = await this.#options.upstream.read(key, last?.status === 404 && last.wantedAt <= last.confirmedAt)
@@ -193,8 +193,8 @@ export class Keeper {
 
   #reportOnce(event: Extract<KeeperEvent, { key: string }>): void {
     const line = `${event.kind} ${event.key}`
-    if (this.#told.has(line) || this.#told.size >= MAX_KEPT) return
-    this.#told.add(line)
+    if (this.#reported.has(line) || this.#reported.size >= MAX_KEPT) return
+    this.#reported.add(line)
     this.#options.tell(event)
   }
 }

@@ -39,7 +39,7 @@ export function sealStore(kept: readonly Kept[], key: Buffer, at: Moment): Buffe
 
 /** The answers with their times on the present clock, or why they cannot be used. */
 export function openStore(bytes: Buffer, key: Buffer, now: Moment): Kept[] | string {
-  if (!bytes.subarray(0, HEAD.length).equals(HEAD)) return 'has a format that this version does not know'
+  if (!bytes.subarray(0, HEAD.length).equals(HEAD)) return 'has a format that this version of Plenum does not support'
   let stored: Stored
   try {
     const cipher = createDecipheriv('aes-256-gcm', key, bytes.subarray(HEAD.length, TAG_AT), { authTagLength: 16 })
@@ -50,7 +50,7 @@ export function openStore(bytes: Buffer, key: Buffer, now: Moment): Kept[] | str
   }
   const { at, kept } = stored
   const isSameBoot = now.boot !== '' && now.boot === at.boot && now.sinceBootMs >= at.sinceBootMs
-  if (!isSameBoot && now.unixMs < at.unixMs) return 'was written later than the clock says now, so its age is unknown'
+  if (!isSameBoot && now.unixMs < at.unixMs) return 'has a timestamp in the future, so its age is unknown'
   const shift = isSameBoot ? 0 : now.sinceBootMs - at.sinceBootMs - (now.unixMs - at.unixMs)
   return kept.map((one) => ({
     ...one,

@@ -32,7 +32,7 @@ export async function openUpstream(
     VAULT_NAMESPACE: undefined,
   })
   const pem = file.certificate === undefined ? undefined : readIn(folder, file.certificate)
-  let mayDoBetter = false
+  let canRetryLogin = false
   const client = new VaultClient({
     ...connection,
     ...(pem === undefined ? {} : { clientCert: pem, clientKey: pem }),
@@ -43,22 +43,22 @@ export async function openUpstream(
       token: (transport) => login.token(transport),
       // The client's own second try would lose a 403 if Vault went away just after it.
       invalidate(used: Sensitive<string>) {
-        mayDoBetter = login.invalidate(used)
+        canRetryLogin = login.invalidate(used)
         return false
       },
     },
   })
   const read = async (key: string, isIdleMiss = false): Promise<VaultResponse | UpstreamFailure> => {
     const first = await readOnce(client, key, isIdleMiss)
-    if ('trouble' in first || first.status !== 403 || !mayDoBetter) return first
+    if ('trouble' in first || first.status !== 403 || !canRetryLogin) return first
     const second = await readOnce(client, key, isIdleMiss)
     return 'trouble' in second && second.trouble === 'away' ? first : second
   }
   return {
     read,
     async probe() {
-      const said = await read('auth/token/lookup-self')
-      return 'trouble' in said ? said : undefined
+      const response = await read('auth/token/lookup-self')
+      return 'trouble' in response ? response : undefined
     },
     close: () => client.close(),
   }
