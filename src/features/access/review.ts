@@ -1,4 +1,4 @@
-/** Compares what Vault grants with what its audit logs show, writes the report, and records that this was done. */
+/** Compares Vault's grants with its audit logs, writes the report, and records the review in Vault. */
 import { statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type AccessReview, reportFiles } from './model/report.ts'
@@ -22,17 +22,17 @@ import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 export interface ReviewOptions extends EntryOptions {
   /** Unix milliseconds. Default: 90 days ago. */
   readonly since?: number | undefined
-  /** For how many milliseconds a node may be silent without that being a gap in its log. */
+  /** How long, in milliseconds, a node may log nothing before that counts as a gap. */
   readonly maxSilence?: number | undefined
   readonly auditLog?: readonly string[] | undefined
-  /** Each report gets a new folder in this one. Default: `reviews` in `.plenum`. */
+  /** The parent folder in which each report gets a new folder. Default: `.plenum/reviews`. */
   readonly out?: string | undefined
 }
 
 const QUARTER = 90 * 86_400_000
 const MEBIBYTE = 2 ** 20
 
-/** It takes no grant away. @throws {CommandError | VaultError} */
+/** Runs an access review and writes its report. Does not revoke any grant. @throws {CommandError | VaultError} */
 export async function reviewAccess(
   open: OpenHub,
   options: ReviewOptions,
@@ -87,7 +87,8 @@ export async function reviewAccess(
   for (const [file, text] of Object.entries(reportFiles(review))) writePrivateFile(join(folder, file), text)
 
   const unused = grants.filter(({ verdict }) => verdict === 'unused').length
-  // A review of one week puts the next off by a week, so that no time goes unreviewed.
+  // The next review is due after the length of the reviewed period (at most a quarter), so that no time goes
+  // unreviewed.
   const last = { at: until, dueAt: until + Math.min(QUARTER, until - since), isCovered, unused }
   const recorded = await inSession(open, options, 'change', ({ client }) =>
     unlessDenied(() => recordReview(client, hub, last)),

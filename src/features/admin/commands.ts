@@ -1,4 +1,4 @@
-/** The changes of a setup as `vault` commands. Pure. */
+/** Renders the administrator's changes as a script of `vault` commands. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { command, requireUnchanged, rolePath, script, writeJson, writePolicy } from '../../core/admin/shell.ts'
 import { AUTH_DESCRIPTION, maxLeaseTtlOf, MOUNT_DESCRIPTION } from '../../core/apply/index.ts'
@@ -11,7 +11,10 @@ import { backupNotice } from './backup-notice.ts'
 import { type AdminSetup, rulesOf } from './setup.ts'
 import { requireUnusedFolders } from './shared-folders.ts'
 
-/** An interrupted script can be run again. The operator's policy comes last, because a plan finds the others through it. */
+/**
+ * Returns the setup script, which is safe to rerun if interrupted. The `operator` policy is written last, because plans
+ * use it to find the other policies.
+ */
 export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminSetup): string {
   const { hub } = open
   const actionOf = new Map(changes.map(({ address, action }) => [address, action]))
@@ -26,7 +29,7 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
   const gone = ofKind(deleted, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
   const again =
     'Nothing was changed: this hub is already set up. Ask its operator to run `plenum admin` with their token.'
-  // The operator may issue credentials of these roles, so their names must not be another hub's.
+  // The hub's operator can issue credentials for these roles, so check that their names do not belong to another hub.
   const timers = timerRoles(open).flatMap(({ name, policy }) =>
     actionOf.has(`policy:${operator}`) && !actionOf.has(`policy:${name}`) ? [[name, policy] as const] : [],
   )
@@ -77,7 +80,10 @@ function enableAppRole({ hub, target }: OpenHub, path: string): string {
   ])
 }
 
-/** Its configuration needs details of the platform, which Plenum does not have. */
+/**
+ * Stops the script if the auth method is not enabled. Plenum cannot set it up, because that needs platform details that
+ * Plenum does not have.
+ */
 function requireMethod({ address, settings: { type } }: DesiredSettings): string {
   const path = idOf(address)
   const enable = command('auth', 'enable', `-path=${path}`, typeof type === 'string' ? type : 'TYPE')

@@ -1,4 +1,4 @@
-/** `plenum admin`: works out what Vault's administrator has to set up for a confined hub. Changes nothing. */
+/** `plenum admin`: determines what Vault's administrator must set up for a confined hub. Changes nothing. */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { rolePath } from '../../core/admin/shell.ts'
@@ -18,18 +18,21 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { accessOf, hasDenial, isConfined, namePrefix, rolePlaceOf, withLeftovers } from '../../hub/index.ts'
 
 export interface AdminOptions extends Omit<PlanHubOptions, 'project'> {
-  /** Does not ask Vault, and takes it to have nothing of the hub. Default false. */
+  /** Skips contacting Vault, and assumes that nothing is set up for the hub yet. Default: false. */
   readonly offline?: boolean | undefined
 }
 
 export interface AdminSetup {
-  /** Everything that Vault is to have afterwards. */
+  /** The desired settings in Vault. */
   readonly wanted: readonly DesiredSettings[]
-  /** What Vault has now, as far as the token can see. */
+  /** The current settings in Vault, as far as the token can read them. */
   readonly stored: readonly ActualSettings[]
-  /** The way from `stored` to `wanted`. */
+  /** The changes that turn `stored` into `wanted`. */
   readonly changes: readonly Pick<Change, 'action' | 'kind' | 'address'>[]
-  /** No longer declared, and kept until an apply has moved or deleted their entries. */
+  /**
+   * Policies and roles that are no longer declared, but are kept until `plenum apply` has moved or deleted their
+   * entries.
+   */
   readonly postponed: readonly Address[]
 }
 
@@ -72,7 +75,10 @@ function firstSetup(open: OpenHub, parts: readonly OptionalPart[]): AdminSetup {
   return { wanted, stored: [], changes, postponed: [] }
 }
 
-/** A team's policy is how a plan finds the team's folders, and its role may still be reading entries that have to move. */
+/**
+ * Builds the setup from a plan. Deletions are postponed while entries are moving, because plans find a team's folders
+ * through its policy, and the team's role may still be reading those entries.
+ */
 function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   const { changes: all = [], desired = [], stored = [] } = plan.administrator ?? {}
   const isMoving = plan.changes.some(({ place }) => place !== undefined) || plan.drifted.some(({ path }) => path)
@@ -98,7 +104,7 @@ function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   return { wanted: [...wanted, ...kept], stored, changes, postponed }
 }
 
-/** Empty for anything but a policy. */
+/** Returns a policy's rules, or an empty string if the settings are not a policy. */
 export function rulesOf({ settings: { rules } }: Pick<DesiredSettings, 'settings'>): string {
   return typeof rules === 'string' ? rules : ''
 }

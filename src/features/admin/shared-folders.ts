@@ -1,4 +1,4 @@
-/** Keeps the first setup from giving the hub folders that another team uses. Pure. */
+/** Prevents the initial setup from granting the hub access to folders that another team uses. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { foldersOf } from '../../hub/access-policies.ts'
 import { type Hub, ownFolder } from '../../hub/index.ts'
@@ -18,7 +18,10 @@ export function folderGrant(hub: Hub): string {
   return `the hub can read, overwrite and destroy everything under ${folders.join(', ')}`
 }
 
-/** Stops the script if the hub's folders have entries, unless Plenum has a record of this hub there. */
+/**
+ * Returns shell code that stops the script if the hub's folders already contain entries, unless the mount has Plenum's
+ * records for this hub.
+ */
 export function requireUnusedFolders(hub: Hub): string {
   const { mount } = hub.vault
   const listed = (folder: string): string => shellQuote(`${mount}/metadata/${folder}`)

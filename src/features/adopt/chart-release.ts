@@ -1,4 +1,6 @@
-/** Finds out about the Helm release of an adoption: its name, and whether Vault has the values of its own Secrets. */
+/**
+ * Inspects the Helm release being adopted: its name, and whether Vault has the same values as its Kubernetes Secrets.
+ */
 import { NotEditable, type VaultTarget } from '../../hub/index.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import { checkAuthMethods } from '../../core/kubernetes/auth-setup.ts'
@@ -16,9 +18,9 @@ import { someOf } from './model/step.ts'
 import type { Project } from './project.ts'
 
 export interface ChartOptions extends VaultOptions, ReleaseOptions {
-  /** How pods log in. Default: `kubernetes` with `vaultAddress`, else what plenum.yaml says. */
+  /** How pods log in. Default: `kubernetes` if `vaultAddress` is set, otherwise the method in plenum.yaml. */
   readonly login?: 'kubernetes' | 'approle' | undefined
-  /** Consent to read the release through the user's kubectl. Naming a context is consent too. */
+  /** Allows reading the release with the user's kubectl. Setting `kubeContext` also allows it. */
   readonly kubectl?: boolean | undefined
   readonly kubeContext?: string | undefined
   readonly airflowVersion?: string | undefined
@@ -28,13 +30,15 @@ export interface ChartOptions extends VaultOptions, ReleaseOptions {
 export interface ReleaseFacts {
   readonly name: string
   readonly namespace: string
-  /** Whether nothing names the release or its namespace. */
+  /** Whether the release name or namespace was guessed because nothing specifies it. */
   readonly isGuess: boolean
-  /** By option of Airflow: how the value in Vault compares with the release's. Empty without kubectl. */
+  /**
+   * For each Airflow option, how the value in Vault compares with the release's value. Empty if kubectl was not used.
+   */
   readonly options: ReadonlyMap<string, 'same' | 'different' | 'absent'>
 }
 
-/** The flags that only a chart takes, as they were given. */
+/** Returns the chart-only flags that the user passed, with their values. */
 export function chartFlags(options: Omit<ChartOptions, 'signal'>): [flag: string, value: string][] {
   const names = ['vaultAddress', 'airflowAddress', 'release', 'namespace', 'login', 'teams', 'kubeContext'] as const
   return names.flatMap((name) => {
@@ -43,7 +47,7 @@ export function chartFlags(options: Omit<ChartOptions, 'signal'>): [flag: string
   })
 }
 
-/** Changes the text of plenum.yaml as the flags say, before the hub is opened. */
+/** Returns a function that applies the chart flags to the text of plenum.yaml before the hub is opened. */
 export function amendHub(options: ChartOptions): (text: string, isNew: boolean) => string {
   for (const [flag, value] of chartFlags(options))
     if (flag.endsWith('-address') && !(/^https?:\/\/[^\s@]+$/.test(value) && URL.canParse(value)))
@@ -61,7 +65,10 @@ export function amendHub(options: ChartOptions): (text: string, isNew: boolean) 
   }
 }
 
-/** Refuses a call that would leave a plenum.yaml which does not fit the release, and values that cannot be read. @throws {CommandError | NotEditable} */
+/**
+ * Rejects unreadable chart values, and options that would produce a plenum.yaml that does not match the release.
+ * @throws {CommandError | NotEditable}
+ */
 export function requireFitting(
   { draft, deployment }: Project,
   { hub, target, environment }: OpenHub,
@@ -106,8 +113,10 @@ function isSameVault(one: VaultTarget, other: VaultTarget): boolean {
 }
 
 /**
- * A role that exists before plenum.yaml has its login belongs to somebody else: this Vault under another address, or
- * another hub of this name. Rewriting it would lock their pods out. @throws {CommandError}
+ * Refuses to overwrite roles that existed before plenum.yaml defined the pods' login. Such roles belong to another hub
+ * with the same name, or to an environment that uses this Vault at another address. Overwriting them would lock those
+ * pods out.
+ * @throws {CommandError}
  */
 export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['changes']): void {
   const hasLogin = ({ target }: OpenHub): boolean => target.kind === 'remote' && target.airflowAuth !== undefined
@@ -122,7 +131,10 @@ export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['
 export const NO_EMBEDDED = 'pods cannot reach the embedded server'
 export const WITH_VAULT = 'plenum adopt -e prod --vault-address URL'
 
-/** `vault` has the hub's values. @throws {CommandError} */
+/**
+ * Identifies the release and, if kubectl is allowed, compares its options with the hub's values in `vault`.
+ * @throws {CommandError}
+ */
 export async function readRelease(
   project: Project,
   hub: OpenHub,
@@ -150,20 +162,23 @@ export async function readRelease(
   return { ...place, options: compared }
 }
 
-/** What the auth method of the pods lacks, and the script that sets it up. */
+/** Describes what is missing from the pods' auth method, with the script that sets it up. */
 export interface Unready {
   readonly text: string
   readonly script: string | undefined
 }
 
-/** No role can be written until the method is ready. If the token may not look, the plan decides. */
+/**
+ * Returns the first auth method that is not set up, since its roles cannot be written yet. Methods that the token
+ * cannot check are left to the plan.
+ */
 export async function unreadyMethod(hub: OpenHub, options: ChartOptions): Promise<Unready | undefined> {
   const { methods, script } = await checkAuthMethods(hub, options)
   const method = methods.find(({ state }) => state !== 'ready' && state !== 'unknown')
   return method && { text: method.text, script }
 }
 
-/** What the containers of the release get for a variable. */
+/** Returns the values that the release's containers receive for an environment variable. */
 async function valuesInCluster(
   kubectl: Kubectl,
   namespace: string,

@@ -1,4 +1,4 @@
-/** What a release needs before adopt may wire it. Each function throws {NotWirable} with the step that is missing. */
+/** Preconditions for connecting a Helm release to Vault. Each function throws {NotWirable} with the missing step. */
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
@@ -28,7 +28,10 @@ import { inScheduler } from './database.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
 
-/** Settings in an earlier file are overridden. Those in the last one would be taken from the environment that has them. */
+/**
+ * Requires that the last values file does not point to another environment's Vault, because editing it would
+ * reconfigure that environment. Settings in earlier files are simply overridden.
+ */
 export function requireOwnFile({ draft, deployment }: Project, { hub, environment }: OpenHub): void {
   const files = deployment.files.slice(-1)
   const settings = backendSettings(chartValues(draft, { ...deployment, files }))
@@ -70,7 +73,7 @@ export function requireWirable(
       ['plenum airflow config patch', `${AGAIN} --wired`],
     )
   const last = files.at(-1) ?? ''
-  // Once it is wired, those releases have to override its settings anyway.
+  // If the shared file already points to Vault, the other releases must override its settings anyway.
   if (chart.shared.includes(last) && !leadsToHub(project.draft.read(last), undefined))
     throw new NotWirable(
       `other releases also use ${last} and would be connected to this Vault too. Specify the values files for this release`,
@@ -113,7 +116,10 @@ export function requireWirable(
     )
 }
 
-/** An image of another name is taken to be built from the repository's Dockerfile. */
+/**
+ * Ensures that the release's image has the HashiCorp provider. An image other than apache/airflow is assumed to be
+ * built from the repository's Dockerfile.
+ */
 export function requireProvider(project: Project, { code, early }: Survey, values: Json, facts: ReleaseFacts): void {
   const repository =
     textAt(values, ['images', 'airflow', 'repository']) ??

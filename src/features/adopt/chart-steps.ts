@@ -1,4 +1,4 @@
-/** What the user has to know or do after a chart's values were wired. Pure. */
+/** Notes and remaining steps for the user after a chart's values have been connected to Vault. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
 import { isSameJson, type Json } from '../../base/sensitive/index.ts'
 import {
@@ -29,7 +29,7 @@ interface Wired {
   readonly facts: ReleaseFacts
   readonly code: Code
   readonly except: readonly string[]
-  /** The project for what belongs to no team. */
+  /** The project for entries that belong to no team. */
   readonly holding: string
 }
 
@@ -75,7 +75,10 @@ function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
   }
 }
 
-/** Connections and variables that pods still get as environment variables, also from Secrets that only the cluster has. */
+/**
+ * Reports connections and variables that pods still receive as environment variables, including from Secrets that exist
+ * only in the cluster.
+ */
 function* variables({ hub: open, release: { values }, facts, except, holding }: Wired): Generator<Item> {
   const { hub } = open
   const places = [['env'], ['secret'], ['extraEnv'], ['extraSecrets'], ['workers', 'env'], ['workers', 'celery', 'env']]
@@ -109,7 +112,10 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
     ]
 }
 
-/** The `env` of a worker set replaces that of the workers, so a team's set has a copy, which later edits do not reach. */
+/**
+ * Reports worker variables that a team's worker set lacks. A set's `env` replaces the workers' `env`, so each team has
+ * a copy that later edits do not update.
+ */
 function* workerVariables({ pods, release: { values } }: Wired): Generator<Item> {
   const listOf = (layer: Json | undefined): readonly Json[] => [valueAt(layer, ['env']) ?? []].flat()
   const [celery, common] = [listOf(valueAt(values, ['workers', 'celery'])), listOf(valueAt(values, ['workers']))]

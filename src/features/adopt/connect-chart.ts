@@ -1,6 +1,6 @@
 /**
- * Drafts what a release of Airflow's official chart needs to read Vault. This comes after the entries are declared,
- * because they decide which teams get workers.
+ * Drafts the changes that connect a release of the official Airflow chart to Vault. This runs after the entries are
+ * declared, because the entries determine which teams get workers.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -36,7 +36,9 @@ import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import { requireOwnFile, requireProvider, requireQueues, requireWirable } from './chart-requirements.ts'
 
-/** The entries with the sharing that their readers need. Declared ones keep theirs. */
+/**
+ * Returns the entries, each shared with the teams that need it. Entries that are already declared keep their sharing.
+ */
 export function withSharing(project: Project, survey: Survey, entries: readonly ImportedEntry[]): ImportedEntry[] {
   if (survey.early.hub.teams === undefined) return [...entries]
   const { projects, holding } = survey.teams.rules
@@ -71,7 +73,10 @@ function codeOf({ facts, code }: Survey, values: Json, teams: readonly string[])
   }
 }
 
-/** The text of plenum.yaml with the release's service accounts. `hub` is what that text says. @throws {NotEditable} */
+/**
+ * Adds the release's service accounts to `text`, the contents of plenum.yaml. `hub` is the parsed form of that text.
+ * @throws {NotEditable}
+ */
 export function withAccounts(
   project: Project,
   facts: ReleaseFacts,
@@ -99,7 +104,10 @@ function releaseOf({ draft, deployment }: Project, { name }: ReleaseFacts, { hub
   return { name, values: chartValues(draft, deployment), airflowVersion: hub.airflow.version }
 }
 
-/** The error says why the release cannot be connected. The draft is unchanged then. */
+/**
+ * Drafts the chart changes. If the release cannot be connected, returns an error with the reason and leaves the draft
+ * unchanged.
+ */
 export async function connectChart(
   project: Project,
   survey: Survey,
@@ -129,7 +137,7 @@ export async function connectChart(
       facts.options.get(option) === 'same' ? [{ keys: [SWITCHES, variableOfOption(option)], value: false }] : [],
     )
     changeValues(draft, deployment, switches)
-    // What an earlier version of Plenum wrote keeps working, with the Secret that the cluster has.
+    // Leave settings from an earlier Plenum release unchanged, because they still work with the Secret in the cluster.
     const isOld = settings.some(({ value }) => value.includes(OLD_SECRET))
     if (isOld && pods.teams.length === 0 && pods.roles[0]?.login === undefined) return
     changeValues(draft, deployment, withoutBackendVariables(release.values))
@@ -194,7 +202,10 @@ function teamsOf({ teams }: HubPods): string[] {
 
 const REMINDER = '# Plenum takes the release from this line: '
 
-/** Later runs find a `helm` command in any file, so the flags are needed only once. Returns the new line, if any. */
+/**
+ * Records the `helm` command as a comment in the values file, where later runs find it, so the flags are needed only
+ * once. Returns the added line, if any.
+ */
 function remindOfRelease(project: Project, facts: ReleaseFacts): string {
   const {
     draft,

@@ -40,16 +40,22 @@ import { isInside } from '../../base/system/programs.ts'
 export type ConnectOptions = WayOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion'>
 
 export interface Connection extends Pick<Way, 'declare' | 'write'> {
-  /** The commands that start it all. `changed` are the ids that this run writes to the embedded store. */
+  /**
+   * Returns the commands that start Vault and Airflow. `changed` lists the IDs that this run writes to the embedded
+   * store.
+   */
   next(changed: readonly string[]): string[]
-  /** The environment of plenum.yaml that Airflow reads. */
+  /** The plenum.yaml environment that Airflow uses. */
   readonly environment: string
-  /** Whether that is a compose service which this machine has set up before. */
+  /** Whether the Vault is a compose service that was already set up on this machine. */
   readonly isInUse: boolean
   readonly steps?: readonly Item[]
 }
 
-/** The error says why Airflow cannot be connected. The draft is unchanged then. */
+/**
+ * Drafts the changes that connect Airflow to Vault. If that is not possible, returns an error with the reason and
+ * leaves the draft unchanged.
+ */
 export async function connect(
   project: Project,
   survey: Survey,
@@ -113,7 +119,7 @@ export async function connect(
   })
   if (refusal !== undefined) return refusal
   const { kwargs } = airflowCredentialFiles(hub, role)
-  // A function, because the env files are not final yet.
+  // Evaluated lazily, because the env files are not final yet.
   const start = (): string[] => {
     if (isRun) return startOnHost(project, survey, inEnvironment('plenum run', hub))
     if (deployment.kind === 'compose') return [`${compose} up -d --build`]
@@ -124,7 +130,7 @@ export async function connect(
   // `plenum run` starts the embedded server itself.
   const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
   const isInUse = service !== undefined && existsSync(kwargs)
-  // A service that is in use has newer values than the embedded store, so it only gets what has changed.
+  // A service that is already in use has newer values than the embedded store, so promote only the changed entries.
   const fill = (line: string, changed: readonly string[]): string[] => {
     if (!isInUse || !line.startsWith('plenum promote')) return [line]
     return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
@@ -168,7 +174,8 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
       ['plenum adopt --allow-dirty --airflow-version VERSION'],
     )
   if (deployment.kind !== 'cfg') return
-  // Airflow writes all its options into a new airflow.cfg, and 2.7 added test_connection.
+  // Airflow writes every option into a new airflow.cfg, so a file without test_connection (added in 2.7) is probably
+  // older.
   const text = draft.read(deployment.files[0] ?? '')
   const looksOld = !isKnown && text.includes('killed_task_cleanup_time') && !text.includes('test_connection')
   const guess = looksOld
@@ -188,7 +195,7 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
 type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'>
 
 function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRole): ReaderWiring {
-  // `plenum up` prints their warnings.
+  // Warnings about the settings are ignored here, because `plenum up` prints them.
   const named = ({ settings }: AirflowSettings): Map<string, string> =>
     new Map(settings.map((one) => [environmentName(one), one.value]))
   const none = { mounts: [], envFile: undefined, host: undefined }
@@ -198,7 +205,7 @@ function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRo
   if (!isEmbedded && isLoopback(endpoint.airflowAddress ?? endpoint.address))
     throw new NotEditable('containers cannot reach a Vault on a loopback address; set airflow_address in plenum.yaml')
   const escaped = (path: string): string => path.replaceAll('$', '$$$$')
-  // The token of a platform is in a file of this machine, which the settings name.
+  // With a platform login, the settings refer to a token file on this machine, so mount it at the same path.
   if (role.login !== undefined) {
     const { settings, mounts } = composeService(hub, role, endpoint)
     return {
@@ -219,7 +226,10 @@ function readerOf(project: Project, { hub, endpoint, service }: Way, role: HubRo
   }
 }
 
-/** An airflow.cfg that all clones can share finds the credentials from its own place, which Airflow knows from its environment. */
+/**
+ * Makes a committed airflow.cfg work in every clone. The credentials path becomes relative to airflow.cfg, which is
+ * located through Airflow's environment variables.
+ */
 function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<string, string>): Map<string, string> {
   const {
     kind,
@@ -235,7 +245,7 @@ function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<s
   return settings.set(`${KWARGS}_CMD`, `sh -c ${shellQuote(script)}`)
 }
 
-/** Whether something besides Airflow's secrets backend needs this dev server. */
+/** Checks whether anything other than Airflow's secrets backend needs this dev server. */
 function isUsed(project: Project, { examination, facts, code }: Survey, server: string): boolean {
   const { draft, deployment, settings } = project
   if (deployment.files.some((file) => acceptedServers(examination.silenced, file).includes(server))) return true
@@ -268,7 +278,7 @@ function provide(project: Project, survey: Survey, compose: string): void {
   const beside = ['Dockerfile', 'dockerfile'].map((name) => posix.join(deployment.home, name)).find(exists)
   for (const { name: service, image: name, build, dockerfile, environment, args } of project.airflow()) {
     if (environment.get('_PIP_ADDITIONAL_REQUIREMENTS')?.reveal().includes(PROVIDER) === true) continue
-    // People often build the project's Dockerfile by hand, and name the result as the image.
+    // Users often build the project's Dockerfile manually and use the result as the service's `image`.
     const isByHand =
       build === undefined &&
       !/apache\/airflow\b/.test(name ?? '') &&

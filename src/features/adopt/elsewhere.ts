@@ -1,4 +1,4 @@
-/** Tells the user where to run adopt, if the given folder has several Airflows, or only a part of one. */
+/** Suggests where to run adopt if the given folder contains several Airflow deployments, or only part of one. */
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { type ChartOptions, chartFlags } from './chart-release.ts'

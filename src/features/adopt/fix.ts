@@ -1,4 +1,7 @@
-/** `plenum doctor --fix`: the edits of adopt that need no Vault. Git is the way back. */
+/**
+ * `plenum doctor --fix`: applies the adopt edits that do not need Vault. There is no undo record, so users revert with
+ * git.
+ */
 import { isAcceptedRead } from './model/accepted.ts'
 import { declareConnection, keepDollar, meantOption, respelt } from './model/corrections.ts'
 import { formatOf } from './model/settings.ts'
@@ -26,7 +29,7 @@ export interface FixOptions extends Omit<Asking, 'dryRun'>, EnvironmentOptions {
   readonly exclude?: readonly string[] | undefined
 }
 
-/** It edits only what doctor reports. @throws {CommandError} */
+/** Fixes the findings that `plenum doctor` reports, and edits nothing else. @throws {CommandError} */
 export async function fixFindings(path: string, options: FixOptions): Promise<Pick<Adoption, 'status' | 'files'>> {
   const { examination, facts } = await examineWithFacts({
     folder: path,
@@ -38,7 +41,7 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   const project = new Project(path, locateAirflow(path, options)[0], options, airflow)
   const { code } = project.code()
   await correctOptions(project, findings, options)
-  // A fix may be meant to uncover a default, but must not make a read fail.
+  // A fix may intentionally make a lookup fall back to its default, but must not make a lookup fail.
   const allows = ({ kind, id, change }: LookupChange): boolean =>
     change !== 'lost' || uses.every((use) => use.kind !== kind || use.id !== id || use.hasDefault)
   draftSafeEdits(project, findings, { airflow, code, uses, allows, whenUnset: '' })
@@ -59,7 +62,10 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   return { status: 'done', files }
 }
 
-/** Lines that are only added lose nothing, whether git has the file or not. */
+/**
+ * Requires that git can revert the edits. Edits that only add lines lose nothing, so they are allowed in untracked
+ * files too.
+ */
 function requireWayBack(project: Project, edits: readonly FileEdit[]): void {
   project.requireClean(true)
   const lost = edits.filter(
@@ -90,7 +96,10 @@ function faultAtStart(facts: Facts): string | undefined {
   return checkRules(facts).find(({ code }) => STOPS_AIRFLOW.has(code))?.text
 }
 
-/** Airflow has never read a misspelt option, so the rules first judge the project as it would be. */
+/**
+ * Corrects misspelt backend options. Airflow has ignored them until now, so doctor's rules are first run on the
+ * corrected project.
+ */
 async function correctOptions(
   { folder, draft, env }: Project,
   findings: readonly DoctorFinding[],

@@ -1,11 +1,13 @@
-/** An undo returns the project to its values from before the adoption. This warns of those that Vault has replaced since. */
+/**
+ * Warns about values that changed in Vault after the adoption, because an undo restores the project's original values.
+ */
 import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { readChangeRecord } from '../../hub/change-records.ts'
 import { RENAMED_FROM, SOURCE } from '../../hub/index.ts'
 import { someOf } from './model/step.ts'
 
-/** `since` is the time of the adoption, in Unix ms. */
+/** Warns about entries that were replaced or removed after `since`, the time of the adoption in Unix milliseconds. */
 export function warnOfOldValues(entries: readonly Entry[], since: number, observer: Observer): void {
   const changed = (how: 'replaced' | 'removed'): string =>
     someOf(entries.filter((entry) => changeOf(entry, since) === how).map(titleOf))
@@ -28,7 +30,7 @@ function changeOf({ stored }: Entry, since: number): 'replaced' | 'removed' | un
     const isNewId = RENAMED_FROM in marks && oldest.createdAt > since
     return !isNewId && (newest.deletedAt ?? Infinity) > since ? 'removed' : undefined
   }
-  // A rename writes the same value again, and records when it was first written.
+  // A rename rewrites the same value, so use the original write time that the rename recorded.
   const { version, createdAt } = newest
   const written = readChangeRecord(marks, { action: 'write', version, at: createdAt })?.origin?.at ?? createdAt
   return version > 1 && written > since ? 'replaced' : undefined

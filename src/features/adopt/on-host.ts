@@ -1,8 +1,9 @@
 /**
- * An Airflow that is installed on this machine and started from a shell. If the project has no airflow.cfg, no file gets
- * settings: `plenum run` supplies them at each start.
+ * Handles an Airflow that is installed on this machine and started from a shell. If the project has no airflow.cfg, no
+ * settings are written to files. Instead, `plenum run` supplies them at each start.
  *
- * Invariant: values leave their files only if `plenum run` can start that Airflow, and replaces no other backend in it.
+ * Invariant: values are removed from their files only if `plenum run` can start this Airflow without replacing another
+ * secrets backend.
  */
 import { existsSync } from 'node:fs'
 import { isAbsolute, join, posix, relative } from 'node:path'
@@ -25,7 +26,7 @@ import { folderOf } from './load-dags.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 
-/** The part of the survey that is needed here. */
+/** The subset of `Survey` that this module needs. */
 interface Surveyed {
   readonly installed: FoundAirflow | undefined
   readonly facts: Facts
@@ -36,7 +37,7 @@ interface Surveyed {
 const AGAIN = 'plenum adopt --allow-dirty'
 const DAGS_FOLDER = 'AIRFLOW__CORE__DAGS_FOLDER'
 
-/** A variable of the shell, else of the project's env files. */
+/** Returns a variable from the shell, falling back to the project's env files. */
 function variableOf(project: Project, name: string): string | undefined {
   return project.env.get(name) || inEnvFiles(project, name)
 }
@@ -45,7 +46,7 @@ function inEnvFiles(project: Project, name: string): string | undefined {
   return processesOf(project, NO_STORES)[0]?.environment.get(name)?.reveal() || undefined
 }
 
-/** The home that the project has for Airflow, relative to it. */
+/** Returns the project's own Airflow home, relative to the project's folder. */
 function ownHome(project: Project): string | undefined {
   const {
     kind,
@@ -57,7 +58,10 @@ function ownHome(project: Project): string | undefined {
   return ['.', 'airflow'].find((folder) => existsSync(project.at(join(folder, 'airflow.db'))))
 }
 
-/** Absolute. Undefined if an env file names a folder that does not exist here, such as `$(pwd)`. */
+/**
+ * Returns the absolute path of Airflow's home. Undefined if an env file specifies a folder that does not exist here,
+ * such as `$(pwd)`.
+ */
 export function airflowHomeOf(project: Project): string | undefined {
   const named = ownHome(project) ?? variableOf(project, 'AIRFLOW_HOME')
   if (named === undefined || project.env.get('AIRFLOW_HOME') === named)
@@ -100,7 +104,10 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
     )
 }
 
-/** The commands that start Airflow, in the project's folder. `through` is the `plenum run` command, if it needs one. */
+/**
+ * Returns the commands that start Airflow from the project's folder. `through` is the `plenum run` prefix, if one is
+ * needed.
+ */
 export function startOnHost(project: Project, survey: Surveyed, through?: string): string[] {
   const here = (path: string): string => {
     const inside = relative(project.folder, project.at(path))
@@ -109,7 +116,7 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
   }
   const exported = (name: string, path: string | undefined): string[] =>
     path === undefined ? [] : [`export ${name}=${here(path)}`]
-  // A new terminal lacks what only this shell has.
+  // Variables that are set only in this shell must be exported again in a new terminal.
   const ofShell = (name: string): string | undefined =>
     (inEnvFiles(project, name) === undefined && project.env.get(name)) || undefined
   const home = ownHome(project)
@@ -117,7 +124,7 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
   const cfg = files.find((file) => kind === 'cfg' && posix.dirname(file) !== home)
   const dags = folderOf(project, 'dags', survey.facts.dags.files)
   const needsDags = kind !== 'cfg' && existsSync(dags) && variableOf(project, DAGS_FOLDER) === undefined
-  // `airflow standalone` came with 2.2.
+  // `airflow standalone` was added in Airflow 2.2.
   const isOld = /^2\.[01](?!\d)/.test(survey.installed?.airflow ?? survey.early.hub.airflow.version)
   const airflow = `airflow ${isOld ? 'scheduler' : 'standalone'}`
   return [
@@ -129,7 +136,10 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
   ]
 }
 
-/** Neither Airflow nor `plenum run` reads an env file, and some values stay there. The first file wins. */
+/**
+ * Returns commands that load the env files. Some values remain in those files, and neither Airflow nor `plenum run`
+ * reads them. The first file takes precedence.
+ */
 function loadEnvFiles(project: Project): string[] {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()
   return files.flatMap((path) => {

@@ -1,4 +1,7 @@
-/** `plenum adopt --undo`: puts back every file that adopt changed in a folder, the newest run first. Vault keeps its values. */
+/**
+ * `plenum adopt --undo`: restores every file that adopt changed in a folder, newest run first. The values remain in
+ * Vault.
+ */
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
@@ -32,11 +35,14 @@ export interface UndoAdoptionOptions extends EnvironmentOptions, OperationOption
 export interface UndoneAdoption {
   readonly isApproved: boolean
   readonly files: readonly string[]
-  /** Places that were edited since. Their record stays, for another attempt. */
+  /** Locations that were edited after the adoption. Their undo record is kept so that the undo can be retried. */
   readonly left: readonly Unsettled[]
 }
 
-/** A record names its files by their whole path, so it is of no use to a copy of the project. */
+/**
+ * Returns the label for a folder's undo records. Records use absolute file paths, so they do not apply to a copy of the
+ * project.
+ */
 export function recordLabel(folder: string): string {
   return `adopt ${resolve(folder)}`
 }
@@ -131,7 +137,7 @@ async function undoRecord(
   return left
 }
 
-/** A Fernet key that adopt made is nowhere else, and Airflow may have encrypted rows with it since. */
+/** Saves a Fernet key that adopt generated. It has no other copy, and Airflow may have encrypted rows with it. */
 function keepNewKey(hunks: readonly Pick<Hunk, 'before' | 'after'>[], file: string, observer: Observer): void {
   const key = /AIRFLOW__CORE__FERNET_KEY *= *["']?([\w-]{43}=)/.exec(hunks.map(({ after }) => after).join(''))?.[1]
   if (key === undefined || hunks.some(({ before }) => before.includes(key))) return

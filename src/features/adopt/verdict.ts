@@ -1,7 +1,7 @@
 /**
- * Decides the last line of an adoption. A project is adopted if Airflow is connected to Vault, no lookup has changed, and
- * nothing is left that Plenum could have moved. What the user skipped, values that no file has, and defects that the
- * project had before are only listed. Pure.
+ * Decides the final result of an adoption. A project is adopted if Airflow is connected to Vault, no lookup has
+ * changed, and nothing remains that Plenum could have moved. Skipped steps, values that no file contains, and
+ * pre-existing defects are only listed as notes. Pure.
  */
 import { resolve } from 'node:path'
 import { withManagedSteps } from './model/managed.ts'
@@ -20,7 +20,7 @@ import { append } from '../../base/collections/groups.ts'
 
 export interface Verdict {
   readonly adopted: boolean
-  /** What keeps the project from being adopted. */
+  /** The remaining steps that block the adoption. */
   readonly left: readonly Step[]
   readonly notes: readonly Step[]
 }
@@ -38,7 +38,10 @@ export function verdictOf(planned: Planned, proof: AdoptionProof | undefined, op
   return { adopted: steps('left').length === 0, left: steps('left'), notes: steps('notes') }
 }
 
-/** Adds this run's choices to a command that repeats it, so that taking one step does not bring another back. */
+/**
+ * Returns a function that adds this run's options to suggested `plenum adopt` commands, so that resolving one step does
+ * not reintroduce another.
+ */
 function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
   const { skip = [], except = [], file = [], wired } = options
   const flagsOf = (command: string): string[] =>
@@ -119,7 +122,9 @@ function databaseFlags({ database: source }: Planned['survey']): string {
   return home === undefined ? '--dsn URL --fernet-key-file FILE' : `--airflow-home ${shellQuote(home)}`
 }
 
-/** An unread database matters if the code needs an id that no file has. */
+/**
+ * Reports on Airflow's database. An unread database blocks the adoption if the code needs an ID that no file defines.
+ */
 function* database(
   { survey, undefinedIds, opened, after, held, hub }: Planned,
   { skip = [] }: PlanOptions,
@@ -182,7 +187,8 @@ function* values(
       `Not imported, because a lookup's result would change: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
       [AGAIN, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
-  // Nothing tells whether this Airflow was started with `plenum run` so far, and so which value it has used.
+  // There is no way to know whether Airflow has been started with `plenum run` so far, and therefore which value it has
+  // been using.
   const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
   const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
   const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))
@@ -234,9 +240,9 @@ function* values(
     ]
 }
 
-/** Findings that say nothing about a connection or variable, or that another step covers. */
+/** Findings that are not about a connection or variable, or that another step covers. */
 const COVERED = new Set(['import-compose-variable', 'import-compose-file', 'import-setting-secret'])
-/** Airflow or docker compose refuses these too. */
+/** Errors that Airflow or docker compose would also reject, so they are reported as existing defects. */
 const DEFECTS = new Set(['import-bad-connection', 'import-bad-line', 'import-compose-shape', 'import-compose-extends'])
 
 function* sources({ opened, survey }: Planned, { skip = [] }: PlanOptions): Generator<Item> {
@@ -319,7 +325,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
     if (undefinedIds.some(matches)) yield ['notes', 'undefined', text, ...undefinedIds.filter(matches).map(add)]
 }
 
-/** What the adoption means for the tests, and for other deployments of the same code. */
+/** Reports how the adoption affects the project's tests and other deployments of the same code. */
 function* sideEffects({ survey, edits, after, moved, opened, project }: Planned): Generator<Item> {
   if (!after.every(({ readsHub }) => readsHub)) return
   const tests = survey.code.filter(isTest)
@@ -368,7 +374,7 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
 
 function* proofItems(proof: AdoptionProof | undefined, { hub: { environment }, survey }: Planned): Generator<Item> {
   if (proof === undefined) return
-  // Its last step is that command already.
+  // For a chart, the next steps already end with `plenum verify --kubectl`, so it is not suggested again.
   const isChart = survey.release !== undefined
   const { isVerified, lacksValuesOnly, untriedRoles, dags, lostDags } = proof
   if (untriedRoles !== undefined)

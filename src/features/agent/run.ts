@@ -1,8 +1,8 @@
 /**
- * Runs an agent from a role's credential folder until it is told to stop. It never reads plenum.yaml.
+ * Runs an agent from a role's credential folder until it is stopped. It never reads plenum.yaml.
  *
- * In `model/`, a request passes `requests.ts` (what is allowed), `cache.ts` (what is known, and when to ask) and
- * `upstream.ts` (Vault). `store.ts` encrypts what is known for the next start.
+ * In `model/`, a request passes through `requests.ts` (validation), `cache.ts` (caching and refresh) and `upstream.ts`
+ * (Vault). `store.ts` encrypts the cache for the next start.
  */
 import { existsSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
@@ -23,25 +23,31 @@ import { answer } from './model/requests.ts'
 import { openUpstream } from './model/upstream.ts'
 
 export interface AgentChoice extends HubOptions, AgentPlace {
-  /** The name of a credential folder of the hub. Default: `airflow`. */
+  /** The name of one of the hub's credential folders. Default: `airflow`. */
   readonly role?: string | undefined
-  /** A credential folder, in place of hub, environment and role. */
+  /** A credential folder to use instead of the hub, environment and role options. */
   readonly credentials?: string | undefined
-  /** The text of an `agent.json`, in place of the folder's. A sidecar's folder has only its token and certificates. */
+  /**
+   * The contents of `agent.json`, overriding the file in the folder. Needed for a sidecar, whose folder has only its
+   * token and certificates.
+   */
   readonly config?: string | undefined
-  /** The folder of the store. Default: the credential folder. */
+  /** The folder for the encrypted cache. Default: the credential folder. */
   readonly store?: string | undefined
 }
 
 export interface AgentRun extends OperationOptions {
   readonly onListening: (agent: { readonly address: string; readonly role: string }) => void
-  /** Called when Vault answers again. */
+  /** Called when Vault becomes available again. */
   readonly onBack: () => void
 }
 
 const TICK_MS = 250
 
-/** @throws {CommandError} if the folder is no agent's, or the agent has no address */
+/**
+ * Resolves the agent's folder, configuration and port.
+ * @throws {CommandError} if there is no valid agent.json, or no port or socket.
+ */
 export function findAgent(choice: AgentChoice): { folder: string; file: AgentFile; port: number | undefined } {
   const folder = choice.credentials || folderInHub(choice)
   const file = choice.config === undefined ? readAgentFile(folder) : parseAgentFile(choice.config)
@@ -115,7 +121,7 @@ function listener(serving: Parameters<typeof answer>[1], observer: Observer): Re
           })
           .end(text),
       (error: unknown) => {
-        // The message of an unforeseen error might quote a value.
+        // Log only the error's name, because the message of an unexpected error might contain a secret.
         warn(observer, `a request failed with ${(error as Error).name}`, undefined, 'internal')
         response.writeHead(500).end('{"errors":["internal error"]}')
       },

@@ -1,8 +1,9 @@
 /**
- * The agent's store as a file. Its key comes from a file in the user's configuration folder and the machine's id.
+ * Saves the agent's cache to a file. The encryption key is derived from a file in the user's configuration folder and
+ * the machine ID.
  *
- * A disk that fails never stops the agent. A store that cannot be replaced is removed, because it may hold what has been
- * revoked since.
+ * Disk errors never stop the agent. If the cache file cannot be updated, it is deleted, because it may contain values
+ * that have since been revoked.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { accessSync, constants, existsSync, readFileSync, rmSync } from 'node:fs'
@@ -31,7 +32,10 @@ export class StoreFile {
   readonly #observer: Observer
   #isFailing = false
 
-  /** Each address has its own store and key. Only one process can listen there, so they need no lock. */
+  /**
+   * Each listen address has its own cache file and key. No lock is needed, because only one process can listen on an
+   * address.
+   */
   constructor(
     folder: string,
     address: string,
@@ -50,7 +54,7 @@ export class StoreFile {
     if (!existsSync(this.#path)) return []
     let opened: Kept[] | string
     try {
-      // In a folder that cannot be changed, the last run could not take a revoked value out.
+      // Reject a cache in a read-only folder, because the previous run could not have removed revoked values from it.
       accessSync(dirname(this.#path), constants.W_OK)
       opened = openStore(readFileSync(this.#path), this.#key(), moment())
     } catch (error) {

@@ -1,4 +1,6 @@
-/** A review as files for an auditor. Names and paths come from whoever sent a request, so each stays plain text. */
+/**
+ * Renders an access review as files for an auditor. Names and paths come from untrusted requests, so they are escaped.
+ */
 import { visible } from '../../../base/sensitive/index.ts'
 import type { ReviewPeriod } from './coverage.ts'
 import type { Surveyed } from './review.ts'
@@ -9,7 +11,7 @@ export interface AccessReview extends ReviewPeriod, Surveyed {
   readonly hub: string
   readonly environment: string
   readonly logs: readonly string[]
-  /** Paths in Vault that could not be read or judged. */
+  /** Vault paths that could not be read or evaluated. */
   readonly unseen: readonly string[]
   readonly grants: readonly ReviewedGrant[]
 }
@@ -29,7 +31,7 @@ export function grantRows(grants: readonly ReviewedGrant[]): Rows {
   ]
 }
 
-/** From the name of each file to its text. */
+/** Returns the contents of the report files, keyed by file name. */
 export function reportFiles(review: AccessReview): Record<string, string> {
   const { grants, gaps, unseen, maxSilence, readsLeftOut } = review
   const reads = [
@@ -76,7 +78,7 @@ function table([head = [], ...rows]: Rows): string {
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.map(plain).join(' | ')} |`).join('\n')
 }
 
-/** The apostrophe keeps a spreadsheet from running a cell as a formula. */
+/** Formats rows as CSV. A leading apostrophe stops spreadsheets from evaluating a cell as a formula. */
 function csv(rows: Rows): string {
   const cell = (text: string) =>
     `"${visible(text)

@@ -1,4 +1,6 @@
-/** One pass over the logs: which grants were used, who read what, and every reason to doubt that the logs are whole. */
+/**
+ * Scans the audit logs once to find which grants were used, who read what, and any sign that the logs are incomplete.
+ */
 import {
   type AuditLog,
   type AuditRecord,
@@ -26,10 +28,10 @@ export interface EntryReads {
 interface Survey extends ReviewPeriod {
   readonly logs: readonly AuditLog[]
   readonly writers: LogWriters
-  /** Reads below this path of this namespace are counted. */
+  /** Only reads under this path, in `namespace`, are counted. */
   readonly below: string
   readonly namespace: string | undefined
-  /** The accessors of the Vault's mounts, which tell its logs from those of another environment. */
+  /** The accessors of this Vault's mounts, used to distinguish its logs from another environment's. */
   readonly accessors: ReadonlySet<string>
   readonly signal: AbortSignal
   readonly progress: (bytes: number) => void
@@ -40,7 +42,7 @@ export interface Surveyed {
   /** Why the logs do not cover the period. Empty if they do. */
   readonly gaps: readonly string[]
   readonly reads: readonly EntryReads[]
-  /** Reads that found no room in `reads`. They count for the verdicts all the same. */
+  /** The number of reads omitted from `reads` because of its size limit. They still count as uses of a grant. */
   readonly readsLeftOut: number
 }
 
@@ -70,7 +72,7 @@ export async function surveyLogs(granted: Granted, survey: Survey): Promise<Surv
   }
 
   for (const found of logs) {
-    // It may have been rotated while the logs before it were read.
+    // Locate the log again, because it may have been rotated while the earlier logs were being read.
     const [log = found] = findLogs(found.name)
     const coverage = isActiveOnly ? union : new Coverage()
     const faults = new Set<string>()

@@ -1,4 +1,4 @@
-/** `plenum admin`: prints the script or the Terraform module, and says what it contains. */
+/** `plenum admin`: prints the shell script or Terraform module, followed by a summary. */
 import { abridged, plural } from '../../../base/text/plural.ts'
 import type { OptionalPart } from '../../../core/admin/state.ts'
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'

@@ -1,4 +1,4 @@
-/** `plenum adopt`, and its undoing. */
+/** `plenum adopt` and `plenum adopt --undo`. */
 import { someOf } from '../model/step.ts'
 import { adopt, type Adoption, type Proposal } from '../adopt.ts'
 import { undoAdoption } from '../undo.ts'

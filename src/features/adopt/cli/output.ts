@@ -1,4 +1,4 @@
-/** The short forms of an adoption: what it will change, and the list with which it ends. */
+/** Prints the summaries of `plenum adopt`: the planned changes, and the final list of notes and remaining steps. */
 import { someOf, type Step } from '../model/step.ts'
 import type { Adoption, Proposal } from '../adopt.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -7,7 +7,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import { append } from '../../../base/collections/groups.ts'
 
-/** How many files, remarks, or commands of one step are shown without `--all`. */
+/** The maximum number of files, remarks, or commands per step to show without `--all`. */
 const MAX_LINES = 12
 
 const COPIES = ' (copied from ordinary environment variables; programs still read them from the files)'

@@ -1,4 +1,4 @@
-/** The safe edits for findings of doctor outside of DAG code, one for each code. They need no Vault. Pure. */
+/** Safe fixes for `plenum doctor` findings outside DAG code, one per finding code. They do not need Vault. Pure. */
 import { BACKEND } from '../../../airflow/settings.ts'
 import { shippedProvider } from '../../../airflow/shipped-provider.ts'
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
@@ -13,27 +13,27 @@ import { formatOf, setSetting, settingsIn } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
 
 export interface FixOptions {
-  /** The version of Airflow, if the project tells it. */
+  /** The Airflow version, if the project specifies it. */
   readonly airflow: string | undefined
   /** The compose file that starts Airflow. */
   readonly compose: string | undefined
   /** Airflow's services. */
   readonly services: readonly string[]
-  /** Whether each of them reads this airflow.cfg, and gets `.env` as an env file. */
+  /** Whether every Airflow service reads this airflow.cfg and uses `.env` as an env file. */
   readonly movesToDotenv: (cfg: string) => boolean
-  /** Whether something reaches published ports through the host, as `host.docker.internal`. */
+  /** Whether anything connects to published ports through the host, for example via `host.docker.internal`. */
   readonly usesHostPorts: boolean
-  /** The files that may hold its settings. */
+  /** The files that may contain Airflow's settings. */
   readonly settings: readonly string[]
   readonly requirements: string | undefined
   readonly isDotenvTracked: boolean
-  /** A service that is not Airflow, and gets all of `.env`. */
+  /** The name of a non-Airflow service that loads the whole `.env` file, if any. */
   readonly otherDotenvReader: string | undefined
-  /** For a project that has none. */
+  /** The Fernet key to use if the project has none. */
   readonly newFernetKey: string
-  /** What compose says where `.env` lacks a key. */
+  /** The error message that compose prints if a key is missing from `.env`. */
   readonly whenUnset: string
-  /** Makes an edit. @throws {NotEditable} if that changes what a lookup of Airflow gives. */
+  /** Applies an edit. @throws {NotEditable} if the edit changes the result of an Airflow lookup. */
   readonly guarded: (edit: () => void) => void
 }
 
@@ -44,7 +44,9 @@ type Fixer = (
   all: readonly DoctorFinding[],
 ) => void
 
-/** Those that go by the number of a line come first, because they move no line. */
+/**
+ * The fixers, in the order they run. Fixers that rely on line numbers come first, since they do not shift any lines.
+ */
 const FIXERS: readonly (readonly [FindingCode, Fixer])[] = [
   ['database-open-with-default-password', closePort],
   ['vault-open-without-tls', closePort],
@@ -95,7 +97,9 @@ function closePort(draft: Draft, { file, line }: FixableFinding, { usesHostPorts
   })
 }
 
-/** The old key is kept, because rows that it encrypted would be lost with it. */
+/**
+ * Moves an encryption key to `.env`. The key is not replaced, because rows encrypted with it would become unreadable.
+ */
 function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions): void {
   const value = onlyValue(draft, file, id)
   const [, variable = id, key = value] = /^\$\{(\w+):?-(.*)\}$/.exec(value) ?? []
@@ -116,7 +120,7 @@ function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions
 const FERNET = 'AIRFLOW__CORE__FERNET_KEY'
 
 function makeKey(draft: Draft, { file }: FixableFinding, options: FixOptions, all: readonly DoctorFinding[]): void {
-  // `${X:-}` may get a key from the shell, which a new one must not stand in for.
+  // A value such as `${X:-}` may get a key from the shell, which a new key must not replace.
   if ((file !== draft.dotenv && file !== options.compose) || onlyValue(draft, file, FERNET) !== '') return
   requireOneKey(draft, FERNET, [draft.variable(FERNET)], options)
   for (const { code, severity, at, where } of all) {
@@ -134,7 +138,10 @@ function makeKey(draft: Draft, { file }: FixableFinding, options: FixOptions, al
   })
 }
 
-/** A key in `.env` comes before those of other files, and so would replace the one that Airflow uses. */
+/**
+ * Requires that no file sets a different key. A key in `.env` takes precedence over other files, so it would replace
+ * the key that Airflow uses.
+ */
 function requireOneKey(draft: Draft, name: string, own: readonly string[], { settings, whenUnset }: FixOptions): void {
   const same = ['', `\${${name}:?}`, `\${${name}:?${whenUnset}}`, ...own]
   const isOther = ([one, value]: readonly [string, string]): boolean => one.startsWith(name) && !same.includes(value)
@@ -199,9 +206,10 @@ function maskVariable(draft: Draft, { id }: FixableFinding, { compose, services,
 
 const PYTHON_WORDS: Readonly<Record<string, string>> = { None: 'null', True: 'true', False: 'false' }
 
-/** A literal of Python, or JSON with a last comma or over several lines, becomes JSON on one line. */
+/** Rewrites a Python literal, multi-line JSON, or JSON with a trailing comma as single-line JSON. */
 function writeAsJson(draft: Draft, { file, id }: FixableFinding): void {
-  // The reader of env files has filled in their variables, which must not be written back.
+  // Skip env files that use `${…}`, because the parser has expanded those variables and their values must not be
+  // written back.
   if (formatOf(file) === 'env' && draft.read(file).includes('${')) return
   const json = onlyValue(draft, file, id).replaceAll(
     /"(?:\\.|[^"\\])*"|'([^'\\]*)'|\w+|,(?=\s*\})|\s*\n\s*/g,
@@ -215,7 +223,7 @@ function unquoteVersion(draft: Draft, { file }: FixableFinding): void {
   draft.write(file, draft.read(file).replaceAll(/("kv_engine_version": *)"([12])"/g, '$1$2'))
 }
 
-/** Empty if the file does not set it. @throws {NotEditable} */
+/** Returns the setting's single value, or an empty string if the file does not set it. @throws {NotEditable} */
 export function onlyValue(draft: Draft, file: string, name: string): string {
   const [value = '', ...others] = new Set(settingsIn(draft, file).flatMap(([one, text]) => (one === name ? text : [])))
   if (others.length > 0) throw new NotEditable(`the services in this file have different values for ${name}`)

@@ -1,4 +1,4 @@
-/** `plenum agent`: serves until a signal comes. */
+/** `plenum agent`: serves requests until it receives a stop signal. */
 import { type AgentChoice, runAgent } from '../run.ts'
 import { prepareAgentService } from '../unit.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'

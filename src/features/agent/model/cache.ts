@@ -1,11 +1,12 @@
 /**
- * Keeps Vault's last answer for each path and version, and decides when to ask again. It has no timer, file or socket.
+ * Caches Vault's last response for each path and version, and decides when to refresh it. Uses no timers, files or
+ * sockets.
  *
  * Invariants:
- * - Each kept answer is asked for again after `refreshMs`, also if no client wants it. So a revocation is known before an
- *   outage that begins later than that.
- * - An answer that was replaced has left the store before a client sees its successor.
- * - While Vault is away, clients cause no request to it. Only `tick` sends one probe a step.
+ * - Each cached response is refreshed after `refreshMs`, even if no client requests it. A revocation is therefore
+ *   noticed unless an outage starts within that interval.
+ * - An outdated response is removed from the store before any client sees its replacement.
+ * - While Vault is unavailable, client reads send no requests to it. Only `tick` does, with one probe per backoff step.
  */
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -13,24 +14,30 @@ import type { Sensitive } from '../../../base/sensitive/index.ts'
 export interface VaultResponse {
   readonly status: number
   readonly text: Sensitive<string>
-  /** Changes when the content does. The text has a new request id each time. */
+  /**
+   * A hash that changes only when the content does. `text` cannot be compared, because it has a new request ID each
+   * time.
+   */
   readonly digest: string
 }
 
-/** `shut-out`: Vault refuses the login. */
+/** A failed request to Vault. `away` means that Vault is unavailable, and `shut-out` that it rejects the login. */
 export interface UpstreamFailure {
   readonly trouble: 'away' | 'shut-out'
   readonly why: string
 }
 
 export interface Upstream {
-  /** `isIdleMiss`: Vault had nothing there, and no client has asked since. */
+  /**
+   * Reads a key from Vault. `isIdleMiss` is true if the last response was a 404 and no client has requested the key
+   * since.
+   */
   read(key: string, isIdleMiss?: boolean): Promise<VaultResponse | UpstreamFailure>
   probe(): Promise<UpstreamFailure | undefined>
 }
 
 export interface Kept extends VaultResponse {
-  /** The encoded path below `/v1/`, with `?version=` if one was asked for. */
+  /** The encoded path under `/v1/`, including `?version=` if a version was requested. */
   readonly key: string
   readonly confirmedAt: number
   readonly wantedAt: number
@@ -47,7 +54,7 @@ export interface KeeperOptions {
   readonly refreshMs: number
   readonly outageMs: number
   readonly kept: readonly Kept[]
-  /** Milliseconds on a clock that nobody sets. */
+  /** Returns the time in milliseconds from a monotonic clock. */
   readonly now: () => number
   readonly random: () => number
   readonly save: (kept: readonly Kept[]) => void
@@ -60,7 +67,7 @@ export type CacheResult =
 
 type Held = Omit<Kept, 'wantedAt'> & { wantedAt: number; triedAt: number }
 
-/** Long enough for a monthly DAG. */
+/** How long a response stays cached without being requested. Long enough for a monthly DAG. */
 const UNWANTED_MS = 35 * 86_400_000
 const MAX_KEPT = 10_000
 const MAX_STEP_MS = 30_000
@@ -70,7 +77,7 @@ export class Keeper {
   readonly #options: KeeperOptions
   readonly #held: Map<string, Held>
   readonly #inFlight = new Map<string, Promise<VaultResponse | undefined>>()
-  /** What the log has said of each key in this outage. */
+  /** The events already logged for each key during the current outage. */
   readonly #reported = new Set<string>()
   #trouble: UpstreamFailure['trouble'] | undefined
   #steps = 0
@@ -108,7 +115,7 @@ export class Keeper {
     return { said: held, ageMs, isStale }
   }
 
-  /** Finds out whether Vault is there and admits the role. */
+  /** Checks whether Vault is available and accepts the role's login. */
   async probe(): Promise<void> {
     const trouble = await this.#options.upstream.probe()
     if (trouble !== undefined) return this.#backOff(trouble)
@@ -117,7 +124,7 @@ export class Keeper {
     this.#reported.clear()
   }
 
-  /** Does what is due. Call it several times a second, one call after the other. */
+  /** Runs any probe, refresh or save that is due. Call it several times a second, never concurrently. */
   async tick(): Promise<void> {
     const { now, refreshMs } = this.#options
     if (this.#trouble !== undefined && now() >= this.#probeAt) await this.probe()
@@ -125,10 +132,11 @@ export class Keeper {
     const due: Held[] = []
     for (const held of this.#held.values()) {
       if (time - held.wantedAt > UNWANTED_MS) this.#forget(held.key)
-      // A refusal gives nothing away, and repeating it would fill the audit log with denials.
+      // Do not refresh a 403. A cached denial exposes nothing, and repeating the request would fill the audit log.
       else if (held.status !== 403 && time - held.triedAt >= refreshMs) due.push(held)
     }
-    // The longest wait comes first, so that a path that always fails cannot hide the revocation of another.
+    // Refresh the least recently tried key first, so that a path that always fails cannot hide the revocation of
+    // another.
     due.sort((a, b) => a.triedAt - b.triedAt)
     await mapBounded(due, AT_ONCE, async ({ key }) => this.#trouble ?? this.#refresh(key))
     if (now() >= this.#saveAt) this.save()
@@ -164,7 +172,10 @@ export class Keeper {
     return said
   }
 
-  /** A flood of names that do not exist never pushes a value out. */
+  /**
+   * Frees a slot if the cache is full. Evicts only error responses, so a flood of nonexistent names never displaces a
+   * value.
+   */
   #makeRoom(): boolean {
     if (this.#held.size < MAX_KEPT) return true
     const spare = [...this.#held.values()].findLast(({ status }) => status !== 200)
@@ -179,7 +190,7 @@ export class Keeper {
 
   #backOff({ trouble, why }: UpstreamFailure): void {
     const { now, random, tell } = this.#options
-    // The random part keeps the agents of many workers from coming back at the same moment.
+    // Add jitter so that the agents on many workers do not all retry at the same moment.
     this.#probeAt = now() + Math.min(MAX_STEP_MS, 1000 * 2 ** this.#steps) * (1 + random() / 10)
     this.#steps += 1
     if (this.#trouble === trouble || this.#trouble === 'shut-out') return
