@@ -31,7 +31,7 @@ export function envText(variables: readonly Variable[], format: EnvFormat): Sens
   if (unfit !== undefined)
     throw new CommandError(
       'variable-unfit',
-      `${label(unfit)} is over 64 KiB, or has a zero byte or another character that ${format} refuses`,
+      `${label(unfit)} is larger than 64 KiB, or contains a NUL byte or another character that ${format} does not support`,
       { hint: 'use `plenum exec`, or choose other secrets with --secret' },
     )
   return sensitive(

@@ -22,12 +22,12 @@ export async function readVariables(choice: ServiceChoice, observer: Observer): 
 
 /** Replaces only an empty file or one of its own: a person's `.env` may hold the only copy of a value. */
 export function writeEnvFile(path: string, text: Sensitive<string>): void {
-  const there = lstatSync(path, { throwIfNoEntry: false })
+  const existing = lstatSync(path, { throwIfNoEntry: false })
   const isFree =
-    there === undefined || (there.isFile() && (there.size === 0 || readBytes(path).indexOf(ENV_HEAD) === 0))
+    existing === undefined || (existing.isFile() && (existing.size === 0 || readBytes(path).indexOf(ENV_HEAD) === 0))
   if (!isFree)
-    throw new CommandError('file-unwritable', `${path} exists, and plenum env did not write it`, {
-      hint: 'choose another name, or move it away',
+    throw new CommandError('file-unwritable', `${path} already exists and was not written by plenum env`, {
+      hint: 'choose another file name, or move the existing file',
     })
   writePrivateFile(path, text.reveal())
 }

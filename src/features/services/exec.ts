@@ -45,19 +45,19 @@ export async function execService(
     secrets: options.secret,
     refreshMs: restart ? interval : 0,
     onError({ message }) {
-      if (!warned.has(message)) warn(observer, message, 'the program is left as it is')
+      if (!warned.has(message)) warn(observer, message, 'the program keeps running with its current values')
       warned.add(message)
     },
     onRecovery() {
       warned.clear()
-      warn(observer, 'the secrets are usable again')
+      warn(observer, 'the secrets are available again')
     },
     onChange(changed) {
       if (isEnding) return
       const waiting = next
       next = handOver(secrets.fields(), inherited, options)
       if (waiting !== undefined) return waiting.removeFiles()
-      warn(observer, `${visible(changed.join(', '))} changed, so the program is restarted`)
+      warn(observer, `${visible(changed.join(', '))} changed, restarting the program`)
       void running?.stop()
     },
   })
@@ -79,7 +79,8 @@ export async function execService(
     }
   }
   try {
-    if (secrets.fields().length === 0) warn(observer, 'the project has no secrets', 'declare them under `secrets:`')
+    if (secrets.fields().length === 0)
+      warn(observer, 'the project has no secrets', 'declare them under `secrets:` in plenum.yaml')
     next = handOver(secrets.fields(), inherited, options)
     for (;;) {
       const end = await run(next)

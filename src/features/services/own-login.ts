@@ -23,7 +23,7 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
   const missing = `project ${project} has no credentials on this machine`
   if (usesAppRole(hub, endpoint))
     throw new CommandError('credentials-missing', missing, {
-      hint: `run \`plenum login\` to use your own login; the hub's operator issues them with \`plenum up\``,
+      hint: `run \`plenum login\` to use your own login, or ask the hub's operator to issue project credentials with \`plenum up\``,
     })
   const client = connect(hub, { as: 'operator', endpoint })
   warn(observer, `${missing}, so your own login is used (from ${SOURCES[source]})`, undefined, 'own-login')

@@ -39,13 +39,21 @@ export function variablesOf(
     const name = isFile ? `${plain}_FILE` : plain
     const other = variables.get(name)
     if (other !== undefined)
-      throw new CommandError('variable-collision', `${label(other)} and ${label(one)} would both be ${name}`, {
-        hint: 'rename one, or choose secrets with --secret',
-      })
+      throw new CommandError(
+        'variable-collision',
+        `${label(other)} and ${label(one)} both map to the variable ${name}`,
+        {
+          hint: 'rename one of them, or select only one of the secrets with --secret',
+        },
+      )
     if (RESERVED.some((pattern) => pattern.test(name)))
-      throw new CommandError('variable-reserved', `${label(one)} would be ${name}, which changes how programs run`, {
-        hint: 'rename it, or add --prefix APP_',
-      })
+      throw new CommandError(
+        'variable-reserved',
+        `${label(one)} maps to the variable ${name}, which is reserved because it affects how programs run`,
+        {
+          hint: 'rename the secret or field, or pass a prefix such as --prefix APP_',
+        },
+      )
     variables.set(name, { ...one, name, isFile })
   }
   return [...variables.values()]

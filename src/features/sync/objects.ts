@@ -85,10 +85,10 @@ export class SyncedObjects {
     const rivals = (this.#stored.get(address) ?? []).flatMap((one) =>
       one.project === project || declared?.copies?.includes(one.path) === true ? [] : one.path,
     )
-    return { isDeclared: declared !== undefined, rules: this.#judge(address, project), rivals }
+    return { isDeclared: declared !== undefined, rules: this.#compareWithRules(address, project), rivals }
   }
 
-  #judge(address: string, project: string | undefined): Ownership['rules'] {
+  #compareWithRules(address: string, project: string | undefined): Ownership['rules'] {
     const assignment = this.#assignments.get(address)
     if (assignment === undefined || project === undefined) return 'silent'
     const isSame = projectNamed(this.#hub, assignment.project) === project

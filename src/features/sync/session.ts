@@ -115,7 +115,7 @@ export class Session {
 
   async #opened(): Promise<Passes> {
     const database = await this.#openDatabase()
-    this.#passes ??= await this.#makePasses(database)
+    this.#passes ??= await this.#createPasses(database)
     return this.#passes
   }
 
@@ -128,7 +128,7 @@ export class Session {
     return database
   }
 
-  async #makePasses(database: AirflowDatabase): Promise<Passes> {
+  async #createPasses(database: AirflowDatabase): Promise<Passes> {
     const { client, options, onOutcome, signal } = this.#options
     const { mount } = this.#hub.vault
     const isDryRun = options.dryRun === true
@@ -156,7 +156,7 @@ export class Session {
     const { client, options } = this.#options
     return {
       database: database.target.label,
-      ...(options.bothWays === true ? { carryBack: this.#carryingBack(key) } : {}),
+      ...(options.bothWays === true ? { carryBack: this.#createWriteBack(key) } : {}),
       readTablesDigest: (signal) => readTablesDigest(database, key, signal),
       readRowDigests: (signal) => readRowDigests(database, key, signal),
       readContent: (signal) =>
@@ -193,11 +193,11 @@ export class Session {
     return addresses
   }
 
-  #carryingBack(key: FingerprintKey): NonNullable<SyncSides['carryBack']> {
+  #createWriteBack(key: FingerprintKey): NonNullable<SyncSides['carryBack']> {
     const { client, options, source, signal } = this.#options
     const { fernetKeys } = source
     const fernet = fernetKeys === undefined || fernetKeys.reveal().trim() === '' ? undefined : new Fernet(fernetKeys)
-    const carrying: WriteBackContext = {
+    const context: WriteBackContext = {
       vault: vaultOf(client, this.#hub.vault.mount, Date.now, signal),
       key,
       reader: this.#reader,
@@ -214,15 +214,15 @@ export class Session {
       },
       isDryRun: options.dryRun === true,
     }
-    return (subject, version, content) => writeBack(subject, version, content, carrying)
+    return (subject, version, content) => writeBack(subject, version, content, context)
   }
 
   /** Gives new objects their teams' folders, and warns of those that no team gets. */
   #assigned(selection: Selection, rules: ProjectRules): Selection {
     if (this.#hub.teams === undefined) return selection
     const where = this.#options.source.target.label
-    const text = 'it belongs to no project of plenum.yaml, so no team reads it from Vault'
-    const hint = 'declare it in a project with  external: true , and run `plenum apply`'
+    const text = 'this entry does not belong to any project in plenum.yaml, so no team can read it from Vault'
+    const hint = 'declare it in a project with `external: true`, then run `plenum apply`'
     const assign = projectAssigner(rules)
     const lost = selection.entries.filter(({ kind, id }) => !this.#objects.assign(`${kind}:${id}`, assign(id, kind)))
     const findings = lost.map(

@@ -142,7 +142,7 @@ function openSession(hub: OpenHub, { options, onOutcome, observer, signal }: Syn
     onOutcome,
     observer,
     onHubProblem: (error) =>
-      warn(observer, `plenum.yaml cannot be used, so its last good version still applies: ${error.message}`),
+      warn(observer, `cannot load plenum.yaml, continuing with the last valid version: ${error.message}`),
     signal,
   })
 }

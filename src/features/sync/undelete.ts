@@ -59,7 +59,8 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       for (const { path } of restored) addWritten(client, path)
       const kv = authoredMount(hub, client)
       const left = await mapBounded(restored, client.pace, (one) => syncCopies(kv, hub.hub.name, one))
-      for (const path of left.flat()) warn(observer, `somebody else has written ${path}`, '`plenum plan` shows it')
+      for (const path of left.flat())
+        warn(observer, `${path} was changed outside Plenum`, 'run `plenum plan` for details')
       return { ...found, isDone: true }
     },
   })
@@ -71,8 +72,11 @@ function choose(passes: readonly DeletedTogether[], { pass, since }: UndeleteOpt
   const found = pass === 'last' ? lastBulkDeletion(passes) : passes.find((one) => passName(one) === pass)
   if (found !== undefined) return [found]
   if (pass === 'last') return []
-  throw new CommandError('sync-pass-unknown', `sync deleted nothing at ${pass} that could be restored`, {
-    hint: passes.length === 0 ? 'there is nothing that sync deleted' : `there are: ${passes.map(passName).join(', ')}`,
+  throw new CommandError('sync-pass-unknown', `no restorable deletions by sync found at ${pass}`, {
+    hint:
+      passes.length === 0
+        ? 'sync has not deleted anything that can be restored'
+        : `available passes: ${passes.map(passName).join(', ')}`,
   })
 }
 

@@ -18,8 +18,8 @@ export async function describeSyncService(options: SyncOptions, argv: readonly s
   for (const [flag, variable] of Object.entries(DSN_VARIABLES))
     if (argv.some((word, at) => (word.startsWith(`${flag}=`) || argv[at - 1] === flag) && hasSecret(word)))
       throw wrongCall(
-        `the URL of ${flag} has a password, and every user can read a unit`,
-        `set ${variable} instead, here and in the service's file of variables`,
+        `the ${flag} URL contains a password, and systemd unit files are readable by all users`,
+        `set ${variable} instead, both in this shell and in the service's environment file`,
       )
   const { target } = await databaseOf(options)
   const [read, write] = [readDsn(target.dsn), readDsn(options.writeDsn ? sensitive(options.writeDsn) : target.dsn)]

@@ -71,9 +71,9 @@ export async function callHooks(session: Session, order: HookOrder): Promise<Map
   )
   if (ids.every((id) => answers.has(id))) return answers
   const raised = records.find(({ kind }) => kind === 'broken')?.['reason']
-  const reason = typeof raised === 'string' ? `Airflow raised ${raised}` : `it ${failure ?? 'gave no answer'}`
+  const reason = typeof raised === 'string' ? `Airflow raised ${raised}` : `it ${failure ?? 'returned no result'}`
   throw new CommandError('python-backend-broken', `${python} could not run Airflow's hooks: ${reason}`, {
-    hint: 'name another interpreter with --airflow, or use the built-in tests with --no-airflow',
+    hint: 'pass another interpreter with --airflow, or use the built-in tests with --no-airflow',
   })
 }
 
@@ -93,26 +93,33 @@ export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: 
     case 'no-provider':
       return `no installed provider has a usable hook for ${visible(subject.type)}`
     case 'no-method':
-      return `${answer.hook} has no test_connection`
+      return `${answer.hook} has no test_connection method`
     case 'skipped':
-      return `${answer.hook}.test_connection is not used, because it ${SKIPPED_TESTERS[answer.hook]}`
+      return `skipped ${answer.hook}.test_connection because it ${SKIPPED_TESTERS[answer.hook]}`
     case 'other-connection':
-      return `the test of ${answer.hook} depends on another connection`
+      return `${answer.hook}.test_connection depends on another connection`
     case 'not-found':
-      return by(failed('lookup', "Airflow's VaultBackend does not get it", '`plenum why` shows the lookup'), null)
+      return by(
+        failed(
+          'lookup',
+          "Airflow's VaultBackend could not retrieve the connection",
+          'run `plenum why` to trace the lookup',
+        ),
+        null,
+      )
     case 'passed':
       return by(judgePassed(subject, answer), answer.hook)
     case 'timeout':
       return by(await orNetwork(addressOf(subject) === 'no-host' ? HOOK_TIMEOUT : FAILURES.silent), answer.hook)
     case 'failed': {
       const known = classifyMessage(answer.message)
-      if (known === 'no-driver') return `the driver of ${answer.hook} is not installed`
+      if (known === 'no-driver') return `the driver for ${answer.hook} is not installed`
       return by(known ?? (await orNetwork(unknownFailure(subject))), answer.hook)
     }
   }
 }
 
-const HOOK_TIMEOUT = failed('hook', 'timed out', '--timeout waits longer')
+const HOOK_TIMEOUT = failed('hook', 'timed out', 'increase --timeout to wait longer')
 
 function unknownFailure({ id, type }: Subject): Verdict {
   return failed(
@@ -120,7 +127,7 @@ function unknownFailure({ id, type }: Subject): Verdict {
     "the hook's test failed; its message is hidden because it may contain a secret",
     // `airflow connections test` would send a POST request.
     type === 'http'
-      ? 'to see it, call HttpHook("GET", ID).run() in `plenum run -- python`'
-      : `to see it, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,
+      ? 'to see the message, call HttpHook("GET", ID).run() in `plenum run -- python`'
+      : `to see the message, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,
   )
 }

@@ -79,7 +79,7 @@ async function send(url: URL, { headers, tls, idleMs, timeoutMs, signal }: Sendi
   let timer: NodeJS.Timeout | undefined
   const result = await new Promise<Response | Verdict>((resolve) => {
     timer = setTimeout(() => resolve(failed(step, 'timed out', FAILURES.tcpTimeout.hint)), timeoutMs)
-    request.once('timeout', () => resolve(failed(step, 'no response within extra.timeout', 'raise extra.timeout')))
+    request.once('timeout', () => resolve(failed(step, 'no response within extra.timeout', 'increase extra.timeout')))
     request.once('response', ({ statusCode = 0, headers: { location } }) => resolve({ code: statusCode, location }))
     request.on('error', (error) =>
       resolve(

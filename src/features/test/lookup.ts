@@ -39,7 +39,7 @@ export async function lookUp(session: Session, { ids, project, path }: Selection
     if (entry !== undefined) return [await read(session, entry)]
     throw new CommandError(
       'entry-unknown',
-      `${session.environment} has no connection at ${visible(path)} that you may see`,
+      `no connection found at ${visible(path)} in ${session.environment}, or you do not have access to it`,
     )
   }
   const { pace } = session.client
@@ -54,7 +54,7 @@ export async function lookUp(session: Session, { ids, project, path }: Selection
     owner !== project &&
     !(ids !== undefined && declared !== undefined && isSharedWith(declared, project))
   const outside = ids === undefined ? undefined : entries.find(isOutside)
-  if (outside !== undefined) throw wrongCall(`${titleOf(outside)} is not in project ${project}`, 'leave out --project')
+  if (outside !== undefined) throw wrongCall(`${titleOf(outside)} is not in project ${project}`, 'remove --project')
   return mapBounded(
     entries.filter((entry) => !isOutside(entry)),
     pace,
@@ -81,7 +81,10 @@ async function connectionNamed(session: Session, name: string, project: string |
   const entry =
     (await entryNamed(session, `connection:${name}`, 'or-copy')) ?? (await findEntry(session, name, 'or-copy'))
   if (entry.kind === 'connection') return entry
-  throw wrongCall(`${titleOf(entry)} is not a connection`, '`plenum verify` checks the lookup of every entry')
+  throw wrongCall(
+    `${titleOf(entry)} is not a connection`,
+    'run `plenum verify` to check the lookup of any kind of entry',
+  )
 }
 
 async function read(session: Session, entry: Entry): Promise<Lookup> {
@@ -90,23 +93,26 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
   const secret = await unlessDenied(() => readSecret(client, mount, entry.path, { signal }))
   if (secret === 'hidden') {
     const hint = describeFailure(await denied(session, entry, 'read')).problems[0]?.hint
-    return { entry, verdict: untested('your login may not read its values', hint) }
+    return { entry, verdict: untested("you do not have permission to read this connection's values", hint) }
   }
   if (secret.kind !== 'found') {
     const { message, hint } = missing(session, entry)
     const isNew = entry.stored === undefined && entry.declared?.external === false
     return failure(isNew ? 'declared in plenum.yaml, but not applied to Vault yet' : message, hint)
   }
-  const why = `\`plenum why ${nameOf(session, entry)}\` shows the lookup`
+  const why = `run \`plenum why ${nameOf(session, entry)}\` to trace the lookup`
   const project = projectReading(hub, entry)
   const reader = project === undefined ? centralReader(hub) : readerOfProject(hub, project)
   if (!foldersAsked(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))
-    return failure('it is stored at a path that Airflow does not read', why)
+    return failure('the connection is stored at a path that Airflow does not read', why)
   const reading = readStoredConnection(entry.id, secret.data, providerOf(hub.airflow.provider).generation)
   if (reading.kind !== 'connection')
-    return failure(`Airflow cannot read it${reading.kind === 'lost' ? `: ${visible(reading.reason)}` : ''}`, why)
+    return failure(
+      `Airflow cannot read the connection${reading.kind === 'lost' ? `: ${visible(reading.reason)}` : ''}`,
+      why,
+    )
   const subject = subjectOf(reading.connection)
-  if (subject.type === '') return failure('it has no conn_type, so Airflow finds no hook for it')
+  if (subject.type === '') return failure('the connection has no conn_type, so Airflow cannot choose a hook')
   return { entry, subject, differs: differingFields(session, entry, fieldsOf(entry, secret.data)) }
 }
 

@@ -44,7 +44,8 @@ export interface TestedConnections {
 }
 
 const CONCURRENCY = 8
-const NO_CONSENT = 'its extra can run a program or use credentials of this machine; --trust allows that'
+const NO_CONSENT =
+  "the connection's extra could run a program or use this machine's credentials; pass --trust to allow that"
 
 /** @throws {CommandError | VaultError} if the tests cannot start. A connection that fails is a result. */
 export async function testConnections(hub: OpenHub, options: TestConnectionsOptions): Promise<TestedConnections> {
@@ -92,7 +93,7 @@ async function testOne(
   const outcome = await testBuiltin(subject, { ...options, env: hub.env.all() })
   if (typeof judged === 'object') return typeof answer === 'object' ? judgeHttp(outcome, judged, answer) : judged
   // Do not advise --airflow if Airflow was found.
-  const instead = answer === 'no-consent' ? "--trust tests it with Airflow's own driver" : null
+  const instead = answer === 'no-consent' ? "pass --trust to test with Airflow's own driver" : null
   const hint = answer !== undefined && outcome.hint === USE_AIRFLOW ? instead : outcome.hint
   return { ...outcome, hint, note: [judged ?? [], outcome.note ?? []].flat().join('; ') || null }
 }
@@ -127,13 +128,13 @@ async function usableAirflow(
       warn(observer, `using the built-in tests: ${python} has Airflow, but not ${PROVIDER_PACKAGE}`, install)
     return null
   }
-  const hint = 'name a Python interpreter that has Airflow'
+  const hint = 'use --airflow to specify a Python interpreter that has Airflow installed'
   if (installed === undefined)
     throw new CommandError('python-not-started', `${python} is not a working Python interpreter`, { hint })
   const lacksAirflow = installed.airflow === undefined
   throw new CommandError(
     'python-backend-broken',
-    `${python} does not have ${lacksAirflow ? 'Airflow' : PROVIDER_PACKAGE}`,
+    `${lacksAirflow ? 'Airflow' : PROVIDER_PACKAGE} is not installed in ${python}`,
     {
       hint: lacksAirflow ? hint : install,
     },

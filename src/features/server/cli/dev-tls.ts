@@ -36,12 +36,12 @@ export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevT
     now: Date.now(),
     random: randomBytes,
   })
-  const place = folder === undefined ? mkdtempSync(join(tmpdir(), 'vault-tls')) : resolve(folder)
-  if (folder !== undefined) mkdirSync(place, { recursive: true, mode: 0o700 })
+  const certDir = folder === undefined ? mkdtempSync(join(tmpdir(), 'vault-tls')) : resolve(folder)
+  if (folder !== undefined) mkdirSync(certDir, { recursive: true, mode: 0o700 })
   const files = {
-    authorityFile: join(place, 'vault-ca.pem'),
-    certificateFile: join(place, 'vault-cert.pem'),
-    keyFile: join(place, 'vault-key.pem'),
+    authorityFile: join(certDir, 'vault-ca.pem'),
+    certificateFile: join(certDir, 'vault-cert.pem'),
+    keyFile: join(certDir, 'vault-key.pem'),
   }
   const written: string[] = []
   const write = (file: string, text: string, mode: number): void => {
@@ -50,7 +50,7 @@ export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevT
   }
   const remove = (): void => {
     for (const file of written) rmSync(file, { force: true })
-    if (folder === undefined) rmdirSync(place)
+    if (folder === undefined) rmdirSync(certDir)
   }
   try {
     write(files.authorityFile, pair.authority, 0o644)
@@ -58,17 +58,21 @@ export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevT
     write(files.keyFile, pair.key, 0o600)
   } catch (error) {
     remove()
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') throw isThere(error, place)
+    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') throw isThere(error, certDir)
     throw error
   }
   return { ...files, remove }
 }
 
 function isThere(cause: Error, folder: string): CommandError {
-  return new CommandError('server-dev-tls', `${folder} holds a vault-ca.pem, vault-cert.pem or vault-key.pem already`, {
-    hint: 'remove what a server that was killed left there, or choose another folder with --dev-tls-cert-dir',
-    cause,
-  })
+  return new CommandError(
+    'server-dev-tls',
+    `${folder} already contains vault-ca.pem, vault-cert.pem or vault-key.pem`,
+    {
+      hint: 'delete the files if a killed server left them behind, or choose another folder with --dev-tls-cert-dir',
+      cause,
+    },
+  )
 }
 
 function namesFor(host: string, more: readonly string[]): string[] {

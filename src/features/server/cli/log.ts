@@ -40,8 +40,8 @@ export interface LogOptions {
 const SEVERITY: Readonly<Record<LogLevel, number>> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 }
 
 export function openLog({ level, format, stream, now, exit }: LogOptions): ServerLog {
-  const lineOf = (news: LogEvent): string =>
-    (format === 'json' ? jsonLine : textLine)(news, new Date(now()).toISOString())
+  const lineOf = (entry: LogEvent): string =>
+    (format === 'json' ? jsonLine : textLine)(entry, new Date(now()).toISOString())
   const lines = writeUnread(stream, { lost: (count) => lineOf(logEventOf({ kind: 'lines-lost', count })), exit })
   const isNew = onceAMinute(now)
   const levels = new Map<string, LogLevel>()
@@ -49,8 +49,8 @@ export function openLog({ level, format, stream, now, exit }: LogOptions): Serve
   const levelOf = (part: string): LogLevel => levels.get(part) ?? configured
   return {
     tell(event) {
-      const news = logEventOf(event)
-      if (SEVERITY[news.level] >= SEVERITY[levelOf(news.module)] && isNew(news)) lines.write(lineOf(news))
+      const entry = logEventOf(event)
+      if (SEVERITY[entry.level] >= SEVERITY[levelOf(entry.module)] && isNew(entry)) lines.write(lineOf(entry))
     },
     setLevel(wanted) {
       configured = wanted

@@ -28,7 +28,7 @@ export function startedMessage({ serving, addresses, version, vaultVersion }: St
     }),
     ['Log Level', logLevel],
     ['Storage', storageType],
-    ['Version', `Plenum v${version}, API of Vault v${vaultVersion}`],
+    ['Version', `Plenum v${version}, Vault API v${vaultVersion}`],
   ]
   const lines = facts.map(([name, value]) => `${name.padStart(NAMES_END)}: ${value}`)
   return [
@@ -52,10 +52,10 @@ export interface DevSecrets {
 export function devBanner(address: string, { authorityFile, unsealKey, rootToken }: DevSecrets): string {
   return [
     '',
-    'WARNING! dev mode is enabled: NOT SAFE for production. The server is unsealed, keeps everything in memory,',
-    'and forgets it when it ends.',
+    'WARNING! dev mode is enabled: NOT SAFE for production. The server is unsealed and runs entirely in memory.',
+    'All data is lost when it stops.',
     '',
-    'For clients in another terminal:',
+    'To connect from another terminal, run:',
     '',
     `    $ export VAULT_ADDR='${address}'`,
     ...(authorityFile === undefined ? [] : [`    $ export VAULT_CACERT='${authorityFile}'`]),

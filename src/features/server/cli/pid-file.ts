@@ -28,16 +28,16 @@ export interface PidFile {
 export function writePidFile(path: string, pid: number): PidFile {
   const folder = dirname(path)
   if (!existsSync(folder)) {
-    throw new CommandError('server-pid-file', `pid_file ${path}: there is no folder ${folder}`, {
-      hint: 'make the folder for the user that the server runs as (systemd: RuntimeDirectory=), or name another file',
+    throw new CommandError('server-pid-file', `cannot write pid_file ${path}: folder ${folder} does not exist`, {
+      hint: "create the folder and make it writable by the server's user (systemd: RuntimeDirectory=), or change pid_file",
     })
   }
   const text = String(pid)
-  writeWhole(path, (beside) => {
+  writeWhole(path, (tempFile) => {
     // A server with the same process id may have left this file when it was killed.
-    rmSync(beside, { force: true })
-    writeFileSync(beside, text, { mode: 0o644, flag: 'wx' })
-    renameSync(beside, path)
+    rmSync(tempFile, { force: true })
+    writeFileSync(tempFile, text, { mode: 0o644, flag: 'wx' })
+    renameSync(tempFile, path)
   })
   return {
     path,

@@ -39,13 +39,13 @@ export function reload({ server, log, serving, settle }: Reloaded): void {
 function changedForGood(before: Serving, now: Serving): string[] {
   const parts: readonly (readonly [string, (serving: Serving) => unknown])[] = [
     ['the storage', ({ storage }) => storage],
-    ['where the server listens', ({ listeners }) => listeners.map(placeOf)],
-    ['the lifetime of leases', ({ leaseTtl }) => leaseTtl],
+    ['the listen addresses', ({ listeners }) => listeners.map(placeOf)],
+    ['the lease TTLs', ({ leaseTtl }) => leaseTtl],
     ['user lockout', ({ userLockout }) => userLockout],
-    ['the file of the process id', ({ pidFile }) => pidFile],
-    ['where audit logs may lie', ({ auditFolders }) => auditFolders],
-    ['the reserve for audit logs', ({ auditReserve }) => auditReserve],
-    ['the format of the log', ({ logFormat }) => logFormat],
+    ['the PID file', ({ pidFile }) => pidFile],
+    ['the audit log folders', ({ auditFolders }) => auditFolders],
+    ['the disk reserve for audit logs', ({ auditReserve }) => auditReserve],
+    ['the log format', ({ logFormat }) => logFormat],
   ]
   return parts.filter(([, of]) => JSON.stringify(of(before)) !== JSON.stringify(of(now))).map(([what]) => what)
 }

@@ -27,18 +27,18 @@ interface StoreLocation {
 
 export async function generateRoot(options: GenerateRootFlags, screen: Screen): Promise<number> {
   refuseWrongCall(options)
-  const place = settlePlace(options)
-  if (!isStoreFolder(place.folder)) throw noStore(`there is no store in ${shown(place.folder)}`)
+  const location = settlePlace(options)
+  if (!isStoreFolder(location.folder)) throw noStore(`no store found in ${shown(location.folder)}`)
   const out = options.out === undefined ? undefined : new PrivateFile(resolve(options.out))
   try {
-    const token = await makeToken(place, options, screen)
+    const token = await makeToken(location, options, screen)
     if (out === undefined) {
       // A secret on standard output, because that is what this command is for.
       screen.print(token.reveal())
       screen.document({ root_token: token.reveal() })
     } else {
       out.write(`${token.reveal()}\n`)
-      screen.say(`the root token is in ${shown(out.path)}, readable by you alone`)
+      screen.say(`wrote the root token to ${shown(out.path)} (readable only by you)`)
       screen.document({ out: out.path })
     }
   } catch (error) {
@@ -47,7 +47,9 @@ export async function generateRoot(options: GenerateRootFlags, screen: Screen): 
   } finally {
     out?.close()
   }
-  screen.say('it may do everything and never expires: revoke it when you are done, with `vault token revoke -self`')
+  screen.say(
+    'the root token has full access and never expires: revoke it with `vault token revoke -self` when you are done',
+  )
   return 0
 }
 
@@ -96,8 +98,8 @@ async function findKey(core: Core, { shares, keyFile }: GenerateRootFlags, scree
   if (shares === undefined && existsSync(own)) return fromFile(own)
   if (screen.interactive) return { key: await keyFromTerminal(threshold, screen), from: SHARES }
   throw wrongCall(
-    'there is no key file of this store here, and no terminal to ask for its unseal shares',
-    'give --shares FILE, --shares - for standard input, or --key-file FILE',
+    'no key file found for this store, and cannot prompt for unseal shares when not running in a terminal',
+    'pass --shares FILE, --key-file FILE, or --shares - to read from stdin',
   )
 }
 
@@ -106,36 +108,36 @@ async function unseal(core: Core, { key, from }: FoundKey): Promise<void> {
     await core.unsealWithKey(key)
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'invalid-request')) throw cause
-    throw wrongShares(`this store does not open with ${from}`, cause)
+    throw wrongShares(`cannot unseal the store with ${from}`, cause)
   }
 }
 
 function refuseWrongCall({ dev = false, shares, keyFile }: GenerateRootFlags): void {
   if (dev)
     throw wrongCall(
-      'a server of --dev has no stored data, so no root token can be made for it',
-      '`plenum server generate-root --help` shows the options',
+      'cannot generate a root token with --dev: a dev server has no stored data',
+      'run `plenum server generate-root --help` to see the options',
     )
   if (shares !== undefined && keyFile !== undefined)
-    throw wrongCall('the key is given twice: --shares and --key-file', 'leave one out')
+    throw wrongCall('--shares and --key-file cannot be used together', 'pass only one of them')
 }
 
 /** @throws {CommandError} if there is neither `--data` nor `--config` nor a hub */
 function settlePlace(options: GenerateRootFlags): StoreLocation {
   if (options.data === undefined && options.config === undefined) {
     // Outside of a hub, the message should also name the other options, not only a missing plenum.yaml.
-    if (options.hub === undefined && nearestHub() === undefined) throw noStore(`which store? There is ${noneFrom()}`)
+    if (options.hub === undefined && nearestHub() === undefined) throw noStore(`no store specified, and ${noneFrom()}`)
     const { vault, home } = findRun(options)
     return { folder: vault, auditFolders: [home] }
   }
   const { storage, auditFolders } = settleServing(options)
-  if (storage.kind === 'memory') throw noStore('the configuration keeps its store in memory')
+  if (storage.kind === 'memory') throw noStore('the configuration uses in-memory storage, so there is no store on disk')
   return { folder: storage.folder, auditFolders }
 }
 
 function noStore(message: string): CommandError {
   return new CommandError('store-missing', message, {
-    hint: "name the store's folder with --data, its server's configuration with --config, or its hub with --hub",
+    hint: "pass the store's folder with --data, the server's configuration with --config, or the hub with --hub",
   })
 }
 
@@ -178,7 +180,7 @@ class PrivateFile {
 
 function unwritable(path: string, cause: unknown): CommandError {
   const why = cause instanceof Error ? cause.message : String(cause)
-  const there = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST'
-  const hint = there ? 'name a file that is not there yet' : systemHint(cause)
-  return new CommandError('file-unwritable', `${shown(path)} cannot be written: ${why}`, { hint, cause })
+  const exists = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST'
+  const hint = exists ? 'choose a file that does not exist yet' : systemHint(cause)
+  return new CommandError('file-unwritable', `cannot write ${shown(path)}: ${why}`, { hint, cause })
 }

@@ -9,7 +9,10 @@ import { Calls, PROTOCOL } from '../../../testing/calls.ts'
 
 export async function serveTests(options: GlobalOptions, { io }: Screen): Promise<number> {
   if (io.stdin.isTTY === true)
-    throw wrongCall('this command is for test frameworks, which send it JSON', 'see docs/testing.md')
+    throw wrongCall(
+      'this command expects JSON on stdin from a test framework and cannot be run interactively',
+      'see docs/testing.md',
+    )
   const calls = new Calls(() => findHub(options.hub).file)
   const send = (value: object): Promise<void> => writeTo(io.stdout, `${JSON.stringify(value)}\n`)
   try {

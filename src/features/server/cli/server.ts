@@ -29,13 +29,13 @@ export async function server(options: ServerFlags, screen: Screen): Promise<numb
   const { devTls: withTls = false, devTlsCertDir: folder, devTlsSan: names = [] } = options
   if (!withTls) {
     if (folder === undefined && names.length === 0) return serve(options, undefined, screen)
-    throw wrongCall(`--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} needs --dev-tls`, 'add --dev-tls')
+    throw wrongCall(`--dev-tls-${folder === undefined ? 'san' : 'cert-dir'} requires --dev-tls`, 'add --dev-tls')
   }
   const unfit = names.find((name) => isIP(name) === 0 && !/^[\w*.-]+$/.test(name))
   if (unfit !== undefined) {
     throw wrongCall(
-      `--dev-tls-san ${unfit} is neither a DNS name nor an address`,
-      'one name each: --dev-tls-san vault.internal --dev-tls-san 10.0.0.7',
+      `invalid --dev-tls-san ${unfit}: expected a DNS name or an IP address`,
+      'repeat the option for each name: --dev-tls-san vault.internal --dev-tls-san 10.0.0.7',
     )
   }
   const devTls = await makeDevTls({ folder, names })
@@ -161,7 +161,7 @@ function tellSealed({ address, addresses, core }: EmbeddedServer, screen: Screen
   const next = core.initialized
     ? 'unseal it with `vault operator unseal`'
     : 'initialise it with `vault operator init`, then unseal it'
-  say(`sealed; export VAULT_ADDR=${address} and ${next}. Ctrl-C stops it, the data stays.`)
+  say(`the server is sealed: export VAULT_ADDR=${address} and ${next}. Press Ctrl-C to stop it (data is kept).`)
 }
 
 function tellOpen(
@@ -176,7 +176,7 @@ function tellOpen(
   const caCert = authorityFile === undefined ? {} : { ca_cert: authorityFile }
   screen.document({ address, addresses, ...caCert, unseal_key: unsealKey, root_token: rootToken.reveal(), dev: true })
   say(
-    'dev mode: NOT SAFE for production (in memory, unsealed, root token on the screen). Ctrl-C stops it and forgets everything.',
+    'dev mode: NOT SAFE for production (in memory, unsealed, root token printed). Press Ctrl-C to stop the server and discard all data.',
   )
 }
 

@@ -71,8 +71,8 @@ function filesOf(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path]
   const files = readdirSync(path).filter((name) => /\.(?:hcl|json)$/.test(name))
   if (files.length > 0) return files.sort().map((name) => join(path, name))
-  throw new CommandError('server-config', `${path} holds no .hcl or .json file`, {
-    hint: 'name a configuration file, or a folder of them',
+  throw new CommandError('server-config', `no .hcl or .json files found in ${path}`, {
+    hint: 'point --config to a configuration file, or to a folder that contains one',
   })
 }
 
@@ -82,12 +82,14 @@ const MAX_CONFIG_SIZE = 1024 * 1024
 function readConfigFile(path: string): ServerConfig {
   const bytes = readBytes(path, MAX_CONFIG_SIZE)
   if (bytes.length > MAX_CONFIG_SIZE)
-    throw new CommandError('server-config', `${path} is larger than 1 MB`, { hint: 'is this the configuration?' })
+    throw new CommandError('server-config', `${path} is larger than 1 MB`, {
+      hint: 'check that --config points to a server configuration file',
+    })
   const { text, badLines } = decodeText({ bytes })
   const [badLine] = badLines
   if (badLine !== undefined)
-    throw new CommandError('server-config', `${path}:${badLine}: this line is not UTF-8`, {
-      hint: 'save the file as UTF-8; otherwise a path in it would name another folder',
+    throw new CommandError('server-config', `${path}:${badLine}: invalid UTF-8`, {
+      hint: 'save the file as UTF-8 so that the paths in it are read correctly',
     })
   const read = readServerConfig(text)
   if (read.kind === 'config') return read.config
@@ -129,19 +131,19 @@ function settleStorage(
   const memory = { storage: { kind: 'memory' }, storageType: 'inmem' } as const
   const refuse = (message: string): CommandError =>
     new CommandError('server-storage', message, {
-      hint: 'plenum server --data FOLDER, plenum server --config FILE, or plenum server --dev to try something out',
+      hint: 'pass either --data FOLDER, --config FILE, or --dev for a temporary in-memory server',
       status: 2,
     })
   if (dev) {
-    if (data !== undefined) throw refuse('--dev keeps nothing and accepts no --data')
+    if (data !== undefined) throw refuse('--data cannot be used with --dev, which runs in memory')
     if (storage?.kind === 'folder')
-      throw refuse(`--dev keeps nothing, and the configuration says storage "${storage.type}"`)
+      throw refuse(`--dev runs in memory, but the configuration specifies storage "${storage.type}"`)
     return memory
   }
   if (data !== undefined && storage !== undefined)
-    throw refuse('the store has two places: --data and the configuration')
+    throw refuse('storage is specified twice: by --data and in the configuration')
   if (data !== undefined) return { storage: { kind: 'lmdb', folder: resolve(data) }, storageType: 'file' }
-  if (storage === undefined) throw refuse('the server has no place for its store')
+  if (storage === undefined) throw refuse('no storage is specified for the server')
   if (storage.kind === 'memory') return memory
   return { storage: { kind: 'lmdb', folder: resolve(storage.path) }, storageType: storage.type }
 }
@@ -161,8 +163,8 @@ function settleListeners(
     throw refuse('--dev-listen-address must be HOST:PORT', 'for example 127.0.0.1:8200')
   if (port !== undefined && (place !== undefined || (!dev && listeners.length > 0))) {
     throw refuse(
-      `the listen address is given twice: --port and ${place === undefined ? 'the configuration' : '--dev-listen-address'}`,
-      'leave --port out',
+      `the listen address is specified by both --port and ${place === undefined ? 'the configuration' : '--dev-listen-address'}`,
+      'remove --port',
     )
   }
   const own = dev || listeners.length === 0

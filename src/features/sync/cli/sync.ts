@@ -25,24 +25,24 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
   if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
   if (options.undelete !== undefined) return (await import('./sync-undelete.ts')).undelete(options, screen)
   try {
-    if (options.since !== undefined) throw wrongCall('--since goes with --undelete')
+    if (options.since !== undefined) throw wrongCall('--since requires --undelete')
     const hub = openHub(options, screen, 'unchecked')
     if (options.schedule !== undefined) {
       const port = options.listen === 'none' ? undefined : options.listen.port
       return await writeService(hub, { ...(await describeSyncService(options, screen.argv)), port }, options, screen)
     }
     return await interruptible(async (signal) => {
-      const teller = new Teller(screen)
+      const reporter = new Teller(screen)
       const call: SyncCall = {
         options,
-        onOutcome: (address, outcome) => teller.outcome(address, outcome),
-        onEvent: (event) => teller.tell(event),
+        onOutcome: (address, outcome) => reporter.outcome(address, outcome),
+        onEvent: (event) => reporter.tell(event),
         observer: screen,
         signal,
       }
       return options.once === true || options.dryRun === true
         ? onePass(hub, call, options, screen)
-        : follow(hub, call, options, teller, screen)
+        : follow(hub, call, options, reporter, screen)
     })
   } catch (error) {
     if (!screen.json) throw error
@@ -68,7 +68,7 @@ async function follow(
   hub: OpenHub,
   call: SyncCall,
   { interval, fullEvery, listen }: SyncFlags,
-  teller: Teller,
+  reporter: Teller,
   screen: Screen,
 ): Promise<number> {
   keepHeapSmall()
@@ -78,15 +78,17 @@ async function follow(
     fullEveryMs: fullEvery,
     async onStart({ from, to, outcomes }) {
       const status = new SyncStatus(Date.now, interval, outcomes)
-      teller.also((event) => status.note(event))
+      reporter.subscribe((event) => status.note(event))
       const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
       screen.say(`plenum sync: ${hub.hub.name}: ${from} -> ${to}, every ${seconds(interval)}`)
       if (listener !== undefined) screen.say(`  ${listener.url}/healthz and /metrics`)
       let isFirst = true
-      teller.also((event) => {
+      reporter.subscribe((event) => {
         if (event.kind !== 'pass' || !isFirst) return
         isFirst = false
-        screen.say(`  ${countText(outcomes())} (${seconds(event.durationMs)}); following; Ctrl-C stops it`)
+        screen.say(
+          `  ${countText(outcomes())} (${seconds(event.durationMs)}); watching for changes, press Ctrl-C to stop`,
+        )
       })
       return async () => listener?.close()
     },
@@ -98,7 +100,7 @@ async function follow(
 /** Reports the events of sync: each piece of news once, to the terminal or as JSON, and to all listeners. */
 class Teller {
   readonly #screen: Screen
-  readonly #news = new ReportFilter()
+  readonly #filter = new ReportFilter()
   readonly #listeners: ((event: SyncEvent) => void)[] = []
   /** The hint for the current trouble, which is shown once for as long as the trouble lasts. */
   #hint: string | undefined
@@ -107,18 +109,19 @@ class Teller {
     this.#screen = screen
   }
 
-  also(listener: (event: SyncEvent) => void): void {
+  subscribe(listener: (event: SyncEvent) => void): void {
     this.#listeners.push(listener)
   }
 
   outcome(address: string, outcome: Outcome): void {
-    if (this.#news.isNews(address, outcome)) this.tell({ kind: 'object', address, outcome })
+    if (this.#filter.isNews(address, outcome)) this.tell({ kind: 'object', address, outcome })
   }
 
   tell(event: SyncEvent): void {
     for (const listener of this.#listeners) listener(event)
     if (event.kind === 'pass') {
-      for (const finding of this.#news.newFindings(event.result.findings ?? [])) this.tell({ kind: 'finding', finding })
+      for (const finding of this.#filter.newFindings(event.result.findings ?? []))
+        this.tell({ kind: 'finding', finding })
       // Passes that found no changes are not reported. There are thousands a day.
       if (event.result.kind === 'changes' && event.result.looked === 0) return
     }
@@ -150,7 +153,7 @@ class Teller {
         const isNew = trouble.hint !== this.#hint
         this.#hint = trouble.hint
         screen.fail(
-          `${trouble.text}; trying again in ${seconds(retryInMs)}`,
+          `${trouble.text}; retrying in ${seconds(retryInMs)}`,
           isNew ? trouble.hint : undefined,
           trouble.code,
         )
@@ -158,7 +161,7 @@ class Teller {
       }
       case 'recovered':
         this.#hint = undefined
-        screen.say(`back after ${seconds(event.afterMs)}`)
+        screen.say(`recovered after ${seconds(event.afterMs)}`)
         return
       case 'pass':
         return

@@ -82,13 +82,15 @@ export class RowsGoneError extends Error {
     { gone, followed, set }: Extract<Judgement, { kind: 'stop' }>,
     answer: GoneAnswer | undefined,
   ) {
-    super(`${database}: the rows of ${gone.length} of ${followed} objects are gone; nothing was written to Vault`)
+    super(
+      `${database}: the rows of ${gone.length} of ${followed} synced entries are missing; nothing was written to Vault`,
+    )
     this.set = set
     this.hint = [
-      ...(answer === undefined ? [] : [`${answer.set} is not the set of rows that are gone now`]),
-      'was the database reset or restored, or is it another one? once the rows are back, sync goes on by itself',
-      `else the same call with \`--once --keep-gone ${set}\` keeps these ${gone.length} in Vault and follows the rest,`,
-      `and with \`--once --delete-gone ${set}\` it deletes them there too`,
+      ...(answer === undefined ? [] : [`${answer.set} does not match the current set of missing rows`]),
+      'check whether the database was reset, restored or replaced; sync resumes automatically once the rows are back',
+      `otherwise, rerun with \`--once --keep-gone ${set}\` to keep these ${gone.length} in Vault and sync the rest,`,
+      `or with \`--once --delete-gone ${set}\` to delete them from Vault too`,
     ].join('\n')
   }
 }

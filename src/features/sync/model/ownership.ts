@@ -46,10 +46,10 @@ export async function ownershipDoubt(
     const other = await reading.vault.look(rival)
     if (other.kind === 'absent' || other.version === 0 || other.isDeleted || isCopy(other.custom)) continue
     if ((!isKnown && rules !== 'agree') || (await wasSynced({ address, path: rival, object: other }, reading)))
-      return `not written to ${path}, because another team has ${rival}: declare it in its own project only, and delete the wrong entry`
+      return `not written to ${path} because another team has the same ID at ${rival}: declare the entry only in the project that owns it, and delete the wrong one`
   }
   return rules === 'disagree' && !isKnown
-    ? `not written to ${path}, because the rules do not assign the row to that team: if it is theirs, say so with --project ID=PROJECT`
+    ? `not written to ${path} because the project rules do not assign the row to that team: if the team owns it, pass --project ID=PROJECT`
     : undefined
 }
 

@@ -75,7 +75,7 @@ export class Passes {
   /**
    * The digest of the tables when nothing was left to do. While the tables still have it, a pass need not look further.
    */
-  #quiet: string | undefined
+  #idleDigest: string | undefined
 
   constructor(options: PassOptions) {
     this.#options = options
@@ -93,7 +93,7 @@ export class Passes {
   async full(): Promise<PassResult> {
     const { sides, signal } = this.#options
     // The next pass must look at what this one leaves undone, even if no row changes.
-    this.#quiet = undefined
+    this.#idleDigest = undefined
     const listed = await sides.listVault(signal)
     const looked = await this.#look(listed)
     const content = await sides.readContent(signal)
@@ -110,27 +110,27 @@ export class Passes {
   async changes(withTroubles: boolean): Promise<PassResult> {
     const { sides, signal } = this.#options
     const whole = await sides.readTablesDigest(signal)
-    if (whole === this.#quiet && !(withTroubles && this.#hasTroubles())) return NOTHING_NEW
-    this.#quiet = undefined
+    if (whole === this.#idleDigest && !(withTroubles && this.#hasProblems())) return NOTHING_NEW
+    this.#idleDigest = undefined
     const digests = await sides.readRowDigests(signal)
-    const suspects = this.#suspects(digests.rows, withTroubles)
-    if (suspects.length === 0) {
-      this.#quiet = digests.whole
+    const candidates = this.#candidates(digests.rows, withTroubles)
+    if (candidates.length === 0) {
+      this.#idleDigest = digests.whole
       return NOTHING_NEW
     }
-    const looked = await this.#look(suspects)
+    const looked = await this.#look(candidates)
     const content = await sides.readContent(signal)
-    await this.#follow(suspects, looked, content)
-    if (this.#release(suspects, content)) return this.changes(withTroubles)
-    return { kind: 'changes', looked: suspects.length, findings: content.findings }
+    await this.#follow(candidates, looked, content)
+    if (this.#release(candidates, content)) return this.changes(withTroubles)
+    return { kind: 'changes', looked: candidates.length, findings: content.findings }
   }
 
   /**
    * Forgets rows that were unusable and have become usable without a change of their own, because the row that they
    * collided with is gone. The next look treats them as new. Returns whether there are any.
    */
-  #release(suspects: readonly string[], { rows }: AirflowContent): boolean {
-    const followed = new Set(suspects)
+  #release(candidates: readonly string[], { rows }: AirflowContent): boolean {
+    const followed = new Set(candidates)
     const released = [...this.#seen].filter(
       ([address, { row, outcome }]) =>
         row !== '' && outcome.kind === 'nothing' && !followed.has(address) && rows.get(address)?.kind === 'present',
@@ -139,11 +139,11 @@ export class Passes {
     return released.length > 0
   }
 
-  #hasTroubles(): boolean {
+  #hasProblems(): boolean {
     return [...this.#seen.values()].some(({ outcome }) => isUpstreamFailure(outcome))
   }
 
-  #suspects(digests: RowDigests['rows'], withTroubles: boolean): string[] {
+  #candidates(digests: RowDigests['rows'], withTroubles: boolean): string[] {
     const changed = [...digests].filter(([address, digest]) => this.#seen.get(address)?.row !== digest)
     const rest = [...this.#seen].filter(([address, { row, outcome }]) => {
       if ((row === '') !== !digests.has(address)) return true
@@ -233,10 +233,10 @@ export class Passes {
   /** The steps that may be taken. @throws {RowsGoneError} */
   async #guarded(steps: readonly Step[], content: AirflowContent): Promise<readonly Step[]> {
     const { sides, answer } = this.#options
-    const judgement = judge(steps, this.#countUntouched(steps, content), answer)
-    if (judgement.kind === 'go') return judgement.steps
-    await this.#hold(judgement.gone)
-    throw new RowsGoneError(sides.database, judgement, answer)
+    const check = judge(steps, this.#countUntouched(steps, content), answer)
+    if (check.kind === 'go') return check.steps
+    await this.#hold(check.gone)
+    throw new RowsGoneError(sides.database, check, answer)
   }
 
   /** Counts the rows that are as an earlier pass left them, and that this pass does not look at. */
@@ -280,7 +280,7 @@ export class Passes {
       return {
         kind: 'failed',
         code: 'sync-copy-changed',
-        text: `somebody else has written ${left.join(', ')}: \`plenum plan\` shows it`,
+        text: `${left.join(', ')} changed outside Plenum: run \`plenum plan\` for details`,
       }
     } catch (error) {
       return this.#failed(subject.address, digest, error)

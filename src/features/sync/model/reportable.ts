@@ -7,19 +7,19 @@ import { isChange, type Outcome } from './outcome.ts'
 
 export class ReportFilter {
   /** The trouble that was last reported of each object, as text. */
-  readonly #standing = new Map<string, string>()
+  readonly #lastReported = new Map<string, string>()
   #findings: ReadonlySet<string> = new Set()
 
   /** Whether to report this outcome of an object. */
   isNews(address: string, outcome: Outcome): boolean {
     const isQuiet = outcome.kind === 'in-step' || outcome.kind === 'nothing' || outcome.kind === 'raced'
     if (isQuiet || isChange(outcome)) {
-      this.#standing.delete(address)
+      this.#lastReported.delete(address)
       return !isQuiet
     }
     const text = JSON.stringify(outcome)
-    if (this.#standing.get(address) === text) return false
-    this.#standing.set(address, text)
+    if (this.#lastReported.get(address) === text) return false
+    this.#lastReported.set(address, text)
     return true
   }
 

@@ -87,28 +87,45 @@ export class SyncStatus {
     const counts = this.#counts()
     const success = this.#lastSuccess
     return [
-      metric('plenum_sync_up', 'gauge', '1 while both sides are reachable', [[{}, status === 'failing' ? 0 : 1]]),
-      metric('plenum_sync_last_success_timestamp_seconds', 'gauge', 'start of the last complete pass', [
+      metric('plenum_sync_up', 'gauge', "1 if both Airflow's database and Vault are reachable", [
+        [{}, status === 'failing' ? 0 : 1],
+      ]),
+      metric('plenum_sync_last_success_timestamp_seconds', 'gauge', 'start time of the last completed pass', [
         [{}, success === undefined ? 0 : success / 1000],
       ]),
-      metric('plenum_sync_lag_seconds', 'gauge', 'age of the last complete pass', [[{}, lagSeconds ?? Number.NaN]]),
+      metric('plenum_sync_lag_seconds', 'gauge', 'seconds since the last completed pass started', [
+        [{}, lagSeconds ?? Number.NaN],
+      ]),
       metric('plenum_sync_last_pass_seconds', 'gauge', 'duration of the last pass', [[{}, this.#lastPassMs / 1000]]),
       metric(
         'plenum_sync_objects',
         'gauge',
-        'objects by their last outcome',
+        'number of entries, by latest outcome',
         OUTCOME_KINDS.map((kind) => [{ outcome: kind }, counts[kind]]),
       ),
-      metric('plenum_sync_conflicts', 'gauge', 'objects that differ on both sides and wait for a decision', [
-        [{}, counts.conflict],
-      ]),
+      metric(
+        'plenum_sync_conflicts',
+        'gauge',
+        'number of entries with an unresolved conflict between Airflow and Vault',
+        [[{}, counts.conflict]],
+      ),
       metric('plenum_sync_findings', 'gauge', 'rows that cannot be read or synced', [[{}, this.#findings]]),
-      metric('plenum_sync_passes_total', 'counter', 'complete passes', [
+      metric('plenum_sync_passes_total', 'counter', 'number of completed passes', [
         [{ kind: 'changes' }, this.#passes.changes],
         [{ kind: 'full' }, this.#passes.full],
       ]),
-      metric('plenum_sync_changes_total', 'counter', 'what was written', labelled('kind', this.#done)),
-      metric('plenum_sync_errors_total', 'counter', 'failures by their code', labelled('code', this.#errors)),
+      metric(
+        'plenum_sync_changes_total',
+        'counter',
+        'number of changes written, by kind',
+        labelled('kind', this.#done),
+      ),
+      metric(
+        'plenum_sync_errors_total',
+        'counter',
+        'number of failures, by error code',
+        labelled('code', this.#errors),
+      ),
     ].join('')
   }
 

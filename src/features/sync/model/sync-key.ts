@@ -10,7 +10,7 @@ export class SyncKeyError extends Error {
   override readonly name = 'SyncKeyError'
   readonly code = 'sync-key'
   readonly hint =
-    'restore its first version with `vault kv undelete` or `vault kv rollback`; or delete it for good: then everything is compared again'
+    "restore the secret's first version with `vault kv undelete` or `vault kv rollback`, or delete it permanently so that sync creates a new key and compares everything again"
 }
 
 export interface SyncKeyPlace {
@@ -41,7 +41,7 @@ export async function syncKey(place: SyncKeyPlace, isDryRun: boolean): Promise<F
     else if (error.code !== 'vault-cas-mismatch') throw error
   }
   const key = await readKey(place)
-  if (key === undefined) throw denied ?? new SyncKeyError(`${path} was written and cannot be read`)
+  if (key === undefined) throw denied ?? new SyncKeyError(`wrote the sync key to ${path}, but cannot read it back`)
   return key
 }
 
@@ -50,6 +50,6 @@ async function readKey({ client, mount, path, signal }: SyncKeyPlace): Promise<F
   if (read.kind === 'absent') return undefined
   const key = read.kind === 'found' ? read.data.reveal()['key'] : undefined
   const bytes = typeof key === 'string' ? Buffer.from(key, 'base64') : undefined
-  if (bytes?.length !== 32) throw new SyncKeyError(`${path} has no valid key for sync, or was deleted`)
+  if (bytes?.length !== 32) throw new SyncKeyError(`the sync key at ${path} is invalid or was deleted`)
   return sensitive(bytes)
 }

@@ -36,14 +36,14 @@ export async function writeBack(
   { address, path, row }: Subject,
   version: number,
   { raw: rows }: Pick<AirflowContent, 'raw'>,
-  carrying: WriteBackContext,
+  context: WriteBackContext,
 ): Promise<Outcome> {
-  const { vault, key, reader, changeRow, isDryRun } = carrying
+  const { vault, key, reader, changeRow, isDryRun } = context
   const raw = rows.get(address)
   if (row.kind !== 'present' || raw === undefined) return LEFT
   const value = await vault.readValue(path, version)
   if (value === undefined) return LEFT
-  const change = backChange(raw, row.data, value, carrying)
+  const change = backChange(raw, row.data, value, context)
   if (change.kind === 'secret') return { kind: 'left', why: 'secret-in-vault' }
   const outcome: Outcome = { kind: 'carried-back', version, fields: change.fields }
   if (isDryRun) return outcome
@@ -95,7 +95,7 @@ function isSame(a: Sensitive<Json> | undefined, b: Sensitive<Json> | undefined):
 }
 
 function textOf(value: Sensitive<Json>): Sensitive<string> {
-  return value.map((clear) => (typeof clear === 'string' ? clear : JSON.stringify(clear)))
+  return value.map((plain) => (typeof plain === 'string' ? plain : JSON.stringify(plain)))
 }
 
 type Encrypt = WriteBackContext['encrypt']

@@ -37,7 +37,7 @@ export function resultsText({ airflow, results }: TestedConnections, paint: Pain
 function methodText({ method, hook, type, address }: ConnectionTest, version: string | undefined): string | null {
   if (method === 'none') return null
   const names = {
-    airflow: `${hook ?? 'VaultBackend'} of Airflow ${version}`,
+    airflow: `${hook ?? 'VaultBackend'} from Airflow ${version}`,
     builtin: `built-in ${type} test`,
     reachability: 'reachability test',
   }

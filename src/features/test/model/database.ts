@@ -58,17 +58,18 @@ const POSTGRES_NOT_APPLIED = words(`
 /** With no password at all, the driver would send the user's PGPASSWORD or ~/.pgpass. */
 const NO_PASSWORD = 'the connection has no password'
 
-export const USE_AIRFLOW: string = "--airflow <python> tests it with Airflow's own driver"
+export const USE_AIRFLOW: string = "pass --airflow <python> to test with Airflow's own driver"
 
 export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan {
   const subject = kind === 'postgres' ? withOverrides(given) : withSslObject(given)
   const extra = subject.extra.reveal()
-  if (!isFalsy(extra['iam'])) return { kind: 'unsupported', reason: 'it logs in with a cloud token (extra.iam)' }
+  if (!isFalsy(extra['iam']))
+    return { kind: 'unsupported', reason: 'the connection logs in with a cloud token (extra.iam)' }
   const fault = hostFault(given)
   if (fault !== undefined) return { kind: 'invalid', verdict: fault }
   if (!/^[\w.:-]+$/.test(fieldOf(subject, 'host')) || !isFalsy(extra['unix_socket']))
-    return { kind: 'unsupported', reason: 'the built-in login needs a single host name or address' }
-  if (fieldOf(subject, 'login') === '') return { kind: 'unsupported', reason: 'it has no login' }
+    return { kind: 'unsupported', reason: 'the built-in login test requires a single host name or IP address' }
+  if (fieldOf(subject, 'login') === '') return { kind: 'unsupported', reason: 'the connection has no login' }
   const port = fieldOf(subject, 'port')
   if (!/^\d*$/.test(port) || Number(port) >= 2 ** 16) return invalid('the port is not a number from 1 to 65535')
   try {
@@ -76,7 +77,7 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
     return kind === 'postgres' ? planPostgres(subject, dsn) : planMysql(subject, dsn)
   } catch (error) {
     if (!(error instanceof AirflowDatabaseError)) throw error
-    return invalid(`extra.${kind === 'postgres' ? 'sslmode' : 'ssl_mode'} is not a TLS mode`)
+    return invalid(`extra.${kind === 'postgres' ? 'sslmode' : 'ssl_mode'} is not a valid TLS mode`)
   }
 }
 
@@ -86,8 +87,10 @@ export function hostFault(subject: Subject): Verdict | undefined {
   if (type !== 'postgres' && type !== 'mysql') return undefined
   if (fieldOf(subject, type === 'postgres' ? 'extra.hostaddr' : 'extra.unix_socket') !== '') return undefined
   const host = fieldOf(type === 'postgres' ? withOverrides(subject) : subject, 'host')
-  if (host !== host.trim()) return failed('settings', 'the host starts or ends with whitespace', 'remove it')
-  if (/^[\w.-]+:\d+$/.test(host)) return failed('settings', 'the host contains a port', 'move it to the field port')
+  if (host !== host.trim())
+    return failed('settings', 'the host starts or ends with whitespace', 'remove the whitespace')
+  if (/^[\w.-]+:\d+$/.test(host))
+    return failed('settings', 'the host contains a port', 'move the port to the `port` field')
   return undefined
 }
 
@@ -99,7 +102,9 @@ function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
     // The hook drops a null, but only after it has replaced the connection's field.
     .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
-  return keys.length === 0 ? undefined : unverified(`logged in, but without ${namesOf(keys)}`, USE_AIRFLOW)
+  return keys.length === 0
+    ? undefined
+    : unverified(`logged in, but the test did not apply ${namesOf(keys)}`, USE_AIRFLOW)
 }
 
 function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
@@ -108,14 +113,17 @@ function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
     (key) => extra[key] !== null && !Object.hasOwn(POSTGRES_CHECKED, key) && !POSTGRES_NOT_APPLIED.has(key),
   )
   if (unknown.length > 0)
-    return invalid(`PostgreSQL's driver rejects ${namesOf(unknown)}`, 'extra may only have libpq parameters')
+    return invalid(`PostgreSQL's driver rejects ${namesOf(unknown)}`, 'extra may contain only libpq parameters')
   if (!/^(?:|disable|allow|prefer|require|verify-ca|verify-full)$/.test(fieldOf(subject, 'extra.sslmode')))
-    return invalid('extra.sslmode is not a TLS mode')
+    return invalid('extra.sslmode is not a valid TLS mode')
   const lacksCa = dsn.tls.mode.startsWith('verify') && fieldOf(subject, 'extra.sslrootcert') === ''
   const doubt =
     uncheckedOf(extra, POSTGRES_CHECKED) ??
     (lacksCa
-      ? unverified("logged in, but with public CAs, which Airflow's driver does not use", 'set extra.sslrootcert')
+      ? unverified(
+          "logged in, but verified the server against public CAs, which Airflow's driver does not use",
+          'set extra.sslrootcert',
+        )
       : undefined)
   const login = {
     password: dsn.password || NO_PASSWORD,
@@ -179,13 +187,13 @@ const VERDICTS: Readonly<Partial<Record<Failure, Verdict>>> = {
   lost: FAILURES.closed,
   locked: failed('login', 'the account is locked'),
   expired: failed('login', 'the password has expired'),
-  busy: failed('login', 'the server has no free connection or is starting up', 'try again later'),
+  busy: failed('login', 'the server has too many connections or is still starting up', 'try again later'),
 }
 
 export const UNREADABLE_TLS_FILE: Verdict = failed(
   'tls',
-  'a certificate or key file of the connection cannot be used',
-  "the path may exist only where Airflow's tasks run",
+  "the connection's certificate or key file is missing or invalid",
+  "check the path; the file may exist only on the machines that run Airflow's tasks",
 )
 
 /** A timeout is not among these: only a further probe tells its step. */
@@ -197,7 +205,7 @@ export function databaseFailure({ failure, code, cause }: AirflowDatabaseError):
     failed(
       'login',
       'the server responded with an unexpected error',
-      "check the type and the port, and the server's log",
+      "check the connection's type and port, and the server's log",
     )
   )
 }

@@ -87,7 +87,7 @@ export function judgePassed(
   if (NEEDING_LOGIN.has(tester) && hasPassword && fieldOf(subject, 'login') === '')
     return unverified('connected, but the hook ignores the password because the connection has no login')
   if (tester === 'GoogleBaseHook' && subject.extra.reveal()['is_anonymous'])
-    return unverified('the hook passes an anonymous connection without connecting')
+    return unverified('the hook reports success for an anonymous connection without actually connecting')
   return passed("the hook's test passed")
 }
 
@@ -109,13 +109,16 @@ export function judgeUsable(
   const answer = asked === 'no-consent' ? undefined : asked
   const unusable = (why: string, hint: string) => ({ ...outcome, ...unverified(`the login works, but ${why}`, hint) })
   if (answer?.kind === 'no-provider')
-    return unusable('get_hook() fails in this Python', `install apache-airflow-providers-${type} with its dependencies`)
+    return unusable(
+      'get_hook() fails in this Python environment',
+      `install apache-airflow-providers-${type} with its dependencies`,
+    )
   if (answer?.kind === 'failed' && classifyMessage(answer.message) === 'no-driver')
-    return unusable('the hook fails in this Python', `install the driver that ${answer.hook} needs`)
+    return unusable('the hook fails in this Python environment', `install the driver that ${answer.hook} needs`)
   if (type === storedType) return outcome
   return unusable(
     `get_hook() and SQLExecuteQueryOperator fail: Airflow has no hook for the type ${storedType}`,
-    `set conn_type to ${type}; until then, only code that calls PostgresHook itself can use it`,
+    `set conn_type to ${type}; until then, the connection works only in code that calls PostgresHook directly`,
   )
 }
 
@@ -123,7 +126,7 @@ export function judgeUsable(
 const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
   [
     /invalid (?:dsn|connection option|sslmode|integer value)/i,
-    failed('settings', 'the driver rejects a setting of the connection', 'check the port and the keys of extra'),
+    failed('settings', "the driver rejected one of the connection's settings", 'check the port and the keys in extra'),
   ],
   [
     /could not translate host|name or service not known|name resolution|nodename nor servname|failed to resolve|unknown (?:mysql )?server host/i,
@@ -133,8 +136,8 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
     /not found in known_hosts/i,
     failed(
       'login',
-      "the server's host key is not in ~/.ssh/known_hosts, so the hook refuses it",
-      'set extra.host_key to its public key, or add it to known_hosts here and on every worker',
+      "the hook rejected the server's host key because it is not in ~/.ssh/known_hosts",
+      "set extra.host_key to the server's public key, or add the key to known_hosts on this machine and on every worker",
     ),
   ],
   [
@@ -157,7 +160,7 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
   ],
   [/connection refused|no route to host|network is unreachable|unable to connect to port/i, FAILURES.refused],
   [/server does(?: not|n't) support (?:SSL|it)\b/i, FAILURES.noTls],
-  [/read timed out/i, failed('request', 'no response within extra.timeout', 'raise extra.timeout')],
+  [/read timed out/i, failed('request', 'no response within extra.timeout', 'increase extra.timeout')],
   [/certificate|\[SSL|SSL(?: |\/TLS )?(?:connection )?error|TLS\/SSL error|STARTTLS/i, FAILURES.tls],
 ]
 

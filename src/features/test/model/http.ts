@@ -43,11 +43,11 @@ const PLAIN_HEADER = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|
 export function planRequest(subject: Subject, path = ''): HttpPlan {
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['proxies'] ?? extra['proxy']) || /^(?:true|t|1)$/i.test(fieldOf(subject, 'extra.srv_lookup')))
-    return { kind: 'unsupported', reason: 'the built-in test uses no proxy and no SRV record' }
+    return { kind: 'unsupported', reason: 'the built-in test does not support proxies or SRV records' }
   const fault = urlFault(subject) ?? optionFault(extra)
   if (fault !== undefined) return fault
   const url = urlOf(subject, path)
-  if (url === undefined) return invalid('host, port and schema do not form an http or https URL')
+  if (url === undefined) return invalid('the host, port and schema fields do not form a valid http or https URL')
   const given = Object.entries(extra).filter(([name, value]) => !OPTIONS.test(name) && value !== null)
   const headers = given.filter(isHeader)
   const wrong = given.find((header) => !isHeader(header))
@@ -94,26 +94,26 @@ function optionFault(extra: JsonObject): HttpPlan | undefined {
   const { timeout = null, cert = null } = extra
   if (timeout !== null && !(typeof timeout === 'number' && timeout > 0))
     return invalid(
-      'HttpHook needs a positive number for extra.timeout',
-      "a value in a URI's query is text: write extra as JSON or YAML, with the number unquoted",
+      'HttpHook requires extra.timeout to be a positive number',
+      'write extra as JSON or YAML with the number unquoted, because values in a URI query are always strings',
     )
   if (!isFalsy(cert) && [cert].flat().some((file) => typeof file !== 'string'))
-    return invalid('extra.cert is not a path or a pair of paths')
+    return invalid('extra.cert must be a path or a pair of paths')
   const verify = verifyOf(extra)
   if (!isFalsy(verify) && verify !== true && typeof verify !== 'string')
-    return invalid('extra.verify is not true, false or a path')
+    return invalid('extra.verify must be true, false or a path')
   return undefined
 }
 
 function urlFault(subject: Subject): HttpPlan | undefined {
   if (hasPortAfterPath(subject))
     return invalid(
-      'HttpHook appends the port to the path in host, and does not connect to that port',
-      'write the port into host, as in http://example.com:8080/path, and remove the field port',
+      'the host contains a path, so HttpHook would append the port to that path instead of connecting to the port',
+      'put the port in the host, as in http://example.com:8080/path, and remove the `port` field',
     )
   if (!fieldOf(subject, 'host').includes('://') && !/^(?:https?)?$/i.test(fieldOf(subject, 'schema')))
     return invalid(
-      "HttpHook uses schema as the URL's scheme, and it is not http or https",
+      'the `schema` field must be http or https, because HttpHook uses it as the URL scheme',
       'Airflow reads the path of a connection URI as schema: put the whole base URL in host, and remove schema and port',
     )
   return undefined
@@ -145,7 +145,7 @@ export const isSuccess = (status: number): boolean => status >= 200 && status < 
 export const isRedirect = (status: number): boolean => status >= 300 && status < 400
 const isDenied = (status: number): boolean => status === 401 || status === 403
 
-const OTHER_PATH = '--http-path <path> tests an endpoint that requires a login'
+const OTHER_PATH = 'pass --http-path <path> to test an endpoint that requires a login'
 
 /** `anonymous` is the status of the same request without credentials, which is made only after a success. */
 export function judgeResponse(request: HttpRequest, status: number, anonymous?: number): Verdict {
@@ -162,12 +162,12 @@ export function judgeResponse(request: HttpRequest, status: number, anonymous?: 
     )
   if (isRedirect(status))
     return unverified(
-      `HTTP ${status}; a redirect to another server, in a loop or forbidden by extra is not followed`,
+      `HTTP ${status}; the redirect was not followed because it goes to another server, loops, or is disabled in extra`,
       OTHER_PATH,
     )
-  if (!isSuccess(status)) return unverified(`HTTP ${status}, which says nothing about the login`, OTHER_PATH)
+  if (!isSuccess(status)) return unverified(`HTTP ${status}, which does not show whether the login works`, OTHER_PATH)
   if (!hasCredentials(request)) return passed(`HTTP ${status}; the connection has no credentials to test`)
   return anonymous !== undefined && (isDenied(anonymous) || isRedirect(anonymous))
-    ? passed(`logged in (HTTP ${status}, and ${anonymous} without credentials)`)
-    : unverified(`HTTP ${status}, but the server does not refuse a request without credentials`, OTHER_PATH)
+    ? passed(`logged in (HTTP ${status} with credentials, ${anonymous} without)`)
+    : unverified(`HTTP ${status}, but the server did not reject the same request without credentials`, OTHER_PATH)
 }

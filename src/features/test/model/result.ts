@@ -64,23 +64,31 @@ export const FAILURES: Readonly<
     'the host name does not resolve',
     'check the host; the name of a Compose or Kubernetes service resolves only inside its network',
   ),
-  refused: failed('tcp', 'connection refused or host unreachable', 'check the host and port, and that the server runs'),
-  tcpTimeout: failed('tcp', 'timed out', 'a firewall may block this machine; --timeout waits longer'),
+  refused: failed(
+    'tcp',
+    'connection refused or host unreachable',
+    'check the host and port, and that the server is running',
+  ),
+  tcpTimeout: failed('tcp', 'timed out', 'check whether a firewall blocks this machine, or increase --timeout'),
   silent: failed(
     'login',
     'the port is open, but the server did not respond in time',
-    'check the port; --timeout waits longer',
+    'check the port, or increase --timeout',
   ),
-  closed: failed('login', 'the server closed the connection or speaks another protocol', 'check the type and the port'),
+  closed: failed(
+    'login',
+    'the server closed the connection or uses a different protocol',
+    "check the connection's type and port",
+  ),
   tls: failed(
     'tls',
     'the handshake failed or the certificate is not trusted',
-    "check the connection's TLS settings and CA file, and that the certificate names this host",
+    "check the connection's TLS settings and CA file, and that the certificate is valid for this host",
   ),
   noTls: failed(
     'tls',
     'the server does not offer TLS',
-    "the connection requires it: enable TLS on the server, or change the connection's TLS mode",
+    "the connection requires TLS: enable it on the server, or change the connection's TLS mode",
   ),
   login: failed('login', 'the server rejected the credentials'),
   origin: failed(
@@ -88,7 +96,11 @@ export const FAILURES: Readonly<
     'the server does not accept this user from this machine',
     "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
   ),
-  database: failed('login', 'the database does not exist or this user may not open it', 'check the field schema'),
+  database: failed(
+    'login',
+    'the database does not exist, or this user does not have access to it',
+    'check the database name in the `schema` field',
+  ),
 }
 
 export const PASSWORD_NOT_USED: Verdict = unverified(
