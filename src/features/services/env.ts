@@ -1,4 +1,4 @@
-/** Reads a project's secrets once, for a tool that takes its variables from a file. */
+/** Reads a project's secrets once, for tools that load their variables from a file. */
 import { lstatSync } from 'node:fs'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readBytes } from '../../base/text/index.ts'
@@ -20,7 +20,10 @@ export async function readVariables(choice: ServiceChoice, observer: Observer): 
   return variablesOf(secrets.fields(), choice.prefix)
 }
 
-/** Replaces only an empty file or one of its own: a person's `.env` may hold the only copy of a value. */
+/**
+ * Writes an env file. An existing file is overwritten only if it is empty or was written by `plenum env`, because a
+ * user's own `.env` may contain the only copy of a value.
+ */
 export function writeEnvFile(path: string, text: Sensitive<string>): void {
   const existing = lstatSync(path, { throwIfNoEntry: false })
   const isFree =

@@ -1,4 +1,6 @@
-/** Makes the environment and the files for one run of a program: all of them, or nothing. */
+/**
+ * Prepares the environment variables and secret files for one run of a program. On failure, no files are left behind.
+ */
 import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ServiceField } from '../../vault/service.ts'
@@ -7,11 +9,11 @@ import { fitsVariable, label, type Variable, variablesOf } from './variables.ts'
 
 export interface HandOverOptions {
   readonly prefix?: string | undefined
-  /** Names of variables that become files whatever they hold. */
+  /** The variables to always pass as files, regardless of their content. */
   readonly file?: readonly string[] | undefined
-  /** Default: a memory disk. */
+  /** The folder for secret files. Default: a RAM disk. */
   readonly filesIn?: string | undefined
-  /** What happens to a variable that has another value already. Default: an error. */
+  /** What to do if a variable is already set to a different value. Default: fail. */
   readonly existing?: 'keep' | 'replace' | undefined
 }
 
@@ -20,7 +22,7 @@ export interface HandOver {
   removeFiles(): void
 }
 
-/** The types that Linux gives tmpfs and ramfs. */
+/** The Linux filesystem magic numbers of tmpfs and ramfs. */
 const IN_MEMORY: ReadonlySet<number> = new Set([0x01021994, 0x858458f6])
 const ELSEWHERE = 'use --files-in to specify a folder on a RAM disk with enough free space'
 

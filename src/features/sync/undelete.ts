@@ -1,6 +1,6 @@
 /**
- * Restores objects that sync deleted in Vault: those of the last mass deletion, those of one pass, or all since a given
- * time. Needs no connection to Airflow's database. Sync does not touch these objects again until their rows are back.
+ * Restores entries that sync deleted from Vault: those from the last bulk deletion, from one pass, or all since a given
+ * time. Does not connect to Airflow's database. Sync leaves restored entries alone until their rows reappear.
  */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
@@ -17,13 +17,13 @@ import { SyncedObjects } from './objects.ts'
 import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
 
 export interface UndeleteOptions extends OperationOptions {
-  /** A pass, named by the time of its first deletion, or `last` for the last mass deletion. */
+  /** The pass to undo, identified by the time of its first deletion, or `last` for the last bulk deletion. */
   readonly pass: string
-  /** Restores everything that was deleted since this time, instead of one pass. Unix ms. */
+  /** If set, restores everything deleted since this time (Unix ms) instead of a single pass. */
   readonly since?: number | undefined
   readonly port?: number | undefined
   readonly isDryRun: boolean
-  /** Called with what was found, even if that is nothing. */
+  /** Confirms the restore. Called even if no deleted entries were found. */
   readonly approve: (found: FoundDeleted) => Promise<boolean>
 }
 
@@ -66,7 +66,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
   })
 }
 
-/** @throws {CommandError} if there is no such pass. */
+/** Selects the passes to restore. @throws {CommandError} if the specified pass does not exist. */
 function choose(passes: readonly DeletedTogether[], { pass, since }: UndeleteOptions): readonly DeletedTogether[] {
   if (since !== undefined) return passes.filter((one) => (one.at(-1) ?? one[0]).at >= since)
   const found = pass === 'last' ? lastBulkDeletion(passes) : passes.find((one) => passName(one) === pass)
@@ -80,7 +80,7 @@ function choose(passes: readonly DeletedTogether[], { pass, since }: UndeleteOpt
   })
 }
 
-/** A pass is named by the time of its first deletion: `2026-01-31T12:00:00Z`. */
+/** Returns a pass's name, which is the time of its first deletion, such as `2026-01-31T12:00:00Z`. */
 export function passName([first]: DeletedTogether): string {
   return new Date(first.at).toISOString().replace(/\.\d+Z$/, 'Z')
 }
@@ -93,7 +93,7 @@ async function undeleteAll(
   signal: AbortSignal,
 ): Promise<void> {
   const { mount } = hub.hub.vault
-  // Restoring also changes metadata. The operator may lack the right to do that, but sync's role has it.
+  // Restoring also updates metadata. The operator may not have that permission, but sync's role does.
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)

@@ -1,4 +1,7 @@
-/** Tests a connection without Airflow: the login for PostgreSQL, MySQL and HTTP, and reachability for other types. */
+/**
+ * Tests a connection without Airflow. Logs in for PostgreSQL, MySQL and HTTP, and only checks reachability for other
+ * types.
+ */
 import { testLogin } from './database.ts'
 import { testRequest } from './http.ts'
 import { addressOf } from './model/address.ts'

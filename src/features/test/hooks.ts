@@ -1,4 +1,6 @@
-/** Runs `hook-program.ts` in a Python that has Airflow, and turns its answers into test results. */
+/**
+ * Runs `hook-program.ts` in a Python interpreter that has Airflow installed, and converts its output to test results.
+ */
 import { shellQuote } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -24,17 +26,20 @@ export interface LocalAirflow {
 }
 
 export interface HookOrder extends Limits, LocalAirflow {
-  /** The team whose role makes the lookups, if teams are apart. */
+  /** The team whose role is used for the lookups, if the hub has `teams: apart`. */
   readonly project: string | undefined
   readonly entries: readonly Entry[]
   readonly concurrency: number
   readonly httpPath: string
 }
 
-/** For importing Airflow and the providers. */
+/** The time allowed for importing Airflow and the providers. */
 const STARTUP_MS = 120_000
 
-/** @throws {CommandError | VaultError} 'python-backend-broken' unless every id has an answer */
+/**
+ * Runs the hooks' tests and returns the results by connection ID.
+ * @throws {CommandError | VaultError} 'python-backend-broken' if any result is missing
+ */
 export async function callHooks(session: Session, order: HookOrder): Promise<Map<string, HookAnswer>> {
   const { python, project, entries, concurrency, httpPath, timeoutMs, signal } = order
   const installed = { airflow: order.version, provider: order.provider }
@@ -77,7 +82,10 @@ export async function callHooks(session: Session, order: HookOrder): Promise<Map
   })
 }
 
-/** A string says why the hook could not test the connection. */
+/**
+ * Converts a hook's result to a test outcome. Returns a string with the reason if the hook could not test the
+ * connection.
+ */
 export async function judgeAnswer(subject: Subject, answer: HookAnswer, limits: Limits): Promise<TestOutcome | string> {
   const by = (verdict: Verdict, hook: string | null): TestOutcome => ({
     ...verdict,
@@ -125,7 +133,7 @@ function unknownFailure({ id, type }: Subject): Verdict {
   return failed(
     'hook',
     "the hook's test failed; its message is hidden because it may contain a secret",
-    // `airflow connections test` would send a POST request.
+    // For HTTP, do not suggest `airflow connections test`, because it sends a POST request.
     type === 'http'
       ? 'to see the message, call HttpHook("GET", ID).run() in `plenum run -- python`'
       : `to see the message, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run \`plenum run -- airflow connections test ${visible(shellQuote(id))}\``,

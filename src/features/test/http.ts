@@ -1,7 +1,7 @@
 /**
- * The built-in test for HTTP: a GET request with the connection's credentials, then the same without them.
+ * The built-in test for HTTP: sends a GET request with the connection's credentials, then repeats it without them.
  *
- * Invariant: credentials go only to the connection's own origin. No response body is read.
+ * Invariant: credentials are sent only to the connection's own origin. Response bodies are never read.
  */
 import { request as plainRequest } from 'node:http'
 import { request as tlsRequest } from 'node:https'
@@ -53,7 +53,10 @@ export async function testRequest(request: HttpRequest, env: NodeJS.ProcessEnv, 
   return judgeResponse(request, response.code, 'code' in control ? control.code : undefined)
 }
 
-/** Undefined if a file is missing or is not what it should be. The variables are those that `requests` reads. */
+/**
+ * Reads the CA and client certificate files, honouring the same environment variables as Python's `requests`. Returns
+ * undefined if a file is missing or invalid.
+ */
 function readTlsFiles({ verify, clientFiles }: HttpRequest, env: NodeJS.ProcessEnv): SecureContextOptions | undefined {
   const caFile = verify === true ? env['REQUESTS_CA_BUNDLE'] || env['CURL_CA_BUNDLE'] : verify
   try {

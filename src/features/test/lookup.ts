@@ -1,4 +1,7 @@
-/** Selects the connections to test and reads them from Vault. A value in plenum.yaml is only compared, never used. */
+/**
+ * Selects the connections to test and reads them from Vault. Values in plenum.yaml are only compared with Vault, and
+ * are never used to connect.
+ */
 import { providerOf, readStoredConnection } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError, describeFailure, wrongCall } from '../../base/findings/failure.ts'
@@ -17,10 +20,10 @@ import { denied } from '../../core/entries/refusals.ts'
 import { isSharedWith, projectReading } from '../../core/entries/team-copies.ts'
 
 export interface Selection {
-  /** Default: every connection that the user may see. */
+  /** The IDs of the connections to test. Default: every connection visible to the user. */
   readonly ids?: readonly string[] | undefined
   readonly project?: string | undefined
-  /** Instead of `ids` and `project`: the one connection at this path below the mount. */
+  /** Selects the single connection at this path (relative to the mount), instead of using `ids` and `project`. */
   readonly path?: string | undefined
 }
 
@@ -32,7 +35,10 @@ export interface Found {
 
 export type Lookup = Found | { readonly entry: Entry; readonly verdict: Verdict }
 
-/** @throws {CommandError | VaultError} for an id that is not a connection of the hub, before anything is tested. */
+/**
+ * Reads the selected connections from Vault.
+ * @throws {CommandError | VaultError} if an ID is not one of the hub's connections.
+ */
 export async function lookUp(session: Session, { ids, project, path }: Selection): Promise<Lookup[]> {
   if (path !== undefined) {
     const entry = await connectionAt(session, path)
@@ -73,7 +79,7 @@ async function connectionAt({ hub, client, mount, signal }: Session, path: strin
 
 async function connectionNamed(session: Session, name: string, project: string | undefined): Promise<Entry> {
   const { hub } = session
-  // Several teams may have this id.
+  // Several teams may have a connection with this ID, so try the project's own path first.
   if (project !== undefined && hub.teams === 'apart') {
     const own = await connectionAt(session, pathsOfObject(hub, 'connection', { id: name, project }).path)
     if (own !== undefined && isLive(own.stored)) return own
@@ -116,7 +122,10 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
   return { entry, subject, differs: differingFields(session, entry, fieldsOf(entry, secret.data)) }
 }
 
-/** A field whose source is not available on this machine cannot be compared, and is left out. */
+/**
+ * Returns the fields that differ between plenum.yaml and Vault. Fields whose source is unavailable on this machine are
+ * skipped.
+ */
 function differingFields(session: Session, { declared }: Entry, stored: Values): string[] {
   if (declared === undefined || declared.external) return []
   const uri = declared.fields.has(URI_FIELD) ? resolveOne(session, declared, URI_FIELD) : undefined
@@ -128,7 +137,7 @@ function differingFields(session: Session, { declared }: Entry, stored: Values):
     const wanted = resolved.get(name)
     if (wanted !== undefined)
       return wanted.kind === 'value' ? !isSame(wanted.value, stored.get(name)) : !stored.has(name)
-    // A reference can fill a whole mapping, whose keys are not declared one by one.
+    // A reference can supply a whole mapping, whose keys are then not declared individually.
     return stored.has(name) && ![...declared.fields.keys()].some((outer) => name.startsWith(`${outer}.`))
   })
 }

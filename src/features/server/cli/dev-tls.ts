@@ -1,9 +1,9 @@
 /**
- * Makes the files for `plenum server --dev-tls`, with the names that `vault server -dev-tls` uses: `vault-ca.pem` for
- * clients, `vault-cert.pem` and `vault-key.pem` for the server. They are made anew at each start, and removed when the
- * server ends.
+ * Generates the TLS files for `plenum server --dev-tls`, using the same names as `vault server -dev-tls`:
+ * `vault-ca.pem` for clients, and `vault-cert.pem` and `vault-key.pem` for the server. The files are regenerated on
+ * every start and removed when the server stops.
  *
- * Invariants: only this user can read the key; a file that was there before is neither overwritten nor removed.
+ * Invariants: only the current user can read the key. Existing files are never overwritten or removed.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,15 +19,15 @@ export interface DevTls {
 }
 
 export interface DevTlsOptions {
-  /** Created if it does not exist, and not removed. Default: a new folder among the system's temporary files. */
+  /** The output folder, which is created if needed and never removed. Default: a new temporary folder. */
   readonly folder: string | undefined
-  /** Names for the certificate, in addition to those of this machine. */
+  /** Subject alternative names to add to the certificate, besides this machine's own names. */
   readonly names: readonly string[]
 }
 
-/** @throws {CommandError} if one of the files exists already; the system's error if they cannot be written */
+/** @throws {CommandError} if one of the files already exists. Other write errors are rethrown unchanged. */
 export async function makeDevTls({ folder, names }: DevTlsOptions): Promise<DevTls> {
-  // Imported here because it takes a quarter of a second, which other servers need not wait for.
+  // Imported lazily because loading it takes about 250 ms, and only --dev-tls needs it.
   const { issueDevPair } = await import('../../../base/system/issue-certificate.ts')
   const commonName = hostname()
   const pair = await issueDevPair({

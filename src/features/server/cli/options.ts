@@ -44,7 +44,7 @@ export const GENERATE_ROOT_OPTIONS = {
   '--key-file <file>': 'key file created by `plenum up`, if not in the configuration folder',
   '--out <file>': 'write the token to this new file (0600) instead of printing it',
 } as const
-/** Commander gives a subcommand the options of `plenum server` too. */
+/** Includes `dev` because Commander also passes the options of `plenum server` to its subcommands. */
 export type GenerateRootFlags = Flags<typeof GENERATE_ROOT_OPTIONS> & Pick<ServerFlags, 'dev'>
 
 export const STATUS_OPTIONS = { '--address <url>': 'server address; overrides VAULT_ADDR' } as const

@@ -1,10 +1,10 @@
 /**
- * `plenum server generate-root`: makes a new root token for somebody who has lost the last one, but has the unseal
- * shares or the key file of `plenum up`. The API needs a token with sudo for that (S16). This command needs none: it
- * opens the store's folder with the key, while no server runs on it.
+ * `plenum server generate-root`: creates a new root token for an operator who has lost the last one but still has the
+ * unseal shares or the key file from `plenum up`. Doing this through the API requires a token with sudo (S16). This
+ * command needs no token because it opens the store directly with the key while the server is stopped.
  *
- * Invariant: the store's audit devices record the token before anybody has it. The token goes to one place only,
- * standard output or a new file with mode 0600, and the key is overwritten in memory.
+ * Invariant: the store's audit devices record the token before it is output. The token is written either to stdout or
+ * to a new file with mode 0600, never both. The key is zeroed in memory afterwards.
  */
 import { closeSync, existsSync, fchmodSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -19,7 +19,7 @@ import { settleServing } from './settings.ts'
 import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/unseal-shares.ts'
 import type { GenerateRootFlags } from './options.ts'
 
-/** A store on disk, and the folders that its audit logs may be in. */
+/** The folder of an on-disk store, and the folders that may contain its audit logs. */
 interface StoreLocation {
   readonly folder: string
   readonly auditFolders: readonly string[]
@@ -33,7 +33,7 @@ export async function generateRoot(options: GenerateRootFlags, screen: Screen): 
   try {
     const token = await makeToken(location, options, screen)
     if (out === undefined) {
-      // A secret on standard output, because that is what this command is for.
+      // Printing the secret to stdout is the purpose of this command.
       screen.print(token.reveal())
       screen.document({ root_token: token.reveal() })
     } else {
@@ -61,7 +61,7 @@ async function makeToken(
   const core = openCore({
     storage: { kind: 'lmdb', folder },
     auditFolders,
-    // Only the token goes to standard output. Entries of an audit device that writes there go to stderr instead.
+    // Stdout is reserved for the token, so audit devices that log to stdout are redirected to stderr.
     auditPlace: { stdout: (text) => writeTo(screen.io.stderr, text), allowPrefix: true },
     report: (event) => screen.tell({ kind: 'server', event }),
   })
@@ -79,7 +79,7 @@ async function makeToken(
   }
 }
 
-/** A key, and where it comes from, for messages. */
+/** An unseal key, and a description of its source for error messages. */
 interface FoundKey {
   readonly key: Buffer
   readonly from: string
@@ -122,10 +122,10 @@ function refuseWrongCall({ dev = false, shares, keyFile }: GenerateRootFlags): v
     throw wrongCall('--shares and --key-file cannot be used together', 'pass only one of them')
 }
 
-/** @throws {CommandError} if there is neither `--data` nor `--config` nor a hub */
+/** @throws {CommandError} if neither `--data` nor `--config` is passed and no hub is found */
 function settlePlace(options: GenerateRootFlags): StoreLocation {
   if (options.data === undefined && options.config === undefined) {
-    // Outside of a hub, the message should also name the other options, not only a missing plenum.yaml.
+    // Outside a hub, the error should mention --data and --config, not just the missing plenum.yaml.
     if (options.hub === undefined && nearestHub() === undefined) throw noStore(`no store specified, and ${noneFrom()}`)
     const { vault, home } = findRun(options)
     return { folder: vault, auditFolders: [home] }
@@ -141,15 +141,12 @@ function noStore(message: string): CommandError {
   })
 }
 
-/**
- * A new file with mode 0600. It is created before the token is made, so that there is no token if the file cannot be
- * written.
- */
+/** A new file with mode 0600. It is created first, so that no token is generated if the file is not writable. */
 class PrivateFile {
   readonly path: string
   readonly #file: number
 
-  /** @throws {CommandError} when it is there already, or cannot be made */
+  /** @throws {CommandError} if the file already exists or cannot be created */
   constructor(path: string) {
     this.path = path
     try {

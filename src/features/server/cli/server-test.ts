@@ -1,4 +1,4 @@
-/** `plenum server test`: reads calls from stdin and responds on stdout, one line of JSON each. */
+/** `plenum server test`: reads requests from stdin and writes responses to stdout, one line of JSON each. */
 import { createInterface } from 'node:readline'
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { findHub } from '../../../core/runtime/find-hub.ts'

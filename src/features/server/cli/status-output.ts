@@ -1,7 +1,7 @@
 /**
- * The text that `plenum server status` prints, and its document for `--json`. Pure.
+ * Formats the text and `--json` output of `plenum server status`. Pure.
  *
- * Control characters in text from the server are escaped, so that they cannot control the terminal.
+ * Control characters in strings from the server are escaped to prevent terminal injection.
  */
 import type { Paint } from '../../../core/plan/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -9,14 +9,14 @@ import type { AuditDeviceHealth, SealStatus, ServerStatus } from '../../../vault
 import { table } from '../../../base/text/table.ts'
 import { isoSecond } from '../../../base/text/time.ts'
 
-/** The details that need a token, or why they are missing. */
+/** The status details that require a token, or the reason why they are unavailable. */
 export type Details =
   | { readonly kind: 'known'; readonly status: ServerStatus }
   | { readonly kind: 'sealed' | 'no-token' | 'denied' | 'not-plenum' }
 
 export interface StatusReport {
   readonly address: string
-  /** Where the address comes from: `VAULT_ADDR`, `plenum up`. */
+  /** The source of the address, such as `VAULT_ADDR` or `plenum up`. */
   readonly source: string
   readonly seal: SealStatus
   readonly details: Details

@@ -18,7 +18,8 @@ export const SYNC_OPTIONS = {
     default: '127.0.0.1:9464',
     parse: parsePlace,
   },
-  // Importing `CONFLICT_RULES` would load sync, the hub and both clients at the start of every command.
+  // The choices are repeated here because importing `CONFLICT_RULES` would load sync, the hub and both clients on every
+  // command's startup.
   '--on-conflict <rule>': {
     help: 'what to do if an entry changed in both Airflow and Vault',
     choices: ['report', 'airflow-wins', 'vault-wins'],

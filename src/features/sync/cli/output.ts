@@ -1,4 +1,4 @@
-/** Describes what sync did: a line for each event, in words or as JSON. Pure. */
+/** Formats sync events as text or JSON, one line per event. Pure. */
 import type { Paint, Row } from '../../../core/plan/index.ts'
 import type { ConflictWhat, Health, LeftWhy, Outcome, OutcomeKind, SyncEvent } from '../model/index.ts'
 import { table } from '../../../base/text/table.ts'
@@ -45,7 +45,7 @@ function decided(conflict: ConflictWhat | undefined, winner: string): string {
 
 type Sign = Pick<Row, 'sign' | 'tone'>
 
-/** `counted` follows the number of such objects in a total. */
+/** How each kind of outcome is displayed. `counted` is the label after the count in the summary line. */
 const LOOKS: Readonly<Record<OutcomeKind, Sign & { readonly counted: string }>> = {
   'in-step': { sign: '=', tone: 'dim', counted: 'in sync' },
   nothing: { sign: '=', tone: 'dim', counted: 'without a row' },
@@ -73,16 +73,15 @@ function lineOf(address: string, { sign, tone }: Sign, words: string, paint: Pai
   return table([row], { minWidths: ['  + connection'.length], colored: true }).join('')
 }
 
-/** A line for a deleted object that can be restored. */
+/** Formats the line for a deleted entry that can be restored. */
 export function deletedLine(address: string, version: number, paint: Paint): string {
   return lineOf(address, { sign: '+', tone: 'good' }, `version ${version}`, paint)
 }
 
-/** What can be done about a conflict. */
 export const CONFLICT_HINT =
   'save the correct value in both Airflow and Vault, or pass --on-conflict airflow-wins or vault-wins'
 
-/** `1012 objects: 1000 in step, 10 created, 2 in conflict`. */
+/** Returns a summary such as `1012 entries: 1000 in sync, 10 created, 2 in conflict`. */
 export function countText(outcomes: Iterable<readonly [string, Outcome]>): string {
   const counts = new Map<OutcomeKind, number>()
   let all = 0
@@ -96,7 +95,7 @@ export function countText(outcomes: Iterable<readonly [string, Outcome]>): strin
   return `${plural(all, 'entry', 'entries')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
 }
 
-/** `ok: the last pass began 1.2 s ago`, and what is wrong below it. */
+/** Returns a status line such as `ok: the last pass began 1.2 s ago`, followed by the current error, if any. */
 export function healthText({ status, lagSeconds, conflicts, problems, trouble }: Health): string {
   const last =
     lagSeconds === null ? 'no pass has completed yet' : `the last pass began ${seconds(lagSeconds * 1000)} ago`
@@ -109,11 +108,11 @@ export function seconds(ms: number): string {
   return ms < 950 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`
 }
 
-/** One line of JSON, for `--json`. `now`: Unix ms. */
+/** Formats an event as one line of JSON, for `--json`. `now` is in Unix ms. */
 export function eventJson(event: SyncEvent, now: number): string {
   const at = new Date(now).toISOString()
   if (event.kind === 'pass') {
-    // Only the number of findings, because each of them was an event of its own.
+    // Only the number of findings is included, because each finding was already emitted as its own event.
     const { kind, looked, findings } = event.result
     return JSON.stringify({ at, event: 'pass', kind, looked, findings: findings?.length, durationMs: event.durationMs })
   }

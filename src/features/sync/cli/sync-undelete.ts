@@ -1,4 +1,4 @@
-/** `plenum sync --undelete`: restores in Vault what sync deleted there. */
+/** `plenum sync --undelete`: restores entries that sync deleted from Vault. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { type FoundDeleted, passName, undeleteSynced } from '../undelete.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'

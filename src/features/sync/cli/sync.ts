@@ -1,6 +1,6 @@
 /**
- * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` makes a single pass,
- * `--dry-run` only shows what one would do. `--status` and `--undelete` are in files of their own.
+ * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` runs a single pass, and
+ * `--dry-run` only shows what a pass would do. `--status` and `--undelete` are implemented in separate files.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
 import { describeFailure, wrongCall } from '../../../base/findings/failure.ts'
@@ -46,8 +46,7 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
     })
   } catch (error) {
     if (!screen.json) throw error
-    // The error is one line of JSON like all other events: a program that reads line by line could not read a document
-    // of several lines.
+    // Print the error as a single line of JSON like every other event, because consumers parse the output line by line.
     const { problems, status } = describeFailure(error)
     for (const { code, message, hint } of problems) screen.fail(message, hint, code)
     const errors = problems.map((problem) => ({ ...problem, hint: problem.hint && screen.calls(problem.hint) }))
@@ -97,12 +96,15 @@ async function follow(
   return 0
 }
 
-/** Reports the events of sync: each piece of news once, to the terminal or as JSON, and to all listeners. */
+/**
+ * Reports sync events as text or JSON and forwards them to listeners. Repeated outcomes and findings are reported only
+ * once.
+ */
 class Teller {
   readonly #screen: Screen
   readonly #filter = new ReportFilter()
   readonly #listeners: ((event: SyncEvent) => void)[] = []
-  /** The hint for the current trouble, which is shown once for as long as the trouble lasts. */
+  /** The hint for the current outage. It is shown only once per outage. */
   #hint: string | undefined
 
   constructor(screen: Screen) {
@@ -122,7 +124,7 @@ class Teller {
     if (event.kind === 'pass') {
       for (const finding of this.#filter.newFindings(event.result.findings ?? []))
         this.tell({ kind: 'finding', finding })
-      // Passes that found no changes are not reported. There are thousands a day.
+      // Passes that found no changes are not reported, because there are thousands of them a day.
       if (event.result.kind === 'changes' && event.result.looked === 0) return
     }
     if (this.#screen.json) this.#screen.io.stdout.write(`${printableJson(eventJson(event, Date.now()))}\n`)
@@ -134,8 +136,7 @@ class Teller {
     switch (event.kind) {
       case 'object': {
         const { outcome, address } = event
-        // If only sync's own record of an object was updated, people need not know, unless a rule has decided a
-        // conflict.
+        // An update to sync's own record is not worth showing, unless it resolved a conflict.
         if (outcome.kind === 'recorded' && outcome.conflict === undefined) return
         screen.print(objectLine(address, outcome, screen.paint))
         if (outcome.kind === 'conflict') screen.say(`      ${CONFLICT_HINT}`)

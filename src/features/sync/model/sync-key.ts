@@ -1,11 +1,11 @@
 /**
- * The key with which sync makes its digests: 32 random bytes, which Vault keeps as a secret of sync's own. All
- * instances use the same key; otherwise none could compare its digests with those that another recorded.
+ * The key for sync's digests: 32 random bytes, stored as a dedicated secret in Vault. All instances share the key so
+ * that they can compare each other's digests.
  */
 import { type FingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError, writeSecret } from '../../../vault/index.ts'
 
-/** The secret at the key's path is not a key of sync, or was deleted. */
+/** Thrown if the secret at the key's path is not a valid sync key, or was deleted. */
 export class SyncKeyError extends Error {
   override readonly name = 'SyncKeyError'
   readonly code = 'sync-key'
@@ -16,14 +16,14 @@ export class SyncKeyError extends Error {
 export interface SyncKeyPlace {
   readonly client: VaultClient
   readonly mount: string
-  /** Below the mount. */
+  /** The key's path, relative to the mount. */
   readonly path: string
   readonly randomBytes: (size: number) => Buffer
   readonly signal?: AbortSignal
 }
 
 /**
- * Reads the key, and makes it when there is none; a dry run then gets undefined.
+ * Reads the key, creating it if it does not exist. In a dry run, returns undefined instead of creating it.
  * @throws {VaultError | SyncKeyError}
  */
 export async function syncKey(place: SyncKeyPlace, isDryRun: boolean): Promise<FingerprintKey | undefined> {
@@ -36,7 +36,8 @@ export async function syncKey(place: SyncKeyPlace, isDryRun: boolean): Promise<F
     await writeSecret(client, mount, path, made, 0, signal)
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    // Another instance may have made the key first. Then this write would be an update, which sync's role may not make.
+    // Another instance may have created the key first. That turns this write into an update, which sync's role does not
+    // allow.
     if (error.code === 'vault-denied') denied = error
     else if (error.code !== 'vault-cas-mismatch') throw error
   }

@@ -1,4 +1,4 @@
-/** `plenum test`: checks that connections really connect. */
+/** `plenum test`: checks that connections work by connecting with them. */
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'

@@ -1,4 +1,4 @@
-/** The results of `plenum test` as text. Pure. */
+/** Formats the results of `plenum test` as text. Pure. */
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import type { Paint } from '../../../core/plan/index.ts'

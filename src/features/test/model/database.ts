@@ -1,4 +1,4 @@
-/** Reads a PostgreSQL or MySQL connection as its hook does, and explains a failed login. Pure. */
+/** Interprets a PostgreSQL or MySQL connection the way its hook does, and explains login failures. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
 import { AirflowDatabaseError, connectionDsn, type Failure, type ServerDsn } from '../../../airflow/db/index.ts'
 import { isJsonObject, type JsonObject, parseJsonText } from '../../../airflow/index.ts'
@@ -7,7 +7,7 @@ import { FAILURES, failed, unverified, type Verdict } from './result.ts'
 import { fieldOf, type Subject } from './subject.ts'
 
 export type DatabasePlan =
-  /** `doubt` replaces a success: Airflow's driver would connect in another way. */
+  /** If set, `doubt` is reported instead of a success, because Airflow's driver would connect differently. */
   | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly doubt: Verdict | undefined }
   | { readonly kind: 'invalid'; readonly verdict: Verdict }
   | { readonly kind: 'unsupported'; readonly reason: string }
@@ -17,14 +17,17 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 /** PostgresHook passes `extra` to libpq, where these keys replace the connection's fields. */
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
-/** For each key of `extra`, the values that the built-in test applies or knows to work. Any other prevents `ok`. */
+/**
+ * For each key of `extra`, the values that the built-in test applies or that are known to work. Any other value
+ * prevents an `ok` result.
+ */
 type Checked = Readonly<Record<string, RegExp>>
 
 const each = (keys: string, values: RegExp): Checked => Object.fromEntries([...words(keys)].map((key) => [key, values]))
 
 const POSTGRES_CHECKED: Checked = {
   ...each('host port user password dbname options sslmode sslrootcert sslcert sslkey', /^/),
-  // These are labels, or matter only with `iam`.
+  // These keys are only labels, or only matter when `iam` is set.
   ...each('application_name fallback_application_name iam aws_conn_id azure_conn_id', /^/),
   ...each('redshift redshift-serverless cluster-identifier workgroup-name', /^/),
   ...each('connect_timeout tcp_user_timeout', /^\d{1,9}$/),
@@ -43,11 +46,11 @@ const MYSQL_CHECKED: Checked = {
   cursor: /^(?:ss|dict|ssdict)cursor$/i,
 }
 
-/** MySqlHook gives each driver other TLS keys. */
+/** The TLS keys of `extra`. MySqlHook passes different keys to each driver. */
 const MYSQLCLIENT_TLS: Checked = { ssl_mode: /^[A-Z_]+$/, ...each('ssl.ca ssl.cert ssl.key', /^/) }
 const CONNECTOR_TLS: Checked = each('ssl_ca ssl_cert ssl_key', /^/)
 
-/** The other parameters of libpq 18, of the Python drivers and of the hook. */
+/** Valid parameters of libpq 18, the Python drivers and the hook that the built-in test does not apply. */
 const POSTGRES_NOT_APPLIED = words(`
   hostaddr passfile service require_auth channel_binding replication gssencmode requiressl sslnegotiation sslpassword
   sslcertmode sslcrl sslcrldir sslsni sslkeylogfile requirepeer ssl_min_protocol_version ssl_max_protocol_version
@@ -55,7 +58,9 @@ const POSTGRES_NOT_APPLIED = words(`
   scram_client_key scram_server_key oauth_issuer oauth_client_id oauth_client_secret oauth_scope
   database autocommit prepare_threshold sqlalchemy_scheme sqlalchemy_query`)
 
-/** With no password at all, the driver would send the user's PGPASSWORD or ~/.pgpass. */
+/**
+ * A placeholder password. With an empty password, the driver would send the user's own from PGPASSWORD or ~/.pgpass.
+ */
 const NO_PASSWORD = 'the connection has no password'
 
 export const USE_AIRFLOW: string = "pass --airflow <python> to test with Airflow's own driver"
@@ -81,7 +86,10 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
   }
 }
 
-/** A host that PostgreSQL's and MySQL's drivers would take for a name that does not exist. */
+/**
+ * Returns a failure if the host is malformed in a way that the PostgreSQL and MySQL drivers would report as an unknown
+ * host name.
+ */
 export function hostFault(subject: Subject): Verdict | undefined {
   const { type } = subject
   if (type !== 'postgres' && type !== 'mysql') return undefined
@@ -99,7 +107,7 @@ function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
     .filter(
       ([key, value]) => typeof value === 'object' || !Object.hasOwn(checked, key) || !checked[key]?.test(`${value}`),
     )
-    // The hook drops a null, but only after it has replaced the connection's field.
+    // The hook drops null values, but only after they have overridden the connection's fields.
     .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
   return keys.length === 0
@@ -158,7 +166,7 @@ function withOverrides(subject: Subject): Subject {
   return { ...subject, fields }
 }
 
-/** MySqlHook also accepts `extra.ssl` as JSON text, which is how a URI has it. */
+/** Expands `extra.ssl` if it is a JSON string, as it is in a connection URI. MySqlHook accepts that form too. */
 function withSslObject(subject: Subject): Subject {
   const ssl = parseJsonText(fieldOf(subject, 'extra.ssl'))?.value
   const parts = Object.entries(isJsonObject(ssl) ? ssl : {}).flatMap(([key, value]) =>
@@ -196,7 +204,10 @@ export const UNREADABLE_TLS_FILE: Verdict = failed(
   "check the path; the file may exist only on the machines that run Airflow's tasks",
 )
 
-/** A timeout is not among these: only a further probe tells its step. */
+/**
+ * Converts a database error to a verdict. Timeouts are not handled here, because finding the step that timed out needs
+ * another probe.
+ */
 export function databaseFailure({ failure, code, cause }: AirflowDatabaseError): Verdict {
   if (failure === undefined && code === 'import-database-tls')
     return cause === undefined ? FAILURES.tls : UNREADABLE_TLS_FILE

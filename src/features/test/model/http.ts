@@ -1,4 +1,7 @@
-/** Reads an HTTP connection as HttpHook does, and decides what the responses show about its credentials. Pure. */
+/**
+ * Interprets an HTTP connection the way HttpHook does, and decides from the responses whether its credentials work.
+ * Pure.
+ */
 import { isFalsy } from '../../../airflow/connection.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { unquote } from '../../../airflow/python-url.ts'
@@ -15,13 +18,13 @@ export interface HttpRequest {
   readonly headers: Headers
   /** Basic authentication, and every header of `extra` that could be a credential. */
   readonly credentials: Sensitive<Headers>
-  /** A password without a login: HttpHook does not send it, but a DAG may. */
+  /** True if the connection has a password but no login. HttpHook does not send such a password, but a DAG may. */
   readonly hasUnsentPassword: boolean
-  /** False, true, or the path of a CA file. */
+  /** Whether to verify the server's certificate, or the path of a CA file to verify it with. */
   readonly verify: boolean | string
   /** The paths of a client certificate and its key. */
   readonly clientFiles: readonly string[]
-  /** Whether the variables that name a CA file count. */
+  /** Whether to honour the environment variables that specify a CA file. */
   readonly trustsEnv: boolean
   /** `extra.timeout`: how long the hook waits to connect, and for each part of the response. */
   readonly idleMs: number | undefined
@@ -39,7 +42,7 @@ const OPTIONS =
 const MAX_REDIRECTS = 5
 const PLAIN_HEADER = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
 
-/** `path` is appended to the base URL, like the `endpoint` of HttpOperator. */
+/** Builds the test request for a connection. `path` is appended to the base URL, like HttpOperator's `endpoint`. */
 export function planRequest(subject: Subject, path = ''): HttpPlan {
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['proxies'] ?? extra['proxy']) || /^(?:true|t|1)$/i.test(fieldOf(subject, 'extra.srv_lookup')))
@@ -83,13 +86,16 @@ function verifyOf(extra: JsonObject): Json {
   return extra['verify' in extra ? 'verify' : 'verify_ssl'] ?? true
 }
 
-/** With a limit that is not a number, the hook fails at the first redirect. */
+/**
+ * Returns the redirect limit. If `max_redirects` is not a number, the hook fails on the first redirect, so the limit is
+ * 0.
+ */
 function maxRedirectsOf(extra: JsonObject): number {
   const limit = extra['max_redirects'] ?? MAX_REDIRECTS
   return typeof limit !== 'number' || isFalsy(extra['allow_redirects'] ?? true) ? 0 : Math.min(limit, MAX_REDIRECTS)
 }
 
-/** The hook passes these to `requests` without converting them. */
+/** Validates the options in `extra` that HttpHook passes to `requests` without converting them. */
 function optionFault(extra: JsonObject): HttpPlan | undefined {
   const { timeout = null, cert = null } = extra
   if (timeout !== null && !(typeof timeout === 'number' && timeout > 0))
@@ -147,7 +153,10 @@ const isDenied = (status: number): boolean => status === 401 || status === 403
 
 const OTHER_PATH = 'pass --http-path <path> to test an endpoint that requires a login'
 
-/** `anonymous` is the status of the same request without credentials, which is made only after a success. */
+/**
+ * Returns the verdict for an HTTP status. `anonymous` is the status of the same request without credentials, which is
+ * sent only after a success.
+ */
 export function judgeResponse(request: HttpRequest, status: number, anonymous?: number): Verdict {
   if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)
   if (request.hasUnsentPassword && (isDenied(status) || !hasCredentials(request)))

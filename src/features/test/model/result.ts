@@ -1,14 +1,23 @@
-/** The result of testing one connection. Its texts are Plenum's own: none quotes a value, a server or a hook. */
+/**
+ * The result of testing one connection. All messages are written by Plenum and never quote a value, a server's response
+ * or a hook's output.
+ */
 
-/** `unverified`: something answered, but that does not show that the login works, or that a task can use it. */
+/**
+ * `unverified` means that the server responded, but the test could not confirm that the login works or that a task can
+ * use the connection.
+ */
 export type TestStatus = 'ok' | 'failed' | 'unverified' | 'untested'
 
-/** `request` is whatever follows the login. `hook` is a failure in Airflow's hook that could not be classified. */
+/**
+ * The step at which a test failed. `request` is anything after the login, and `hook` is an unclassified failure in
+ * Airflow's hook.
+ */
 export type TestStep = 'lookup' | 'settings' | 'dns' | 'tcp' | 'tls' | 'login' | 'request' | 'hook'
 
 export interface Verdict {
   readonly status: TestStatus
-  /** Null unless the test failed. */
+  /** The step that failed, or null if the test did not fail. */
   readonly step: TestStep | null
   readonly message: string
   readonly hint: string | null
@@ -18,7 +27,7 @@ export interface TestOutcome extends Verdict {
   readonly method: 'airflow' | 'builtin' | 'reachability' | 'none'
   /** The hook's class, if `method` is `airflow`. */
   readonly hook: string | null
-  /** Why a stronger test was not used. */
+  /** The reason why a more thorough test was not used. */
   readonly note: string | null
 }
 
@@ -28,7 +37,7 @@ export interface ConnectionTest extends TestOutcome {
   readonly type: string | null
   /** `host:port`. Null if there is none, or if the host may contain a secret. */
   readonly address: string | null
-  /** The fields for which plenum.yaml has another value than the one in Vault, which was tested. */
+  /** The fields whose value in plenum.yaml differs from the tested value in Vault. */
   readonly differs: readonly string[]
 }
 
@@ -108,7 +117,10 @@ export const PASSWORD_NOT_USED: Verdict = unverified(
   'pg_hba.conf trusts this machine, so a wrong password would pass too',
 )
 
-/** 1 for a failure, and for a login that was not verified unless that is allowed. 3 if only an apply is pending. */
+/**
+ * Returns the exit status: 1 if a test failed, or if a login was not verified and `allowUnverified` is false. Otherwise
+ * 3 if plenum.yaml has unapplied changes, and 0 if it does not.
+ */
 export function exitStatusOf(results: readonly ConnectionTest[], allowUnverified: boolean): 0 | 1 | 3 {
   const isAccepted = ({ status }: Verdict): boolean => status === 'ok' || (allowUnverified && status !== 'failed')
   if (!results.every(isAccepted) || (results.length === 0 && !allowUnverified)) return 1
