@@ -37,7 +37,7 @@ export async function beginRestore(
   withReplaced?: WithReplaced,
 ): Promise<Begun> {
   const earlier = readUnfinishedRestore(hub)
-  const replaced = await unlessUnreadable('the store that is replaced', options, async () =>
+  const replaced = await unlessUnreadable('the store being replaced', options, async () =>
     withReplaced?.(async (session) => ({
       events: await readVaultLog(session),
       // Covers revocations by older releases, and those that were cut off before they were logged.
@@ -46,7 +46,7 @@ export async function beginRestore(
       isSameStore: (await sealStatus(session.client, session.signal)).clusterId === origin,
     })),
   )
-  const local = await unlessUnreadable("this machine's copy", options, async () => readLocalLog(hub))
+  const local = await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(hub))
   // A store that an unfinished restore has left knows no more than its backup did.
   const isCurrent = replaced?.isSameStore === true && (earlier === undefined || earlier.entries !== undefined)
   const restore: UnfinishedRestore = {
@@ -73,7 +73,7 @@ export async function beginEntryRestore(
 ): Promise<() => void> {
   const all = mergeEvents(
     (await readStoredLog(placeOf(session, options), backup)).events,
-    (await unlessUnreadable("this machine's copy", options, async () => readLocalLog(session))) ?? [],
+    (await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(session))) ?? [],
     await readVaultLog(session),
   )
   const since = targetsOf(eventsAfter(all, inBackup)).flatMap(({ kind, name }) => (kind === 'revoked' ? name : []))
@@ -83,8 +83,8 @@ export async function beginEntryRestore(
   if (readers.length > 0)
     warn(
       options.observer,
-      `revoked after this backup: ${readers.map((name) => visible(name)).join(', ')}`,
-      'if one of them could read this entry, replace the restored value',
+      `revoked since this backup was taken: ${readers.map((name) => visible(name)).join(', ')}`,
+      'if any of them could read this entry, replace the restored value',
     )
   const earlier = readUnfinishedRestore(session)
   const revoked = [
@@ -106,7 +106,7 @@ async function unlessUnreadable<T>(
     return await read()
   } catch (error) {
     signal.throwIfAborted()
-    warn(observer, `revocations cannot be read from ${source}: ${reasonOf(error)}`, undefined, 'revocation-log-gap')
+    warn(observer, `cannot read revocations from ${source}: ${reasonOf(error)}`, undefined, 'revocation-log-gap')
     return undefined
   }
 }

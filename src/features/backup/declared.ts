@@ -27,7 +27,7 @@ export async function readDeclared(
     return { total: hub.entries.length, missing: ids.length, ids }
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    warn(observer, `not checked whether the backup has the declared entries: ${reasonOf(error)}`)
+    warn(observer, `could not check whether the backup contains the declared entries: ${reasonOf(error)}`)
     return undefined
   }
 }
@@ -48,8 +48,8 @@ export function warnIfIncomplete(observer: Observer, name: string, declared: Dec
   observer.tell({
     kind: 'warning',
     code: 'backup-incomplete',
-    text: `${name} lacks ${missing} of ${total} declared entries${ids === undefined ? '' : `: ${abridged(ids, 8)}`}`,
-    hint: 'another backup may have them: see `plenum backup list`. `plenum status` says how to add them',
+    text: `${name} is missing ${missing} of ${total} declared entries${ids === undefined ? '' : `: ${abridged(ids, 8)}`}`,
+    hint: 'run `plenum backup list` to look for a backup that contains them, or `plenum status` to see how to add them',
     isUrgent: true,
   })
 }

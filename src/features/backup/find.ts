@@ -87,7 +87,7 @@ export async function listDescribed(open: OpenHub, options: BackupPlaceOptions):
 }
 
 function warnOfSkipped({ observer }: OperationOptions, { message, code }: BackupError): void {
-  warn(observer, message, 'it does not count as a backup, and is not removed', code)
+  warn(observer, message, 'this file is not counted as a backup and will not be removed', code)
 }
 
 /** Only a backup of the running store can be proven, but a restore may be after one of a store that was lost. */
@@ -105,10 +105,11 @@ export async function findBackup(
     const which = name === undefined ? `of ${hub.hub.name} in ${hub.environment}` : visible(name)
     throw new BackupError(
       'backup-unknown',
-      `${place.address} has no backup ${which}${at === Infinity ? '' : ' that is so old'}`,
+      `no backup ${which} found in ${place.address}${at === Infinity ? '' : ' at or before the requested time'}`,
     )
   }
-  if (backup.hub !== hub.hub.name) throw new BackupError('backup-foreign', `${backup.name} is of the hub ${backup.hub}`)
+  if (backup.hub !== hub.hub.name)
+    throw new BackupError('backup-foreign', `${backup.name} belongs to another hub, ${backup.hub}`)
   return backup
 }
 
@@ -119,17 +120,17 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
   if (unfetched > 0)
     throw new BackupError(
       'backup-place',
-      'the newest backup is unknown while a description cannot be read: try again, or name a backup',
+      "cannot determine the newest backup, because a backup's description file is unreadable: try again, or specify a backup by name",
     )
   const wrong = misdated(all, Date.now())
   const regular = all.filter(({ replaced }) => replaced === undefined)
   const candidates = await ofOneCluster(hub, regular, options, purpose)
   const index = candidates.findIndex((one) => at === undefined || (!wrong.has(one) && one.takenAt <= at))
-  const doubtful = at === undefined || index === -1 ? candidates : candidates.slice(0, index)
-  for (const { name } of doubtful.filter((one) => wrong.has(one)))
+  const considered = at === undefined || index === -1 ? candidates : candidates.slice(0, index)
+  for (const { name } of considered.filter((one) => wrong.has(one)))
     warn(
       observer,
-      `${name} has an unreliable time, so ${at === undefined ? 'its time is ignored in choosing the newest backup' : '--at skips it'}`,
+      `${name} has an unreliable timestamp, so ${at === undefined ? 'the timestamp is ignored when choosing the newest backup' : '--at skips it'}`,
       undefined,
       'backup-misdated',
     )
@@ -148,17 +149,24 @@ async function ofOneCluster(
   const running = await readOrigin(hub, options)
   const own = all.filter(({ origin }) => origin === running.value)
   const noun = originNoun(all[0])
-  const several = `${placeOf(hub, options).address} has backups of ${clusters} ${noun}s`
-  const hint = `name the backup; \`plenum backup list\` shows the ${noun} of each`
-  const doubt = 'unknown' in running ? `the running one is unknown: ${running.unknown}` : doubtAbout(running.value, all)
-  if (doubt !== undefined && (purpose === 'restore' || own.length === 0))
-    throw new CommandError('backup-ambiguous', `${several}, and ${doubt}`, {
+  const several = `${placeOf(hub, options).address} contains backups of ${clusters} ${noun}s`
+  const hint = `specify the backup by name; \`plenum backup list\` shows which ${noun} each belongs to`
+  const ambiguity =
+    'unknown' in running
+      ? `the running ${noun} could not be identified: ${running.unknown}`
+      : doubtAbout(running.value, all)
+  if (ambiguity !== undefined && (purpose === 'restore' || own.length === 0))
+    throw new CommandError('backup-ambiguous', `${several}, and ${ambiguity}`, {
       hint: [
-        `name the backup: \`plenum backup ${purpose} NAME\` with the same options. The newest of each ${noun}:`,
+        `specify the backup: run \`plenum backup ${purpose} NAME\` with the same options. The newest backups of each ${noun}:`,
         ...choicesOf(all, running.value),
       ].join('\n'),
     })
-  warn(options.observer, `${several}; only those of the running one are considered`, `to use another, ${hint}`)
+  warn(
+    options.observer,
+    `${several}; only backups of the running ${noun} are considered`,
+    `to use another ${noun}, ${hint}`,
+  )
   return own
 }
 
@@ -169,11 +177,11 @@ export async function openBackup(hub: OpenHub, backup: Backup, options: StoredBa
     if (plain !== undefined) return plain
     throw new BackupError(
       'identity-unusable',
-      `${backup.name} needs the private key of ${backup.recipients.join(' or ')}`,
+      `decrypting ${backup.name} needs the private key for ${backup.recipients.join(' or ')}`,
     )
   }
   const snapshot = await decrypt(await readEncrypted(placeOf(hub, options), backup))
-  if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is cut off`)
+  if (!(await isWhole(snapshot))) throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is truncated`)
   const login = backup.login === undefined ? undefined : decodeLogin(await decrypt(Buffer.from(backup.login, 'base64')))
   return { backup, snapshot, login }
 }

@@ -36,7 +36,7 @@ import { shutOutSteps } from './shut-out.ts'
 type Outcome = Pick<AfterRestore, 'shutOut' | 'rotated' | 'unfinished'>
 
 const OF_VALUES = /^(?:connection|variable|secret|project):.* was revoked$/
-const HEADING = 'the backup is restored; now shut out again what came back with it'
+const HEADING = 'the backup is restored; these steps repeat the revocations and removals that the restore undid'
 
 /** Vault has been changed by now, so an error is returned in `unfinished`. Only an interrupt and a usage error are thrown. */
 export async function finishRestore(
@@ -67,8 +67,8 @@ export async function finishRestore(
     )
       warn(
         observer,
-        'values that were written after the backup and then revoked are forgotten, so an apply would write them again',
-        'make sure that no .env file or pipeline still has one',
+        'Vault no longer has a record of values that were written and then revoked after the backup, so an apply would write them again',
+        'make sure that no .env file or pipeline still contains a revoked value',
       )
     const names = rotatedNames(session, restore)
     await markUntested(session, names)
@@ -84,7 +84,8 @@ export async function finishRestore(
         port: 0,
         work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
       })
-    if (outcome.shutOut.some(({ state }) => state === 'open')) outcome.unfinished = 'what is listed as open works again'
+    if (outcome.shutOut.some(({ state }) => state === 'open'))
+      outcome.unfinished = 'the items marked OPEN are usable again'
     else removeUnfinishedRestore(hub)
   } catch (error) {
     if (signal.aborted || describeFailure(error).status === 2) throw error
@@ -94,7 +95,7 @@ export async function finishRestore(
       for (const target of targetsOf(all.events.filter(({ at }) => at >= backup.takenAt)))
         warn(
           observer,
-          `OPEN: ${describeRevocation(target)} after the backup, and may work again until the restore is finished`,
+          `OPEN: ${describeRevocation(target)} after the backup, but may be usable again until the restore is finished`,
         )
   }
   return { revocationLog, ...outcome }
@@ -105,8 +106,8 @@ async function carryOver(session: Session, digests: RevokedRecords): Promise<voi
   for (const path of await mergeRevokedRecords(session, digests))
     warn(
       session.observer,
-      `the digests of revoked values in ${visible(path)} have another key than the backup's, and were not kept`,
-      'make sure that no .env file or pipeline still has a revoked value',
+      `the digests of revoked values in ${visible(path)} were discarded, because they use a different key than the backup's digests`,
+      'make sure that no .env file or pipeline still contains a revoked value',
     )
 }
 

@@ -39,10 +39,14 @@ export function readFirstKeys(hub: OpenHub, snapshot: Buffer): InitialKeys | und
     const [rootToken = '', ...keys] = (decipher.update(sealed, 'base64', 'utf8') + decipher.final('utf8')).split('\n')
     return { rootToken: sensitive(rootToken), keys: keys.map(sensitive) }
   } catch (cause) {
-    throw new CommandError('backup-target-in-use', `${shown(fileOf(hub))} is left from a restore of another backup`, {
-      hint: 'name that backup to finish it; or remove the file, and begin with empty nodes',
-      cause,
-    })
+    throw new CommandError(
+      'backup-target-in-use',
+      `${shown(fileOf(hub))} is left over from an unfinished restore of another backup`,
+      {
+        hint: 'specify that backup to finish its restore, or delete the file and start again with empty nodes',
+        cause,
+      },
+    )
   }
 }
 

@@ -21,10 +21,10 @@ export async function warnIfGone(
   const others = own.length === 0 ? ', and no earlier backup of this cluster is left' : ''
   warn(
     observer,
-    `${visible(last.name)}, the last backup that Vault has recorded, is gone from ${place.address}${others}`,
+    `${visible(last.name)}, the last backup recorded in Vault, is missing from ${place.address}${others}`,
     place.address.startsWith('s3://')
       ? 'a versioned bucket may still have the files: find their delete markers with `aws s3api list-object-versions`, and delete the markers'
-      : 'check that the right disk is mounted there, or put the files back from a copy',
+      : 'check that the right disk is mounted, or restore the files from a copy',
     'backup-gone',
   )
 }

@@ -58,10 +58,14 @@ export async function install(
       await restoreSnapshot(client, snapshot, backup.seal.type === 'shamir' || sealCheck !== undefined)
     } catch (error) {
       if (!(error instanceof VaultError && /could not verify hash|sealed hashes/.test(error.errors.join()))) throw error
-      throw new BackupError('backup-foreign', `${backup.name} was sealed with another key than this seal has`, error)
+      throw new BackupError(
+        'backup-foreign',
+        `${backup.name} was sealed with a different key than the one this server's seal uses`,
+        error,
+      )
     }
     if (!(await waitUntil(cluster, () => hasLetGo(cluster, client, markedAt))))
-      throw new BackupError('backup-not-opened', `${client.address} took ${backup.name}, and has not restored it`)
+      throw new BackupError('backup-not-opened', `${client.address} accepted ${backup.name} but has not restored it`)
   })
 }
 
@@ -69,9 +73,9 @@ async function checkSeal(client: VaultClient, { name }: Backup, sealCheck: Buffe
   try {
     await restoreSnapshot(client, sealCheck, false)
   } catch (error) {
-    const said = error instanceof VaultError ? error.errors.join() : ''
-    if (said.includes(SEAL_CHECK_PASSED)) return
-    if (!said.includes('hash check failed')) throw error
+    const errors = error instanceof VaultError ? error.errors.join() : ''
+    if (errors.includes(SEAL_CHECK_PASSED)) return
+    if (!errors.includes('hash check failed')) throw error
   }
   throw new BackupError('backup-damaged', `the snapshot in ${name} does not match its sealed checksums`)
 }
@@ -101,7 +105,8 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
   } catch (error) {
     throw isWrongShares(error) ? wrongShares(backup) : error
   }
-  if (!(await hasArrived())) throw new BackupError('backup-not-opened', `not every node serves ${backup.name}`)
+  if (!(await hasArrived()))
+    throw new BackupError('backup-not-opened', `not all nodes are serving the data restored from ${backup.name}`)
   await awaitOwnLeader(cluster, backup)
 }
 
@@ -110,7 +115,7 @@ async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)
   const nodes = await waitUntil({ ...cluster, waitMs }, () => readNodeStates(cluster), haveOwnLeader)
   if (cluster.hasAllNodes && !haveOwnLeader(nodes))
-    throw new BackupError('backup-not-opened', `the nodes that took ${name} have elected no leader of their own`)
+    throw new BackupError('backup-not-opened', `the nodes have not elected a leader since ${name} was restored`)
 }
 
 function haveOwnLeader(nodes: readonly NodeState[]): boolean {

@@ -26,13 +26,13 @@ export async function sharesOf(hub: OpenHub, { name, seal }: Backup, keys: Backu
   const shares = new Map((keys.shares ?? (await sharesInFolder(hub, keys))).map((one) => [one.reveal(), one]))
   const { person } = keys.observer
   while (shares.size < seal.threshold) {
-    const typed = await person?.askSecret(`Share ${shares.size + 1} of ${seal.threshold} (nothing to stop)`)
+    const typed = await person?.askSecret(`Share ${shares.size + 1} of ${seal.threshold} (leave empty to cancel)`)
     const share = typed?.map((text) => text.trim())
     if (share === undefined || share.reveal() === '') {
       const kind = seal.type === 'shamir' ? 'unseal' : 'recovery'
       throw new BackupError(
         'backup-locked',
-        `${name} needs ${seal.threshold} of its ${kind} shares, and this run has ${shares.size}`,
+        `${name} needs ${seal.threshold} of its ${kind} shares, but got ${shares.size}`,
       )
     }
     shares.set(share.reveal(), share)
@@ -54,7 +54,7 @@ async function sharesInFolder(
 }
 
 export function wrongShares({ name }: Backup): BackupError {
-  return new BackupError('backup-locked', `these shares do not open ${name}`)
+  return new BackupError('backup-locked', `these key shares do not unlock ${name}`)
 }
 
 /** Whether this run lacks keys, a program or isolation, which says nothing against the backup. */

@@ -37,11 +37,11 @@ export async function readRaftSnapshot(archive: Buffer, name: string): Promise<R
   const [meta, state, sums, sealedSums] = ['meta.json', 'state.bin', 'SHA256SUMS', 'SHA256SUMS.sealed'].map((file) =>
     files.get(file),
   )
-  if (!meta || !state || !sums || !sealedSums || files.size > 4) throw damaged('does not have the expected files')
+  if (!meta || !state || !sums || !sealedSums || files.size > 4) throw damaged('does not contain the expected files')
   const lines = sums.toString().trim().split('\n').sort()
   if (lines.join() !== sumLines(meta, state).sort().join()) throw damaged('does not match its checksums')
   const entries = entriesOf(state)
-  if (entries === undefined || sizeIn(meta) !== state.length) throw damaged('has a malformed state')
+  if (entries === undefined || sizeIn(meta) !== state.length) throw damaged('has a malformed state.bin')
   return { meta, state, sealedSums, entries }
 }
 

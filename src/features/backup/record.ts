@@ -42,7 +42,7 @@ export async function record(
     if (!(error instanceof VaultError || error instanceof BackupError)) throw error
     warn(
       observer,
-      `Vault has no record of ${backup.name} as ${outcome.kind}: ${error.message}`,
+      `could not record in Vault that ${backup.name} ${{ taken: 'was taken', proven: 'passed its restore test', failed: 'failed its restore test' }[outcome.kind]}: ${error.message}`,
       undefined,
       'backup-unrecorded',
     )

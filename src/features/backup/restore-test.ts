@@ -29,7 +29,10 @@ export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): P
   return asBackup(hub, options, async (session) => {
     const { clusterId = origin } = await sealStatus(session.client, session.signal)
     if (clusterId !== origin)
-      throw new BackupError('backup-foreign', `${name} is of another cluster than the one of ${hub.environment}`)
+      throw new BackupError(
+        'backup-foreign',
+        `${name} was taken from a different cluster than the one ${hub.environment} uses`,
+      )
     const fetched = await openBackup(hub, backup, options).catch(async (error: unknown) => {
       if (isFaultOfBackup(error)) await recordFailure(session, place, backup, error)
       throw error
@@ -61,7 +64,7 @@ function isFaultOfBackup(error: unknown): boolean {
 }
 
 async function recordFailure(session: Session, place: Destination, backup: Backup, error: unknown): Promise<void> {
-  warn(session.observer, `${backup.name} stays in ${place.address}, but its proof has failed`)
+  warn(session.observer, `the restore test of ${backup.name} failed; the backup remains in ${place.address}`)
   await record(session, place, backup, { kind: 'failed', code: describeFailure(error).problems[0]?.code ?? 'internal' })
   // Retention must not go on taking it for the proven one.
   if (isFaultOfBackup(error)) await writeDescription(place, { ...backup, proof: undefined })
@@ -74,7 +77,7 @@ async function compare(
   running: VaultClient,
 ): Promise<Backup['proof']> {
   if (markedAt !== undefined && (await stateWrittenAt(restored, hub)) < markedAt)
-    throw new BackupError('backup-differs', `${name} holds an older state than Vault had when it was taken`)
+    throw new BackupError('backup-differs', `${name} contains older data than Vault had when the backup was taken`)
   const sides = { restored, running, mount, ownFolder: ownFolder(hub), before: markedAt ?? takenAt, signal }
   const { faults, ...counts } = await withStep(observer, 'compare', (progress) => compareMounts({ ...sides, progress }))
   if (faults.length === 0) return { at: Date.now(), ...counts }

@@ -33,7 +33,11 @@ function nameToResume(hub: OpenHub, { entry, observer }: RestoreBackupOptions): 
       ? earlier.entries === undefined
       : earlier.entries?.some((one) => one === entry || one.endsWith(`:${entry}`)) === true
   if (!isSame) return undefined
-  warn(observer, `resuming the unfinished restore of ${visible(earlier.name)}`, 'to restore another backup, name it')
+  warn(
+    observer,
+    `resuming the unfinished restore of ${visible(earlier.name)}`,
+    'to restore another backup, specify its name',
+  )
   return earlier.name
 }
 
@@ -58,10 +62,10 @@ async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOp
     return {
       outcome: 'restored',
       name,
-      notes: ['an earlier run had replaced the store; this one only went on from there'],
+      notes: ['an earlier run had already replaced the store, so this run only performed the remaining steps'],
     }
   const fetched = await openBackup(hub, backup, options)
-  if (backup.proof === undefined) warn(options.observer, `${name} was never proven`)
+  if (backup.proof === undefined) warn(options.observer, `${name} has not passed a restore test`)
   // An embedded store is always opened first, and checked against today's plenum.yaml.
   if (!isEmbedded(hub)) warnIfIncomplete(options.observer, name, backup.declared)
   return restoreInto(hub, fetched, options)

@@ -33,7 +33,7 @@ export function requireExistingStore(hub: OpenHub): void {
 /** The ID that backups of this Vault have as their `origin`. Needs no login. */
 export function readOrigin(hub: OpenHub, { observer, signal }: OperationOptions): Promise<Answer<string>> {
   return answerOf(signal, async () => {
-    if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'there is no store' }
+    if (isEmbedded(hub) && !existsSync(hub.run.vault)) return { unknown: 'the store does not exist' }
     const id = isEmbedded(hub)
       ? await withVault({ hub, observer, isLook: true, work: async ({ storeId }) => storeId })
       : await clusterIdOf(hub, signal)
@@ -71,9 +71,9 @@ async function clusterIdOf(hub: OpenHub, signal: AbortSignal): Promise<string | 
   return [...ids][0]
 }
 
-async function answerOf<T>(signal: AbortSignal, ask: () => Promise<Answer<T>>): Promise<Answer<T>> {
+async function answerOf<T>(signal: AbortSignal, query: () => Promise<Answer<T>>): Promise<Answer<T>> {
   try {
-    return await ask()
+    return await query()
   } catch (error) {
     signal.throwIfAborted()
     return { unknown: reasonOf(error) }

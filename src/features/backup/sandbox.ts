@@ -58,7 +58,7 @@ const SYSTEM_PATHS = [
 /** Returns the reason, as a string, if the program cannot run in a sandbox here. */
 export async function openSandbox(options: SandboxOptions): Promise<Sandbox | string> {
   const { folder, port, address, processEnv, signal } = options
-  if (process.platform !== 'linux') return 'isolation needs Linux'
+  if (process.platform !== 'linux') return 'sandboxing needs Linux'
   const args = bubblewrapArguments(options)
   const env = { PATH: processEnv['PATH'], HOME: folder }
   const tried = await run('bwrap', [...args, 'version'], { env, stderr: 'pipe', timeoutMs: 60_000, signal })

@@ -58,7 +58,7 @@ export async function withScratchNode<T>(
     const processEnv = session.env.all()
     const isolation =
       access === undefined
-        ? `Plenum cannot tell which addresses the ${backup.seal.type} seal needs`
+        ? `Plenum cannot determine which addresses the ${backup.seal.type} seal needs`
         : await openSandbox({ ...access, program, folder, port, processEnv, signal })
     if (typeof isolation === 'string')
       await requirePassive(session, backup, { keys: storageKeys, program, obstacle: isolation })
@@ -98,12 +98,12 @@ async function restoreCopy(scratch: FoundCluster, fetched: Fetched, original: Ra
 function notServed(name: string, folder: string, error: ProblemsError): BackupError {
   const logged = readText(join(folder, 'logs', 'server.log')).match(/(?<=\[ERROR\] core: ).*/g) ?? []
   const why = [...new Set(logged)].slice(-4).join('; ') || error.message
-  return new BackupError('backup-not-opened', `the scratch server does not serve ${name}: ${why}`, error)
+  return new BackupError('backup-not-opened', `the temporary server failed to serve ${name}: ${why}`, error)
 }
 
 async function scratchAt(session: Session, port: number, socketPath: string | undefined): Promise<FoundCluster> {
   const address = `http://127.0.0.1:${port}`
-  const endpoint = await endpointAt(address, 'the scratch server', { VAULT_NAMESPACE: session.endpoint.namespace })
+  const endpoint = await endpointAt(address, 'the temporary server', { VAULT_NAMESPACE: session.endpoint.namespace })
   const { observer, signal } = session
   return {
     hub: session,
@@ -126,14 +126,14 @@ async function enter(
   keys: BackupKeys,
 ): Promise<TokenProvider> {
   const { endpoint, mount } = session
-  const ways = [
+  const logins = [
     ...(login === undefined
       ? []
       : [() => tokensFor(session, { as: 'backup', endpoint: scratch.endpoint, issued: login })]),
     () => tokensFor(session, { as: 'backup', endpoint }),
   ]
-  for (const way of ways) {
-    const tokens = way()
+  for (const tryLogin of logins) {
+    const tokens = tryLogin()
     try {
       await withClient(openClient(scratch.endpoint, tokens), (client) => listSecrets(client, mount, ''))
       return tokens

@@ -28,12 +28,16 @@ export async function chooseProgram(
   if (matching !== undefined) return { server, path: matching }
   const { reason, hint } = explainMissingProgram(server, env)
   const missing = (more = '') =>
-    new CommandError('backup-no-program', `${backup.name} needs ${serverTitle(server)}, and ${reason}${more}`, { hint })
+    new CommandError('backup-no-program', `${backup.name} needs ${serverTitle(server)}, but ${reason}${more}`, { hint })
   // OpenBao migrates Vault's storage. Nothing migrates it back.
   const other = server === 'vault' ? await findProgram('openbao', env) : undefined
   if (other === undefined) throw missing()
-  warn(session.observer, `${reason}, so OpenBao opens this snapshot of HashiCorp Vault`, hint)
-  return { server: 'openbao', path: other, mismatch: (failure) => missing(`; OpenBao did not open it (${failure})`) }
+  warn(session.observer, `${reason}, so OpenBao is used to open this HashiCorp Vault snapshot`, hint)
+  return {
+    server: 'openbao',
+    path: other,
+    mismatch: (failure) => missing(`; OpenBao could not open the backup (${failure})`),
+  }
 }
 
 /** `obstacle` says why there is no sandbox. @throws {CommandError} 'backup-not-isolated' */
@@ -47,12 +51,15 @@ export async function requirePassive(
   const { stdout } = await run(program, ['version'], { env: { PATH: session.env.get('PATH') }, signal: session.signal })
   if (stdout.includes('+ent')) parts.push("Vault Enterprise's replication, secrets sync and automated snapshots")
   if (parts.length === 0) return
-  const types = engines === undefined ? '; read access to sys/mounts lets Plenum recognise KV version 1' : ''
+  const types =
+    engines === undefined
+      ? '. With read access to sys/mounts, Plenum can also recognise KV version 1 engines as harmless'
+      : ''
   throw new CommandError(
     'backup-not-isolated',
-    `${name} was not opened: a scratch server would run ${visible(parts.join(', '))}, which may change live systems, and it cannot be isolated because ${obstacle}`,
+    `${name} was not opened: a temporary server would run ${visible(parts.join(', '))}, which may change live systems. The server cannot be isolated because ${obstacle}`,
     {
-      hint: `isolation needs Linux, bubblewrap with user namespaces, and a Shamir, static or transit seal; otherwise restore into new nodes on a closed network${types}`,
+      hint: `isolation needs Linux, bubblewrap with user namespaces, and a Shamir, static or transit seal; otherwise, restore into new nodes on an isolated network${types}`,
     },
   )
 }

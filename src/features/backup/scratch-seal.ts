@@ -28,7 +28,7 @@ export function lendSeal({ hub, environment }: Session, backup: Backup, keys: Ba
   if (keys.seal !== undefined) return sealInFile(keys.seal)
   const described = readClusterFolder({ hub: hub.file, environment, dir: keys.dir })
   const lacking = (what: string) =>
-    new BackupError('backup-locked', `${backup.name} needs its ${type} seal, and ${what} is missing`)
+    new BackupError('backup-locked', `${backup.name} needs its ${type} seal, but ${what} is missing`)
   if (described?.seal.kind !== type) throw lacking("the cluster's folder")
   const { seal, path, nodes } = described
   const home = join(path, nodes[0]?.name ?? '')
@@ -54,7 +54,7 @@ function sealInFile(file: string): ScratchSeal {
   const blocks = blocksIn(text)
   const keys = new Set(blocks.map(({ key }) => key))
   if (!keys.has('seal') || OF_A_REAL_NODE.some((key) => keys.has(key)))
-    throw new BackupError('backup-locked', `${shown(file)} has to hold the server's seal block, and nothing else`)
+    throw new BackupError('backup-locked', `${shown(file)} must contain only the server's seal block`)
   const [only, ...others] = blocks
   return { seal: text, env: {}, access: only && others.length === 0 ? accessOf(only.value) : undefined }
 }

@@ -20,9 +20,9 @@ export async function withScratchStore<T>(
   keys: BackupKeys,
   work: Work<T>,
 ): Promise<T> {
-  const lots: Content[] = []
-  await readSnapshot(new Blob([snapshot]).stream(), async (entries) => void lots.push(entries))
-  return serve(lots.flat(), backup, () => keyOf(hub, backup, keys), work)
+  const batches: Content[] = []
+  await readSnapshot(new Blob([snapshot]).stream(), async (entries) => void batches.push(entries))
+  return serve(batches.flat(), backup, () => keyOf(hub, backup, keys), work)
 }
 
 /** The same for what the embedded store, of which `backup` was taken, holds now. */

@@ -10,14 +10,14 @@ import { isConfined, type PlatformLogin } from '../../hub/index.ts'
 /** Needs an operator's token, and keeps a secret ID that works. @throws {CommandError | VaultError} */
 export async function setUpBackup(open: OpenHub, options: EntryOptions): Promise<{ role: string; folder: string }> {
   if (open.target.kind === 'embedded')
-    throw wrongCall('backups of the embedded server need no login', "choose another server's environment with -e")
+    throw wrongCall('backups of the embedded server need no login', 'use -e to select an environment on another server')
   const role = backupTimerRole(open.hub)
   return inSession(open, options, 'change', async (session) => {
     const setUp = () => setUpTimerLogin(open, role, session)
     const folder = await (isConfined(open.target) ? unlessDenied(setUp) : setUp())
     if (folder !== 'hidden') return { role: role.name, folder }
-    throw new CommandError('administrator-needed', `a confined token may not issue credentials of ${role.name}`, {
-      hint: "that role reads other teams' secrets: Vault's administrator runs this, with their token in VAULT_TOKEN",
+    throw new CommandError('administrator-needed', `a confined token cannot issue credentials for ${role.name}`, {
+      hint: "this role can read other teams' secrets: ask Vault's administrator to run this command with their token in VAULT_TOKEN",
     })
   })
 }

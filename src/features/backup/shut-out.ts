@@ -53,7 +53,7 @@ async function entryRemoval(session: Session, name: string): Promise<AccessStep[
     for (const step of copySteps(session, { ...entry, copies }, { kind: 'delete' })) await step()
     await writeSteps(session, entry, { kind: 'delete' }).save()
   }
-  return [{ says: [`delete ${titleOf(entry)}; \`${undo}\` brings it back`], take }]
+  return [{ says: [`delete ${titleOf(entry)} (undo with \`${undo}\`)`], take }]
 }
 
 /** plenum.yaml no longer says whom a removed entry was shared with. */
@@ -77,10 +77,10 @@ async function retirement(session: Session, role: string, accessor: string): Pro
     if ((await listSecretIds(client, AUTH_MOUNT, role, signal)).length === 0)
       warn(
         session.observer,
-        `${role.slice(namePrefix(hub).length)} has no secret ID left, and cannot log in: those issued after the backup are gone too`,
-        '`plenum up` issues a new one, and on a cluster `plenum cluster harden`; copy it to where it is used, and restart those processes',
+        `${role.slice(namePrefix(hub).length)} has no secret ID left and cannot log in, because the restore also removed the secret IDs issued after the backup`,
+        'issue a new secret ID with `plenum up` (`plenum cluster harden` on a cluster), copy it to its clients, and restart them',
         'credentials-ending',
       )
   }
-  return [{ says: ['destroy it and its tokens'], take }]
+  return [{ says: ['revoke the secret ID and its tokens'], take }]
 }

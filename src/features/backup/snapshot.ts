@@ -47,7 +47,7 @@ export async function takeSnapshot(session: Session): Promise<{ snapshot: Buffer
   try {
     const snapshot = await saveSnapshot(client, signal)
     if (await isWhole(snapshot)) return { snapshot, login }
-    throw new BackupError('backup-damaged', `${endpoint.address} sent a snapshot that is cut off; nothing was stored`)
+    throw new BackupError('backup-damaged', `${endpoint.address} sent a truncated snapshot; nothing was stored`)
   } finally {
     if (login !== undefined) await destroyLogin(session, backupRole(hub), login.accessor)
   }

@@ -67,7 +67,7 @@ export async function takeBackup(hub: OpenHub, options: BackupOptions): Promise<
   if (isEmbedded(hub)) checkStore(hub, options.observer)
   if (isEmbedded(hub) && !existsSync(hub.run.vault))
     throw new CommandError('backup-unknown', `${hub.environment} has no store on this machine`, {
-      hint: `choose another environment with -e; \`${callFor('up', hub)}\` makes the store`,
+      hint: `select another environment with -e, or run \`${callFor('up', hub)}\` to create the store`,
     })
   // Before the login, which a restored Vault may refuse.
   const isRestoringHere = hasUnfinishedRestore(hub)
@@ -104,7 +104,12 @@ function leftOutOf(hub: OpenHub, { origin }: Backup): Pick<BackupTaken, 'notIncl
 
 function warnOfRestore({ observer }: BackupOptions): void {
   const { message, hint, code } = UNFINISHED_RESTORE
-  warn(observer, message, `${hint}, on the machine that began it; until then no old backup is removed`, code)
+  warn(
+    observer,
+    message,
+    `${hint}, on the machine that started the restore; old backups are not removed until then`,
+    code,
+  )
 }
 
 async function prune(
@@ -130,8 +135,8 @@ async function prune(
 export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'recipient'>): Promise<Recipient[]> {
   if (recipient.length === 0)
     throw wrongCall(
-      'a backup is always encrypted, and --recipient says for whom',
-      '`age-keygen -o backup.key` makes a key and prints its recipient; keep the file away from the backups',
+      'missing --recipient: backups are always encrypted, so a public key is required',
+      'run `age-keygen -o backup.key` to create a key and print its recipient; store the key file separately from the backups',
     )
   const recipients = (await Promise.all(recipient.map(readRecipients))).flat()
   kindOf(recipients)
@@ -194,12 +199,15 @@ async function copyRevocationLog(session: Session, place: Destination, earlier: 
       return undefined
     })
   const fromVault = await unlessFailed("Vault's revocation log cannot be read", () => readVaultLog(session))
-  const others = (await unlessFailed('a revocation log cannot be read', async () => readLocalLog(session))) ?? []
+  const others =
+    (await unlessFailed("this machine's revocation log cannot be read", async () => readLocalLog(session))) ?? []
   const was = await unlessFailed('the revocation log was not stored', () =>
     addToStoredLog(place, { hub: hub.name, environment }, { fromVault, others }),
   )
   if (was === 'damaged' || (was === 'missing' && earlier.some(({ sequence }) => sequence !== undefined)))
-    gap(`the revocation log in ${place.address} was ${was}, and is rebuilt from Vault's copy and this machine's`)
+    gap(
+      `the revocation log in ${place.address} was ${was} and has been rebuilt from the copies in Vault and on this machine`,
+    )
 }
 
 async function proveAsked(session: Session, place: Destination, saved: Fetched, keys: BackupKeys): Promise<Backup> {

@@ -20,7 +20,7 @@ export async function applyMerged(open: OpenHub, options: JobOptions): Promise<A
 }
 
 const SET_IN_CI =
-  "set each in the pipeline's environment in CI; write a value that is meant to be empty into plenum.yaml"
+  "set each variable in the pipeline's CI environment; if a value is meant to be empty, write it directly in plenum.yaml"
 
 /**
  * GitHub gives an empty string for a secret that nobody has set, which would remove a password from its connection.

@@ -13,7 +13,7 @@ import { placeInRepository, trackedFiles } from './repository.ts'
 
 const CODE = 'pipeline-file'
 const HINT =
-  "commit it, or use an `env` reference if it is secret\nif a step or the runner provides it, write its path in the pipeline's file, for example in a comment"
+  'commit the file, or use an `env` reference if it is secret\nif a step or the runner provides the file, mention its path in the pipeline file, for example in a comment'
 
 interface Options {
   readonly project?: string | undefined

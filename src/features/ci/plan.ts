@@ -80,7 +80,11 @@ export async function commentOnRequest(
 ): Promise<void> {
   const { project, offline, observer, signal } = options
   if ((env.get('PLENUM_COMMENT_TOKEN') ?? '') === '') {
-    warn(observer, 'the plan is only in this log', 'PLENUM_COMMENT_TOKEN takes a token that may write comments')
+    warn(
+      observer,
+      'the plan was not posted as a comment, so it appears only in this log',
+      'set PLENUM_COMMENT_TOKEN to a token that can write comments',
+    )
     return
   }
   const text = previewText(plan, { all: false, offline, now: Date.now() })
@@ -102,8 +106,8 @@ function baseOf(open: OpenHub, options: BranchOptions): Revision | 'absent' | 'b
   // A refusal would stop the pull request that mends it.
   warn(
     options.observer,
-    'the hub of the target branch has errors',
-    'everything counts as new, and no deletion is shown',
+    'the hub on the target branch has errors',
+    'the plan therefore shows everything as new, and shows no deletions',
   )
   return 'broken'
 }
@@ -135,7 +139,7 @@ function requireVariablesPassed(open: OpenHub, project: string | undefined): voi
   const words = new Set(text.match(/\w+/g))
   const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
   if (text === '' || lacking.length === 0) return
-  throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply`, {
-    hint: 'run the command in its first line again, or add each to the `env` of its last step',
+  throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply job`, {
+    hint: "rerun the command shown in the file's first line, or add each variable to the `env` of its last step",
   })
 }

@@ -8,7 +8,7 @@ import { git, type GitCommand } from '../../base/system/git.ts'
 /** Undefined when git refuses. A pipeline trusts its own checkout, and needs its remote. */
 function run({ hub, env }: OpenHub, command: GitCommand, args: readonly string[]): Buffer | undefined {
   const { stdout, error } = git(command, args, { cwd: hub.folder, env: env.all(), allowRemotes: true })
-  if (error !== undefined) throw unusable(`git did not run: ${error}`, 'see whether git is installed')
+  if (error !== undefined) throw unusable(`could not run git: ${error}`, 'check that git is installed')
   return stdout
 }
 
@@ -23,7 +23,7 @@ function unusable(text: string, hint: string): CommandError {
 /** The root of the repository, and the way from there to the hub's folder. @throws {CommandError} */
 export function placeInRepository(open: OpenHub): { readonly root: string; readonly below: string } {
   const below = ask(open, 'rev-parse', '--show-prefix')
-  if (below === undefined) throw unusable('the hub is in no git repository', '`git init` makes one')
+  if (below === undefined) throw unusable('the hub is not in a git repository', 'run `git init` to create one')
   return {
     root: resolve(open.hub.folder, ask(open, 'rev-parse', '--show-toplevel') ?? ''),
     below: below.replace(/\/$/, ''),
@@ -43,7 +43,10 @@ export function originOf(open: OpenHub): Record<'repository' | 'branch', string 
 export function filesAt(open: OpenHub, revision: string): HubFiles {
   const commit = ask(open, 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`)
   if (commit === undefined)
-    throw unusable(`git does not know the commit ${JSON.stringify(revision)}`, 'fetch it, or correct --base')
+    throw unusable(
+      `commit ${JSON.stringify(revision)} not found in the git repository`,
+      'fetch the commit, or correct --base',
+    )
   const folder = realPath(open.hub.folder, open.files)
   const { root } = placeInRepository(open)
   const blob = (real: string): Buffer | undefined =>
@@ -64,7 +67,8 @@ export function filesAt(open: OpenHub, revision: string): HubFiles {
 /** The paths from the root of all files in git's index, which in a job are those of the commit. @throws {CommandError} */
 export function trackedFiles(open: OpenHub): Set<string> {
   const listed = run(open, 'ls-files', ['-z', '--full-name', '--', ':/'])
-  if (listed === undefined) throw unusable('git cannot list the files of the repository', 'check `git ls-files`')
+  if (listed === undefined)
+    throw unusable('git cannot list the files of the repository', 'run `git ls-files` to see the cause')
   return new Set(listed.toString().split('\0'))
 }
 
@@ -74,11 +78,11 @@ export function requireNewest(open: OpenHub, branch: string): void {
   const listed = ask(open, 'ls-remote', '--exit-code', 'origin', ref)
   if (listed === undefined)
     throw unusable(
-      `origin does not tell the newest commit of ${branch}`,
-      'the job has to be able to run `git ls-remote origin`',
+      `cannot read the newest commit of ${branch} from origin`,
+      'make sure that the job can run `git ls-remote origin`',
     )
   if (listed.split('\n').includes(`${ask(open, 'rev-parse', 'HEAD')}\t${ref}`)) return
   throw new CommandError('pipeline-outdated', `${branch} has a newer commit, so nothing was applied`, {
-    hint: 'the pipeline of the newest commit applies this change too',
+    hint: 'the pipeline run for the newest commit also applies this change',
   })
 }

@@ -42,8 +42,8 @@ export async function signedIn<T>(
   refuseFork(hub.env)
   const endpoint = await endpointOf(hub)
   await requireOwnServer(hub, endpoint, { acceptUnknown: true })
-  const token = await withClient(openClient(endpoint, noToken), (door) =>
-    options.approle === true ? withAppRole(door, hub) : withIdentity(door, hub, job, options),
+  const token = await withClient(openClient(endpoint, noToken), (loginClient) =>
+    options.approle === true ? withAppRole(loginClient, hub) : withIdentity(loginClient, hub, job, options),
   )
   const enter = (): VaultClient => openClient(endpoint, staticToken(token))
   try {
@@ -54,14 +54,14 @@ export async function signedIn<T>(
   }
 }
 
-async function withAppRole(door: VaultClient, { env }: OpenHub): Promise<Sensitive<string>> {
-  const read = (name: string) => sensitive(jobVariable(env, name, "set it in the pipeline's environment in CI").trim())
+async function withAppRole(loginClient: VaultClient, { env }: OpenHub): Promise<Sensitive<string>> {
+  const read = (name: string) => sensitive(jobVariable(env, name, "set it in the pipeline's CI environment").trim())
   const [role, secret] = APPROLE_VARIABLES
-  return (await loginAppRole(door, { mount: AUTH_MOUNT, roleId: read(role), secretId: read(secret) })).token
+  return (await loginAppRole(loginClient, { mount: AUTH_MOUNT, roleId: read(role), secretId: read(secret) })).token
 }
 
 async function withIdentity(
-  door: VaultClient,
+  loginClient: VaultClient,
   hub: OpenHub,
   job: PipelineJob,
   { project, signal }: JobOptions,
@@ -72,21 +72,21 @@ async function withIdentity(
       'pipeline-setup',
       `environment ${hub.environment} has no pipeline for ${project ?? 'the whole hub'}`,
       {
-        hint: '`plenum ci github` or `plenum ci gitlab` declares it',
+        hint: 'run `plenum ci github` or `plenum ci gitlab` to declare one',
       },
     )
   const { system, repository, branch, mount = system } = pipeline
   const role = pipelineRole(hub.hub, pipeline, job).name
   const jwt = await identityToken(hub.env, pipelineName(hub.hub, pipeline), signal)
   try {
-    return (await loginPlatform(door, { mount, role, jwt })).token
+    return (await loginPlatform(loginClient, { mount, role, jwt })).token
   } catch (cause) {
     if (!(cause instanceof VaultError) || !['vault-bad-request', 'vault-denied'].includes(cause.code)) throw cause
     const admitted = job === 'plan' ? 'pull requests within' : `the protected branch ${branch} of`
     const mismatches = claimMismatches(jwt, boundClaims(hub.hub, pipeline, job), cause.message)
-    const text = [`Vault does not admit this job as ${role}: ${cause.message}`, ...mismatches].join('; ')
+    const text = [`Vault rejected this job's login as ${role}: ${cause.message}`, ...mismatches].join('; ')
     throw new CommandError('pipeline-refused', text, {
-      hint: `the role is for ${admitted} ${repository}; the operator's \`plenum apply\` creates or updates it\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
+      hint: `the role accepts only jobs from ${admitted} ${repository}; to create or update it, run \`plenum apply\` as the operator\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
       cause,
     })
   }

@@ -71,7 +71,7 @@ export async function planClusterFiles(options: ConfigOptions): Promise<ClusterF
   const present = existsSync(path) ? readdirSync(path) : []
   const isUsed = present.some((name) => !SEAL_KEY_FILE.test(name))
   if (before === undefined && ignored !== IGNORED && isUsed)
-    throw unworkable(`${shown(path)} holds other files, and a cluster needs a folder of its own`)
+    throw unworkable(`${shown(path)} contains other files, but a cluster needs its own folder`)
   const cluster = describe(options, before, present)
   const texts: (readonly [string, string])[] = [
     ['.gitignore', ignored?.includes(IGNORED) === true ? ignored : IGNORED],
@@ -123,7 +123,7 @@ export async function planComposeService(
 ): Promise<ClusterFiles & ComposeParts> {
   const planned = await planClusterFiles({ ...options, compose: true })
   const [node] = planned.cluster.nodes
-  if (node === undefined) throw new Error('a cluster has a node')
+  if (node === undefined) throw new Error('expected the cluster to have at least one node')
   return { ...planned, ...composeParts(node, `./${relative(composeFolder, planned.path)}`) }
 }
 
@@ -139,7 +139,7 @@ function describe(
     address: addressOf(host),
   })
   const nodes = options.node?.map(nodeAt) ?? before?.nodes ?? (platform === 'compose' ? [nodeAt('127.0.0.1', 0)] : [])
-  if (nodes.length === 0) throw unworkable('name the nodes with --node, once or three times, or choose --compose')
+  if (nodes.length === 0) throw unworkable('no nodes specified: pass --node once or three times, or pass --compose')
   const asked = {
     version: 1,
     server,
@@ -154,19 +154,25 @@ function describe(
   const cluster = workable(asked, unworkable)
   if (before !== undefined) requireSameCluster(before, cluster)
   if (options.newCa === true && (before === undefined || cluster.tls !== 'own'))
-    throw unworkable("--new-ca needs a cluster with Plenum's own CA; replace your own certificates with --tls-from")
+    throw unworkable(
+      '--new-ca needs an existing cluster whose CA Plenum generated; to replace your own certificates, use --tls-from',
+    )
   return options.newSealKey === true ? { ...cluster, seal: nextSeal(before?.seal) } : cluster
 }
 
 /** A node knows two keys. A third before every node has restarted would drop the one that opens the data. */
 function nextSeal(seal: ClusterDescription['seal'] | undefined): ClusterDescription['seal'] {
-  if (seal?.kind !== 'static') throw unworkable('--new-seal-key needs a cluster with the static seal')
+  if (seal?.kind !== 'static') throw unworkable('--new-seal-key needs an existing cluster with the static seal')
   const { kind, keyId, keyFile, previous } = seal
   if (previous !== undefined)
-    throw new CommandError('cluster-unworkable', `the seal still has its previous key, ${previous.keyId}`, {
-      hint: `nothing was written; once every node has restarted with key ${keyId}, remove "previous" from cluster.json and run this again`,
-      status: 2,
-    })
+    throw new CommandError(
+      'cluster-unworkable',
+      `cannot add a seal key while the previous key (${previous.keyId}) is still configured`,
+      {
+        hint: `nothing was written; once every node has restarted with key ${keyId}, remove "previous" from cluster.json and run this again`,
+        status: 2,
+      },
+    )
   const next = /^\d{1,9}$/.test(keyId) ? String(Number(keyId) + 1) : `${keyId}-2`
   return { kind, keyId: next, keyFile: sealKeyFile(next), previous: { keyId, keyFile } }
 }
@@ -174,14 +180,14 @@ function nextSeal(seal: ClusterDescription['seal'] | undefined): ClusterDescript
 /** Refuses a change with which nodes that have data would not work any more. */
 function requireSameCluster(before: ClusterDescription, after: ClusterDescription): void {
   const kindOf = ({ server, platform, seal }: ClusterDescription) =>
-    `${server} under ${platform} with the ${seal.kind} seal${seal.kind === 'transit' ? ` of key ${seal.key}` : ''}`
+    `${server} on ${platform} with the ${seal.kind} seal${seal.kind === 'transit' ? ` (key ${seal.key})` : ''}`
   if (kindOf(before) !== kindOf(after))
-    throw unworkable(`the folder is for ${kindOf(before)}, and its nodes could not go on as ${kindOf(after)}`)
+    throw unworkable(`the existing cluster is ${kindOf(before)}, and cannot be changed to ${kindOf(after)}`)
   const isMoved = before.nodes.some((old) =>
     after.nodes.some(({ name, address }) => address === old.address && name !== old.name),
   )
   if (isMoved || after.nodes.length < before.nodes.length)
-    throw unworkable('name all nodes, in the order of cluster.json: each has to keep its name')
+    throw unworkable('list all nodes in the same order as in cluster.json, so that each node keeps its name')
 }
 
 function sealOf(
@@ -193,7 +199,7 @@ function sealOf(
   const kind = seal ?? before?.kind ?? (server === 'vault' ? 'shamir' : 'static')
   if (kind !== 'transit') {
     if ((transitKey ?? transitCa ?? transitTokenFile) !== undefined)
-      throw unworkable('--transit-… needs --seal transit')
+      throw unworkable('the --transit-* options need --seal transit')
     if (kind === before?.kind) return before
     return kind === 'static' ? { kind, ...firstSealKeys(present) } : { kind }
   }
@@ -224,7 +230,7 @@ function addressOf(given: string): string {
 
 function unworkable(why: string): CommandError {
   return new CommandError('cluster-unworkable', why, {
-    hint: 'nothing was written; see `plenum cluster config --help`, and give another cluster another --dir',
+    hint: 'nothing was written; see `plenum cluster config --help`, and use a different --dir for a separate cluster',
     status: 2,
   })
 }

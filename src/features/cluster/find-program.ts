@@ -39,8 +39,8 @@ export function explainMissingProgram(server: Server, env: NodeJS.ProcessEnv): {
   const { title, command, variable, page } = PROGRAMS[server]
   const named = env[variable]
   return {
-    reason: named ? `${variable} names ${named}, which does not exist` : `there is no \`${command}\` on PATH`,
-    hint: `install ${title} from ${page}, and put \`${command}\` on PATH or its path in ${variable}`,
+    reason: named ? `${variable} is set to ${named}, which does not exist` : `\`${command}\` was not found on PATH`,
+    hint: `install ${title} from ${page}, then put \`${command}\` on PATH or set ${variable} to its path`,
   }
 }
 

@@ -76,7 +76,7 @@ export async function stopRehearsal(options: LocalClusterOptions): Promise<Local
       if (pid !== undefined) process.kill(pid, 'SIGTERM')
       if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => runningPid(folder, node) === undefined)))
         throw new CommandError('down-timeout', `${node.name} did not stop within ${TIMEOUT_MS / 1000} s`, {
-          hint: `\`kill -9 ${pid}\` loses no acknowledged write`,
+          hint: `force it to stop with \`kill -9 ${pid}\`; no acknowledged write will be lost`,
         })
       rmSync(join(homeOf(folder, node), 'server.pid'), { force: true })
       return { ...node, changed: pid !== undefined }
@@ -113,14 +113,18 @@ function homeOf({ path }: ClusterFolder, { name }: ClusterNode): string {
 
 function choose({ path, nodes, platform }: ClusterFolder, { node: names }: LocalClusterOptions): ClusterNode[] {
   if (platform === 'compose' || !nodes.every(isOnLoopback))
-    throw new CommandError('cluster-not-local', `the nodes of ${shown(path)} are for ${platform} to start and stop`, {
-      hint: 'rehearse in an environment of its own, such as -e rehearsal',
-    })
+    throw new CommandError(
+      'cluster-not-local',
+      `the nodes in ${shown(path)} must be started and stopped with ${platform}`,
+      {
+        hint: 'use a separate environment for a local test cluster, such as -e rehearsal',
+      },
+    )
   const unknown = names?.find((name) => !nodes.some((node) => node.name === name))
   if (unknown !== undefined)
     throw wrongCall(
       `the cluster has no node ${JSON.stringify(unknown)}`,
-      `it has: ${nodes.map(({ name }) => name).join(', ')}`,
+      `available nodes: ${nodes.map(({ name }) => name).join(', ')}`,
     )
   return nodes.filter(({ name }) => names?.includes(name) ?? true)
 }

@@ -28,17 +28,17 @@ export interface NodeTls {
 export function certificateFault({ certificate, key, ca }: NodeTls, names: readonly string[]): string | undefined {
   try {
     const own = new X509Certificate(certificate)
-    if (Date.parse(own.validTo) < Date.now()) return `ended on ${own.validTo}`
-    if (Date.parse(own.validFrom) > Date.now()) return `begins only on ${own.validFrom}`
+    if (Date.parse(own.validTo) < Date.now()) return `expired on ${own.validTo}`
+    if (Date.parse(own.validFrom) > Date.now()) return `is not valid until ${own.validFrom}`
     const lacking = names.find(
       (name) => (isIP(name) === 0 ? own.checkHost(name, { subject: 'never' }) : own.checkIP(name)) === undefined,
     )
-    if (lacking !== undefined) return `does not name ${lacking}`
-    if (!own.checkPrivateKey(createPrivateKey(key))) return 'does not belong to its key'
-    return leadsTo(allIn(certificate), allIn(ca)) ? undefined : 'is not signed by a valid authority of ca.pem'
+    if (lacking !== undefined) return `is not valid for ${lacking}`
+    if (!own.checkPrivateKey(createPrivateKey(key))) return 'does not match its private key'
+    return leadsTo(allIn(certificate), allIn(ca)) ? undefined : 'is not signed by a valid CA in ca.pem'
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error
-    return `or its key is no PEM without a passphrase (${String(error.code)})`
+    return `or its key is not valid, unencrypted PEM (${String(error.code)})`
   }
 }
 

@@ -57,18 +57,18 @@ export async function startNode(options: NodeStart): Promise<NodeProcess> {
     writePrivateFile(join(folder, 'server.pid'), `${child.pid}\n`)
     const readState = async () => ({
       hasExited: child.exitCode !== null || child.signalCode !== null,
-      said: (await createReadStream(logFile, { start, encoding: 'utf8' }).toArray()).join('').trim(),
+      output: (await createReadStream(logFile, { start, encoding: 'utf8' }).toArray()).join('').trim(),
     })
-    const { hasExited, said } = await waitUntil(
+    const { hasExited, output } = await waitUntil(
       { waitMs: TIMEOUT_MS, intervalMs: 50 },
       readState,
-      (state) => state.hasExited || state.said.includes(STARTED),
+      (state) => state.hasExited || state.output.includes(STARTED),
     )
-    if (hasExited || !said.includes(STARTED)) {
-      const lastError = said.match(/^error.*/gim)?.join(' ') ?? said.split('\n').at(-1)
-      const why = said === '' ? 'it logged nothing, so its disk may be full' : lastError
-      throw new CommandError('cluster-node-not-started', `${basename(folder)} did not come up: ${why}`, {
-        hint: `see ${shown(logFile)}, and run the command again`,
+    if (hasExited || !output.includes(STARTED)) {
+      const lastError = output.match(/^error.*/gim)?.join(' ') ?? output.split('\n').at(-1)
+      const why = output === '' ? 'it logged nothing, so its disk may be full' : lastError
+      throw new CommandError('cluster-node-not-started', `${basename(folder)} failed to start: ${why}`, {
+        hint: `check ${shown(logFile)}, then run the command again`,
       })
     }
   } catch (error) {

@@ -68,29 +68,37 @@ async function renewNode(
   const { fingerprint256: wanted, validTo } = await currentCertificate(folder, node, force)
   const code = 'cluster-certificate-not-served'
   if (served === 'silent') {
-    problems.push({ code, message: `${name} does not answer at ${address}`, hint: 'start it, and run this again' })
+    problems.push({
+      code,
+      message: `${name} is not responding at ${address}`,
+      hint: 'start the node, then run this again',
+    })
     return
   }
   if (served !== wanted) {
     const pid = runningPid(folder, node)
-    const message = `${name} does not serve ${shown(join(home, 'node.pem'))}`
+    const message = `${name} is not serving the certificate ${shown(join(home, 'node.pem'))}`
     if (deploy !== undefined) await runDeploy(deploy, node, home, processEnvOf(options))
     else if (pid !== undefined) process.kill(pid, 'SIGHUP')
     else if (!isOnLoopback(node) && folder.platform !== 'compose') {
-      problems.push({ code, message, hint: 'copy it to the node, or give --deploy a command that does' })
+      problems.push({
+        code,
+        message,
+        hint: 'copy the certificate to the node, or pass --deploy with a command that copies it',
+      })
       return
     }
     const isServed = async () => (await servedBy(folder, node)) === wanted
     if (!(await waitUntil({ waitMs: wait, intervalMs: 200, signal }, isServed)))
-      throw new CommandError(code, message, { hint: 'see its log; the nodes after it were left as they are' })
+      throw new CommandError(code, message, { hint: "check the node's log; the remaining nodes were not changed" })
   }
   const ends = new Date(validTo).toISOString()
   nodes.push({ name, renewed: served !== wanted, ends })
   if (Date.parse(ends) < Date.now() + COMPLAIN_WITHIN_MS)
     problems.push({
       code: 'cluster-certificate-unusable',
-      message: `the certificate of ${name} ends at ${ends}, and is not Plenum's to renew`,
-      hint: 'give a new one to `plenum cluster config --tls-from FOLDER`, and run this again',
+      message: `the certificate of ${name} expires at ${ends}, and Plenum cannot renew it because it is from your own CA`,
+      hint: 'pass a new certificate with `plenum cluster config --tls-from FOLDER`, then run this again',
     })
 }
 
@@ -131,8 +139,8 @@ async function runDeploy(
   const options = { env, stdout: 'ignore', stderr: 'inherit', timeoutMs: DEPLOY_MS } as const
   const { failure, status, signal, startError } = await run('/bin/sh', ['-c', command], options)
   if (failure === undefined) return
-  const message = `the command of --deploy ended with ${status ?? signal ?? startError?.code} for ${name}`
+  const message = `the --deploy command for ${name} failed with ${status ?? signal ?? startError?.code}`
   throw new CommandError('cluster-certificate-not-served', message, {
-    hint: 'mend it and run this again; the nodes after it were left as they are',
+    hint: 'fix the command and run this again; the remaining nodes were not changed',
   })
 }

@@ -18,7 +18,7 @@ export interface Renewal extends RenewedCertificates {
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options
   if (only === 'credentials' && (deploy ?? force) !== undefined)
-    throw wrongCall('--force and --deploy are for certificates', 'leave them out')
+    throw wrongCall('--force and --deploy apply only to certificates', 'omit them when you pass --only credentials')
   const read = (only ?? dir ?? deploy ?? force) === undefined ? readClusterFolder : requireClusterFolder
   const folder = only === 'credentials' ? undefined : read({ hub: hub.hub.folder, environment: hub.environment, dir })
   const done =

@@ -19,7 +19,7 @@ export function processGap(
     return `Airflow has not restarted (process ${older.slice(0, 5).join(', ')}${older.length > 5 ? ', …' : ''})`
   return processes.some((one) => one.reads(folder))
     ? undefined
-    : 'no process of Airflow is seen to read the new one on this machine'
+    : 'no Airflow process on this machine appears to use the new secret ID'
 }
 
 export interface Succession {
@@ -34,11 +34,14 @@ export function auditLogGap(
   { role, old, current }: Succession,
   here: readonly string[],
 ): string | undefined {
-  if (uses.since === undefined) return 'no audit log here says who has used it'
-  if (!uses.isWhole || uses.since > old.createdAt) return 'the audit logs here do not cover its whole life'
+  if (uses.since === undefined) return 'no audit log is available to show who has used it'
+  if (!uses.isWhole || uses.since > old.createdAt)
+    return 'the available audit logs do not cover the whole time since it was issued'
   const [before, after] = [uses.of(role, old.metadata), uses.of(role, current.metadata)]
   const far = [...(before?.addresses ?? [])].find((address) => !here.includes(address))
-  if (far !== undefined) return `it was used from ${far || 'an unknown address'}, where Plenum sees no restart`
-  if (after === undefined) return 'nobody has used the new one yet'
-  return before !== undefined && before.last >= after.last ? 'it was used later than the new one' : undefined
+  if (far !== undefined) return `it was used from ${far || 'an unknown address'}, where Plenum cannot detect a restart`
+  if (after === undefined) return 'the new secret ID has not been used yet'
+  return before !== undefined && before.last >= after.last
+    ? 'it was used more recently than the new secret ID'
+    : undefined
 }

@@ -125,9 +125,9 @@ const ROLES_AT_ONCE = 8
 async function ofRole(
   role: Role,
   held: Holding | undefined,
-  look: Look,
+  context: Look,
 ): Promise<Pick<CredentialList, 'credentials' | 'hidden'>> {
-  const { client, uses, signal } = look
+  const { client, uses, signal } = context
   const { mount, name } = placeOfRole(role)
   const own = { name: role.short, owner: role.owner }
   const settings = await unlessDenied(() => readRole(client, mount, name, signal).catch(unlessRoleGone))
@@ -157,7 +157,7 @@ async function ofRole(
       : [{ kind: 'secret-id', ...own, state: held.credential.state, place: held.files.folder }]
   const known = all === 'hidden' ? [held?.info ?? []].flat() : all
   return {
-    credentials: [head, ...unknown, ...secretIds(role, known, held, look)],
+    credentials: [head, ...unknown, ...secretIds(role, known, held, context)],
     hidden: all === 'hidden' ? [role.short] : [],
   }
 }
@@ -175,7 +175,7 @@ function secretIds(
     .map((info) => {
       const { accessor, createdAt, expiresAt, metadata } = info
       const isHeld = accessor === held?.info?.accessor
-      const isToldApart = metadata[SERIAL] !== undefined || unmarked === 1
+      const isIdentifiable = metadata[SERIAL] !== undefined || unmarked === 1
       return {
         kind: 'secret-id',
         name: role.short,
@@ -185,7 +185,7 @@ function secretIds(
         accessor,
         ...issuerIn(metadata),
         createdAt,
-        lastUsedAt: isToldApart ? uses?.of(role.name, metadata)?.last : undefined,
+        lastUsedAt: isIdentifiable ? uses?.of(role.name, metadata)?.last : undefined,
         expiresAt,
       }
     })

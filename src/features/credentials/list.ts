@@ -54,8 +54,11 @@ export function chosen(holdings: readonly Holding[], roles: readonly string[]): 
   const names = holdings.map(({ credential }) => credential.role)
   const unknown = roles.find((role) => !names.includes(role))
   if (unknown !== undefined)
-    throw new CommandError('credentials-missing', `this machine has no credentials of ${JSON.stringify(unknown)}`, {
-      hint: names.length === 0 ? '`plenum up` issues them' : `it has those of ${names.join(', ')}`,
+    throw new CommandError('credentials-missing', `this machine has no credentials for ${JSON.stringify(unknown)}`, {
+      hint:
+        names.length === 0
+          ? 'run `plenum up` to issue them'
+          : `roles with credentials on this machine: ${names.join(', ')}`,
       status: 2,
     })
   return holdings.filter(({ credential }) => roles.length === 0 || roles.includes(credential.role))

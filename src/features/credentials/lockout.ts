@@ -53,8 +53,8 @@ export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole
 export function lockedProblem({ role, unlock }: LockedRole): Problem {
   return {
     code: 'credentials-locked',
-    message: `Vault lists ${role} as locked out after failed logins: none of its secret IDs works until that expires`,
-    hint: `restart whatever uses a retired secret ID, then run \`${unlock}\` as an administrator`,
+    message: `Vault has locked out ${role} after failed logins: none of its secret IDs will work until the lockout expires`,
+    hint: `restart any client that still uses a retired secret ID, then run \`${unlock}\` as an administrator`,
   }
 }
 
@@ -66,8 +66,8 @@ export async function lockoutRisk(
   const lockout = names.length === 0 ? undefined : await readLockout(endpoint, client, signal)
   if (lockout === undefined) return []
   return [
-    `auth/${AUTH_MOUNT} may lock a role after logins with a retired secret ID (by default 5, for 15 minutes), and then refuses its NEW one too`,
-    ...[...new Set(names)].map((name) => `  to unlock it: ${unlockCommand(endpoint, lockout, name)}`),
-    `  to prevent it: ${disableLockoutCommand(AUTH_MOUNT)} (as an administrator; it affects every role there)`,
+    `auth/${AUTH_MOUNT} may lock a role after logins with a retired secret ID (by default after 5 attempts, for 15 minutes), and then rejects its NEW secret ID too`,
+    ...[...new Set(names)].map((name) => `  to unlock the role: ${unlockCommand(endpoint, lockout, name)}`),
+    `  to prevent lockouts: ${disableLockoutCommand(AUTH_MOUNT)} (run as an administrator; affects every role of that auth method)`,
   ]
 }

@@ -46,15 +46,15 @@ export async function retireOnEvidence(
   const { pids, signal } = options
   const result: Retirement = { retired: [], waiting: [] }
   let uses: Uses | undefined
-  const doubtOf = async ({ name: role, declared, files, info: current }: Holding, old: SecretIdInfo) => {
+  const reasonToKeep = async ({ name: role, declared, files, info: current }: Holding, old: SecretIdInfo) => {
     if (current === undefined || declared === undefined || !isReader(declared.purpose))
-      return 'Plenum cannot see who still has it'
+      return 'Plenum cannot detect which clients still use it'
     if (hub.target.agent?.ports[shortRoleName(declared)] !== undefined)
-      return 'Plenum cannot see whether each agent has the new one'
+      return 'Plenum cannot detect whether every agent has the new secret ID'
     const [service] = servicesOf(files)
-    if (service !== undefined) return `Plenum cannot see whether ${SERVICE_TITLES[service]} has the new one`
-    const doubt = processGap(airflowProcesses(pids), files.folder, statSync(files.kwargs).mtimeMs)
-    if (doubt !== undefined) return doubt
+    if (service !== undefined) return `Plenum cannot detect whether ${SERVICE_TITLES[service]} has the new secret ID`
+    const reason = processGap(airflowProcesses(pids), files.folder, statSync(files.kwargs).mtimeMs)
+    if (reason !== undefined) return reason
     uses ??= await readUses(hub, options)
     const here = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address))
     return auditLogGap(uses, { role, old, current }, here)
@@ -63,16 +63,16 @@ export async function retireOnEvidence(
     const { role } = holding.credential
     const replaced = await unlessDenied(() => replacedOf(client, holding, signal))
     if (replaced === 'hidden') {
-      result.waiting.push({ role, why: 'this token may not end it' })
+      result.waiting.push({ role, why: 'this token is not allowed to revoke it' })
       continue
     }
-    const doubts = new Set<string | undefined>()
+    const reasons = new Set<string | undefined>()
     for (const old of replaced) {
-      const doubt = await doubtOf(holding, old)
-      if (doubt === undefined) await destroy(hub, client, [{ holding, old }], options)
-      doubts.add(doubt)
+      const reason = await reasonToKeep(holding, old)
+      if (reason === undefined) await destroy(hub, client, [{ holding, old }], options)
+      reasons.add(reason)
     }
-    for (const why of doubts)
+    for (const why of reasons)
       if (why === undefined) result.retired.push(role)
       else result.waiting.push({ role, why })
   }
@@ -104,19 +104,23 @@ export function retireCredentials(
         const { role } = holding.credential
         for (const old of await replacedOf(client, holding, signal)) {
           if (holding.info === undefined || isUndelivered(holding))
-            throw new CommandError('credentials-ending', `the files of ${role} have no new secret-id that works`, {
-              hint: 'run `plenum credentials renew` first, and restart those who read them',
-            })
+            throw new CommandError(
+              'credentials-ending',
+              `the credential files of ${role} do not contain a new, working secret ID`,
+              {
+                hint: 'run `plenum credentials renew` first, and restart the clients that read those files',
+              },
+            )
           uses ??= await readUses(hub, options)
           const last = uses.of(holding.name, old.metadata)?.last
-          const used = last === undefined ? 'no use is in the logs here' : `last used ${isoMinute(last)}`
+          const used = last === undefined ? 'no use found in the available audit logs' : `last used ${isoMinute(last)}`
           retiring.push({ holding, old })
           says.push(
-            `destroy the old secret-id of ${role}, for good (issued ${isoMinute(old.createdAt)}, ${used})`,
-            '  whoever still has it fails at the next login, until restarted with the new one',
+            `permanently revoke the old secret ID of ${role} (issued ${isoMinute(old.createdAt)}, ${used})`,
+            '  clients that still use it will fail at their next login, until they are restarted with the new secret ID',
             ...servicesOf(holding.files).map(
               (service) =>
-                `  ${SERVICE_TITLES[service]} has it until the new settings are loaded: a restart is not enough`,
+                `  ${SERVICE_TITLES[service]} uses the old secret ID until you load the new settings: a restart is not enough`,
             ),
           )
         }
@@ -146,8 +150,8 @@ async function warnOfOthers(
   if (all === 'hidden')
     return warn(
       observer,
-      `${role} may have other secret IDs: this token may not list them`,
-      "an operator's token lists them all",
+      `${role} may have other secret IDs, but this token is not allowed to list them`,
+      "use an operator's token to list them all",
       'credentials-remaining',
     )
   for (const { accessor, createdAt, metadata } of all ?? [])
@@ -155,7 +159,7 @@ async function warnOfOthers(
       warn(
         observer,
         `another secret ID of ${role} still works, issued ${isoMinute(createdAt)} by ${describeIssuer(issuerIn(metadata))}`,
-        `if nobody should have it, run \`plenum credentials retire --accessor ${accessor}\``,
+        `if it is no longer needed, run \`plenum credentials retire --accessor ${accessor}\``,
         'credentials-remaining',
       )
 }

@@ -42,7 +42,7 @@ export async function readUses(hub: OpenHub, { auditLog, observer, signal }: Cre
     },
     { signal },
   )
-  for (const gap of gaps) warn(observer, `uses may be missing: ${gap}`)
+  for (const gap of gaps) warn(observer, `last-use data may be incomplete: ${gap}`)
   const declared = hub.target.kind === 'remote' ? 1 + hub.target.otherAddresses.length : 1
   return {
     since,

@@ -18,9 +18,10 @@ export function doubtAbout(
   all: readonly Pick<Backup, 'server' | 'origin' | 'declared'>[],
 ): string | undefined {
   const newest = all.find(({ origin }) => origin === running)
-  if (newest === undefined) return 'none of the running one'
-  if ((newest.declared?.missing ?? 0) > 0) return 'the newest of the running one lacks declared entries'
-  if (newest.server === 'plenum' && all.at(-1)?.origin !== running) return 'the running one is not the first of them'
+  if (newest === undefined) return 'none of the backups is from the one now running'
+  if ((newest.declared?.missing ?? 0) > 0) return 'the newest backup of the one now running is missing declared entries'
+  if (newest.server === 'plenum' && all.at(-1)?.origin !== running)
+    return 'the one now running is not the oldest, so it may have replaced a lost store'
   return undefined
 }
 

@@ -42,7 +42,7 @@ const UNDER_WAY_MS = 30_000
 
 export async function compareMounts(sides: Sides): Promise<Comparison> {
   const { restored, running, mount, ownFolder, before, signal } = sides
-  const onBoth = <T>(ask: (client: VaultClient) => Promise<T>) => Promise.all([ask(restored), ask(running)])
+  const onBoth = <T>(query: (client: VaultClient) => Promise<T>) => Promise.all([query(restored), query(running)])
   const listed = await onBoth((client) => listAllSecrets(client, mount, '', { concurrency: client.pace, signal }))
   const paths = [...new Set(listed.flat())]
   const key = fingerprintKey()
@@ -58,7 +58,7 @@ export async function compareMounts(sides: Sides): Promise<Comparison> {
     } else if (now.kind !== 'found' || now.createdAt !== createdAt)
       result.changedSince += path.startsWith(`${ownFolder}/`) ? 0 : 1
     else if (fingerprint(then.data, key) === fingerprint(now.data, key)) result.versions += 1
-    else result.faults.push(`version ${version} of ${path} has another value`)
+    else result.faults.push(`version ${version} of ${path} has a different value`)
   }
 
   let done = 0

@@ -31,17 +31,19 @@ export function coverageOf({ file, stored, backup, replacedAt }: Sources, now: n
   const isKnown = replacedAt !== undefined
   if (state !== 'ok')
     gaps.push(
-      `the revocation log ${file} is ${state}: ${isKnown ? "only Vault's copy and this machine's were used" : `${UNKNOWN} after the backup may work again`}`,
+      `the revocation log ${file} is ${state}: ${isKnown ? 'only the copies in Vault and on this machine were used' : `${UNKNOWN} after the backup may work again`}`,
     )
   else if (!isKnown)
     gaps.push(
       syncedAt === undefined
         ? `the revocation log ${file} may be incomplete: ${UNKNOWN} after the backup may work again`
-        : `the revocation log is complete only up to ${isoMinute(syncedAt)}: ${UNKNOWN} later may work again`,
+        : `the revocation log is complete only up to ${isoMinute(syncedAt)}: ${UNKNOWN} after that may work again`,
     )
   if (backup.sequence === undefined)
-    gaps.push(`this backup is from a Plenum that kept no revocation log: ${UNKNOWN} with that release may work again`)
+    gaps.push(
+      `this backup was taken by a Plenum release that had no revocation log: ${UNKNOWN} with that release may work again`,
+    )
   else if (backup.markedAt === undefined)
-    gaps.push('Vault has no record of this backup, so other machines may not have logged what they revoked after it')
+    gaps.push('Vault has no record of this backup, so other machines may not have logged their later revocations')
   return { file: state, knownUntil: replacedAt ?? syncedAt ?? null, gaps }
 }

@@ -13,7 +13,7 @@ export function claimMismatches(
   const refused = /claim "([^"]+)"/.exec(refusal)?.[1]
   return [...new Set([...bound.keys(), ...(refused === undefined ? [] : [refused])])].flatMap((claim) => {
     const found = valueOf(claims, claim)
-    const has = `the token's ${claim} is ${found === undefined ? 'missing' : JSON.stringify(found)}`
+    const has = `the token's ${claim} claim is ${found === undefined ? 'missing' : JSON.stringify(found)}`
     const wanted = bound.get(claim)
     const values = [found].flat().flatMap((one) => (typeof one === 'string' ? one : (JSON.stringify(one) ?? [])))
     if (wanted === undefined || values.some((one) => wanted.includes(one)))

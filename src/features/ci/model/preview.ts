@@ -128,9 +128,9 @@ export function previewText(
 ): string {
   const rows = isEmptyPlan(plan) ? 'no changes found' : renderPlan(plan, { ...how, paint: UNPAINTED })
   const unseen =
-    plan.hidden.length === 0 ? '' : `\n${plan.hidden.length} not compared: the role of branches may not look there`
-  const compared = how.offline ? 'the target branch; Vault was not asked' : "the target branch and Vault's metadata"
-  const heading = `${plural(refused.length, 'reference')} would be refused after the merge\n\n`
+    plan.hidden.length === 0 ? '' : `\n${plan.hidden.length} not compared: the pull request role has no access to them`
+  const compared = how.offline ? 'the target branch; Vault was not queried' : "the target branch and Vault's metadata"
+  const heading = `${plural(refused.length, 'reference')} would be rejected after the merge\n\n`
   const refusals =
     refused.length === 0 ? '' : renderRows([refused.map(blockedRow)], heading, { ...how, paint: UNPAINTED })
   return `${refusals}${reviewText(review)}${rows}${unseen}\n\ncompared with ${compared}\nvalues are compared only after the merge`
@@ -143,5 +143,5 @@ const MAX_COMMENT_LENGTH = 60_000
 export function commentText(name: string, preview: string): string {
   const block = preview.replaceAll(/^/gm, '    ')
   const cut = block.length > MAX_COMMENT_LENGTH ? `${block.slice(0, MAX_COMMENT_LENGTH)}…` : block
-  return `### Plan of \`${name}\`\n\n${cut}\n\nThe log of the job has every line.`
+  return `### Plan of \`${name}\`\n\n${cut}\n\nSee the job log for the full plan.`
 }

@@ -12,7 +12,7 @@ import type { KeyFlags } from './options.ts'
 export function identitiesOf({ identity: files = [] }: KeyFlags, { interactive, io }: Screen): Identities {
   const known = new Map<string, Sensitive<string>>()
   async function passphrase(file: string): Promise<Sensitive<string>> {
-    const answer = known.get(file) ?? (await askSecret(`Passphrase of ${file}`, io))
+    const answer = known.get(file) ?? (await askSecret(`Passphrase for ${file}`, io))
     known.set(file, answer)
     return answer
   }
@@ -25,12 +25,12 @@ export function sharesOf(flags: KeyFlags, screen: Screen): ShareOptions['shares'
   return async (needed) => {
     if (flags.shares !== undefined)
       return (await import('../../../terminal/unseal-shares.ts')).sharesFromFiles(flags.shares, identities, screen.io)
-    if (!screen.interactive) throw nobodyToAsk('shares', 'add --identity or --shares')
+    if (!screen.interactive) throw nobodyToAsk('shares', 'pass --identity or --shares')
     const typed: Sensitive<string>[] = []
     while (typed.length < needed) {
-      const share = (await askSecret(`Share (${needed - typed.length} to go; nothing to stop)`, screen.io)).map(
-        (text) => text.trim(),
-      )
+      const share = (
+        await askSecret(`Share (${needed - typed.length} more needed; leave empty to stop)`, screen.io)
+      ).map((text) => text.trim())
       if (share.reveal() === '') break
       typed.push(share)
     }
@@ -50,11 +50,11 @@ export function passwordOf(
 ): AdministratorOptions['password'] {
   return async (isNew) => {
     if (file !== undefined) return secretIn(file, screen, signal)
-    if (!screen.interactive) throw nobodyToAsk(`the password of ${admin}`, 'add --password-file')
-    return (isNew ? askNewPassword : askSecret)(`Password of ${admin}`, screen.io)
+    if (!screen.interactive) throw nobodyToAsk(`the password for ${admin}`, 'pass --password-file')
+    return (isNew ? askNewPassword : askSecret)(`Password for ${admin}`, screen.io)
   }
 }
 
 function nobodyToAsk(what: string, hint: string): CommandError {
-  return wrongCall(`this needs ${what}, and there is nobody to ask`, hint)
+  return wrongCall(`cannot prompt for ${what}: not running in a terminal`, hint)
 }

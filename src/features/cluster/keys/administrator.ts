@@ -69,13 +69,13 @@ export async function administratorSteps(
     const others = await readAdministrators({ ...at, hub: at.hub.hub })
     if (others === 'hidden' || others.length > 0) {
       if (root === undefined) return []
-      throw wrongCall(`this cluster has no administrator named ${name}`, 'name one with --admin')
+      throw wrongCall(`this cluster has no administrator named ${name}`, "pass the administrator's name with --admin")
     }
   }
   if (hasDenial(await readPolicy(client, own, signal))) {
     if (options.admin === undefined && root === undefined) return []
     throw new CommandError('revocation-in-force', `${name} is revoked`, {
-      hint: `name another administrator with --admin; ${liftHint(`person:${name}`)}`,
+      hint: `specify another administrator with --admin; ${liftHint(`person:${name}`)}`,
     })
   }
   if (held !== undefined && !isFormer && root === undefined) return []
@@ -92,7 +92,7 @@ export async function administratorSteps(
   }
   const replaces = held !== undefined && login === undefined
   return [
-    step(!hasMount, `enable sign-in for administrators at auth/${mount}`, () =>
+    step(!hasMount, `enable login for administrators at auth/${mount}`, () =>
       enableAuth(client, mount, { type: 'userpass', description: 'administrators' }, signal),
     ),
     step(
@@ -103,7 +103,7 @@ export async function administratorSteps(
     step(
       login?.policies.includes(POLICY) !== true,
       replaces
-        ? `make ${name} an administrator with a new password, and end their sessions`
+        ? `make ${name} an administrator with a new password, and revoke their sessions`
         : `make ${name} an administrator`,
       async () => {
         await writeUser(client, user, sensitive({ ...settings, password: password.reveal() }), signal)
@@ -113,7 +113,7 @@ export async function administratorSteps(
     ...(root === undefined
       ? []
       : [
-          step(true, `sign in as ${name}, then end the root token and the tokens that it made`, () =>
+          step(true, `log in as ${name}, then revoke the root token and its child tokens`, () =>
             handOver(at, root, user, password),
           ),
         ]),
@@ -127,16 +127,18 @@ async function handOver(
   password: Sensitive<string>,
 ): Promise<void> {
   const { token } = await startPasswordSession(at, user, password)
-  const rights = await withClient(openClient(at.endpoint, staticToken(token)), (client) =>
+  const capabilities = await withClient(openClient(at.endpoint, staticToken(token)), (client) =>
     capabilitiesSelf(client, POWERS, at.signal),
   )
-  const lacking = POWERS.find((path) => ['update', 'sudo'].some((right) => rights.get(path)?.includes(right) !== true))
+  const lacking = POWERS.find((path) =>
+    ['update', 'sudo'].some((capability) => capabilities.get(path)?.includes(capability) !== true),
+  )
   if (lacking !== undefined)
     throw new CommandError(
       'cluster-not-hardened',
-      `${user.name} lacks update or sudo on ${lacking}, so the root token stays`,
+      `${user.name} lacks the update or sudo capability on ${lacking}, so the root token was not revoked`,
       {
-        hint: `allow it in policy ${POLICY}, or delete that policy; then run this again`,
+        hint: `grant both capabilities in policy ${POLICY}, or delete that policy; then run this again`,
       },
     )
   await revokeToken(at, root)

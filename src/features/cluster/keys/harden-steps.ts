@@ -72,9 +72,13 @@ export async function accessStep({ hub, client, observer, signal }: Hardening): 
   const plan = await compareWithVault(hub, { ...how, overwrite: false, partial: true })
   const obstacles = [...plan.blocked, ...plan.drifted].map(({ address }) => address)
   if (obstacles.length > 0)
-    throw new CommandError('cluster-not-hardened', `Plenum cannot make ${obstacles.join(', ')}; nothing was changed`, {
-      hint: '`plenum plan` says why; `plenum cluster root-token` prints a token for it',
-    })
+    throw new CommandError(
+      'cluster-not-hardened',
+      `Plenum cannot set up ${obstacles.join(', ')}; nothing was changed`,
+      {
+        hint: 'run `plenum plan` to see why; `plenum cluster root-token` prints a token that you can use for this',
+      },
+    )
   return {
     says: plan.changes.map(({ action, address }) => `${action} ${address.replace(':', ' ')}`),
     async take() {
@@ -82,7 +86,7 @@ export async function accessStep({ hub, client, observer, signal }: Hardening): 
       signal.throwIfAborted()
       if (failed === undefined) return
       throw new CommandError('cluster-not-hardened', `${failed.address}: ${failed.text}`, {
-        hint: 'run it again: it goes on where it stopped',
+        hint: 'run the command again to continue where it stopped',
       })
     },
   }
@@ -97,7 +101,7 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
       const isRight = text?.trim() === policy.trim() && role !== undefined && sameSettings(settings, role)
       return step(
         !isRight && !hasDenial(text),
-        `${text === undefined ? 'create' : 'replace'} policy and role ${name}, for a timer`,
+        `${text === undefined ? 'create' : 'replace'} policy and role ${name}, for a scheduled job`,
         async () => {
           await writePolicy(client, name, policy, signal)
           await writeRole(client, AUTH_MOUNT, name, settings, signal)
@@ -117,7 +121,7 @@ export async function lockoutStep(at: Hardening): Promise<AccessStep> {
   const roles = isOn && hasMethod(at, AUTH_MOUNT, 'approle') ? await listRoles(client, AUTH_MOUNT, signal) : []
   return step(
     isOn && roles.every((name) => name.startsWith('plenum-')),
-    `turn off the lockout of auth/${AUTH_MOUNT}, so that logins with a retired secret ID cannot lock a role`,
+    `disable lockout on auth/${AUTH_MOUNT}, so that logins with a retired secret ID cannot lock a role`,
     () => disableLockout(client, AUTH_MOUNT, signal),
   )
 }
@@ -126,7 +130,7 @@ export async function lockoutStep(at: Hardening): Promise<AccessStep> {
 export async function limitStep({ client, signal }: Hardening, asked: number | undefined): Promise<AccessStep> {
   const present = await readRateLimit(client, signal)
   const rate = asked ?? present?.rate ?? DEFAULT_RATE
-  return step(rate !== present?.rate, `limit each address to ${rate} requests a second`, () =>
+  return step(rate !== present?.rate, `limit each address to ${rate} requests per second`, () =>
     writeRateLimit(client, { name: present?.name ?? 'plenum', rate }, signal),
   )
 }
@@ -152,12 +156,12 @@ export async function peopleSteps(at: Hardening, oidc: OidcClient | undefined): 
     oidc_client_secret: oidc.secret.reveal(),
   })
   return [
-    step(!isThere, 'enable sign-in by OIDC at auth/oidc', () =>
+    step(!isThere, 'enable OIDC login at auth/oidc', () =>
       enableAuth(client, 'oidc', { type: 'oidc', isListed: true }, signal),
     ),
     step(
       true,
-      `connect auth/oidc to ${oidc.issuer}${isSet ? ', in place of its whole present configuration' : ''}`,
+      `connect auth/oidc to ${oidc.issuer}${isSet ? ', replacing all of its current configuration' : ''}`,
       () => writeAuthConfig(client, 'oidc', config, signal),
     ),
   ]

@@ -82,14 +82,14 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
     const last = await administratorSteps(at, root, options)
     const isIdle = [...forHub, ...last].every(({ says }) => says.length === 0)
     let issued = isIdle ? await setUpCluster(at) : []
-    const equipping = step(
+    const setUpStep = step(
       !isIdle,
-      "write the policies for people, missing credentials and Airflow's settings",
+      "write the user policies, any missing credentials, and Airflow's settings",
       async () => {
         issued = await setUpCluster(at)
       },
     )
-    const changed = await takeSteps({ ...at, hub: hub.hub }, [...forHub, equipping, ...last], options)
+    const changed = await takeSteps({ ...at, hub: hub.hub }, [...forHub, setUpStep, ...last], options)
     // From now on an access review can tell an idle standby from a missing log.
     if (changed.outcome === 'changed') await probeNodes(hub, signal)
     for (const { message, hint, code } of rootProblems(otherRoots)) warn(observer, message, hint, code)
@@ -101,8 +101,8 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
 async function requireReady(cluster: FoundCluster): Promise<void> {
   if (cluster.endpoint.namespace !== undefined)
     throw wrongCall(
-      'harden works on a whole cluster, and not on a namespace',
-      'in a namespace, `plenum up` makes what the hub needs',
+      '`cluster harden` applies to a whole cluster and cannot be used in a namespace',
+      'in a namespace, run `plenum up` to create what the hub needs',
     )
   const nodes = await readNodeStates(cluster)
   if (nodes.every(({ seal }) => seal?.sealed !== false)) refuseAny(problemsOfNodes(nodes))

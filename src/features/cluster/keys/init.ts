@@ -93,8 +93,8 @@ function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 
   if (shares > 0 && shares < 256 && threshold <= shares && threshold >= Math.min(2, shares))
     return { shares, threshold }
   throw wrongCall(
-    `a threshold of ${threshold} does not fit ${shares} holders`,
-    'it is at least 2, unless there is one holder, and at most their number',
+    `invalid threshold ${threshold} for ${shares} holders`,
+    'choose a threshold between 2 and the number of holders, or 1 for a single holder',
   )
 }
 
@@ -117,8 +117,8 @@ async function findFirst(cluster: FoundCluster): Promise<NodeState> {
   )
   const done = nodes.find(hasShares)
   if (done !== undefined)
-    throw new CommandError('cluster-initialised', `${done.address} is initialised already; nothing was changed`, {
-      hint: '`plenum cluster unseal` finishes an init that was cut short, and `plenum cluster status` says what is left',
+    throw new CommandError('cluster-initialised', `${done.address} is already initialised; nothing was changed`, {
+      hint: 'run `plenum cluster unseal` to finish an interrupted init, or `plenum cluster status` to see what remains to be done',
     })
   refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
   return nodes.reduce((first, node) => (node.seal?.initialized === true ? node : first))
@@ -141,12 +141,12 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
   } catch (cause) {
     if (cause instanceof VaultError && cause.errors.join().includes('no space left'))
       throw new CommandError('cluster-keys-lost', `${address} could not store the keys: ${cause.message}`, {
-        hint: 'make room on its disk, and run it again while the node still runs: it then says what is left',
+        hint: 'free up disk space on the node, then run this command again while the node is still running to see the remaining steps',
         cause,
       })
     if (!isLostAnswer(cause)) throw cause
-    throw new CommandError('cluster-keys-lost', `the keys did not arrive: ${cause.message}`, {
-      hint: 'run it again. If it then says "initialised already", nobody has the keys: make a new cluster, and promote to it what this one holds, if anything',
+    throw new CommandError('cluster-keys-lost', `the response with the keys was lost: ${cause.message}`, {
+      hint: 'run this command again. If it reports "already initialised", the keys are lost: create a new cluster, and promote any data from this one to it',
       cause,
     })
   }
@@ -163,7 +163,11 @@ export async function awaitVoters(cluster: FoundCluster, tokens: TokenProvider):
     ),
   )
   if (voters >= wanted) return
-  throw new CommandError('cluster-member', `the cluster is initialised, but only ${voters} of ${wanted} nodes vote`, {
-    hint: 'the nodes must reach each other at their cluster_addr; `plenum cluster status` shows which one does not vote',
-  })
+  throw new CommandError(
+    'cluster-member',
+    `the cluster is initialised, but only ${voters} of ${wanted} nodes are voters`,
+    {
+      hint: 'check that the nodes can reach each other at their cluster_addr; `plenum cluster status` shows which node is not a voter',
+    },
+  )
 }

@@ -27,8 +27,8 @@ type Kind = 'share' | 'root-token'
 export function prepareKeyFolder(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   if (filesOf(folder, 'share').length + filesOf(folder, 'root-token').length > 0)
-    throw new CommandError('cluster-keys-present', `${shown(folder)} holds the keys of an earlier cluster`, {
-      hint: 'keep them for its backups, and name another folder with --keys',
+    throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
+      hint: "keep those keys for that cluster's backups, and choose another folder with --keys",
     })
   const isEmpty = readdirSync(folder).length === 0
   const trial = join(folder, `.trial-${process.pid}`)
@@ -73,9 +73,13 @@ export async function openKeyFiles(
   }
   const [first, ...others] = opened
   if (first !== undefined) return [first, ...others]
-  throw new CommandError('cluster-keys-closed', `no ${kind} file in ${shown(folder)} opens with the given keys`, {
-    hint: "--identity names the holder's private key, and --keys the folder that `plenum cluster init` wrote",
-  })
+  throw new CommandError(
+    'cluster-keys-closed',
+    `no ${kind} file in ${shown(folder)} can be decrypted with the specified keys`,
+    {
+      hint: "pass the holder's private key with --identity, and the folder that `plenum cluster init` wrote with --keys",
+    },
+  )
 }
 
 function filesOf(folder: string, kind: Kind): string[] {

@@ -36,8 +36,8 @@ export async function firstRootToken(
   const cluster = await findOwnCluster(hub, options)
   const [token] = await openKeyFiles(cluster.keys, 'root-token', options.identities)
   if ((await lookUp(cluster, staticToken(token))) !== undefined) return token
-  throw new CommandError('cluster-root-refused', 'the first root token has ended', {
-    hint: '`plenum login --admin` signs the administrator in; --generate makes a new root token from shares',
+  throw new CommandError('cluster-root-refused', 'the initial root token is no longer valid', {
+    hint: 'run `plenum login --admin` to log in as the administrator, or pass --generate to create a new root token from key shares',
   })
 }
 
@@ -51,9 +51,9 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
   // Shares alone may do, so an expired login must not stop this.
-  const atHand = tokensAtHand(cluster)
-  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, atHand)) === undefined
-  const tokens = isExpired ? noToken : atHand
+  const current = tokensAtHand(cluster)
+  const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, current)) === undefined
+  const tokens = isExpired ? noToken : current
   for (const api of ['generate-root-token', 'generate-root'] as const) {
     try {
       const token = await withClient(openNode(cluster, node.address, tokens), (client) =>
@@ -66,15 +66,19 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
     }
     throw new CommandError(
       'unseal-shares',
-      `${threshold} different shares are needed, and ${shares.length} were given`,
+      `${threshold} different key shares are needed, but ${shares.length} were provided`,
       {
-        hint: 'give all of them in one call',
+        hint: 'provide all the shares in a single command',
       },
     )
   }
-  throw new CommandError('cluster-root-refused', 'this cluster makes a root token only for an administrator', {
-    hint: `run \`plenum login --admin\`. If nobody can, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
-  })
+  throw new CommandError(
+    'cluster-root-refused',
+    'this cluster allows only a logged-in administrator to generate a root token',
+    {
+      hint: `run \`plenum login --admin\`. If no one can log in, restart the nodes with ${openingFor(cluster)} (docs/cluster-keys.md)`,
+    },
+  )
 }
 
 /** The setting that lets shares alone generate a root token. Each server ignores the other's. */

@@ -44,8 +44,8 @@ const CATCH_UP_MS = 3000
 
 const UNSEEN: Problem = {
   code: 'cluster-sign-in',
-  message: 'members, credentials or backups are not shown: there is no token that may see them',
-  hint: 'run `plenum login --admin`; a new cluster needs `plenum cluster harden` first',
+  message: 'members, credentials or backups are not shown, because no token with access to them is available',
+  hint: 'run `plenum login --admin`; on a new cluster, run `plenum cluster harden` first',
 }
 
 /** With `waitMs` it looks again until there is no error. */
@@ -106,12 +106,12 @@ async function stalled(cluster: FoundCluster, states: readonly NodeState[]): Pro
 /** A restore or a revocation ends the saved session, while the role of the renewal timer may still work. */
 async function lookWithAnyLogin(cluster: FoundCluster, nodes: readonly NodeState[]): Promise<Inside & Verdict> {
   const { hub, endpoint } = cluster
-  const lookWith = (tokens: TokenProvider) =>
+  const readWith = (tokens: TokenProvider) =>
     withClient(openClient(endpoint, tokens), (client) => lookInside(cluster, client, nodes))
-  const seen = await lookWith(tokensAtHand(cluster, 'renew'))
+  const seen = await readWith(tokensAtHand(cluster, 'renew'))
   const isRefused = seen.backup === undefined && seen.warnings.includes(UNSEEN)
   const role = isRefused && loginSource(hub, endpoint) === 'session' ? jobRoleTokens(hub, 'renew', endpoint) : undefined
-  return role === undefined ? seen : lookWith(role)
+  return role === undefined ? seen : readWith(role)
 }
 
 async function lookInside(
@@ -132,7 +132,7 @@ async function lookInside(
       if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
       const isServer = error instanceof VaultError && error.code === 'vault-server'
       const hint =
-        "see the leader's log and disks: it answers nothing when they are full. If you stop it, another node takes over"
+        "check the leader's log and disks: it rejects all requests when they are full. If you stop the leader, another node takes over"
       errors.push(...describeFailure(error).problems.map((problem) => (isServer ? { ...problem, hint } : problem)))
       return undefined
     }

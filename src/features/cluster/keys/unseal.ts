@@ -53,7 +53,7 @@ export function sharesFrom({ keys }: FoundCluster, { shares }: ShareOptions): Gi
 export async function putIntoService(cluster: FoundCluster, giveShares: GiveShares): Promise<Unsealed> {
   const before = await readNodeStates(cluster)
   const given = new Set<string>()
-  const told = new Set<string>()
+  const joinRequested = new Set<string>()
   let ledSince: number | undefined
   // People take their time, which must not count as waiting for nodes.
   const needed = Math.max(...before.map(sharesLacking))
@@ -68,8 +68,8 @@ export async function putIntoService(cluster: FoundCluster, giveShares: GiveShar
     for (const node of nodes) {
       const { address, state } = node
       if (state === 'unreachable') given.delete(address)
-      if (state === 'uninitialised' && leader !== undefined && isLate && !told.has(address)) {
-        told.add(address)
+      if (state === 'uninitialised' && leader !== undefined && isLate && !joinRequested.has(address)) {
+        joinRequested.add(address)
         await tryAt(cluster, address, (client) =>
           joinRaft(client, leader, cluster.endpoint.connection.caCert, cluster.signal),
         )
@@ -131,9 +131,9 @@ export function explainWrongShares(cause: unknown): never {
   if (!(cause instanceof VaultError) || !wrong.test(cause.errors.join())) throw cause
   throw new CommandError(
     'unseal-shares',
-    `${cause.address} refuses these shares: at least one is not of this cluster`,
+    `${cause.address} rejected the key shares: at least one does not belong to this cluster`,
     {
-      hint: 'all holders give theirs again; after a restore, the shares from the time of the backup count',
+      hint: 'all holders must submit their shares again; after a restore, use the shares from the time of the backup',
       cause,
     },
   )

@@ -27,7 +27,7 @@ export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterD
       if (!(error instanceof HclSyntaxError)) throw error
       // The parser's own message may quote the file.
       return [
-        { code: 'cluster-config-broken', at: error, text: 'this is neither HCL nor JSON', hint: 'mend the syntax' },
+        { code: 'cluster-config-broken', at: error, text: 'the file is not valid HCL or JSON', hint: 'fix the syntax' },
       ]
     }
   }
@@ -52,20 +52,26 @@ function* against(earlier: readonly Parsed[], root: Block): Generator<Fault> {
     yield broken(
       root,
       'audit',
-      `differs from ${first.file}: one node cannot take over from the other`,
-      'write the same audit blocks on all nodes, paths included',
+      `differs from ${first.file}, so one node cannot take over from the other`,
+      'use identical audit blocks on all nodes, including the paths',
     )
   if (sealsOf(root) !== sealsOf(first.root))
-    yield broken(root, 'seal', `is of another kind in ${first.file}`, 'give all nodes the same seal')
+    yield broken(root, 'seal', `has a different type in ${first.file}`, 'use the same seal on all nodes')
   const founder = earlier.find((node) => blocks(node.root, 'initialize').length > 0)
   if (founder !== undefined && blocks(root, 'initialize').length > 0)
-    yield broken(root, 'initialize', `is in ${founder.file} too: each founds a cluster`, 'keep it on one node')
+    yield broken(
+      root,
+      'initialize',
+      `is also set in ${founder.file}, so each node would create its own cluster`,
+      'keep the initialize block on only one node',
+    )
   for (const [path, key] of ONE_EACH)
     for (const block of blocks(root, ...path).filter((one) => textOf(one, key) !== '')) {
       const twin = earlier.find((node) =>
         blocks(node.root, ...path).some((one) => textOf(one, key) === textOf(block, key)),
       )
-      if (twin !== undefined) yield broken(block, key, `is the same in ${twin.file}`, 'give each node its own')
+      if (twin !== undefined)
+        yield broken(block, key, `has the same value in ${twin.file}`, 'use a unique value for each node')
     }
 }
 
@@ -79,6 +85,13 @@ function devFlags(text: string): Fault[] {
     const found = /(?<![\w-])--?dev(?:-tls)?(?![\w-]|=false)/.exec(line.replace(/(?:^|\s)#.*/, ''))
     if (found === null) return []
     const at = { line: index + 1, column: found.index + 1 }
-    return [{ code: 'cluster-config-unsafe', at, text: '-dev keeps all secrets in memory alone', hint: 'remove it' }]
+    return [
+      {
+        code: 'cluster-config-unsafe',
+        at,
+        text: '-dev stores all secrets only in memory',
+        hint: 'remove the -dev flag',
+      },
+    ]
   })
 }
