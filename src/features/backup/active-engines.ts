@@ -1,4 +1,4 @@
-/** Warns of the engines in a snapshot that will act on other systems once real nodes have it. */
+/** Warns about secrets engines in a snapshot that will act on other systems once it is restored to real nodes. */
 import { visible } from '../../base/sensitive/index.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -11,7 +11,10 @@ const PATHS_SHOWN = 5
 const EFFECTS =
   "after the restore, Vault revokes every lease that has expired according to the backup. This drops the lease's user, even if the lease was renewed later. Static roles and root credentials revert to the passwords in the backup, which may no longer work"
 
-/** `engines` are those of the running Vault, if there is one. Returns the follow-up steps for the result. */
+/**
+ * Warns about engines that act on other systems, and returns follow-up steps for the result. `engines` lists the
+ * engines of the running Vault, if one is running.
+ */
 export async function warnOfActiveEngines(
   { backup, snapshot }: Fetched,
   engines: ReadonlyMap<string, Engine> | undefined,
@@ -24,7 +27,7 @@ export async function warnOfActiveEngines(
   try {
     keys = (await readRaftSnapshot(snapshot, backup.name)).entries.map(({ key }) => key)
   } catch (error) {
-    // The server decides whether a snapshot can be restored.
+    // Only warn: the server decides whether a snapshot can be restored.
     report(`cannot check ${backup.name} for engines that act on other systems (${reasonOf(error)}). If it contains any`)
     return []
   }

@@ -1,4 +1,7 @@
-/** Checks whether a backup has the entries that plenum.yaml declares. A faithful copy of an empty store has none. */
+/**
+ * Checks whether a backup contains the entries that plenum.yaml declares. A backup of an empty store passes its restore
+ * test, but contains none of them.
+ */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { reasonOf } from '../../core/backups/errors.ts'
@@ -13,7 +16,10 @@ export interface Declared extends NonNullable<Backup['declared']> {
   readonly ids?: readonly string[]
 }
 
-/** Undefined, with a warning, if Vault does not tell: that must not prevent a backup. */
+/**
+ * Counts the declared entries and lists those missing from Vault. If Vault returns an error, warns and returns
+ * undefined, so that the backup can continue.
+ */
 export async function readDeclared(
   { hub }: OpenHub,
   client: VaultClient,

@@ -1,4 +1,4 @@
-/** Finds the place of the backups, lists them, and fetches and decrypts the one that somebody means. */
+/** Opens the backup destination, lists its backups, and fetches and decrypts the requested one. */
 import { decryptWith } from '../../base/encryption/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -28,30 +28,35 @@ export interface BackupPlaceOptions extends OperationOptions, S3Encryption {
   /** A folder, or `s3://BUCKET/FOLDER`. */
   readonly place: string
   readonly s3Endpoint?: string | undefined
-  /** Check stored files by presence and size, and do not read them for their checksums. Default false. */
+  /** Check only that stored files exist and have the right size, without verifying their checksums. Default false. */
   readonly sizeOnly?: boolean | undefined
 }
 
 export interface StoredBackupOptions extends BackupPlaceOptions, BackupKeys {
-  /** May be that of another environment of the hub. Default: this environment's newest, of the running cluster. */
+  /**
+   * The backup's name, which may belong to another environment of the hub. Default: the newest backup of this
+   * environment's running cluster.
+   */
   readonly name?: string | undefined
-  /** Unix ms. Leaves out what was taken later. */
+  /** Ignore backups taken after this time, in Unix ms. */
   readonly at?: number | undefined
 }
 
 export interface ListedBackup extends CheckedBackup {
-  /** Its time is in the future or contradicts the order of the backups: a clock was wrong. */
+  /**
+   * True if the timestamp is in the future or contradicts the order of the backups, which means that a clock was wrong.
+   */
   readonly misdated: boolean
 }
 
 export interface Listing<One extends Backup = Backup> {
-  /** The newest first. */
+  /** The backups, newest first. */
   readonly described: One[]
-  /** How many more backups have a description that could not be fetched. */
+  /** The number of further backups whose description file could not be fetched. */
   readonly unfetched: number
 }
 
-/** A backup without its outer encryption. The snapshot is still under the server's seal. */
+/** A decrypted backup. The snapshot inside is still encrypted by the server's seal. */
 export interface Fetched {
   readonly backup: Backup
   readonly snapshot: Buffer
@@ -62,7 +67,7 @@ export function placeOf({ env }: OpenHub, options: BackupPlaceOptions): Destinat
   return openDestination({ ...options, address: options.place }, env.all(), options.signal)
 }
 
-/** The newest first, each with the state of its file. Warns of each file that cannot be read. */
+/** Lists the backups, newest first, with the state of each file. Warns about files that cannot be read. */
 export async function listBackups(hub: OpenHub, options: BackupPlaceOptions): Promise<ListedBackup[]> {
   return (await listChecked(hub, options)).described
 }
@@ -75,7 +80,7 @@ export async function listChecked(hub: OpenHub, options: BackupPlaceOptions): Pr
   return { described: backups.map((one) => ({ ...one, misdated: wrong.has(one) })), unfetched }
 }
 
-/** Whatever the state of their files. */
+/** Lists the backups from their description files, without checking their snapshot files. */
 export async function listDescribed(open: OpenHub, options: BackupPlaceOptions): Promise<Listing> {
   const { hub, environment } = open
   let unfetched = 0
@@ -90,7 +95,10 @@ function warnOfSkipped({ observer }: OperationOptions, { message, code }: Backup
   warn(observer, message, 'this file is not counted as a backup and will not be removed', code)
 }
 
-/** Only a backup of the running store can be proven, but a restore may be after one of a store that was lost. */
+/**
+ * Why a backup is looked up. A restore test needs a backup of the running store, but a restore may need a backup of a
+ * store that was lost.
+ */
 type Purpose = 'prove' | 'restore'
 
 export async function findBackup(
@@ -113,7 +121,10 @@ export async function findBackup(
   return backup
 }
 
-/** A damaged backup is chosen like any other, and then fails: nobody gets an older one than they asked for unawares. */
+/**
+ * Returns the newest backup as of `at`. A damaged backup is not skipped and fails later, so that the user never
+ * silently gets an older backup than requested.
+ */
 async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Purpose): Promise<Backup | undefined> {
   const { at, observer } = options
   const { described: all, unfetched } = await listDescribed(hub, options)
@@ -137,7 +148,10 @@ async function newestAt(hub: OpenHub, options: StoredBackupOptions, purpose: Pur
   return candidates[index]
 }
 
-/** Nodes that were initialised by mistake are another cluster, and their backup must not pass for the newest. */
+/**
+ * Narrows the backups to a single cluster. Nodes that were initialised by mistake form a new cluster, whose backup must
+ * not be picked as the newest.
+ */
 async function ofOneCluster(
   hub: OpenHub,
   all: readonly Backup[],

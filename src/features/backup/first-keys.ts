@@ -1,6 +1,7 @@
 /**
- * Keeps the keys with which a restore has initialised empty nodes, so that a second run can finish it. They are encrypted
- * under a digest of the decrypted snapshot, and are worthless once the nodes have that snapshot.
+ * Stores the keys that a restore generated when it initialised empty nodes, so that a second run can finish the
+ * restore. The keys are encrypted with a digest of the decrypted snapshot, and are useless once the nodes have
+ * installed that snapshot.
  *
  *   .plenum/restoring-<env>     1:<nonce>:<tag>:<root token and shares by line, AES-256-GCM>, all in base64
  */
@@ -27,7 +28,7 @@ export function keepFirstKeys(hub: OpenHub, snapshot: Buffer, { rootToken, keys 
   )
 }
 
-/** Undefined if no restore is unfinished. */
+/** Returns the keys saved by an unfinished restore, or undefined if there are none. */
 export function readFirstKeys(hub: OpenHub, snapshot: Buffer): InitialKeys | undefined {
   const text = readIfThere(fileOf(hub))
   if (text === undefined) return undefined

@@ -1,11 +1,12 @@
 /**
- * Puts a snapshot into running nodes, be they a scratch server or a new cluster, and waits until they serve it.
+ * Installs a snapshot on running nodes (a scratch server or a new cluster) and waits until they serve it.
  *
  * Invariants:
- * - Nodes that unseal themselves first check the snapshot with their own key. They would never unseal again after one
- *   that another key has sealed.
- * - Restored nodes count as serving only when one of them leads. A snapshot names the leader of its time, and until their
- *   own election they pass requests on to that one, which may be production.
+ * - Nodes with auto-unseal first verify the snapshot with their own seal key. After installing a snapshot sealed with
+ *   another key, they could never unseal again.
+ * - Restored nodes count as serving only once one of them is the leader. A snapshot records the leader at the time it
+ *   was taken, and until the nodes hold their own election they forward requests to that leader, which may be
+ *   production.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import {
@@ -31,20 +32,26 @@ import type { Backup } from '../../core/backups/stored.ts'
 type Shares = readonly Sensitive<string>[]
 
 interface Installable extends Fetched {
-  /** From `copyForSealCheck`, if the snapshot is an edited copy and the seal is not Shamir. */
+  /** The result of `copyForSealCheck`. Set if the snapshot is an edited copy and the seal is not Shamir. */
   readonly sealCheck?: Buffer | undefined
 }
 
 /** An election takes up to 16 seconds. */
 const ELECTION_MS = 20_000
 
-/** Only initialised nodes take a snapshot. Until they restart, they go on counting shares by the numbers given here. */
+/**
+ * Initialises the nodes, which is required before they accept a snapshot. Uses the backup's share count and threshold,
+ * because the nodes keep these numbers until they restart.
+ */
 export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<InitialKeys> {
   const split = { shares: seal.shares || 1, threshold: seal.threshold || 1, recovery: seal.type !== 'shamir' }
   return withClient(openNode(cluster, cluster.addresses[0] ?? ''), (client) => initialize(client, split))
 }
 
-/** `markedAt` is the time of the present record of backups, for nodes whose token the snapshot may know as well. */
+/**
+ * Uploads the snapshot and waits until it is applied. `markedAt` is when the current record of backups was written. It
+ * is used to detect the switch when the current token is also valid in the snapshot.
+ */
 export async function install(
   cluster: FoundCluster,
   { backup, snapshot, sealCheck }: Installable,
@@ -80,7 +87,9 @@ async function checkSeal(client: VaultClient, { name }: Backup, sealCheck: Buffe
   throw new BackupError('backup-damaged', `the snapshot in ${name} does not match its sealed checksums`)
 }
 
-/** The answer to a restore comes before the restore itself. */
+/**
+ * Checks whether the node has dropped its old data. Vault responds to a restore request before it applies the snapshot.
+ */
 async function hasLetGo({ hub }: FoundCluster, client: VaultClient, markedAt: number): Promise<boolean> {
   try {
     const writtenAt = await stateWrittenAt(client, hub.hub)
@@ -110,7 +119,10 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
   await awaitOwnLeader(cluster, backup)
 }
 
-/** Where some nodes may be unknown, the leader can be one of those. An election's time has to do then. */
+/**
+ * Waits until the restored nodes elect a leader. If the list of nodes may be incomplete, the leader may be an unlisted
+ * node, so this waits no longer than an election takes.
+ */
 async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)
   const nodes = await waitUntil({ ...cluster, waitMs }, () => readNodeStates(cluster), haveOwnLeader)

@@ -1,8 +1,8 @@
 /**
- * Restores everything into the nodes of an environment.
+ * Restores a whole backup into the nodes of an environment.
  *
- * Invariant: nodes that somebody else has initialised lose nothing unless `replace` is set, the backup has opened in a
- * scratch server, and what they hold is backed up.
+ * Invariant: nodes that were not initialised by this restore are overwritten only if `replace` is set, the backup has
+ * opened in a scratch server, and their current data has been backed up.
  */
 import { type InitialKeys, sealStatus, staticToken } from '../../vault/index.ts'
 import {
@@ -88,7 +88,10 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   return { outcome: 'restored', name, notes: begun === undefined ? notes : [...notes, AFTER_A_BREAK] }
 }
 
-/** Returns whether no node is initialised. Every node has to answer, because a silent one may hold a cluster. */
+/**
+ * Checks that the nodes are compatible with the backup, and returns true if none is initialised. Every node must
+ * respond, because an unreachable node may hold an existing cluster.
+ */
 async function requireFit(cluster: FoundCluster, { backup }: Fetched): Promise<boolean> {
   const nodes = await readNodeStates(cluster)
   refuseAny(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
@@ -111,8 +114,9 @@ async function requireFit(cluster: FoundCluster, { backup }: Fetched): Promise<b
 }
 
 /**
- * The static seal finds a key by its ID, so it refuses the right key under another one. The nodes would say that only
- * once they are initialised, and would then have to be emptied.
+ * Checks that the nodes use the same seal key ID as the backup. The static seal looks up keys by ID, so it rejects the
+ * right key under a different ID. The nodes would report this only after initialisation, and would then have to be
+ * wiped.
  */
 async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot }: Fetched): Promise<void> {
   if (described?.seal.kind !== 'static') return
@@ -130,8 +134,9 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
 }
 
 /**
- * Unseals the nodes that still have their first keys, and tells how many got the snapshot in an earlier run. A leader that
- * died during its restore may have it alone, and is cut off from the others until they get it too.
+ * Unseals the nodes that still use their initial keys, and returns how many nodes received the snapshot in an earlier
+ * run. A leader that crashed during a restore may be the only node with the snapshot, and cannot talk to the others
+ * until they receive it too.
  */
 async function whoHasIt(
   cluster: FoundCluster,

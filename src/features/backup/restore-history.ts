@@ -1,8 +1,11 @@
 /**
- * Brings one entry back from a backup, with its history, as new versions in the running Vault.
+ * Restores one entry and its history from a backup, as new versions in the running Vault.
  *
- * Invariants: `max_versions` is raised first, so no present version drops out. Each write names the version before it.
- * The marks of an existing entry stay, so apply, import and sync take the value for a person's and leave it alone.
+ * Invariants:
+ * - `max_versions` is raised first, so no current version is evicted.
+ * - Each write uses check-and-set against the previous version.
+ * - An existing entry keeps its marks, so apply, import and sync treat the value as a manual edit and do not overwrite
+ *   it.
  */
 import { expiryWarning, inheritedSettings, saveRecords, syncCopies, writeHistory } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
@@ -94,7 +97,7 @@ async function restore(
   return { outcome: 'restored', name, versions, notes }
 }
 
-/** Those that are not deleted, the oldest first. */
+/** Returns the entry's versions with their digests, oldest first. Deleted versions are skipped. */
 async function digestedVersions(
   { client, mount, signal }: Session,
   { path, stored }: Entry,
@@ -104,7 +107,10 @@ async function digestedVersions(
   return found.map((one) => ({ ...one, digest: fingerprint(one.data, key) }))
 }
 
-/** Ctrl-C does not stop this halfway, where an old value is the newest. */
+/**
+ * Writes the restored versions. Ignores Ctrl-C, because stopping halfway would leave an old value as the newest
+ * version.
+ */
 async function writeVersions(
   session: Session,
   { entry, current }: { readonly entry: Entry; readonly current: Version['data'] | undefined },

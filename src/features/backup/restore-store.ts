@@ -1,6 +1,6 @@
 /**
- * Restores the store of `plenum up`. The new one is built beside the old one, and takes its place only after the key
- * file has opened the backup. The old one stays, under another name.
+ * Restores the embedded store of `plenum up`. The new store is built next to the old one, and replaces it only after
+ * the key file has unsealed the backup. The old store is renamed, not deleted.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -39,7 +39,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   requireStoreConsent(hub)
   await requireStopped(hub)
   const aside = existsSync(run.vault) ? `${run.vault}.before-${Date.now()}` : undefined
-  // A run that was killed just after the new store took its place has not noted that.
+  // An earlier run may have been killed after it swapped in the new store but before it recorded the swap.
   const earlier = readUnfinishedRestore(hub)
   if (
     aside !== undefined &&

@@ -1,4 +1,7 @@
-/** Proves a backup: restores it in a scratch server, compares that with the running Vault, and records what came of it. */
+/**
+ * Runs a restore test: restores a backup to a scratch server, compares it with the running Vault, and records the
+ * result.
+ */
 import { visible } from '../../base/sensitive/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { sealStatus, type VaultClient } from '../../vault/index.ts'
@@ -20,7 +23,7 @@ import { type Backup, writeDescription } from '../../core/backups/stored.ts'
 
 const FAULTS_SHOWN = 10
 
-/** Returns the backup with its `proof`. */
+/** Runs a restore test, and returns the backup with the result in `proof`. */
 export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
   requireExistingStore(hub)
   const place = placeOf(hub, options)
@@ -47,7 +50,7 @@ export async function prove(session: Session, place: Destination, fetched: Fetch
     const proof = await withScratch(session, fetched, keys, async (restored) => {
       const against = (running: VaultClient) => compare(session, backup, restored, running)
       if (session.endpoint.kind !== 'embedded') return against(session.client)
-      // The operator of `plenum up` may not list the whole mount.
+      // The operator's token of `plenum up` cannot list the whole mount, so compare against a copy of the store.
       return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
     })
     await writeDescription(place, { ...backup, proof })
@@ -66,7 +69,7 @@ function isFaultOfBackup(error: unknown): boolean {
 async function recordFailure(session: Session, place: Destination, backup: Backup, error: unknown): Promise<void> {
   warn(session.observer, `the restore test of ${backup.name} failed; the backup remains in ${place.address}`)
   await record(session, place, backup, { kind: 'failed', code: describeFailure(error).problems[0]?.code ?? 'internal' })
-  // Retention must not go on taking it for the proven one.
+  // Clear the earlier test result, so that retention no longer treats this backup as verified.
   if (isFaultOfBackup(error)) await writeDescription(place, { ...backup, proof: undefined })
 }
 

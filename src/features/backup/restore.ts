@@ -24,7 +24,10 @@ export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions)
   return { ...done, ...after, notes: isClusterReady ? [...done.notes, NEXT] : done.notes }
 }
 
-/** The same command has to mean the same backup, although a timer may have taken a newer one since. */
+/**
+ * Returns the name of the backup that an unfinished restore was using. Repeating the command must restore the same
+ * backup, even if a scheduled job has taken a newer one since.
+ */
 function nameToResume(hub: OpenHub, { entry, observer }: RestoreBackupOptions): string | undefined {
   const earlier = readUnfinishedRestore(hub)
   if (earlier === undefined) return undefined
@@ -66,7 +69,7 @@ async function restoreAll(hub: OpenHub, backup: Backup, options: RestoreBackupOp
     }
   const fetched = await openBackup(hub, backup, options)
   if (backup.proof === undefined) warn(options.observer, `${name} has not passed a restore test`)
-  // An embedded store is always opened first, and checked against today's plenum.yaml.
+  // An embedded store gets this check later, when it is opened and compared with the current plenum.yaml.
   if (!isEmbedded(hub)) warnIfIncomplete(options.observer, name, backup.declared)
   return restoreInto(hub, fetched, options)
 }

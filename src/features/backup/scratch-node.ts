@@ -1,9 +1,10 @@
 /**
- * The scratch server for a snapshot of a cluster: one Vault or OpenBao, which knows no peer and ends with this process.
- * Its folder holds the store, encrypted as in production.
+ * The scratch server for a cluster snapshot: a single Vault or OpenBao node that has no peers and exits with this
+ * process. Its folder contains the store, encrypted as in production.
  *
- * Invariant: it changes nothing outside that folder. It runs in a sandbox, or else the snapshot has only passive engines.
- * Either way it gets a copy without audit devices, leases of secrets and the address of the leader.
+ * Invariant: the server changes nothing outside that folder. It runs in a sandbox, unless the snapshot contains only
+ * passive engines. In both cases it gets a copy of the snapshot without audit devices, secret leases or the leader's
+ * address.
  */
 import { join } from 'node:path'
 import { scratchConfig } from '../../core/cluster/server-config.ts'
@@ -50,7 +51,7 @@ export async function withScratchNode<T>(
   const storageKeys = snapshot.entries.map(({ key }) => key)
   const { server, path: program, mismatch } = await chooseProgram(session, backup, storageKeys)
   return inScratchFolder(async (outer) => {
-    // Errors call the server by the name of its folder.
+    // Error messages refer to the server by its folder name.
     const folder = join(outer, 'scratch')
     makePrivateFolder(folder)
     const { seal, env, access } = lendSeal(session, backup, keys, folder)
@@ -118,7 +119,10 @@ async function scratchAt(session: Session, port: number, socketPath: string | un
   }
 }
 
-/** The backup's own login, else the credentials of this run if the snapshot knows them, else a root token for shares. */
+/**
+ * Logs in to the scratch server. Tries the login stored in the backup, then this run's credentials, and finally
+ * generates a root token from the key shares.
+ */
 async function enter(
   session: Session,
   scratch: FoundCluster,

@@ -1,4 +1,7 @@
-/** Decides which program opens a snapshot, and whether it may do so without a sandbox. Nothing is downloaded. */
+/**
+ * Chooses the server binary that opens a snapshot, and decides whether it may run without a sandbox. Nothing is
+ * downloaded.
+ */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { run } from '../../base/system/run.ts'
@@ -12,11 +15,14 @@ import { activeParts, serverOfSnapshot } from './model/snapshot-keys.ts'
 export interface ScratchProgram {
   readonly server: 'vault' | 'openbao'
   readonly path: string
-  /** Set if another server took the snapshot. This program's failure to open it then says nothing about the backup. */
+  /**
+   * Set if the snapshot was taken by a different server product. Builds the error for a failure to open it, which then
+   * does not mean that the backup is bad.
+   */
   readonly mismatch?: (failure: string) => CommandError
 }
 
-/** Prefers the server that took the snapshot. @throws {CommandError} 'backup-no-program' */
+/** Finds a server binary, preferring the product that took the snapshot. @throws {CommandError} 'backup-no-program' */
 export async function chooseProgram(
   session: Session,
   backup: Backup,
@@ -29,7 +35,7 @@ export async function chooseProgram(
   const { reason, hint } = explainMissingProgram(server, env)
   const missing = (more = '') =>
     new CommandError('backup-no-program', `${backup.name} needs ${serverTitle(server)}, but ${reason}${more}`, { hint })
-  // OpenBao migrates Vault's storage. Nothing migrates it back.
+  // OpenBao can migrate Vault's storage, but Vault cannot open OpenBao's.
   const other = server === 'vault' ? await findProgram('openbao', env) : undefined
   if (other === undefined) throw missing()
   warn(session.observer, `${reason}, so OpenBao is used to open this HashiCorp Vault snapshot`, hint)
@@ -40,7 +46,11 @@ export async function chooseProgram(
   }
 }
 
-/** `obstacle` says why there is no sandbox. @throws {CommandError} 'backup-not-isolated' */
+/**
+ * Fails if the snapshot contains anything that may act on other systems. `obstacle` is the reason why no sandbox is
+ * available.
+ * @throws {CommandError} 'backup-not-isolated'
+ */
 export async function requirePassive(
   session: Session,
   { name }: Backup,
@@ -64,7 +74,7 @@ export async function requirePassive(
   )
 }
 
-/** Undefined if this login may not list them. */
+/** Returns the running Vault's secrets engines, or undefined if this login is not allowed to list them. */
 export async function enginesOf({ client, signal }: Session): Promise<Map<string, Engine> | undefined> {
   try {
     return await readEngines(client, signal)

@@ -1,4 +1,4 @@
-/** What a job gets from GitHub or GitLab: its branch, its OIDC token, and the comments of its pull request. */
+/** Gives a CI job on GitHub or GitLab access to its branch, its OIDC token and its pull request's comments. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -28,7 +28,11 @@ function pullRequest(env: EnvSource): z.infer<typeof EVENT>['pull_request'] {
   return EVENT.parse(JSON.parse(readFileSync(jobVariable(env, 'GITHUB_EVENT_PATH'), 'utf8'))).pull_request
 }
 
-/** This only explains. A fork is kept out because it gets no token that a role admits. @throws {CommandError} */
+/**
+ * Fails with a clear message for a pull request from a fork. This is not the security check: a fork's job never gets a
+ * token that a Vault role accepts.
+ * @throws {CommandError}
+ */
 export function refuseFork(env: EnvSource): void {
   const request = isGithub(env) ? pullRequest(env) : undefined
   const [from, to] = [env.get('CI_MERGE_REQUEST_SOURCE_PROJECT_ID'), env.get('CI_MERGE_REQUEST_PROJECT_ID')]
@@ -53,7 +57,7 @@ const COMMENTS = z.array(
 )
 const PAGE = 100
 
-/** Replaces the pipeline's own comment with the same first line, or adds one. @throws {CommandError} */
+/** Updates the pipeline's own comment that has the same first line, or adds a new comment. @throws {CommandError} */
 export async function putComment(env: EnvSource, text: string, signal: AbortSignal): Promise<void> {
   const body = printable(text)
   const call = caller('write the comment', jobVariable(env, 'PLENUM_COMMENT_TOKEN'), signal)
@@ -84,7 +88,10 @@ function commentUrls(env: EnvSource): Record<'all' | 'each' | 'replace', string>
   return { all: notes, each: notes, replace: 'PUT' }
 }
 
-/** A failure quotes neither the answer nor the cause, because both can hold a token. */
+/**
+ * Returns a function that calls the CI system's API. Its errors omit the response body and the cause, because either
+ * may contain a token.
+ */
 function caller(purpose: string, token: string, signal: AbortSignal) {
   return async <T>(form: z.ZodType<T>, method: string, url: string, body?: string): Promise<T> => {
     const fail = (why: string): never => {

@@ -1,4 +1,4 @@
-/** Signs a job in to Vault. The token stays in this process: no later step, file or log gets it. */
+/** Logs a CI job in to Vault. The token stays in this process and is never exposed to a later step, file or log. */
 import {
   AUTH_MOUNT,
   boundClaims,
@@ -24,7 +24,7 @@ import { withClient } from '../../vault/with-client.ts'
 export interface JobOptions extends OperationOptions {
   /** Default: the whole hub. */
   readonly project?: string | undefined
-  /** Sign in with PLENUM_ROLE_ID and PLENUM_SECRET_ID. Default: with the job's OIDC token. */
+  /** Log in with PLENUM_ROLE_ID and PLENUM_SECRET_ID. Default: use the job's OIDC token. */
   readonly approle?: boolean | undefined
 }
 
@@ -32,7 +32,10 @@ export function declaredPipeline({ target }: OpenHub, project: string | undefine
   return pipelinesOf(target).find((one) => one.project === project)
 }
 
-/** Whoever calls `enter` closes the client. @throws {CommandError | VaultError} */
+/**
+ * Logs in and runs `work`, which must close every client that it opens with `enter`.
+ * @throws {CommandError | VaultError}
+ */
 export async function signedIn<T>(
   hub: OpenHub,
   job: PipelineJob,
@@ -49,7 +52,7 @@ export async function signedIn<T>(
   try {
     return await work(enter)
   } finally {
-    // The token of a plan is a batch token, which can only expire.
+    // The plan job has a batch token, which cannot be revoked and simply expires.
     if (job === 'apply') await withClient(enter(), (client) => signOut(client, options.observer))
   }
 }

@@ -1,4 +1,7 @@
-/** Writes the file of a pipeline, and declares in plenum.yaml whom Vault is to admit. Asks no Vault. */
+/**
+ * Writes a pipeline file, and declares in plenum.yaml which repository and branch may log in to Vault. Does not connect
+ * to Vault.
+ */
 import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import {
@@ -24,26 +27,26 @@ import { declaredPipeline } from './sign-in.ts'
 export interface WritePipelineOptions {
   readonly system: Pipeline['system']
   readonly project?: string | undefined
-  /** Default for both: what plenum.yaml declares, else what git knows of `origin`. */
+  /** `repository` and `branch` default to the values in plenum.yaml, or else to those of the `origin` remote. */
   readonly repository?: string | undefined
   readonly branch?: string | undefined
   readonly approle?: boolean | undefined
-  /** Gets the warnings about what the CI system cannot store or isolate. */
+  /** Receives warnings about what the CI system cannot store or isolate. */
   readonly observer?: Observer
-  /** Is asked before a different file is replaced. The old text is kept beside it, as `.before`. */
+  /** Asks for confirmation before an existing file is replaced. The old file is saved with the suffix `.before`. */
   readonly mayReplace: (file: string) => Promise<boolean>
 }
 
 export interface WrittenPipeline {
-  /** Also the name of its environment in CI. */
+  /** The name of the pipeline and of its CI environment. */
   readonly name: string
   readonly branch: string
   readonly written: readonly string[]
-  /** What has to be set in that environment. */
+  /** The secrets that must be set in the CI environment. */
   readonly secrets: readonly string[]
-  /** The JWT method. Null with AppRole. */
+  /** The mount path of the JWT auth method. Null if the pipeline uses AppRole. */
   readonly mount: string | null
-  /** The file that `.gitlab-ci.yml` has yet to include. */
+  /** The pipeline file, if it still needs to be included in `.gitlab-ci.yml`. */
   readonly include: string | null
 }
 

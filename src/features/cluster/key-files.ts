@@ -1,8 +1,9 @@
 /**
- * The keys and certificates of a cluster's folder, as texts. What is there is kept.
+ * Generates the contents of the key and certificate files in a cluster's folder, reusing the files that already exist.
  *
  * Invariant: once the folder describes a cluster, the seal key and the CA are replaced only on request. A clone of the
- * hub lacks both, and new ones would lock everybody out. A new seal key gets a new file, so no seal key is ever lost.
+ * hub has neither, and generating new ones would lock everyone out. A new seal key goes into a new file, so no seal key
+ * is ever lost.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -21,11 +22,11 @@ export interface GivenFiles {
   readonly transitTokenFile?: string | undefined
   /** Replaces the CA, and the key and certificate of every node. */
   readonly newCa?: boolean | undefined
-  /** Adds a key to the static seal, and keeps the present one as the previous. */
+  /** Adds a new key to the static seal. The current key becomes the previous key. */
   readonly newSealKey?: boolean | undefined
 }
 
-/** By their paths in the folder at `path`. Writes nothing. @throws {CommandError} */
+/** Returns the files' contents, keyed by their paths relative to `path`. Writes nothing. @throws {CommandError} */
 export async function keyFiles(
   path: string,
   cluster: ClusterDescription,
@@ -71,18 +72,21 @@ export async function keyFiles(
   return files
 }
 
-/** What to do in a clone of the hub, which lacks this key. */
+/** Returns the hint for a key file that is missing, as in a fresh clone of the hub. */
 function hintIfMissing({ seal }: ClusterDescription, name: string, { newSealKey }: GivenFiles): string | undefined {
   if (name === 'ca.key')
     return 'keys are not stored in git: run this on the machine where the cluster was configured. If the key is lost, pass --new-ca; every node and client then needs the new certificates'
   if (seal.kind !== 'static' || ![seal.keyFile, seal.previous?.keyFile].includes(name)) return undefined
   const putBack = 'keys are not stored in git: copy your saved key to that path'
-  // With --new-seal-key, the previous key is the one that opens the data now.
+  // With --new-seal-key, the "previous" key is the one that currently decrypts the data.
   if (name === seal.keyFile || newSealKey === true) return putBack
   return `this is the previous seal key: copy your saved key to that path. If all nodes are lost, or all have restarted with key ${seal.keyId}, you can instead remove "previous" from cluster.json; backups taken before key ${seal.keyId} then cannot be opened`
 }
 
-/** The server takes raw bytes too, but only text reaches the nodes' folders unchanged. */
+/**
+ * Validates a seal key. The server also accepts raw bytes, but only a key in text form is copied to the nodes' folders
+ * unchanged.
+ */
 function sealKey(text: string, file: string): string {
   const key = text.trim()
   if (/^(?:[\da-f]{64}|[\da-z+/]{43}=|[ -~]{32})$/i.test(key)) return key
@@ -92,7 +96,7 @@ function sealKey(text: string, file: string): string {
   })
 }
 
-/** @throws {CommandError} if clients would refuse the certificate */
+/** Validates a node's certificate. @throws {CommandError} if clients would reject it */
 export function requireUsable(cluster: ClusterDescription, node: ClusterNode, tls: NodeTls): void {
   const names = namesOf(cluster, node)
   const fault = certificateFault(tls, names)
@@ -102,7 +106,7 @@ export function requireUsable(cluster: ClusterDescription, node: ClusterNode, tl
     })
 }
 
-/** Reads a file that cannot be made anew. @throws {CommandError} */
+/** Reads a file that cannot be regenerated. @throws {CommandError} */
 export function readKept(
   file: string,
   hint = 'keys are not stored in git: restore the file from your copy, or run this on the machine where the cluster was configured',
@@ -136,7 +140,7 @@ function givenTls(home: string, node: ClusterNode, { tlsFrom }: GivenFiles): Nod
   return tls
 }
 
-/** From what is given, else as the first node has them. */
+/** Returns the transit seal's token and CA files, from the options or else from the first node's folder. */
 function transitFiles(path: string, { nodes }: ClusterDescription, given: GivenFiles, hasCa: boolean) {
   const { transitCa, transitTokenFile } = given
   const kept = (name: string) => readKept(join(path, nodes[0]?.name ?? '', name))

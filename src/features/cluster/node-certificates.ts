@@ -1,4 +1,4 @@
-/** The certificates of nodes: issues them with the folder's own authority, and says why clients would refuse one. */
+/** Issues node certificates with the cluster's own CA, and explains why clients would reject a certificate. */
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { type ClusterDescription, type ClusterNode, namesOf } from '../../core/cluster/description.ts'
@@ -11,20 +11,23 @@ export async function issueForNode(
   key: string,
 ): Promise<string> {
   const { issueCertificate } = await import('../../base/system/issue-certificate.ts')
-  // With 127.0.0.1, the `bao` command works on the node's own machine without an address.
+  // Include 127.0.0.1, so that the `bao` command works on the node's own machine without setting an address.
   const names = [...new Set([...namesOf(cluster, node), '127.0.0.1'])]
   const order = { names, commonName: node.name, key, days: 365, now: Date.now(), random: randomBytes }
   return issueCertificate(authority, order)
 }
 
-/** All PEM. Intermediate authorities may follow the certificate. */
+/** A node's TLS files, in PEM format. `certificate` may be followed by intermediate CA certificates. */
 export interface NodeTls {
   readonly certificate: string
   readonly key: string
   readonly ca: string
 }
 
-/** Completes "the certificate …", or is undefined if clients accept it under all of `names`. */
+/**
+ * Returns why clients would reject the certificate, as a phrase that follows "the certificate". Undefined if it is
+ * valid for all of `names`.
+ */
 export function certificateFault({ certificate, key, ca }: NodeTls, names: readonly string[]): string | undefined {
   try {
     const own = new X509Certificate(certificate)
@@ -42,7 +45,10 @@ export function certificateFault({ certificate, key, ca }: NodeTls, names: reado
   }
 }
 
-/** Whether the CA of `ca` that signed `certificate` has also signed `other`. True if none of them signed `certificate`. */
+/**
+ * Checks whether `other` was signed by the same CA in `ca` as `certificate`. Also returns true if no CA in `ca` signed
+ * `certificate`.
+ */
 export function hasSameCa(other: X509Certificate, { certificate, ca }: Omit<NodeTls, 'key'>): boolean {
   const issuer = allIn(ca).find((one) => leadsTo(allIn(certificate), [one]))
   return issuer === undefined || other.verify(issuer.publicKey)

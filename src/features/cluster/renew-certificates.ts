@@ -1,6 +1,7 @@
 /**
- * Renews the nodes' certificates, one node at a time. What a node serves is compared with its folder, so no progress is
- * stored and a second run goes on where the first ended. A node keeps its key: one file changes, whole or not at all.
+ * Renews the nodes' certificates, one node at a time. Each node's served certificate is compared with the one in its
+ * folder, so a second run resumes without any stored progress. A node keeps its private key, so only one file changes,
+ * atomically.
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
@@ -20,21 +21,21 @@ import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process
 const DAY_MS = 86_400_000
 const RENEW_WITHIN_MS = 60 * DAY_MS
 const COMPLAIN_WITHIN_MS = 14 * DAY_MS
-/** OpenBao looks at its files every 30 s. */
+/** OpenBao checks for new certificate files every 30 s. */
 const TIMEOUT_MS = 60_000
 const DEPLOY_MS = 600_000
 
 export interface CertificateOptions extends ProcessEnvOptions {
   readonly force?: boolean | undefined
-  /** A shell command that brings one node's certificate to its machine. */
+  /** A shell command that copies one node's certificate to its machine. */
   readonly deploy?: string | undefined
-  /** How long a node may take to serve it, in milliseconds. */
+  /** How long to wait for a node to serve its new certificate, in milliseconds. */
   readonly wait?: number | undefined
   readonly signal?: AbortSignal | undefined
 }
 
 export interface RenewedCertificates {
-  /** The nodes that serve the certificate of their folder. */
+  /** The nodes that are serving the certificate in their folder. */
   readonly nodes: { readonly name: string; readonly renewed: boolean; readonly ends: string }[]
   readonly problems: Problem[]
 }
@@ -47,7 +48,7 @@ export async function renewCertificates(
   try {
     for (const node of folder.nodes) await renewNode(folder, node, options, result)
   } catch (error) {
-    // What went wrong with one node is not tried on the others.
+    // Stop at the first failure, so that it is not repeated on the other nodes.
     if (!(error instanceof CommandError)) throw error
     result.problems.push(...describeFailure(error).problems)
   }
@@ -102,7 +103,7 @@ async function renewNode(
     })
 }
 
-/** The certificate in the node's folder, issued anew if that is due. */
+/** Returns the certificate in the node's folder, after reissuing it if it is due for renewal. */
 async function currentCertificate(folder: ClusterFolder, node: ClusterNode, force: boolean): Promise<X509Certificate> {
   const file = join(folder.path, node.name, 'node.pem')
   const key = readKept(join(folder.path, node.name, 'node.key'))
@@ -123,7 +124,7 @@ async function currentCertificate(folder: ClusterFolder, node: ClusterNode, forc
   return new X509Certificate(certificate)
 }
 
-/** The fingerprint, or why there is none. */
+/** Returns the fingerprint of the certificate that the node serves, or the reason why it could not be read. */
 async function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Promise<string> {
   const served = await servedCertificate(address, { ca: readKept(caFile) })
   return typeof served === 'string' ? served : served.fingerprint256

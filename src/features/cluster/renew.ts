@@ -1,4 +1,7 @@
-/** `plenum cluster renew`. Certificates come first, because nobody signs in at a node whose certificate has ended. */
+/**
+ * `plenum cluster renew`. Certificates are renewed first, because logging in fails on a node whose certificate has
+ * expired.
+ */
 import { describeFailure, wrongCall } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type CredentialOptions, renewCredentials, type RenewedCredentials } from '../credentials/index.ts'
@@ -14,7 +17,10 @@ export interface Renewal extends RenewedCertificates {
   readonly credentials?: RenewedCredentials
 }
 
-/** A cluster without a folder has credentials alone to renew. A failure of one part does not stop the other. */
+/**
+ * Renews certificates and credentials, or only credentials if the cluster has no folder. A failure in one part does not
+ * stop the other.
+ */
 export async function renewCluster(hub: OpenHub, options: RenewOptions & CredentialOptions): Promise<Renewal> {
   const { only, dir, deploy, force } = options
   if (only === 'credentials' && (deploy ?? force) !== undefined)

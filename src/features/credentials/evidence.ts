@@ -1,9 +1,10 @@
 /**
- * Decides whether Airflow has let go of a replaced secret-id. Each function gives a reason to keep it, or none. Pure.
+ * Decides whether Airflow has stopped using a replaced secret ID. Each function returns a reason to keep the secret ID,
+ * or undefined. Pure.
  *
- * Silence proves nothing: an idle scheduler holds the old one for weeks, while tasks at its address use the new one. So
- * the processes must show a restart, and the audit log that there were no others. No time of the server is compared
- * with one of this machine.
+ * A lack of recent use proves nothing: an idle scheduler can hold the old secret ID for weeks, while tasks at the same
+ * address use the new one. So the local processes must show a restart, and the audit log must show that there were no
+ * other clients. Server times are never compared with this machine's clock.
  */
 import type { SecretIdInfo } from '../../vault/index.ts'
 import type { AirflowProcess } from './processes.ts'
@@ -28,7 +29,10 @@ export interface Succession {
   readonly current: Pick<SecretIdInfo, 'metadata'>
 }
 
-/** `here` are the addresses of this machine. */
+/**
+ * Returns why the audit logs do not prove that the old secret ID is unused, or undefined if they do. `here` lists this
+ * machine's addresses.
+ */
 export function auditLogGap(
   uses: Uses,
   { role, old, current }: Succession,

@@ -1,6 +1,7 @@
 /**
- * Vault locks a role after a few logins with a retired secret ID, and then refuses its valid ones too. Plenum turns that
- * off on an auth method that it enables. One that was there before is shared, so Plenum only reports its lockout.
+ * Reports AppRole lockouts. Vault locks a role after a few logins with a retired secret ID, and then rejects its valid
+ * secret IDs too. Plenum disables lockout on an auth method that it enables itself. An existing method may be shared,
+ * so Plenum only reports its lockouts.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'
@@ -19,19 +20,21 @@ interface Connected {
 }
 
 export interface LockedRole {
-  /** The short name. */
+  /** The role's short name. */
   readonly role: string
-  /** The command that unlocks it. */
+  /** The command that unlocks the role. */
   readonly unlock: string
 }
 
-/** Empty also if this token may not see who is locked out. */
+/** Returns the locked-out roles. The list is also empty if this token cannot see lockouts. */
 export async function readLockedRoles(hub: OpenHub, at: Connected): Promise<LockedRole[]> {
   const locked = await readLocks(hub, at)
   return locked === 'hidden' ? [] : locked
 }
 
-/** `hidden` if lockout may be on, and this token may not see who is locked out. */
+/**
+ * Returns the locked-out roles, or `hidden` if lockout may be enabled but this token cannot see which roles are locked.
+ */
 export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole[] | 'hidden'> {
   const { endpoint, client, signal } = at
   const lockout = await readLockout(endpoint, client, signal)
@@ -58,7 +61,9 @@ export function lockedProblem({ role, unlock }: LockedRole): Problem {
   }
 }
 
-/** The lines to show before secret IDs of these roles are retired. `names` are the roles' names in Vault. */
+/**
+ * Returns the lockout warning to show before retiring secret IDs of these roles. `names` are the roles' names in Vault.
+ */
 export async function lockoutRisk(
   { endpoint, client, signal }: Connected,
   names: readonly string[],

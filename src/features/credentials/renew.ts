@@ -1,6 +1,7 @@
 /**
- * Replaces the credentials on this machine that have ended or soon will. A replaced secret-id keeps working until
- * it is retired or expires, so no reader fails. One that the token may not replace does not stop the others.
+ * Replaces the credentials on this machine that are no longer valid or expire soon. A replaced secret ID keeps working
+ * until it is retired or expires, so no client fails. If the token cannot replace one credential, the others are still
+ * renewed.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { accessOf, readersOf, TIMER } from '../../hub/index.ts'
@@ -22,19 +23,22 @@ import { type Endpoint, endpointOf, isDeclared } from '../../core/runtime/endpoi
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
-  /** Only these, by their short names. Without `due` and `olderThan` they are replaced now. */
+  /** Renew only these roles, by short name. Without `due` or `olderThan`, they are renewed immediately. */
   readonly roles?: readonly string[] | undefined
-  /** Also replace what ends within so many milliseconds. */
+  /** Also replace secret IDs that expire within this many milliseconds. */
   readonly due?: number | undefined
-  /** Also replace what is older than so many milliseconds. */
+  /** Also replace secret IDs that are older than this many milliseconds. */
   readonly olderThan?: number | undefined
 }
 
-/** Short role names. */
+/** The result of a renewal, as lists of short role names. */
 export interface RenewedCredentials extends Retirement {
   readonly issued: readonly string[]
   readonly kept: readonly string[]
-  /** The token may not see or replace these, or they are revoked. A warning has said what to do. */
+  /**
+   * The roles that are revoked, or whose credentials the token cannot see or replace. Each was reported in a warning
+   * with a fix.
+   */
   readonly denied: readonly string[]
 }
 
@@ -117,7 +121,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
   })
 }
 
-/** A port-forward in VAULT_ADDR must not become Airflow's address. */
+/** Returns the endpoint to write into Airflow's settings. Ignores an undeclared VAULT_ADDR, such as a port-forward. */
 async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
   return isDeclared(hub, endpoint) ? endpoint : endpointOf(hub, { ...hub.env.all(), VAULT_ADDR: undefined })
 }

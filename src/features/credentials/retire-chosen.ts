@@ -1,4 +1,7 @@
-/** Destroys chosen secret IDs, wherever they were issued, and revokes their tokens. The role's others keep working. */
+/**
+ * Destroys selected secret IDs, wherever they were issued, and revokes their tokens. The role's other secret IDs keep
+ * working.
+ */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { isoMinute } from '../../base/text/time.ts'
 import { revokeTokens, script } from '../../core/admin/shell.ts'
@@ -16,12 +19,15 @@ import { type CredentialOptions, readHoldings } from './list.ts'
 import { lockoutRisk } from './lockout.ts'
 import { readUses } from './uses.ts'
 
-/** A secret ID has to match all that is given. */
+/** Selects secret IDs. A secret ID must match every field that is set. */
 export interface SecretIdChoice {
-  /** Short names. */
+  /** Short role names. */
   readonly roles?: readonly string[] | undefined
   readonly accessors?: readonly string[] | undefined
-  /** As `listCredentials` has it, with or without its kind; `unknown` for those without a record. */
+  /**
+   * The issuer as reported by `listCredentials`, with or without its kind prefix. `unknown` matches secret IDs with no
+   * recorded issuer.
+   */
   readonly issuer?: string | undefined
   readonly machine?: string | undefined
 }
@@ -53,7 +59,7 @@ export async function retireSecretIds(
             hint: "nothing was changed; run this command as the hub's operator",
           },
         )
-      // What was typed is not repeated: it may be the secret ID itself.
+      // Do not echo the input, because the user may have passed the secret ID itself.
       if (chosen.length === 0 || isComplete === false)
         throw new CommandError('credentials-unknown', 'no matching secret ID found; nothing was changed', {
           hint: 'run `plenum credentials` to list the secret IDs that are not yet retired; add --json to see every accessor',
@@ -83,7 +89,8 @@ export async function retireSecretIds(
       })
       const endTokens = () => unlessDenied(() => endTokensOf(at, chosen))
       const take = async (): Promise<void> => {
-        // Tokens end before, because a second run would not find a destroyed secret ID, and after, for a login in between.
+        // Revoke the tokens twice. Before destroying the secret IDs, because a second run could not find a destroyed
+        // one. Again afterwards, to catch logins in between.
         await endTokens()
         await logRevocation(
           hub,
@@ -110,7 +117,11 @@ export async function retireSecretIds(
   })
 }
 
-/** Batch tokens cannot be revoked by anybody. @throws {CommandError} if there may be others */
+/**
+ * Tells the user how Vault's administrator can revoke the remaining tokens. Batch tokens are skipped, because no one
+ * can revoke them.
+ * @throws {CommandError} if service tokens may remain
+ */
 function leaveTokensToAdministrator(hub: OpenHub, chosen: readonly HubSecretId[]): void {
   const marks = chosen
     .filter(({ batchSeconds }) => batchSeconds === undefined)

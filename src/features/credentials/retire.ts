@@ -1,6 +1,7 @@
 /**
- * Destroys the secret-ids that this machine has replaced: on evidence that their readers have restarted, or on the user's
- * word. Never one that was issued elsewhere, and never before a working successor is in all files.
+ * Destroys the secret IDs that this machine has replaced, either on evidence that their clients have restarted or when
+ * the user confirms it. A secret ID is never destroyed if it was issued elsewhere, or before a working replacement is
+ * in all files.
  */
 import { statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
@@ -25,18 +26,21 @@ import { readUses, type Uses } from './uses.ts'
 import { isoMinute } from '../../base/text/time.ts'
 
 export interface EvidenceOptions extends CredentialOptions {
-  /** The processes among which Airflow's are looked for. Default: all of this machine. */
+  /** The PIDs to search for Airflow processes. Default: all processes on this machine. */
   readonly pids?: readonly number[] | undefined
 }
 
 export interface Retirement {
-  /** The roles of which a replaced secret-id was destroyed. */
+  /** The roles whose replaced secret ID was destroyed. */
   readonly retired: string[]
-  /** The roles of which one still works, and why it stays. */
+  /** The roles whose replaced secret ID still works, with the reason why it was not destroyed. */
   readonly waiting: { readonly role: string; readonly why: string }[]
 }
 
-/** For holdings whose secret-id works and was not replaced in this run. */
+/**
+ * Destroys replaced secret IDs that are provably no longer used. Pass only holdings whose current secret ID works and
+ * was not issued in this run.
+ */
 export async function retireOnEvidence(
   hub: OpenHub,
   client: VaultClient,
@@ -79,12 +83,15 @@ export async function retireOnEvidence(
   return result
 }
 
-/** The operator's and the timer's secret-ids are read by Plenum alone, and expire. Nobody is reminded of them. */
+/**
+ * Checks whether programs other than Plenum use the credential. The secret IDs of the operator and the renewal job are
+ * used only by Plenum and expire, so they need no reminder to retire them.
+ */
 export function hasOtherReaders({ declared, credential }: Holding): boolean {
   return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew
 }
 
-/** `roles` are short names. @throws {CommandError | VaultError} */
+/** Destroys the replaced secret IDs of `roles` (short names) after confirmation. @throws {CommandError | VaultError} */
 export function retireCredentials(
   hub: OpenHub,
   roles: readonly string[],
@@ -140,7 +147,10 @@ export function retireCredentials(
   })
 }
 
-/** Those of other machines, and those of this one that a restore has brought back. */
+/**
+ * Warns about the role's other secret IDs that still work, such as those of other machines or those that a restore
+ * reinstated.
+ */
 async function warnOfOthers(
   client: VaultClient,
   { name, info, credential: { role } }: Holding,
@@ -164,10 +174,10 @@ async function warnOfOthers(
       )
 }
 
-/** Those that still work. The record forgets the others. */
+/** Returns the replaced secret IDs that still work, and removes the others from the local record. */
 async function replacedOf(client: VaultClient, holding: Holding, signal: AbortSignal): Promise<SecretIdInfo[]> {
   const { name, files, info } = holding
-  // After a renewal that was cut short, the record names the one that is still in the file.
+  // After an interrupted renewal, the record may list the current secret ID as replaced, so exclude it.
   const recorded = readRecord(files).replaced.filter(({ accessor }) => accessor !== info?.accessor)
   if (recorded.length === 0) return []
   const alive = await listSecretIds(client, AUTH_MOUNT, name, signal)
@@ -189,7 +199,7 @@ async function destroy(
   replaced: readonly Replaced[],
   { observer, signal }: CredentialOptions,
 ): Promise<void> {
-  // Logged first, because a second run would not find a destroyed one.
+  // Log the revocation first, because a second run could not find a secret ID that is already destroyed.
   await logRevocation(
     hub,
     { client, observer },

@@ -1,4 +1,4 @@
-/** `plenum backup` and its subcommands: calls the operations, and says what came of them. */
+/** `plenum backup` and its subcommands: runs the operations and prints their results. */
 import { listChecked, type ListedBackup, placeOf } from '../find.ts'
 import { warnIfGone } from '../gone.ts'
 import { originNoun } from '../model/choice.ts'
@@ -215,7 +215,7 @@ async function run<T>(
   screen: Screen,
   operation: (hub: OpenHub, options: BackupOptions) => Promise<T>,
 ): Promise<T> {
-  // Commander lets a subcommand have the options of the command above it.
+  // Commander passes the parent command's options on to its subcommands.
   if (flags.schedule !== undefined)
     throw wrongCall(
       '--schedule applies only to `plenum backup`, not to its subcommands',

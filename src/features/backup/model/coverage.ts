@@ -1,15 +1,15 @@
-/** Says how far a restore knows what was revoked, removed or retired after its backup. Pure. */
+/** Determines how complete a restore's record is of what was revoked, removed or retired after the backup. Pure. */
 import { isoMinute } from '../../../base/text/time.ts'
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { StoredLog } from '../../../core/backups/revocation-log.ts'
 import type { Backup } from '../../../core/backups/stored.ts'
 
 export interface Coverage {
-  /** The state of the log beside the backups. */
+  /** The state of the revocation log stored next to the backups. */
   readonly file: StoredLog['state']
-  /** Up to when the events are known, in Unix ms. Null if no copy of the log is known to be complete. */
+  /** The time up to which all events are known, in Unix ms. Null if no copy of the log is known to be complete. */
   readonly knownUntil: number | null
-  /** What may be missing. Each was a warning too. */
+  /** Descriptions of possible gaps in the log. Each is also reported as a warning. */
   readonly gaps: readonly string[]
 }
 

@@ -1,4 +1,6 @@
-/** `plenum ci`: writes a pipeline and says what is left to set up; runs its steps. */
+/**
+ * `plenum ci`: writes a pipeline and prints the remaining setup steps. Also runs the pipeline's plan and apply jobs.
+ */
 import { openHub, referencesOf } from '../../../core/runtime/open-hub.ts'
 import { applyMerged } from '../apply.ts'
 import { commentOnRequest, planBranch } from '../plan.ts'

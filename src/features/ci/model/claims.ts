@@ -1,8 +1,13 @@
-/** Explains why Vault refused a job's token. Vault names one claim, and neither of its two values. Pure. */
+/**
+ * Explains why Vault rejected a job's token. Vault's own error mentions only one claim, without the expected or actual
+ * value. Pure.
+ */
 import { parseRecord } from '../../../base/json/record.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
-/** One line for each bound claim that the token does not have. Other claims and the signature are never shown. */
+/**
+ * Returns one line for each bound claim that the token does not match. Other claims and the signature are never shown.
+ */
 export function claimMismatches(
   token: Sensitive<string>,
   bound: ReadonlyMap<string, readonly string[]>,
@@ -24,7 +29,7 @@ export function claimMismatches(
   })
 }
 
-/** Vault reads a name that starts with `/` as a JSON pointer. */
+/** Looks up a claim. Like Vault, it treats a name that starts with `/` as a JSON pointer. */
 function valueOf(claims: object, claim: string): unknown {
   const keys = claim.startsWith('/')
     ? claim

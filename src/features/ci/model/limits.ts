@@ -1,4 +1,7 @@
-/** Compares what a pipeline needs with what GitHub and GitLab can store and isolate. Pure. No message has a value. */
+/**
+ * Checks a pipeline against the limits of what GitHub and GitLab can store and isolate. Messages never include a value.
+ * Pure.
+ */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import type { Pipeline } from '../../../hub/index.ts'
@@ -13,10 +16,12 @@ type System = Pipeline['system']
 
 const MAX_GITHUB_SECRETS = 100
 const MAX_GITHUB_SECRET_BYTES = 48 * 1024
-/** With expansion on, GitLab masks fewer characters still. */
+/**
+ * Matches the values that GitLab can mask. With variable expansion on, GitLab allows even fewer kinds of characters.
+ */
 const MASKABLE_ON_GITLAB = /^[^ \t\r\n\f\v]{8,}$/u
 
-/** The groups of variables that would get the same secret, and so the same value. */
+/** Returns the groups of variables that would map to the same CI secret, and so get the same value. */
 export function collidingNames(system: System, variables: readonly string[]): string[][] {
   if (system !== 'github') return []
   const bySecret = groupBy([...new Set(variables)], (name) => secretName(system, name).toUpperCase())

@@ -1,4 +1,4 @@
-/** `plenum cluster config`, `check`, `up` and `down`: the cluster's files, and its nodes on this machine. */
+/** `plenum cluster config`, `check`, `up` and `down`: manage the cluster's files and its nodes on this machine. */
 import { checkClusterFiles } from '../check-files.ts'
 import { planClusterFiles, trustNewCa, writeClusterFiles } from '../configure.ts'
 import { environmentText, requireClusterFolder } from '../../../core/cluster/folder.ts'

@@ -1,4 +1,4 @@
-/** `plenum cluster renew`: renews certificates and credentials, or writes the timer that does. */
+/** `plenum cluster renew`: renews certificates and credentials, or writes a scheduled job that renews them. */
 import { renewCluster } from '../renew.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { sayRenewal } from '../../credentials/cli/index.ts'

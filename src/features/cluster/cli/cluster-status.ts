@@ -1,4 +1,4 @@
-/** `plenum cluster status`: the facts on stdout, then what is wrong and what to do on stderr. */
+/** `plenum cluster status`: prints the cluster's state to stdout, then problems and their fixes to stderr. */
 import { type ClusterStatus, clusterStatus } from '../keys/status.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { atNodes } from './cluster-keys.ts'

@@ -1,4 +1,6 @@
-/** Gets private keys, shares and passwords from files or from the person. None of them is ever an argument. */
+/**
+ * Reads private keys, key shares and passwords from files or prompts. They are never passed as command-line arguments.
+ */
 import type { AdministratorOptions } from '../keys/administrator.ts'
 import type { ShareOptions } from '../keys/unseal.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'
@@ -8,7 +10,7 @@ import { askNewPassword, askSecret } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { KeyFlags } from './options.ts'
 
-/** Asks once for each key's passphrase. */
+/** Returns the private keys passed with `--identity`. Prompts at most once for each key's passphrase. */
 export function identitiesOf({ identity: files = [] }: KeyFlags, { interactive, io }: Screen): Identities {
   const known = new Map<string, Sensitive<string>>()
   async function passphrase(file: string): Promise<Sensitive<string>> {

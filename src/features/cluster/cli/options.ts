@@ -76,7 +76,7 @@ export const RENEW_OPTIONS = {
 } as const
 export type RenewFlags = Flags<typeof RENEW_OPTIONS>
 
-/** What the commands that talk to running nodes have in common. */
+/** The flags shared by the commands that talk to running nodes. */
 export type NodesFlags = Flags<typeof KEYS & typeof ANY_DIR & typeof WAIT>
 export type KeyFlags = Flags<typeof SHARES & typeof IDENTITY>
 

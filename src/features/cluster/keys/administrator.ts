@@ -1,8 +1,8 @@
 /**
- * Hands a cluster over from its root token to an administrator.
+ * Transfers control of a cluster from its root token to an administrator.
  *
- * Invariant: the root token ends only after the administrator has signed in, and Vault has confirmed that this session
- * may write policies, enable sign-ins and ask for a new root token.
+ * Invariant: the root token is revoked only after the administrator has logged in, and Vault has confirmed that the
+ * session can write policies, enable auth methods and generate a new root token.
  */
 import { ADMINISTRATORS, hasDenial, personPolicy, SESSION } from '../../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -37,9 +37,12 @@ const POWERS = [
 ]
 
 export interface AdministratorOptions {
-  /** Default: `admin`. */
+  /** The administrator's login name. Default: `admin`. */
   readonly admin?: string | undefined
-  /** Called only if it is needed. `isNew`: it may be set, so a typing error would be costly. */
+  /**
+   * Returns the administrator's password. Called only when needed. `isNew` means that the password may be set rather
+   * than checked, so it should be confirmed against typos.
+   */
   readonly password: (isNew: boolean) => Promise<Sensitive<string>>
 }
 
@@ -50,8 +53,9 @@ export function administrator(name: string = DEFAULT_ADMIN): UserPlace {
 }
 
 /**
- * An administrator who exists is changed only with a root token: that is the way back from a lost password. One who was
- * revoked or removed comes back only by name, never as the default.
+ * Returns the steps that set up the administrator. An existing administrator is changed only with a root token, which
+ * is how a lost password is reset. A revoked or removed administrator is restored only if specified by name, never by
+ * default.
  */
 export async function administratorSteps(
   at: Hardening,
@@ -84,7 +88,7 @@ export async function administratorSteps(
   const login = typeof tried === 'object' ? tried : undefined
   if (login === undefined) checkNewPassword(password)
   else await revokeToken(at, login.token)
-  // An administrator's token is also used by programs that do not renew it, so it gets its whole time at once.
+  // Issue the token with its maximum TTL, because it is also used by programs that do not renew it.
   const settings = {
     ...SESSION,
     token_ttl: SESSION.token_max_ttl,

@@ -1,4 +1,7 @@
-/** Decides what is wrong with a cluster, and what to do about it. An error is broken now; a warning will hurt later. Pure. */
+/**
+ * Finds a cluster's problems and their fixes. An error means that something is broken now, and a warning that it will
+ * cause trouble later. Pure.
+ */
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { BackupStatus } from '../../../core/backups/status.ts'
 import { UNFINISHED_RESTORE } from '../../../core/backups/unfinished-restore.ts'
@@ -8,7 +11,7 @@ import type { Problem } from '../../../base/findings/failure.ts'
 import type { HeldCredential } from '../../credentials/index.ts'
 import { type NodeState, problemsOfNodes } from './nodes.ts'
 
-/** What only a token sees. Undefined: it could not be read. */
+/** The cluster details that require a token. A field is undefined if it could not be read. */
 export interface Inside {
   readonly members?: readonly RaftMember[] | undefined
   readonly credentials?: readonly HeldCredential[] | undefined
@@ -18,7 +21,7 @@ export interface Inside {
 }
 
 export interface SeenNode extends NodeState {
-  /** Unix ms. */
+  /** When the node's certificate expires, in Unix ms. */
   readonly certificateEnds?: number | undefined
 }
 
@@ -97,7 +100,8 @@ export function recoveryProblems(nodes: readonly NodeState[]): Problem[] {
 
 export function memberProblems(nodes: readonly NodeState[], members: readonly RaftMember[]): Problem[] {
   const isMember = ({ address }: NodeState): boolean => members.some((member) => member.address === address)
-  // plenum.yaml may know the nodes by other names than their own, or a balancer alone.
+  // The addresses may not be comparable: plenum.yaml may list the nodes under other hostnames, or list only a load
+  // balancer.
   const isComparable = nodes.length > members.length && nodes.some(isMember)
   return [
     ...members.flatMap(({ name, isHealthy, isVoter, lag }) => [
@@ -126,8 +130,8 @@ export function memberProblems(nodes: readonly NodeState[], members: readonly Ra
 }
 
 /**
- * The standbys that were behind the leader at one look, and have stored nothing by a later one. A node with a full disk
- * goes on answering, and the leader calls it healthy while it lacks few entries.
+ * Reports standbys that were behind the leader in `before` and have stored nothing since, according to `after`. A node
+ * with a full disk keeps responding, and the leader reports it as healthy while it is only a few entries behind.
  */
 export function stalledProblems(before: readonly NodeState[], after: readonly NodeState[]): Problem[] {
   const wanted = before.find(({ state }) => state === 'active')?.logIndex ?? 0
@@ -141,7 +145,10 @@ export function stalledProblems(before: readonly NodeState[], after: readonly No
   )
 }
 
-/** The list of members needs a token, so meanwhile a standby counts as back only if it knows the leader. */
+/**
+ * Reports nodes that still use the old CA. The member list needs a token, which is not sent during a CA change, so a
+ * restarted standby counts as rejoined only once it knows the leader.
+ */
 function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
   if (!nodes.some(({ hasOldCa }) => hasOldCa === true)) return []
   return nodes.flatMap(({ address, state, leader, hasOldCa }) => [

@@ -1,8 +1,8 @@
 /**
- * Initialises a cluster once, and hands its keys out encrypted.
+ * Initialises a cluster and distributes its keys, encrypted.
  *
- * A cluster tells its keys only once. So all that can be refused is refused before it is asked, the request cannot be
- * interrupted, and the keys are handed out before anything else can fail.
+ * A cluster returns its keys only once. So all input is validated before the request is sent, the request cannot be
+ * interrupted, and the keys are distributed before anything else can fail.
  */
 import { encryptFor, readRecipients, type Recipient } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -40,18 +40,21 @@ import { tokensFor } from '../../../core/runtime/connect.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 export interface InitOptions extends NodesOptions {
-  /** One share for each: `age1…`, or a file of public keys. Every key of one file opens that share. */
+  /**
+   * The holders, who get one share each. A holder is `age1…` or a file of public keys, any of which can decrypt the
+   * share.
+   */
   readonly holders: readonly string[]
-  /** Default: more than half of the holders. */
+  /** The number of shares required. Default: more than half of the holders. */
   readonly threshold?: number | undefined
-  /** Default: the first holder. */
+  /** The holder of the root token. Default: the first holder. */
   readonly rootHolder?: string | undefined
-  /** Called as soon as the keys exist. It has to show or keep every message that is `unwritten`. */
+  /** Called as soon as the keys exist. It must display or save the message of every `unwritten` file. */
   readonly handOut: (files: readonly KeyFile[]) => void
 }
 
 export interface Initialised extends KeySplit {
-  /** Recovery shares unseal nothing; they make a root token. */
+  /** Recovery shares cannot unseal a node. They can only generate a root token. */
   readonly kind: 'unseal' | 'recovery'
   readonly files: readonly KeyFile[]
   readonly nodes: readonly string[]
@@ -78,7 +81,7 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
   ])
   options.handOut(files)
 
-  // A session at these addresses is that of an earlier cluster.
+  // Any saved session for these addresses belongs to an earlier cluster.
   if (rootToken !== undefined) forgetSession(hub, cluster.endpoint)
   await putIntoService(cluster, () => Promise.resolve(keys))
   if (first.seal?.storageType === 'raft')
@@ -100,12 +103,15 @@ function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 
 
 async function readHolder(given: string): Promise<Recipient[]> {
   const recipients = await readRecipients(given)
-  // A trial, while a failure costs nothing.
+  // Test the public keys now, while a failure cannot lose any key shares.
   await encryptFor(recipients, Buffer.alloc(1))
   return recipients
 }
 
-/** Every node has to answer: a silent one may hold the cluster already, and there would be two. */
+/**
+ * Returns the node to initialise. Every node must respond, because an unreachable node may already be initialised,
+ * which would result in two clusters.
+ */
 async function findFirst(cluster: FoundCluster): Promise<NodeState> {
   const hasShares = ({ seal }: NodeState): boolean => seal?.initialized === true && seal.shares > 0
   const nodes = await watchNodes(
@@ -152,7 +158,7 @@ async function makeKeys(cluster: FoundCluster, { address, seal }: NodeState, spl
   }
 }
 
-/** Until the others vote, the cluster does not survive the loss of its first node. */
+/** Waits until every node is a voter. Until then, the cluster cannot survive the loss of its first node. */
 export async function awaitVoters(cluster: FoundCluster, tokens: TokenProvider): Promise<void> {
   const wanted = cluster.addresses.length
   const voters = await withClient(openClient(cluster.endpoint, tokens), (client) =>

@@ -1,4 +1,4 @@
-/** Finds the nodes of an environment's cluster, and asks each of them how it is. None of this needs a token. */
+/** Finds the nodes of an environment's cluster and reads the state of each. No token is needed. */
 import { join } from 'node:path'
 import {
   noToken,
@@ -24,7 +24,9 @@ import { waitUntil } from '../../../base/system/wait-until.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 export interface NodesOptions extends OperationOptions {
-  /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` of the hub, if it is there. */
+  /**
+   * The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` in the hub's folder, if it exists.
+   */
   readonly dir?: string | undefined
   /** The folder of the encrypted shares. Default: `keys` in the cluster's folder. */
   readonly keys?: string | undefined
@@ -36,7 +38,7 @@ export interface FoundCluster extends OperationOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   readonly addresses: readonly string[]
-  /** False if the addresses may be a balancer's, or those of some nodes only. */
+  /** False if the addresses may be a load balancer's, or may cover only some of the nodes. */
   readonly hasAllNodes: boolean
   /** Undefined for a cluster that Plenum did not configure. */
   readonly described: ClusterFolder | undefined
@@ -48,19 +50,22 @@ export interface NodeState {
   readonly address: string
   readonly state: 'active' | 'standby' | 'sealed' | 'uninitialised' | 'unreachable'
   readonly seal?: SealStatus | undefined
-  /** The address of the active node, as this one knows it. */
+  /** The address of the active node, as reported by this node. */
   readonly leader?: string | undefined
-  /** The last entry of the raft log that it has stored. */
+  /** The index of the last raft log entry that this node has stored. */
   readonly logIndex?: number | undefined
-  /** Its certificate is from a CA that has been replaced. Only `status` looks for that. */
+  /** True if the node's certificate is signed by a CA that has been replaced. Only `status` checks this. */
   readonly hasOldCa?: boolean | undefined
   readonly error?: VaultError
 }
 
-/** A frozen node accepts a connection and never answers. */
+/** Needed because a frozen node accepts connections but never responds. */
 export const NODE_TIMEOUT_MS = 10_000
 
-/** plenum.yaml may name only a balancer, so the nodes of the folder count where it describes this very cluster. */
+/**
+ * Finds the cluster's nodes. plenum.yaml may list only a load balancer, so the nodes in the cluster's folder are used
+ * if the folder describes the same cluster.
+ */
 export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   if (hub.target.kind === 'embedded')
     throw wrongCall(
@@ -83,7 +88,10 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
   return { hub, endpoint, addresses, hasAllNodes: described !== undefined, described, keys, waitMs, observer, signal }
 }
 
-/** For work with shares, a root token or a password: a VAULT_ADDR left in the shell must not lead them elsewhere. */
+/**
+ * Like `findCluster`, but rejects an undeclared address, so that a leftover VAULT_ADDR cannot send key shares, a root
+ * token or a password to another server.
+ */
 export async function findOwnCluster(hub: OpenHub, options: NodesOptions): Promise<FoundCluster> {
   const cluster = await findCluster(hub, options)
   if (isDeclared(hub, cluster.endpoint)) return cluster
@@ -93,7 +101,10 @@ export async function findOwnCluster(hub: OpenHub, options: NodesOptions): Promi
   )
 }
 
-/** A client of this node alone, which repeats nothing. Seals and members belong to no namespace. */
+/**
+ * Opens a client for a single node, without failover or retries. It uses no namespace, because seal and membership
+ * endpoints are not namespaced.
+ */
 export function openNode(
   { endpoint }: Pick<FoundCluster, 'endpoint'>,
   address: string,
@@ -131,7 +142,7 @@ async function lookAt(client: VaultClient, signal: AbortSignal): Promise<NodeSta
   }
 }
 
-/** Like `waitUntil`, and says once what it waits for when that takes long. */
+/** Like `waitUntil`, but warns once about unreachable nodes if the wait takes long. */
 export function watchNodes(
   cluster: FoundCluster,
   readStates: () => Promise<NodeState[]>,
@@ -152,12 +163,15 @@ export function watchNodes(
   })
 }
 
-/** No waiting mends a certificate. */
+/** Checks whether the node failed with a TLS error, which waiting cannot fix. */
 export function hasBadCertificate({ error }: NodeState): boolean {
   return error?.code === 'vault-tls'
 }
 
-/** What is left when a node dies, or its disk fills, in the middle of its init. The server never recovers from it. */
+/**
+ * Checks whether the node crashed or ran out of disk space during initialisation. The server never recovers from this
+ * state.
+ */
 export function isHalfInitialised({ error }: NodeState): boolean {
   return error?.errors.join().includes('initialized but no seal configuration') === true
 }
@@ -166,7 +180,7 @@ export function refuseAny(problems: readonly Problem[]): void {
   if (problems.length > 0) throw new ProblemsError(problems)
 }
 
-/** What keeps these nodes from serving. Pure. */
+/** Returns the problems that prevent these nodes from serving. Pure. */
 export function problemsOfNodes(nodes: readonly NodeState[]): Problem[] {
   const count = (state: NodeState['state']): number => nodes.filter((node) => node.state === state).length
   const isNew = nodes.every(({ seal }) => seal?.initialized !== true)

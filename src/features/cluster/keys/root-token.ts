@@ -1,4 +1,7 @@
-/** The two ways to a root token: the file that `init` wrote, and a quorum of shares once that token has ended. */
+/**
+ * Gets a root token, either from the file that `init` wrote or, once that token is revoked, from a quorum of key
+ * shares.
+ */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -50,7 +53,7 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   const { threshold } = node.seal
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
-  // Shares alone may do, so an expired login must not stop this.
+  // Key shares may be enough without a token, so an expired session must not cause a failure.
   const current = tokensAtHand(cluster)
   const isExpired = loginSource(hub, cluster.endpoint) === 'session' && (await lookUp(cluster, current)) === undefined
   const tokens = isExpired ? noToken : current
@@ -81,7 +84,10 @@ export async function newRootToken(hub: OpenHub, options: ShareOptions): Promise
   )
 }
 
-/** The setting that lets shares alone generate a root token. Each server ignores the other's. */
+/**
+ * Describes the setting that allows generating a root token with key shares and no token. Vault and OpenBao each ignore
+ * the other's setting.
+ */
 function openingFor({ described }: FoundCluster): string {
   const settings = {
     vault: '`enable_unauthenticated_access = ["generate-root"]` at the top level of their configuration',
@@ -92,7 +98,7 @@ function openingFor({ described }: FoundCluster): string {
     : settings[described.server]
 }
 
-/** The token that other commands would use, which may be none. */
+/** Returns the token provider that other commands would use, or `noToken` if there is no login. */
 export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | 'renew' = 'operator'): TokenProvider {
   try {
     return tokensFor(hub, { as, endpoint })
@@ -103,7 +109,7 @@ export function tokensAtHand({ hub, endpoint }: FoundCluster, as: 'operator' | '
   }
 }
 
-/** Undefined for a token that is not valid. */
+/** Looks up a token. Returns undefined if it is not valid. */
 export async function lookUp(
   { endpoint, signal }: FoundCluster,
   tokens: TokenProvider,

@@ -1,4 +1,7 @@
-/** Checks the files of one cluster: each node's by `node-rules.ts`, all against each other, and what starts them. */
+/**
+ * Lints a cluster's files: each node's configuration with `node-rules.ts`, the nodes against each other, and the files
+ * that start the nodes.
+ */
 import type { Finding } from '../../../base/findings/index.ts'
 import { HclSyntaxError, parseSyntax } from '../../../server/hcl/index.ts'
 import { type Block, blocks, meaningOf, textOf } from '../../../core/cluster/block.ts'
@@ -10,10 +13,13 @@ interface Parsed {
   readonly root: Block
 }
 
-/** Units, compose files and scripts. Any other file is the whole configuration of one node. */
+/**
+ * Matches files that start a node: systemd units, Compose files and scripts. Any other file is treated as one node's
+ * complete configuration.
+ */
 export const STARTER: RegExp = /\.(?:service|ya?ml|sh)$/
 
-/** `files` are texts by their names. */
+/** Lints the files. `files` maps each file name to its contents. */
 export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterDescription['server']): Finding[] {
   const nodes: Parsed[] = []
   const faultsOf = (file: string, text: string): Fault[] => {
@@ -25,7 +31,7 @@ export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterD
       return faults
     } catch (error) {
       if (!(error instanceof HclSyntaxError)) throw error
-      // The parser's own message may quote the file.
+      // Do not show the parser's message, because it may quote a secret from the file.
       return [
         { code: 'cluster-config-broken', at: error, text: 'the file is not valid HCL or JSON', hint: 'fix the syntax' },
       ]

@@ -1,7 +1,7 @@
 /**
- * What is wrong with the configuration of one node. The server accepts most of it without a word.
+ * Lint rules for one node's configuration. The server silently accepts most of these mistakes.
  *
- * Invariant: a fault names keys and never their values, for a seal's key or token may stand in the file.
+ * Invariant: a fault mentions keys but never their values, because the file may contain a seal's key or token.
  */
 import type { FindingCode } from '../../../base/findings/index.ts'
 import type { Position } from '../../../server/hcl/index.ts'
@@ -125,7 +125,7 @@ function* lifetimes(root: Block): Generator<Fault> {
 }
 
 const LISTENER = ['listener', '*']
-/** The block, the key, the value that is refused, and what it does. */
+/** Unsafe settings, each as: block path, key, rejected value, and its effect. */
 const OPENINGS: readonly (readonly [readonly string[], string, boolean, string])[] = [
   [[], 'ui', true, "exposes the server's built-in web UI to everyone"],
   [[], 'raw_storage_endpoint', true, "allows raw storage access that bypasses the mounts' policies"],
@@ -146,7 +146,10 @@ const OPENINGS: readonly (readonly [readonly string[], string, boolean, string])
   ],
 ]
 
-/** Each server has its own way to serve rekey and generate-root without a token, and ignores the other's. */
+/**
+ * Vault and OpenBao use different settings to allow rekey and generate-root without a token, and each ignores the
+ * other's.
+ */
 const VAULT_OPENING = 'enable_unauthenticated_access'
 const OPENBAO_OPENINGS = {
   disable_unauthed_rekey_endpoints: 'is false, so anyone can start or cancel a rekey',

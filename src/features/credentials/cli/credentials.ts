@@ -1,4 +1,4 @@
-/** `plenum credentials`: lists them, renews them or writes the timer that does, and retires the old ones. */
+/** `plenum credentials`: lists, renews and retires credentials, or writes a scheduled job that renews them. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { listCredentials } from '../inventory.ts'
 import { lockedProblem } from '../lockout.ts'

@@ -1,4 +1,4 @@
-/** Credentials and their renewal as text. */
+/** Formats credentials and renewal results as text. */
 import { describeIssuer } from '../../../core/credentials/issuer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import type { ListedCredential } from '../inventory.ts'
