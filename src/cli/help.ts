@@ -63,7 +63,7 @@ export function formatMainHelp(program: Command, helper: Help, all: boolean): st
         ),
       ),
     ...section(
-      'More commands (`plenum help --all` describes them)',
+      'More commands (run `plenum help --all` for descriptions)',
       groups
         .filter(isCollapsed)
         .map(({ heading, found }) => [heading, found.map((command) => command.name()).join(', ')]),
@@ -74,7 +74,7 @@ export function formatMainHelp(program: Command, helper: Help, all: boolean): st
       helper.visibleOptions(program).map((option) => [helper.optionTerm(option), helper.optionDescription(option)]),
       helper.longestOptionTermLength(program, helper),
     ),
-    wrap('Run `plenum <command> --help` for its options and examples.'),
+    wrap("Run `plenum <command> --help` for a command's options and examples."),
     ...(all ? [wrap(EXIT_STATUS)] : []),
     '',
   ].join('\n')

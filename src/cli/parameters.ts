@@ -5,7 +5,7 @@ import type { Parameter, ParameterTable } from '../terminal/parameters.ts'
 export function optionsOf(table: ParameterTable = {}): Option[] {
   return entriesOf(table).map(([flags, parameter]) => {
     const { help, repeat, required = false, hidden = false, preset, env, conflicts = [], implies } = parameter
-    const option = new Option(flags, repeat ? `${help}; may be given more than once` : help)
+    const option = new Option(flags, repeat ? `${help} (repeatable)` : help)
     if (repeat) option.argParser((value, earlier?: readonly string[]) => [...(earlier ?? []), value])
     if (preset !== undefined) option.preset(preset)
     if (env !== undefined) option.env(env)
@@ -23,7 +23,7 @@ export function unmetNeed(table: ParameterTable = {}, given: Readonly<Record<str
   return entriesOf(table).flatMap(([flags, { needs }]) => {
     if (needs === undefined || given[needs] !== undefined) return []
     const option = new Option(flags)
-    return given[option.attributeName()] === undefined ? [] : `${option.long} needs --${needs}`
+    return given[option.attributeName()] === undefined ? [] : `${option.long} requires --${needs}`
   })[0]
 }
 

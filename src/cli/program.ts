@@ -32,7 +32,7 @@ interface Invocation {
  */
 export async function buildProgram(argv: readonly string[], io: Io, finish: Finish): Promise<Command> {
   const program = new IoCommand('plenum', io)
-    .description("Keep Airflow's connections, variables and secrets in Vault.")
+    .description("Manage Airflow's connections, variables and secrets in Vault.")
     .version(await readVersion(), '-V, --version', "print Plenum's version")
     .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
@@ -70,7 +70,10 @@ export function refuseStrayFlags(program: Command, args: readonly string[]): voi
     words += ` ${word}`
   }
   if (!version || isHelpCommand || operands.length + unknown.length === 0) return
-  throw wrongCall("--version prints Plenum's own version, and stands alone", `usage: ${words} ${command.usage()}`)
+  throw wrongCall(
+    "--version prints Plenum's version and cannot be combined with other arguments",
+    `usage: ${words} ${command.usage()}`,
+  )
 }
 
 function addCommand(parent: Command, spec: CommandSpec, above: string, invocation: Invocation): void {

@@ -57,8 +57,8 @@ function didYouMean(meant: readonly string[]): string[] {
 function helpHint(command: Command): string {
   const path = pathOf(command)
   return path.length === 0
-    ? '`plenum --help` lists the commands'
-    : `\`plenum ${path.join(' ')} --help\` shows the options`
+    ? 'run `plenum --help` to list the commands'
+    : `run \`plenum ${path.join(' ')} --help\` for usage`
 }
 
 /** The words between `plenum` and the command's arguments. */

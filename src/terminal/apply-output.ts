@@ -41,7 +41,7 @@ export function applySummary({ done, notDone, left, milliseconds }: ApplyResult)
 export function notDoneLines(notDone: readonly NotDone[], paint: Paint): string[] {
   const lines = notDone.slice(0, MAX_LINES).flatMap((one) => problemLines([one], MARKS[one.status](paint), paint))
   const rest = notDone.length - MAX_LINES
-  return rest > 0 ? [...lines, `and ${rest} more; --json has them all`] : lines
+  return rest > 0 ? [...lines, `and ${rest} more; pass --json to see all`] : lines
 }
 
 const MAX_LINES = 40

@@ -27,15 +27,15 @@ export async function mayApply(
   screen: Screen,
 ): Promise<boolean> {
   const what = `${plural(plan.changes.length, 'change')} to environment ${options.environment} at ${address}`
-  return confirmOrFail({ question: `Make ${what}?`, refusal: `${what} need` }, options, screen)
+  return confirmOrFail(`apply ${what}`, options, screen)
 }
 
 /** Returns whether the plan leaves a project out. */
 export function reportLeftOut({ leftOut = [] }: Plan, screen: Screen): boolean {
   if (leftOut.length === 0) return false
   screen.fail(
-    `left out because of a broken reference: ${leftOut.map((name) => `project ${name}`).join(', ')}`,
-    'the plan shows each reference; other projects are not affected',
+    `skipped because of a broken reference: ${leftOut.map((name) => `project ${name}`).join(', ')}`,
+    'see the plan for the broken references; other projects are not affected',
   )
   return true
 }
@@ -44,13 +44,14 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   const { done, notDone, left } = applied
   for (const line of notDoneLines(notDone, screen.newsPaint)) screen.insist(line)
   if (plan.changes.length > 0) screen.say(applySummary(applied))
-  if (left > 0) screen.insist(`interrupted: ${done.length} applied, ${left} left; run it again`)
+  if (left > 0)
+    screen.insist(`interrupted: ${done.length} applied, ${left} remaining; run the command again to continue`)
   screen.document({ plan: planDocument(plan), applied: applied })
   const blocked = new Set(plan.blocked.map(({ address }) => address))
   const pending = plan.administrator?.changes.filter(({ address }) => blocked.has(address)).length ?? 0
   if (pending > 0)
     screen.fail(
-      `${plural(pending, 'change')} of policies, roles or mounts not made`,
+      `could not apply ${plural(pending, 'change')} to policies, roles or mounts`,
       ASK_ADMINISTRATOR,
       'administrator-needed',
     )
@@ -59,8 +60,8 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
     leavesAlone({ ...plan, blocked: plan.blocked.filter(({ hint }) => pending === 0 || hint !== ASK_ADMINISTRATOR) })
   )
     screen.fail(
-      'what drifted, is blocked or missing was left alone',
-      'the plan shows which is which; --overwrite overwrites what drifted',
+      'skipped items that have drifted, are blocked or are missing',
+      'see the plan for details; pass --overwrite to overwrite drifted values',
     )
   return isApplied({ plan, applied }) ? 0 : 1
 }

@@ -19,14 +19,15 @@ export async function confirmOrFail(
   screen: Screen,
 ): Promise<boolean> {
   if (yes) return true
-  const { question, refusal = 'this needs' } = typeof what === 'string' ? confirmationOf(what) : what
+  const question = typeof what === 'string' ? questionOf(what) : what.question
   if (screen.interactive) return confirmed(question, screen.io)
-  throw new CommandError('apply-unconfirmed', `${refusal} a yes, and there is nobody to ask`, {
-    hint: 'add --yes',
+  const message = typeof what === 'string' ? `confirmation required to ${what}` : 'confirmation required'
+  throw new CommandError('apply-unconfirmed', message, {
+    hint: 'pass --yes when not running in a terminal',
     status: 2,
   })
 }
 
-function confirmationOf(action: string): Confirmation {
-  return { question: `${action.charAt(0).toUpperCase()}${action.slice(1)}?`, refusal: `to ${action} needs` }
+function questionOf(action: string): string {
+  return `${action.charAt(0).toUpperCase()}${action.slice(1)}?`
 }

@@ -27,9 +27,9 @@ export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, 
     }
     try {
       recordConsent(config(), request, new Date())
-      if (action === 'accept') screen.say(`accepted for this folder: ${what}`)
+      if (action === 'accept') screen.say(`now trusted for this folder: ${what}`)
     } catch (error) {
-      screen.warn(`your consent was not saved: ${describeFailure(error).problems[0]?.message}`)
+      screen.warn(`could not save your consent: ${describeFailure(error).problems[0]?.message}`)
     }
     return true
   }

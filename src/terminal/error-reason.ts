@@ -13,7 +13,7 @@
 const KNOWN_CODE = /^(?:[a-z]+(?:-[a-z0-9]+)*|E[A-Z0-9]+|-?\d+)$/
 
 export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return 'something was thrown that is no error'
+  if (!(error instanceof Error)) return 'a non-Error value was thrown'
   if ('code' in error && KNOWN_CODE.test(String(error.code))) return error.message
   const [place] = placesOf(error)
   return `${error.name}${place === undefined ? '' : ` ${place}`}`

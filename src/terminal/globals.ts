@@ -3,8 +3,8 @@ import type { ConsentOptions } from '../core/runtime/consent.ts'
 import type { ValuesOf } from './parameters.ts'
 
 export const GLOBAL_OPTIONS = {
-  '--hub <dir>': 'folder of plenum.yaml (default: search upwards)',
-  '-e, --environment <name>': { help: 'environment to use; also --env', default: 'dev' },
+  '--hub <dir>': 'folder with plenum.yaml (default: search upwards)',
+  '-e, --environment <name>': { help: 'environment to use (alias: --env)', default: 'dev' },
   '--trust': "trust the addresses in this folder's files",
   '--json': 'print the result as JSON',
   '--no-color': 'disable colors',

@@ -36,14 +36,14 @@ export async function enterValue(
   const value = file === STANDARD_INPUT ? await readStream() : readTextFile(file)
   if (value.reveal() === '')
     throw badValue(
-      file === STANDARD_INPUT ? `nothing was entered as ${question}` : `${visible(file)} is empty`,
-      'type it, or give it on standard input; `set` removes a field with --unset',
+      file === STANDARD_INPUT ? `nothing was entered for the ${question}` : `${visible(file)} is empty`,
+      'type the value or pass it on standard input; to remove a field, use `plenum set` with --unset',
     )
   const stray = strayWhitespace(value.reveal())
   if (stray !== undefined)
     screen.warn(
-      `what was entered as ${question} ends with ${stray}`,
-      'it is kept as part of the value; if that is a mistake, enter the value again without it',
+      `the input for the ${question} ends with ${stray}`,
+      'the whitespace is stored as part of the value; if that is a mistake, enter the value again without it',
       'value-whitespace',
     )
   return value
@@ -74,7 +74,7 @@ export function editText(text: Sensitive<string>, { env }: Io): Sensitive<string
     const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { env, stdio: [0, 2, 2] })
     if (status === 0) return decoded(readFileSync(file), 'the edited text')
     throw new CommandError('entry-editor', `the editor ${editor} failed, so nothing was saved`, {
-      hint: 'VISUAL or EDITOR names the editor',
+      hint: 'set VISUAL or EDITOR to choose an editor',
     })
   } finally {
     rmSync(folder, { recursive: true, force: true })
@@ -90,7 +90,7 @@ export function readTextFile(path: string): Sensitive<string> {
     if (code !== 'ENOENT' && code !== 'EISDIR') throw error
     throw badValue(
       `${visible(path)} ${code === 'ENOENT' ? 'does not exist' : 'is a folder'}`,
-      'give the path of a file',
+      'pass the path of a file',
     )
   }
 }
@@ -109,5 +109,5 @@ async function readInput(io: Io, signal: AbortSignal): Promise<Sensitive<string>
 function decoded(bytes: Buffer, name: string, newline?: 'keep'): Sensitive<string> {
   const reading = readFileValue(bytes, { newline })
   if (reading.kind === 'value') return reading.value
-  throw badValue(describeNoText(reading, name), 'give it as UTF-8, and bytes as base64')
+  throw badValue(describeNoText(reading, name), 'use UTF-8 text, and encode binary data as base64')
 }

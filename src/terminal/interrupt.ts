@@ -37,9 +37,7 @@ export function watchInterruption(
   })
   const onSignal = (): void => {
     if (controller.signal.aborted) process.exit(STATUS_INTERRUPTED)
-    controller.abort(
-      new CommandError('interrupted', 'interrupted', { hint: 'run it again: it goes on where it stopped' }),
-    )
+    controller.abort(new CommandError('interrupted', 'interrupted', { hint: 'run the command again to resume' }))
     tell()
   }
   const listeners = SIGNALS.map((name) => [name, name === 'SIGHUP' ? (onHangup ?? onSignal) : onSignal] as const)

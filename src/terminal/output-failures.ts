@@ -18,7 +18,7 @@ export function watchOutput(streams: Streams): Output {
   streams.stdout.on('error', (error) => {
     if (lost || isGone(error)) return
     lost = true
-    streams.stderr.write(`plenum: the output could not be written: ${error.message}  [system]\n`)
+    streams.stderr.write(`plenum: cannot write to standard output: ${error.message}  [system]\n`)
     if (streams.exitCode === 0) streams.exitCode = 1
   })
   streams.stderr.on('error', () => undefined)

@@ -37,7 +37,7 @@ async function confirm(question: string, initialValue: boolean, io: Io): Promise
 export async function askSecret(
   question: string,
   io: Io,
-  { hint = 'run it again: it goes on where it stopped', complaintOf }: { hint?: string; complaintOf?: Check } = {},
+  { hint = 'run the command again to resume', complaintOf }: { hint?: string; complaintOf?: Check } = {},
 ): Promise<Sensitive<string>> {
   return sensitive(await askUntilValid(question, (asked) => ask(asked, true, io, hint), complaintOf))
 }
@@ -47,7 +47,7 @@ export async function askNewPassword(question: string, io: Io): Promise<Sensitiv
   const askOnce = (text: string) => askSecret(text, io, { hint: 'nothing was changed' })
   const password = await askOnce(question)
   if ((await askOnce('Confirm password')).reveal() === password.reveal()) return password
-  throw wrongCall('the two passwords differ', 'nothing was changed')
+  throw wrongCall('the passwords do not match', 'nothing was changed')
 }
 
 /** Asks again as long as `complaintOf` finds something wrong. @throws {CommandError} if the person cancels. */

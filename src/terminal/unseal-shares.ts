@@ -32,7 +32,7 @@ export async function keyFromFiles(paths: readonly string[], threshold: number, 
       }
     }
     if (given.progress < threshold)
-      throw wrongShares(`${threshold} different unseal shares are needed, and ${given.progress} were given`)
+      throw wrongShares(`not enough unseal shares: need ${threshold} different shares, got ${given.progress}`)
     return await combined(given)
   } finally {
     given.forget()
@@ -54,9 +54,13 @@ export async function sharesFromFiles(
     const text = await textOf(path, name, io)
     const clear = /^\s*-----BEGIN /.test(text) ? (await decryptWith(identities, Buffer.from(text)))?.toString() : text
     if (clear === undefined)
-      throw new CommandError('cluster-keys-closed', `${name} is encrypted, and no given key opens it`, {
-        hint: "--identity names the holder's private key",
-      })
+      throw new CommandError(
+        'cluster-keys-closed',
+        `${name} is encrypted and cannot be decrypted with any of the specified keys`,
+        {
+          hint: "pass the share holder's private key with --identity",
+        },
+      )
     if (clear.trim() === '') throw wrongShares(`${name} is empty`)
     for (const { line, share } of sharesIn(clear))
       shares.push(sensitive(shareOf(share, `${name}, line ${line}`).toString('hex')))
@@ -70,9 +74,9 @@ export async function keyFromTerminal(threshold: number, screen: Screen): Promis
   try {
     while (given.progress < threshold) {
       const number = given.progress + 1
-      const text = await askSecret(`Unseal share ${number} of ${threshold} (not shown)`, screen.io)
+      const text = await askSecret(`Unseal share ${number} of ${threshold} (hidden)`, screen.io)
       try {
-        if (!given.add(shareOf(text.reveal().trim(), `share ${number}`))) screen.warn('that share was given before')
+        if (!given.add(shareOf(text.reveal().trim(), `share ${number}`))) screen.warn('that share was already entered')
       } catch (error) {
         if (!(error instanceof CommandError)) throw error
         screen.warn(error.message)
@@ -87,14 +91,14 @@ export async function keyFromTerminal(threshold: number, screen: Screen): Promis
 /** The error for shares that do not give this store's key. */
 export function wrongShares(message: string, cause?: unknown): CommandError {
   return new CommandError('unseal-shares', message, {
-    hint: 'give the shares that `operator init` or the last rekey answered (--shares), in hexadecimal or base64, one a line',
+    hint: 'use --shares to pass the shares from `operator init` or the last rekey, in hexadecimal or base64, one per line',
     cause,
   })
 }
 
 async function combined(given: Quorum): Promise<Buffer> {
   const key = await given.combine()
-  if (key === undefined) throw wrongShares('these unseal shares do not belong together')
+  if (key === undefined) throw wrongShares('these unseal shares do not belong to the same key')
   return key
 }
 
@@ -102,7 +106,7 @@ function shareOf(text: string, where: string): Buffer {
   try {
     return decodeShare(text)
   } catch (cause) {
-    throw wrongShares(`${where}: this is no unseal share`, cause)
+    throw wrongShares(`${where}: not a valid unseal share`, cause)
   }
 }
 
@@ -133,7 +137,8 @@ const MAX_SHARE_FILE_SIZE = 1024 * 1024
 async function textOf(path: string, name: string, io: Io): Promise<string> {
   const bytes = path === STDIN ? await readStdin(io) : readShareFile(path)
   try {
-    if (bytes.length > MAX_SHARE_FILE_SIZE) throw wrongShares(`${name} is larger than 1 MB: these are no unseal shares`)
+    if (bytes.length > MAX_SHARE_FILE_SIZE)
+      throw wrongShares(`${name} is larger than 1 MB, which is too large for a file of unseal shares`)
     return textWithGaps({ bytes })
   } finally {
     bytes.fill(0)
@@ -153,7 +158,7 @@ function readShareFile(path: string): Buffer {
     return readBytes(path, MAX_SHARE_FILE_SIZE)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    throw new CommandError('unseal-shares', `the file of unseal shares cannot be read: ${why}`, {
+    throw new CommandError('unseal-shares', `cannot read the unseal shares file: ${why}`, {
       hint: systemHint(cause),
       cause,
     })

@@ -76,7 +76,7 @@ export class AuditRecord {
     if (this.#lost > 0) {
       throw new TestServerError(
         'testing-audit',
-        `the audit log had ${MAX_ENTRIES} entries and ${this.#lost} more, which were not kept: call clearAuditEntries() on the way`,
+        `the audit log exceeded ${MAX_ENTRIES} entries and dropped ${this.#lost}: call clearAuditEntries() periodically during the test`,
       )
     }
     return this.#lines

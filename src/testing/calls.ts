@@ -89,7 +89,7 @@ export class Calls {
         return this.#outages.push(server.failNext({ ...request.argument, times: Number.POSITIVE_INFINITY })) - 1
       case 'endOutage': {
         const outage = this.#outages[request.argument]
-        if (outage === undefined) throw invalid('there is no such outage')
+        if (outage === undefined) throw invalid('unknown outage')
         return outage.end()
       }
       case 'auditEntries':
@@ -104,7 +104,7 @@ function parseCall(line: string): z.infer<typeof CALL> {
     json = JSON.parse(line)
   } catch {
     // The parser's message would quote the line, which may hold a value.
-    throw invalid('the call is not JSON')
+    throw invalid('the call is not valid JSON')
   }
   const parsed = CALL.safeParse(json)
   if (parsed.success) return parsed.data

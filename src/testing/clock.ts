@@ -55,7 +55,7 @@ function millisecondsOf(by: number | string): number {
   const given = typeof by === 'number' ? String(by) : JSON.stringify(by)
   throw new TestServerError(
     'testing-clock',
-    `the clock cannot be moved by ${given}: give milliseconds from 0 on, or a duration such as '90s', '1h30m' or '7d'; use \`set\` to go back`,
+    `cannot advance the clock by ${given}: expected a non-negative number of milliseconds or a duration such as '90s', '1h30m' or '7d'; use \`set\` to go back in time`,
   )
 }
 
@@ -67,6 +67,6 @@ function instantOf(to: Date | number | string): number {
   if (Number.isFinite(time) && Math.abs(time) <= FARTHEST) return time
   throw new TestServerError(
     'testing-clock',
-    `the clock cannot be set to ${typeof to === 'object' ? 'an invalid date' : JSON.stringify(to)}: give a Date, unix milliseconds, or a text such as '2030-01-01T00:00:00Z'`,
+    `cannot set the clock to ${typeof to === 'object' ? 'an invalid date' : JSON.stringify(to)}: expected a Date, Unix milliseconds, or a string such as '2030-01-01T00:00:00Z'`,
   )
 }

@@ -94,7 +94,7 @@ function textOf(source: HubSource): { readonly file: string; readonly text: stri
     const why = cause instanceof Error ? cause.message : String(cause)
     throw new TestServerError(
       'testing-hub',
-      `the hub ${file} cannot be read: ${why}. A path is relative to ${process.cwd()}, where this process runs; a URL made with import.meta.url is relative to the test's file`,
+      `cannot read ${file}: ${why}. Paths are relative to the working folder, ${process.cwd()}; for a path relative to the test file, build a URL from import.meta.url`,
       { cause },
     )
   }

@@ -116,14 +116,14 @@ export class Roles {
     const role = roles.find((one) => shortRoleName(one) === name || one.name === name)
     if (role !== undefined) return role
     const names = roles.map(shortRoleName).join(', ')
-    throw new TestServerError('testing-role', `the hub has no role ${JSON.stringify(name)}: there are ${names}`)
+    throw new TestServerError('testing-role', `unknown role ${JSON.stringify(name)}; the hub's roles are: ${names}`)
   }
 
   async #issue({ name }: HubRole): Promise<TestCredentials> {
     const { access, local } = this.#options
     const roleId = await readRoleId(local, access.authMount, name)
     if (roleId === undefined)
-      throw new TestServerError('testing-role', `the role ${name} is no longer in the server: the test removed it`)
+      throw new TestServerError('testing-role', `role ${name} no longer exists on the server: the test removed it`)
     const { secretId } = await generateSecretId(local, access.authMount, name)
     return { roleId, secretId }
   }

@@ -49,7 +49,7 @@ export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): M
     entries.find((one) => one.kind === kind && one.id === id)?.path ??
     objectPath(vault, kind, id, teams === 'apart' ? SHARED : undefined)
   const add = (path: string, data: EntryData): void => {
-    if (seeds.has(path)) throw refused(path, 'it is given twice: under kv, and as a connection, variable or config')
+    if (seeds.has(path)) throw refused(path, 'specified twice: under kv, and as a connection, variable or config')
     seeds.set(path, data)
   }
   for (const [id, written] of Object.entries(connections)) {
@@ -65,7 +65,8 @@ export function seedsOf(secrets: TestSecrets, { vault, teams, entries }: Hub): M
     add(`${CONFIG_PATH}/${key}`, storedVariable(textOf(value)))
   }
   for (const [path, data] of Object.entries(kv)) {
-    if (path.split('/').includes('')) throw refused(path, 'a path is names joined by "/", without one at either end')
+    if (path.split('/').includes(''))
+      throw refused(path, 'invalid path: expected names separated by "/", with no leading or trailing "/"')
     add(path, sensitive(clearRecord(data)))
   }
   return seeds
@@ -80,7 +81,7 @@ function connectionOf(id: string, written: string | Sensitive<string> | WrittenR
   if (text.reveal().trimStart().startsWith('{')) return parseConnectionJson(id, text)
   const connection = parseUnambiguousUri(id, text)
   if (connection.connType !== '') return connection
-  throw refused(id, 'its URI has no connection type: it begins as http://, postgres://, aws://')
+  throw refused(id, 'the URI must start with a connection type, such as http://, postgres:// or aws://')
 }
 
 function textOf(written: Written): Sensitive<string> {

@@ -89,14 +89,14 @@ async function applyToServer(
     .map(({ address, error, reason, status }) => `${address}: ${error?.message ?? reason ?? status}`)
   const problems = [...failures, ...leftAlone(plan)]
   if (problems.length > 0)
-    throw new TestServerError('testing-hub', `the hub ${hub.name} cannot be set up:\n${problems.join('\n')}`)
+    throw new TestServerError('testing-hub', `cannot set up hub ${hub.name}:\n${problems.join('\n')}`)
 }
 
 function leftAlone({ blocked, drifted, missing }: Plan): string[] {
   return [
     ...blocked.map(({ address, text, hint }) => `${address}: ${text}; ${hint}`),
-    ...drifted.map(({ address, reason }) => `${address}: differs from what is declared (${reason})`),
-    ...missing.map((address) => `${address}: declared as external: give it in \`secrets\``),
+    ...drifted.map(({ address, reason }) => `${address}: differs from its declaration (${reason})`),
+    ...missing.map((address) => `${address}: declared as external, so it must be provided in \`secrets\``),
   ]
 }
 

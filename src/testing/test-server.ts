@@ -125,7 +125,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
       )
     },
   })
-  if (made === undefined) throw new Error('the server listens before it was made')
+  if (made === undefined) throw new Error('the server started listening before it was set up')
   const { core, address } = server
   const { token, unsealKey, equipment } = made
   const clients: VaultClient[] = []
@@ -137,10 +137,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   const roles = equipment?.rolesAt({ open, address, now: clock.now })
   const withHub = <T>(there: T | undefined): T => {
     if (there !== undefined) return there
-    throw new TestServerError(
-      'testing-role',
-      'this server has no hub, and so no roles: start it with `hub` or `secrets`',
-    )
+    throw new TestServerError('testing-role', 'this server has no hub or roles: start it with `hub` or `secrets`')
   }
   const shut = async (): Promise<void> => {
     failures.close()
@@ -167,7 +164,10 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     verify: async () => withHub(equipment).verify(withHub(roles)),
     auditEntries(filter = {}) {
       if (audit) return record.entries(filter)
-      throw new TestServerError('testing-audit', 'this server was started with `audit: false`')
+      throw new TestServerError(
+        'testing-audit',
+        'no audit entries are available: this server was started with `audit: false`',
+      )
     },
     clearAuditEntries: () => record.clear(),
     failNext: (failure) => failures.add(failure),

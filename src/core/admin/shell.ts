@@ -12,7 +12,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 
 /** Says where the output belongs. The names of hubs and environments cannot end a comment. */
 export function heading({ hub, environment }: Pick<OpenHub, 'hub' | 'environment'>): string {
-  return `# For the administrator of the Vault of hub ${hub.name}, environment ${environment}. Printed by Plenum.`
+  return `# Commands for the Vault administrator of hub ${hub.name}, environment ${environment}. Printed by Plenum.`
 }
 
 /** The script stops at the first command that fails. */
@@ -20,14 +20,14 @@ export function script(open: Pick<OpenHub, 'hub' | 'environment' | 'target'>, bl
   const namespace = open.target.kind === 'remote' ? open.target.namespace : undefined
   const start = [
     heading(open),
-    "# Review it, then run it with sh, with VAULT_ADDR and an administrator's token.",
+    "# Review this script, then run it with sh. Set VAULT_ADDR and use an administrator's token.",
     'set -eu',
     'export VAULT_FORMAT=table',
-    '# Without this, vault does not retry a request that a rate limit has refused. Ten retries take about a minute.',
+    '# By default, vault does not retry rate-limited requests. Ten retries take about a minute.',
     'export VAULT_MAX_RETRIES="${VAULT_MAX_RETRIES:-10}"',
     ...(namespace === undefined ? [] : [`export VAULT_NAMESPACE=${shellQuote(namespace)}`]),
     'stop() { printf \'%s\\n\' "$1" >&2; exit 1; }',
-    "# OpenBao's command takes the same arguments. It reads the VAULT_ variables, but prefers its own.",
+    "# OpenBao's CLI accepts the same arguments. It reads the VAULT_ variables, but its own BAO_ variables take precedence.",
     'if ! command -v vault >/dev/null; then',
     "  command -v bao >/dev/null || stop 'This script needs vault or bao on the PATH.'",
     `  vault() { BAO_FORMAT=table ${namespace === undefined ? '' : 'BAO_NAMESPACE="$VAULT_NAMESPACE" '}bao "$@"; }`,
@@ -69,12 +69,12 @@ export function requireUnchanged(policies: readonly (readonly [name: string, tex
       .filter((line, index) => index === 0 || line.startsWith(REVOCATION_HEAD))
       .join('\n')
   return [
-    '# Stop if a policy of one of these names belongs to somebody else, or has other revocations than when this was printed.',
+    '# Stop if any of these policies belongs to someone else, or its revocations changed after this script was generated.',
     'policies=$(vault policy list)',
     'exists() { printf \'%s\\n\' "$policies" | grep -qxF "$1"; }',
     'expect() {',
     `  ! exists "$1" || [ "$(vault policy read "$1" | sed -n '1p;/^${REVOCATION_HEAD}/p')" = "$2" ] ||`,
-    '    stop "Nothing was changed: policy $1 is not what Plenum saw. Have the commands printed again."',
+    '    stop "Nothing was changed: policy $1 is not what Plenum expected. Ask for this script to be generated again."',
     '}',
     ...policies.map(([name, text]) => `expect ${shellQuote(name)} ${shellQuote(stamp(text))}`),
   ].join('\n')

@@ -41,7 +41,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 export type OptionalPart = 'people' | typeof TIMER.rotate | typeof TIMER.monitor | typeof TIMER.backup
 const OPTIONAL_PARTS: readonly OptionalPart[] = ['people', TIMER.rotate, TIMER.monitor, TIMER.backup]
 
-export const ASK_ADMINISTRATOR = "`plenum admin` prints the commands for Vault's administrator"
+export const ASK_ADMINISTRATOR = "run `plenum admin` to print the commands for Vault's administrator"
 
 type Declaring = Pick<OpenHub, 'hub' | 'target'>
 
@@ -137,7 +137,7 @@ export async function leaveToAdministrator(
   if (upgrades.length > 0 && needed.length === 0)
     warn(
       options.observer,
-      "Vault's policies lack rules of this release: for the role read, people's access to shared entries, or the web UI's index",
+      "Vault's policies are missing rules that this release adds for the `read` role, user access to shared entries, or the web UI's index",
       ASK_ADMINISTRATOR,
       'apply-left-to-operator',
     )
@@ -218,9 +218,9 @@ export function requireRoles({ hub }: Declaring, { administrator }: Plan): void 
   const isFirst = missing.some(({ address }) => idOf(address) === operatorName(hub))
   throw new CommandError(
     'administrator-needed',
-    `missing in Vault, or hidden from this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
+    `not found in Vault, or not readable with this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
     {
-      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}; then run this again`,
+      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}, and try again once they have been run`,
     },
   )
 }

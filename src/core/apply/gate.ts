@@ -56,10 +56,10 @@ export class Gate {
 
   reasonToSkip(change: Change): string | undefined {
     if (this.#options.signal?.aborted === true) return 'interrupted'
-    if (this.#outages >= MAX_OUTAGES) return 'Vault does not answer any more'
+    if (this.#outages >= MAX_OUTAGES) return 'Vault has stopped responding'
     const missing =
       this.#dependenciesOf(change).find((address) => this.#undone.has(address)) ?? this.#holdingBack(change)
-    return missing === undefined ? undefined : `${missing} is not in Vault as declared`
+    return missing === undefined ? undefined : `depends on ${missing}, which does not match its declaration in Vault`
   }
 
   note(change: Change, outcome: Outcome): void {

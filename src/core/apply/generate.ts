@@ -18,7 +18,7 @@ export function generateValue({ length, alphabet }: Recipe, random: (bytes: numb
   if (characters.length < 2 || characters.length > 256) {
     throw new ApplyError(
       'apply-alphabet',
-      `a value cannot be made of ${characters.length} different characters: 2 to 256 are possible`,
+      `cannot generate a value: the alphabet must have 2 to 256 distinct characters, but has ${characters.length}`,
     )
   }
   const limit = 256 - (256 % characters.length)

@@ -65,11 +65,14 @@ async function ask(
   try {
     for (const { field, text } of questions) {
       if (prompt === undefined) {
-        throw new ApplyError('apply-no-prompt', `${field} has to be entered by hand, but Plenum cannot ask for it here`)
+        throw new ApplyError(
+          'apply-no-prompt',
+          `${field} must be entered at a prompt, but Plenum cannot prompt in this session`,
+        )
       }
       const answer = await prompt(text)
       if (answer.reveal() === '')
-        throw new ApplyError('apply-empty-answer', `the answer for ${field} is empty: it needs a value`)
+        throw new ApplyError('apply-empty-answer', `the value entered for ${field} must not be empty`)
       byField.set(field, answer)
     }
     for (const problem of problemsOfResolved(resolved, byField)) {

@@ -45,12 +45,12 @@ export interface ApplyReport {
 
 export const DRIFTED_MEANWHILE: Outcome = {
   status: 'drifted',
-  reason: 'somebody wrote it after the plan was made: plan again',
+  reason: 'changed in Vault after the plan was made: run the plan again',
 }
 
 /** Anything that was thrown, as an error that can be shown. A lost race is drift. */
 export function failed(error: unknown, done: { readonly version?: number; readonly reason?: string } = {}): Outcome {
   if (error instanceof VaultError && error.code === 'vault-cas-mismatch') return DRIFTED_MEANWHILE
-  const shown = error instanceof Error ? error : new Error('something that is no error was thrown', { cause: error })
+  const shown = error instanceof Error ? error : new Error('a non-Error value was thrown', { cause: error })
   return { status: 'failed', error: shown, ...done }
 }

@@ -53,7 +53,10 @@ async function fieldValue(
       : generateValue(field.make, sources.random)
   const answer = answers.get(name)
   if (answer !== undefined) return answer
-  throw new ApplyError('apply-no-prompt', `${name} has to be entered by hand, but Plenum cannot ask for it here`)
+  throw new ApplyError(
+    'apply-no-prompt',
+    `${name} must be entered at a prompt, but Plenum cannot prompt in this session`,
+  )
 }
 
 async function readSource(
@@ -65,7 +68,7 @@ async function readSource(
   const read = await readSecret(client, mount, path)
   const value = read.kind === 'found' ? sourceField(places, path, read.data, field) : undefined
   if (value === undefined) {
-    const text = `${name} is copied from field ${field} of ${path}, but Vault has no such field: write it there first`
+    const text = `${name} is copied from field ${field} of ${path}, which does not exist in Vault: create that field first`
     throw new ApplyError('apply-no-source', text)
   }
   if (!isUsable(kind, name, value.reveal())) {

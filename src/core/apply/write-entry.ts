@@ -48,11 +48,14 @@ export async function writeEntry(
     const seen = { path: resolved.entry.path, version: change.cas, marks: before.metadata }
     const written = await writeVersion(writer.kv, seen, { kind: 'put', data, fields: changedFields(before.data, data) })
     const { version } = written
-    const reason = `version ${version} was written, but not its mark: the next apply adds it`
+    const reason = `version ${version} was written without Plenum's metadata, which the next apply will add`
     const changed = differingFields(before.present, flattenData(resolved.entry.kind, data))
     return await mark(written, resolved, writer, changed).catch((error: unknown) => failed(error, { version, reason }))
   } catch (error) {
-    return failed(error, isLostAnswer(error) ? { reason: 'whether it was written is not known: plan again' } : {})
+    return failed(
+      error,
+      isLostAnswer(error) ? { reason: 'the write may or may not have succeeded: run the plan again' } : {},
+    )
   }
 }
 

@@ -194,5 +194,8 @@ const TARGETS: Readonly<Record<SettingsKind, (writer: SettingsWriter, change: Ch
 }
 
 export function notDeclared(address: string): ApplyError {
-  return new ApplyError('apply-other-hub', `${address} is in the plan and not in the hub: plan and apply the same hub`)
+  return new ApplyError(
+    'apply-other-hub',
+    `${address} is in the plan but not declared in the hub: apply a plan only to the hub that it was made for`,
+  )
 }

@@ -103,7 +103,7 @@ export async function readHubLogs(
     const { logs, writers } = await openAuditLogs(hub, given, options.signal)
     const { isActiveOnly, missing, nodes } = writers
     if (!isActiveOnly && logs.length > 0 && missing > 0)
-      gaps.push(`only ${logs.length} of ${nodes} nodes have a log here`)
+      gaps.push(`audit logs were found for only ${logs.length} of ${nodes} nodes`)
     for (const found of logs) {
       const [log = found] = findLogs(found.name)
       const see = (record: AuditRecord): void => {
@@ -113,11 +113,11 @@ export async function readHubLogs(
       }
       const { first, damaged } = await readAuditLogs([log], see, { signal: options.signal })
       if (first !== undefined) firsts.push(first)
-      else if (!isActiveOnly) gaps.push(`${log.name} has no request`)
+      else if (!isActiveOnly) gaps.push(`${log.name} contains no requests`)
       gaps.push(...lossesOf([log], damaged))
     }
     if (firsts.length === 0) {
-      if (isActiveOnly) gaps.push('no audit log has a request')
+      if (isActiveOnly) gaps.push('the audit logs contain no requests')
       return { since: undefined, until, count: 0, gaps }
     }
     if (!isActiveOnly) return { since: Math.max(...firsts), until, count: firsts.length, gaps }
@@ -135,8 +135,8 @@ export async function readHubLogs(
 function requireLogs(path: string): AuditLog[] {
   const logs = findLogs(path)
   if (logs.length > 0) return logs
-  throw new CommandError('access-no-log', `there is no audit log at ${path}`, {
-    hint: 'give --audit-log a file, or a folder whose logs have "audit" in their names',
+  throw new CommandError('access-no-log', `no audit log found at ${path}`, {
+    hint: 'set --audit-log to a log file, or to a folder of logs with "audit" in their names',
     status: 2,
   })
 }

@@ -65,7 +65,7 @@ export class Timeline {
     const gaps: TimelineGap[] = []
     if (missing > 0 && takeover > start) {
       const when = activeSince === undefined ? '' : ` before ${isoSecond(activeSince)}`
-      const text = `no log of ${missing} of the ${nodes} nodes, which may have been active${when} (if a node never was, pass its empty log folder as --audit-log)`
+      const text = `missing the logs of ${missing} of the ${nodes} nodes, which may have been active${when} (for a node that was never active, pass its empty log folder with --audit-log)`
       gaps.push({ until: takeover, text })
     }
     let end = oldest.last
@@ -73,7 +73,7 @@ export class Timeline {
       const isLong = Math.min(first, takeover) - Math.max(end, start) > this.#maxSilence
       const isInEveryLog = logs.length >= nodes && logs.every((log) => log.first <= end && log.last >= first)
       if (isLong && !isInEveryLog) {
-        const text = `no log has a request from ${isoSecond(end)} to ${isoSecond(first)}, when a node with a missing or stale log may have been active`
+        const text = `no requests were logged from ${isoSecond(end)} to ${isoSecond(first)}, so a node whose log is missing or stale may have been active then`
         gaps.push({ until: first, text })
       }
       end = last
@@ -81,7 +81,7 @@ export class Timeline {
     if (activeSince !== undefined && newest.last < activeSince)
       gaps.push({
         until: Infinity,
-        text: `no log has a request since the active node took over at ${isoSecond(activeSince)}`,
+        text: `the logs contain no requests since the active node took over at ${isoSecond(activeSince)}`,
       })
     return gaps
   }

@@ -13,7 +13,7 @@ export interface Destination extends DestinationSettings {
   /** From each file's name to its size in bytes. */
   list(prefix: string): Promise<Map<string, number>>
   /** Undefined if there is no such file. One of more than `most` bytes is not read. */
-  read(name: string, most: number): Promise<Buffer | 'too-large' | undefined>
+  read(name: string, maxBytes: number): Promise<Buffer | 'too-large' | undefined>
   write(name: string, bytes: Buffer): Promise<void>
   /** `hidden`: a versioned bucket has only added a delete marker, and keeps the file's versions. */
   remove(name: string): Promise<'deleted' | 'hidden'>

@@ -22,7 +22,11 @@ export function readLocal<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T 
     return schema.parse(parseStoredJson(readStoredFile(path).toString()))
   } catch (cause) {
     if (cause instanceof FileLimitError) throw new BackupError('backup-format', cause.message, cause)
-    throw new BackupError('backup-format', `${shown(path)} is unreadable, damaged or from a newer Plenum`, cause)
+    throw new BackupError(
+      'backup-format',
+      `${shown(path)} is unreadable, damaged, or was written by a newer version of Plenum`,
+      cause,
+    )
   }
 }
 

@@ -45,7 +45,7 @@ export async function logRevocation(
 
   const events = revocations.map((one) => newEvent(one, Date.now(), randomBytes(8)))
   if (parseEvents(events) === undefined)
-    return warn(observer, 'this name is too long for the revocation log', undefined, 'revocation-unlogged')
+    return warn(observer, 'the name is too long to be recorded in the revocation log', undefined, 'revocation-unlogged')
   const local = await attempt(async () => {
     addToLocalLog(open, events)
     return readLocalLog(open)
@@ -62,14 +62,19 @@ export async function logRevocation(
   )
   const failures = [known, ...sent].flatMap(({ why }) => why ?? [])
   if (destinations.length > 0 && failures.length === 0) return
-  const why = failures.join('; ') || 'this machine has taken none'
+  const why = failures.join('; ') || 'this machine has not taken any backups'
   const hint =
     inVault.why === undefined
-      ? 'the next `plenum backup` copies it there from Vault'
+      ? 'run `plenum backup` to copy the change from Vault to that log'
       : local.why === undefined
-        ? `Vault did not record it either (${inVault.why}): run \`plenum backup\` on this machine`
-        : `it is recorded nowhere (${inVault.why}; ${local.why}): repeat this command after a restore`
-  warn(observer, `this change is not in the revocation log beside the backups yet: ${why}`, hint, 'revocation-unlogged')
+        ? `the change was not recorded in Vault either (${inVault.why}): run \`plenum backup\` on this machine`
+        : `the change was not recorded anywhere (${inVault.why}; ${local.why}): repeat this command after any restore`
+  warn(
+    observer,
+    `this change is not yet in the revocation log stored with the backups: ${why}`,
+    hint,
+    'revocation-unlogged',
+  )
 }
 
 async function send(
@@ -82,7 +87,7 @@ async function send(
   const place = openDestination(known, env.all(), signal)
   if ((await place.list(prefixOf(owner))).size > 0) await addToStoredLog(place, owner, copies)
   // An unmounted disk looks like an empty folder. An earlier destination that is empty has been given up.
-  else if (known.isLatest) throw new BackupError('backup-place', `${place.address} has no backups`)
+  else if (known.isLatest) throw new BackupError('backup-place', `no backups found in ${place.address}`)
 }
 
 /** The race covers work that ignores its signal, such as a read from a network disk that hangs. */

@@ -102,7 +102,7 @@ export function describeRevocation(event: Revocation): string {
     case 'removed-person':
       return `person:${name} was removed`
     case 'removed-group':
-      return `group ${name} of auth/${visible(event.mount)} was removed`
+      return `group ${name} in auth/${visible(event.mount)} was removed`
     case 'removed-entry':
       return `${name} was removed`
     case 'renamed-entry':

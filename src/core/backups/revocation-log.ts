@@ -65,7 +65,7 @@ async function readLogFile(place: Destination, file: string): Promise<Buffer | u
   if (bytes !== 'too-large') return bytes
   throw new BackupError(
     'backup-place',
-    `${file} in ${place.address} is larger than ${sizeText(MAX_FILE_SIZE)}: move it away`,
+    `${file} in ${place.address} is larger than ${sizeText(MAX_FILE_SIZE)}: move the file elsewhere`,
   )
 }
 

@@ -136,7 +136,7 @@ export async function checkFiles(
 }
 
 function notFetched(file: string, cause: BackupError): BackupError {
-  return new BackupError('backup-place', `${file} cannot be read: ${cause.message}`, cause)
+  return new BackupError('backup-place', `cannot read ${file}: ${cause.message}`, cause)
 }
 
 function stateBySize({ bytes }: Backup, size: number | undefined): CheckedBackup['file'] {
@@ -167,7 +167,10 @@ export async function findStored(place: Destination, given: string): Promise<Bac
     )
   const { data } = DESCRIPTION.safeParse(parseStoredJson(textWithGaps({ bytes })))
   if (data?.name === name) return data
-  throw new BackupError('backup-format', `${name}.json in ${place.address} does not describe a backup of version 1`)
+  throw new BackupError(
+    'backup-format',
+    `${name}.json in ${place.address} is not a valid backup description (expected format version 1)`,
+  )
 }
 
 export async function store(place: Destination, backup: Backup, encrypted: Buffer): Promise<void> {

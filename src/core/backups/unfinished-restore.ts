@@ -36,8 +36,9 @@ const STORED = z.object({
 
 export const UNFINISHED_RESTORE: Problem = {
   code: 'restore-unfinished',
-  message: 'a restore is not finished: what was revoked, removed or retired after its backup may work again',
-  hint: 'run the same `plenum backup restore` again',
+  message:
+    'a restore has not finished: anything that was revoked, removed or retired after the backup was taken may work again',
+  hint: 'run the same `plenum backup restore` command again',
 }
 
 export function hasUnfinishedRestore(hub: OpenHub): boolean {

@@ -35,7 +35,10 @@ export async function readRecord<T>(
   const stored = found.data.reveal()
   const { data } = schema.safeParse(stored)
   if (data === undefined || stored['version'] !== 1)
-    throw new BackupError('backup-format', `${hub.vault.mount}/${pathOf(hub)} is not a record of version 1`)
+    throw new BackupError(
+      'backup-format',
+      `${hub.vault.mount}/${pathOf(hub)} is not a valid backup record (expected format version 1)`,
+    )
   return { content: data, cas: found.version }
 }
 

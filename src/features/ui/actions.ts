@@ -39,7 +39,7 @@ const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name][
     // Airflow's hooks would run this machine's Python, and log in with Airflow's own role.
     const options = { path, python: false, timeoutMs: CONNECT_TIMEOUT_MS, observer: silent, signal } as const
     const [result] = (await testConnections(hub, options)).results
-    if (result === undefined) throw new RangeError('a test by path has one result')
+    if (result === undefined) throw new RangeError('expected one result when testing a connection by path')
     return result
   }),
   status: action(

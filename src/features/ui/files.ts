@@ -30,8 +30,8 @@ export function readPage(folder: string = BUILT): (name: string) => Reply {
   }
   const index = files.get('index.html')
   if (index === undefined)
-    throw new CommandError('ui-not-built', `the files of the page are not in ${folder}`, {
-      hint: 'in a clone `npm run build` makes them; otherwise install Plenum again',
+    throw new CommandError('ui-not-built', `web UI files not found in ${folder}`, {
+      hint: 'in a git clone, run `npm run build`; otherwise reinstall Plenum',
     })
   return (name) => files.get(name) ?? index
 }

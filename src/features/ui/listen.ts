@@ -62,9 +62,13 @@ function withTls(files: NonNullable<UiAddress['tls']>): Server {
     const [cert, key] = [readBytes(files.cert), readBytes(files.key)]
     return createTlsServer({ ...LIMITS, cert, key, minVersion: 'TLSv1.2', handshakeTimeout: LIMITS.headersTimeout })
   } catch (cause) {
-    throw new CommandError('listen-tls', `${files.cert} and ${files.key} cannot be used: ${(cause as Error).message}`, {
-      hint: 'give both as PEM files that belong together; the key must not have a passphrase',
-      cause,
-    })
+    throw new CommandError(
+      'listen-tls',
+      `cannot use TLS certificate ${files.cert} with key ${files.key}: ${(cause as Error).message}`,
+      {
+        hint: 'pass a certificate and its matching key as PEM files; the key must not have a passphrase',
+        cause,
+      },
+    )
   }
 }

@@ -35,10 +35,10 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
   let running = 0
   return async ({ environment, action }, response) => {
     const request = response.req
-    if (isForwarded(request)) return refusal(404, 'actions do not run for requests that come through a proxy')
+    if (isForwarded(request)) return refusal(404, 'actions are not available through a proxy')
     const vault = vaults.get(environment)
     const prepare = ACTIONS.get(action)
-    if (vault === undefined || prepare === undefined) return refusal(404, 'there is no such environment or action')
+    if (vault === undefined || prepare === undefined) return refusal(404, 'unknown environment or action')
     const token = request.headers['x-vault-token']
     if (typeof token !== 'string' || !/^[!-~]+$/.test(token)) return refusal(403, 'sign in first')
     const left = new AbortController()
@@ -46,7 +46,7 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
     const body = await readBody(request, MAX_BODY_BYTES)
     if (!Buffer.isBuffer(body)) return body
     const work = prepare(parseRecord(body.toString()))
-    if (work === undefined) return refusal(400, 'the body is not valid for this action')
+    if (work === undefined) return refusal(400, 'invalid request body for this action')
     if (running >= MAX_RUNNING) return refusal(429, 'too many checks are running; try again in a moment')
 
     const signal = AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
@@ -75,9 +75,13 @@ async function reopenSignedIn(hub: OpenHub, signal: AbortSignal): Promise<OpenHu
   const current = reopenHub(hub, 'unchecked')
   // The token is for the Vault that the proxy uses. After a checkout, plenum.yaml may name a stranger's.
   if (isDeepStrictEqual(vaultOf(current), vaultOf(hub))) return current
-  throw new CommandError('ui-hub-changed', `plenum.yaml now names another Vault, hub or mount for ${hub.environment}`, {
-    hint: 'restart `plenum ui`',
-  })
+  throw new CommandError(
+    'ui-hub-changed',
+    `the Vault address, hub name or mount of ${hub.environment} has changed in plenum.yaml`,
+    {
+      hint: 'restart `plenum ui`',
+    },
+  )
 }
 
 function vaultOf({ hub, target, run }: OpenHub): unknown[] {
@@ -99,6 +103,6 @@ function refusalFor(error: unknown): Reply {
   const [problem] = describeFailure(error).problems
   if (problem === undefined || problem.code === 'internal') throw error
   const { code, message, hint } = problem
-  if (code === 'vault-denied') return refusal(403, 'Vault refused your token')
+  if (code === 'vault-denied') return refusal(403, 'Vault rejected your token')
   return refusal(422, hint === undefined ? message : `${message}; ${hint}`)
 }

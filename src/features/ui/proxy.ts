@@ -29,14 +29,17 @@ export async function passOn(
 ): Promise<Reply> {
   const bytes = await readBody(response.req, MAX_BODY_BYTES)
   if (!Buffer.isBuffer(bytes)) return bytes
-  if (!isUtf8(bytes)) return refusal(400, 'the body is not UTF-8')
+  if (!isUtf8(bytes)) return refusal(400, 'the request body is not valid UTF-8')
   const ending = new AbortController()
   const timer = setTimeout(() => ending.abort(), timeoutMs)
   response.once('close', () => ending.abort())
   try {
     return await vault.use(async ({ relay, hasCertificate }) => {
       if (hasCertificate && mayBeCertificateLogin(path, kvMount))
-        return refusal(403, 'this login is not passed on, because it could use the client certificate of plenum ui')
+        return refusal(
+          403,
+          'this login is blocked because it could use the client certificate that plenum ui connects with',
+        )
       const body = bytes.length === 0 ? undefined : bytes.toString()
       const request = { method, path, query, headers, body, signal: ending.signal }
       const { status, text, retryAfter, index } = await relay.pass(request)
@@ -60,9 +63,9 @@ export function readBody(request: IncomingMessage, maxBytes: number): Promise<Bu
     request.on('data', (chunk: Buffer) => {
       size += chunk.length
       if (size <= maxBytes) chunks.push(chunk)
-      else resolve(refusal(413, `a request may have at most ${maxBytes} bytes`))
+      else resolve(refusal(413, `the request body exceeds the limit of ${maxBytes} bytes`))
     })
     request.once('end', () => resolve(Buffer.concat(chunks)))
-    request.once('error', () => resolve(refusal(400, 'the request broke off')))
+    request.once('error', () => resolve(refusal(400, 'the request was interrupted')))
   })
 }

@@ -32,7 +32,7 @@ export async function refreshIndexes(
       )
       .catch((error: unknown) => describeFailure(error).problems[0]?.message)
     if (signal.aborted) return
-    if (problem !== undefined) warn(observer, `DAG usage in ${environment} was not refreshed: ${problem}`)
+    if (problem !== undefined) warn(observer, `could not refresh DAG usage in ${environment}: ${problem}`)
   }
 }
 

@@ -41,13 +41,13 @@ const PASSED_ON = ['x-vault-token', 'x-vault-wrap-ttl', 'x-vault-index', 'conten
 
 export function routeOf({ method, url = '', headers }: Head, origins: readonly string[]): Route {
   const origin = origins.find((one) => new URL(one).host === headers.host?.toLowerCase())
-  if (origin === undefined) return refused(403, `this page answers only at ${origins.join(' and ')}`)
+  if (origin === undefined) return refused(403, `the web UI is only served at ${origins.join(' and ')}`)
   const site = headers['sec-fetch-site']
   // Under `Referrer-Policy: no-referrer` a browser may call the page's own origin `null`.
   const from = headers.origin === 'null' && site === 'same-origin' ? origin : (headers.origin ?? origin)
   if (from !== origin) return FOREIGN
   const [whole = ''] = url.split('?', 1)
-  if (!/^\/[!"$-~]*$/.test(url) || !staysInside(whole)) return refused(400, 'this path is not valid')
+  if (!/^\/[!"$-~]*$/.test(url) || !staysInside(whole)) return refused(400, 'invalid path')
 
   const isForeign = site === 'cross-site' || site === 'same-site'
   const [, local, action] = /^\/local\/([^/]+)\/([^/]+)$/.exec(whole) ?? []
@@ -81,7 +81,7 @@ function pageRoute(path: string): Route {
   if (path === '/' || path === '/ui') return { kind: 'home' }
   return path.startsWith('/ui/')
     ? { kind: 'file', name: path.slice('/ui/'.length) }
-    : refused(404, 'the page is at /ui/')
+    : refused(404, 'the web UI is at /ui/')
 }
 
 /** Looks at the path as a server behind this one would, after decoding it. */
@@ -98,5 +98,5 @@ function refused(status: number, why: string): Refusal {
   return { kind: 'refused', status, why }
 }
 
-const FOREIGN = refused(403, 'requests of other sites are refused')
-const WRONG_METHOD = refused(405, 'this method is not allowed here')
+const FOREIGN = refused(403, 'cross-site requests are not allowed')
+const WRONG_METHOD = refused(405, 'method not allowed')

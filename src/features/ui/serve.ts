@@ -102,12 +102,12 @@ async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: type
     for (const { code, message, hint } of describeFailure(error).problems)
       warn(observer, `${what}: ${message}`, hint, code)
   }
-  server.on('error', (error) => report('a connection was not accepted', error))
+  server.on('error', (error) => report('could not accept a connection', error))
   server.on('request', (_, response) => {
     answer(site, response)
       .then((reply) => send(response, reply, isPublic))
       .catch((error: unknown) => {
-        report('a request was not answered', error)
+        report('could not respond to a request', error)
         response.destroy()
       })
   })
@@ -126,7 +126,7 @@ async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: type
       try {
         site.announcement = announce(hub, vaults, { origin, host: place.host, port })
       } catch (error) {
-        report('a second plenum ui will not find this one', error)
+        report('another `plenum ui` will not be able to find this instance', error)
       }
     },
     refreshIndexes: () => refreshIndexes(vaults, hub.environment, options).finally(() => (site.isPublishing = false)),
@@ -144,7 +144,7 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
   const vaultId = response.req.headers[VAULT_ID_HEADER]
   const [intended] = [...site.vaults].find(([, { id }]) => id === vaultId) ?? []
   if (route.kind !== 'refused' && vaultId !== undefined && intended === undefined)
-    return refusal(421, 'this address now serves another hub or Vault')
+    return refusal(421, 'this address now serves a different hub or Vault')
   switch (route.kind) {
     case 'refused':
       return refusal(route.status, route.why)
@@ -158,10 +158,10 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
       if (site.local !== undefined) noteSignedOut(site.hub, route.text)
       return { status: 204, body: '' }
     case 'local':
-      return site.local?.(route, response) ?? refusal(404, 'only a local plenum ui runs actions')
+      return site.local?.(route, response) ?? refusal(404, 'actions are only available when plenum ui runs locally')
     case 'vault': {
       const vault = site.vaults.get(intended ?? route.environment ?? site.hub.environment)
-      if (vault === undefined) return refusal(404, 'plenum.yaml has no such environment')
+      if (vault === undefined) return refusal(404, 'environment not found in plenum.yaml')
       const token = route.headers['x-vault-token'] ?? ''
       if (route.path === 'auth/token/revoke-self' && site.handOvers.some((one) => one.hasLent(token)))
         return { status: 204, body: '' }

@@ -46,15 +46,15 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
   const files = projectFiles(folder, processEnvOf(options))
   const facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.dags.uses.length === 0)
-    throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, {
-      hint: 'name the folder with --dags',
+    throw new CommandError('doctor-no-airflow', `no Airflow project found in ${files.folder}`, {
+      hint: 'specify the DAG folder with --dags',
       status: 2,
     })
   if (facts.dags.files.length + facts.dags.uses.length === 0)
-    warn(observer, `there is no DAG code in ${files.folder}`, 'name its folder with --dags')
-  for (const [path, why] of files.unread) warn(observer, `${visible(path)} is left out: ${why}`)
+    warn(observer, `no DAG code found in ${files.folder}`, 'specify the DAG folder with --dags')
+  for (const [path, why] of files.unread) warn(observer, `skipped ${visible(path)}: ${why}`)
   for (const { at } of facts.unread)
-    warn(observer, `${visible(at.file)}:${at.line} does not parse, so the list may lack something`)
+    warn(observer, `cannot parse ${visible(at.file)}:${at.line}, so the list may be incomplete`)
 
   const asked = hub === undefined || options.offline ? undefined : await askVault(hub, options)
   const [vault, unchecked] = typeof asked === 'string' ? [undefined, asked] : [asked, undefined]
@@ -100,7 +100,7 @@ async function askVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
   } catch (error) {
     if (error instanceof CommandError && error.code === 'address-untrusted') return error.message
     if (error instanceof CommandError || error instanceof VaultError)
-      warn(options.observer, 'Vault could not be asked', '--offline compares the code with the files alone')
+      warn(options.observer, 'could not query Vault', 'pass --offline to compare the code with local files only')
     throw error
   }
 }
@@ -126,8 +126,8 @@ function narrowed(report: UsesReport, name: string): UsesReport {
       id,
       report.entries.map((one) => one.id),
     )
-    throw new CommandError('entry-unknown', `no connection or variable ${visible(name)} is used or defined`, {
-      hint: nearest === undefined ? '`plenum uses` shows what there is' : `did you mean ${visible(nearest)}?`,
+    throw new CommandError('entry-unknown', `no connection or variable named ${visible(name)} is used or defined`, {
+      hint: nearest === undefined ? 'run `plenum uses` to list all ids' : `did you mean ${visible(nearest)}?`,
     })
   }
   const isMeant = (text: string): boolean => entries.some((one) => `${text}:`.startsWith(`${one.kind} ${one.id}:`))

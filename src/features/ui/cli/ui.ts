@@ -44,7 +44,7 @@ async function serve(
     screen.say(`plenum ui: ${titleOf(hub)}, at ${address}/ui/`)
     if (isLocal && options.port === undefined && address !== DEFAULT_ORIGIN)
       screen.say(
-        `The default port is in use (${DEFAULT_ORIGIN}). Invite links and SSO expect it unless they were given --url.`,
+        `The default port is in use (${DEFAULT_ORIGIN}). Invite links and SSO point to that port unless they were set up with --url.`,
       )
     await open(
       { address, fallback: `${address}/ui/`, handOver: await served.handOver(), alreadyRunning: false },
@@ -81,7 +81,7 @@ async function open(
   screen.document({ page: `${address}/ui/`, signInFile: handOver?.file ?? null, link, environments, alreadyRunning })
   if (link !== undefined) return screen.print(link)
   if (flags.url !== undefined)
-    return screen.say('Everyone signs in with their own account; `plenum people` lists them.')
+    return screen.say('Each user signs in with their own account. Run `plenum people` to list the accounts.')
   const target = handOver === undefined ? fallback : pathToFileURL(handOver.file).href
   const isOpen = flags.open && flags.printLink !== true && (await openBrowser(target, screen.io.env))
   if (handOver === undefined)
