@@ -1,4 +1,4 @@
-/** Turns the tables of a command's options and arguments into commander's objects. */
+/** Converts a command's option and argument tables into commander objects. */
 import { Argument, Option } from 'commander'
 import type { Parameter, ParameterTable } from '../terminal/parameters.ts'
 
@@ -18,7 +18,7 @@ export function optionsOf(table: ParameterTable = {}): Option[] {
   })
 }
 
-/** The complaint about the first option that is given without the one that it needs. */
+/** Returns an error message for the first option that was passed without the option that it requires. */
 export function unmetNeed(table: ParameterTable = {}, given: Readonly<Record<string, unknown>>): string | undefined {
   return entriesOf(table).flatMap(([flags, { needs }]) => {
     if (needs === undefined || given[needs] !== undefined) return []

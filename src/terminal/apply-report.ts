@@ -1,4 +1,4 @@
-/** Asks for approval of a plan and reports its result, for every command that applies one. */
+/** Asks for approval of a plan and reports the result. Shared by all commands that apply a plan. */
 import { ASK_ADMINISTRATOR } from '../core/admin/state.ts'
 import type { ApplyResult } from '../core/apply/result.ts'
 import { type Applied, isApplied, leavesAlone } from '../core/reconcile/plan-and-apply.ts'
@@ -11,7 +11,7 @@ import type { YES } from './shared-options.ts'
 import { plural } from '../base/text/plural.ts'
 import { confirmOrFail } from './confirm.ts'
 
-/** Returns the exit status. */
+/** Prints the result of an apply and returns the exit status. */
 export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
   if (applied !== undefined) return finish(plan, applied, screen)
   screen.say('nothing was changed')
@@ -19,7 +19,10 @@ export function reportApplied({ plan, applied }: Applied, screen: Screen): numbe
   return 1
 }
 
-/** Asks the person at the terminal. @throws {CommandError} if there is nobody to ask and `--yes` was not given. */
+/**
+ * Asks the user to confirm the plan.
+ * @throws {CommandError} if not running in a terminal and `--yes` was not passed.
+ */
 export async function mayApply(
   { address }: Pick<Endpoint, 'address'>,
   plan: Plan,
@@ -30,7 +33,7 @@ export async function mayApply(
   return confirmOrFail(`apply ${what}`, options, screen)
 }
 
-/** Returns whether the plan leaves a project out. */
+/** Reports the projects that the plan skips. Returns true if there are any. */
 export function reportLeftOut({ leftOut = [] }: Plan, screen: Screen): boolean {
   if (leftOut.length === 0) return false
   screen.fail(

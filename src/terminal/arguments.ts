@@ -1,4 +1,4 @@
-/** Parses and checks the values of options, so that a wrong value is refused before anything begins. */
+/** Parses and validates option values, so that an invalid value is rejected before the command starts. */
 import { InvalidArgumentError } from 'commander'
 import { durationMs } from '../base/text/duration.ts'
 
@@ -19,14 +19,16 @@ export function parseVersion(text: string): string {
   throw new InvalidArgumentError('Expected a version such as 3.3 or 4.8.4.')
 }
 
-/** `500ms`, `2s`, `1m`, `1h`, `30d` -> milliseconds; at least 100. */
+/** Parses a duration such as `500ms`, `2s`, `1m`, `1h` or `30d` into milliseconds. The minimum is 100 ms. */
 export function parseDuration(text: string): number {
   const duration = durationMs(text) ?? 0
   if (duration >= 100) return duration
   throw new InvalidArgumentError('Expected a duration of at least 100ms, such as 500ms, 2s, 1m, 1h or 30d.')
 }
 
-/** `2h` (two hours ago) or a time such as `2026-01-31T12:00Z` -> Unix ms. */
+/**
+ * Parses a relative time (`2h` means two hours ago) or a timestamp such as `2026-01-31T12:00Z` into Unix milliseconds.
+ */
 export function parseMoment(text: string): number {
   const ago = text.endsWith('ms') ? undefined : durationMs(text)
   const time = ago === undefined ? Date.parse(text) : Date.now() - ago
@@ -39,7 +41,9 @@ export interface ListenPlace {
   readonly port: number
 }
 
-/** `127.0.0.1:9464`, `[::1]:9464`, `:9464` and `9464` (both on 127.0.0.1), or `none`. */
+/**
+ * Parses a listen address: `127.0.0.1:9464`, `[::1]:9464`, `:9464`, `9464` or `none`. The default host is 127.0.0.1.
+ */
 export function parsePlace(text: string): ListenPlace | 'none' {
   if (text === 'none') return 'none'
   const { host = '', port = '' } = /^(?:(?<host>[^:\s[\]]+|\[[^\]\s]+\])?:)?(?<port>\d{1,5})$/.exec(text)?.groups ?? {}

@@ -1,4 +1,6 @@
-/** `--schedule`: in place of running, a command writes a timer that repeats its command line, or a service that runs it. */
+/**
+ * `--schedule`: instead of running, a command writes a timer that repeats its command line, or a service that runs it.
+ */
 import type { PodNeeds } from '../core/schedule/kubernetes.ts'
 import type { TimerLogin } from '../core/schedule/login.ts'
 import { type Period, PERIODS, SCHEDULERS } from '../core/schedule/periods.ts'
@@ -13,13 +15,13 @@ export interface ScheduledJob {
   /** Part of the timer's name, such as `backup`. */
   readonly name: string
   readonly summary: string
-  /** Flags that a run without a person needs, such as `--yes`. */
+  /** Flags that an unattended run needs, such as `--yes`. */
   readonly flags?: readonly string[]
-  /** Names of secret variables without which it fails. */
+  /** The names of the secret environment variables that the job requires. */
   readonly variables?: readonly string[]
-  /** Default: it needs the operator's login. */
+  /** How the job logs in. Default: with the `operator` role. */
   readonly login?: TimerLogin
-  /** For a CronJob. Default: plenum.yaml is all that it needs. */
+  /** What the pod of a CronJob needs. Default: only plenum.yaml. */
   readonly pod?: PodNeeds
 }
 
@@ -42,7 +44,7 @@ export function scheduleOptions(usual: Period = 'day') {
   } as const
 }
 
-/** For a command whose CronJob can log in with its service account. */
+/** The option for commands whose CronJob can log in with its service account. */
 export const REPLACE_ROLE = {
   '--replace-role': {
     help: 'for a CronJob: rebind its role to this namespace or audience, which LOCKS OUT the installed job',
@@ -50,7 +52,7 @@ export const REPLACE_ROLE = {
   },
 } as const
 
-/** For a command that runs until it is stopped. */
+/** The `--schedule` option for commands that run until they are stopped. */
 export const SERVICE_OPTION = {
   help: 'write a sandboxed service for this command instead of running now',
   choices: ['systemd'],
@@ -65,7 +67,10 @@ function withoutSchedule(args: readonly string[]): string[] {
   )
 }
 
-/** Returns the exit status. Its modules load here, because `--help` loads this file. */
+/**
+ * Writes the timer's files, prints the install command and returns the exit status. Modules are imported lazily,
+ * because `--help` loads this file.
+ */
 export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions, screen: Screen): Promise<number> {
   const { shellQuote } = await import('../airflow/index.ts')
   const { openHub, shown } = await import('../core/runtime/open-hub.ts')
@@ -100,7 +105,7 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   return 0
 }
 
-/** Like `writeSchedule`, for a service. `hub` is undefined for a command that reads no plenum.yaml. */
+/** Like `writeSchedule`, but writes a service. `hub` is undefined for a command that does not read plenum.yaml. */
 export async function writeService(
   hub: OpenHub | undefined,
   job: ServiceJob,
@@ -111,7 +116,7 @@ export async function writeService(
   const { shown } = await import('../core/runtime/open-hub.ts')
   const { scheduleService } = await import('../core/schedule/write.ts')
   const { variablesFile } = await import('../core/schedule/timer.ts')
-  // `--trust` writes to the configuration folder, which is read-only in the sandbox.
+  // Drop `--trust`, because it writes to the configuration folder, which is read-only in the sandbox.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
   const written = scheduleService(hub, { ...job, program: process.argv.slice(0, 2), args }, processEnv)
   const { name } = written

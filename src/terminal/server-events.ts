@@ -1,12 +1,13 @@
 /**
- * Describes each event of `plenum server` for its log: level, text and facts. Pure.
+ * Converts each `plenum server` event into a log line: level, text and fields (`facts`). Pure.
  *
- * Invariant (S10): a fact is a name, a number or a place on this machine. No event has anything that a client sent.
+ * Invariant (S10): a field is only ever a name, a number or a location on this machine. No event contains data that a
+ * client sent.
  */
 import type { Flaw, LogLevel, ServerEvent } from '../server/index.ts'
 import { placesOf, reasonOf } from './error-reason.ts'
 
-/** Events of the server, and those of the command that runs it. */
+/** Events from the server and from the command that runs it. */
 export type ServingEvent =
   | ServerEvent
   | { readonly kind: 'started'; readonly version: string; readonly initialized: boolean; readonly sealed: boolean }
@@ -19,14 +20,14 @@ export type ServingEvent =
   | { readonly kind: 'pid-file-left'; readonly path: string; readonly error: unknown }
   | { readonly kind: 'lines-lost'; readonly count: number }
 
-/** The parts of the server that have a log level, with Vault's names if Vault has the same part. */
+/** The server modules that have their own log level. They use Vault's names where Vault has the same module. */
 export const MODULES = ['core', 'audit', 'listener', 'expiration', 'server'] as const
 
 export type Fact = string | number | boolean | readonly string[]
 
 export interface LogEvent {
   readonly level: LogLevel
-  /** Which part of the server. */
+  /** The server module that the event comes from. */
   readonly module: (typeof MODULES)[number]
   readonly text: string
   readonly facts: Readonly<Record<string, Fact>>
@@ -139,14 +140,17 @@ export function logEventOf(event: ServingEvent): LogEvent {
   return (TELLERS[event.kind] as Describer<ServingEvent>)(event)
 }
 
-/** Many events may have one cause, such as a full disk. Returns true for the first of them, and then once a minute. */
+/**
+ * Returns a filter that lets the same error through at most once a minute, because one cause, such as a full disk, may
+ * produce many events.
+ */
 export function onceAMinute(now: () => number): (news: LogEvent) => boolean {
   const told = new Map<string, number>()
   return ({ level, text }) => {
     if (level !== 'error') return true
     const time = now()
     if (time - (told.get(text) ?? Number.NEGATIVE_INFINITY) < QUIET_MS) return false
-    // Old texts are removed, so that the map does not grow for as long as the server runs.
+    // Remove expired messages, so that the map does not keep growing while the server runs.
     for (const [old, at] of told) if (time - at >= QUIET_MS) told.delete(old)
     told.set(text, time)
     return true

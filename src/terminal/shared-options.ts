@@ -1,8 +1,8 @@
-/** Options that commands of several features take. */
+/** Options shared by the commands of several features. */
 
 export const YES = { '-y, --yes': 'skip the confirmation prompt' } as const
 
-/** Its values go to `findAuditLogs`. */
+/** The `--audit-log` option. Pass its values to `findAuditLogs`. */
 export const AUDIT_LOG = {
   '--audit-log <path>': {
     help: "a node's audit log file or folder; rotated files next to it are read too",
@@ -10,7 +10,7 @@ export const AUDIT_LOG = {
   },
 } as const
 
-/** Which Airflow database is meant. */
+/** Options that select the Airflow database. */
 export const DATABASE = {
   '--airflow-home <dir>': 'Airflow home to read settings from (default: AIRFLOW_HOME, or else ~/airflow)',
   '--dsn <url>': {
@@ -25,7 +25,7 @@ export const DATABASE = {
   },
 } as const
 
-/** Which project an entry goes to. */
+/** Options that assign entries to projects. */
 export const PROJECT_RULES = {
   '--project <rule>': {
     help: 'PATTERN=PROJECT, or just PROJECT for entries that no rule or map assigns',

@@ -1,6 +1,6 @@
 /**
- * Serves `GET /healthz` and `GET /metrics` for `plenum sync` and `plenum monitor`.
- * Every other path or method is refused, and no request body is read.
+ * Serves `GET /healthz` and `GET /metrics` for `plenum sync` and `plenum monitor`. All other paths and methods are
+ * rejected, and request bodies are ignored.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -20,7 +20,7 @@ export interface StatusListener {
 /** @throws {CommandError} 'listen-port-taken' or 'listen-refused' */
 export async function listenForStatus({ host, port }: ListenPlace, status: Status): Promise<StatusListener> {
   const server = createServer((request, response) => answer(request, response, status))
-  // A client that says nothing must not hold a connection for good.
+  // An idle client must not hold a connection forever.
   server.requestTimeout = 10_000
   server.maxConnections = 64
   await listening(server, host, port)

@@ -1,9 +1,8 @@
 /**
- * Combines unseal shares into the unseal key of a store. The shares come from files, from a pipe, or from the person at
- * the terminal, where they are not shown. They never come from the command line, which every user of the machine can
- * read.
+ * Combines unseal shares into a store's unseal key. Shares come from files, a pipe or a hidden terminal prompt. They
+ * never come from the command line, which every user of the machine can read.
  *
- * Invariant: the same share counts only once. An error about a wrong share names its place, never its text.
+ * Invariant: a duplicate share counts only once. An error about an invalid share reports its location, never its value.
  */
 import { decryptWith, type Identities } from '../base/encryption/index.ts'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
@@ -17,9 +16,9 @@ import type { Screen } from './screen.ts'
 const STDIN = '-'
 
 /**
- * Reads files that have one share on each line, in hexadecimal or base64, or the output of `vault operator init`. `-`
- * is standard input. Shares that are not needed are ignored.
- * @throws {CommandError} if there are too few shares, or a line is none
+ * Reads shares from files and returns the unseal key. A file contains either one hexadecimal or base64 share per line,
+ * or the output of `vault operator init`. `-` means standard input. Extra shares are ignored.
+ * @throws {CommandError} if there are too few shares, or a line is not a valid share
  */
 export async function keyFromFiles(paths: readonly string[], threshold: number, io: Io): Promise<Buffer> {
   const given = new Quorum()
@@ -40,8 +39,9 @@ export async function keyFromFiles(paths: readonly string[], threshold: number, 
 }
 
 /**
- * The shares themselves, for a server that combines them. A file may also be a message that `plenum cluster init` wrote.
- * @throws {CommandError} if a line is no share, or no identity opens a message
+ * Reads shares from files and returns them uncombined, for sending to a server. A file may also be an encrypted message
+ * written by `plenum cluster init`.
+ * @throws {CommandError} if a line is not a valid share, or no identity can decrypt a message
  */
 export async function sharesFromFiles(
   paths: readonly string[],
@@ -68,7 +68,10 @@ export async function sharesFromFiles(
   return shares
 }
 
-/** Asks for shares until there are enough. @throws {CommandError} if the person cancels */
+/**
+ * Prompts for shares until the threshold is reached, and returns the unseal key.
+ * @throws {CommandError} if the user cancels
+ */
 export async function keyFromTerminal(threshold: number, screen: Screen): Promise<Buffer> {
   const given = new Quorum()
   try {
@@ -88,7 +91,7 @@ export async function keyFromTerminal(threshold: number, screen: Screen): Promis
   }
 }
 
-/** The error for shares that do not give this store's key. */
+/** Builds the error for shares that do not produce this store's key. */
 export function wrongShares(message: string, cause?: unknown): CommandError {
   return new CommandError('unseal-shares', message, {
     hint: 'use --shares to pass the shares from `operator init` or the last rekey, in hexadecimal or base64, one per line',
@@ -111,14 +114,14 @@ function shareOf(text: string, where: string): Buffer {
 }
 
 interface WrittenShare {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number
   readonly share: string
 }
 
 /**
- * A share in the output of `vault operator init`. People often keep that whole output, with the root token and advice
- * in it.
+ * Matches a share in the output of `vault operator init`. Users often save that whole output, including the root token
+ * and instructions.
  */
 const PRINTED = /^Unseal Key \d+: *(\S+)$/
 

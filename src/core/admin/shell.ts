@@ -1,8 +1,8 @@
 /**
- * Writes `vault` commands for the administrator of a Vault, as a POSIX shell script. Pure.
+ * Generates a POSIX shell script of `vault` commands for a Vault administrator. Pure.
  *
- * Invariant: names are quoted, and policies and roles are in here-documents that the shell does not expand, so no text from
- * plenum.yaml or Vault becomes a command.
+ * Invariant: names are quoted, and policies and roles are in here-documents that the shell does not expand, so no text
+ * from plenum.yaml or Vault can be run as a command.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -10,12 +10,15 @@ import { printableJson } from '../../base/text/printable.ts'
 import { REVOCATION_HEAD, type RolePlace } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
-/** Says where the output belongs. The names of hubs and environments cannot end a comment. */
+/**
+ * Returns a comment line that identifies the target Vault. Hub and environment names cannot contain anything that would
+ * end the comment.
+ */
 export function heading({ hub, environment }: Pick<OpenHub, 'hub' | 'environment'>): string {
   return `# Commands for the Vault administrator of hub ${hub.name}, environment ${environment}. Printed by Plenum.`
 }
 
-/** The script stops at the first command that fails. */
+/** Assembles the blocks into a script that stops at the first failing command. */
 export function script(open: Pick<OpenHub, 'hub' | 'environment' | 'target'>, blocks: readonly string[]): string {
   const namespace = open.target.kind === 'remote' ? open.target.namespace : undefined
   const start = [
@@ -59,8 +62,9 @@ export function writeJson(path: string, settings: Json): string {
 }
 
 /**
- * Stops the script if one of these policies has another first line or other revocations than the given text. Policies have
- * no check-and-set, and a script may be run days later, so it could otherwise undo a revocation or replace another's policy.
+ * Returns shell code that stops the script if a stored policy's first line or revocations differ from the expected
+ * text. Policies have no check-and-set and the script may run days later, so it could otherwise undo a revocation or
+ * replace someone else's policy.
  */
 export function requireUnchanged(policies: readonly (readonly [name: string, text: string])[]): string {
   const stamp = (text: string): string =>
@@ -80,7 +84,10 @@ export function requireUnchanged(policies: readonly (readonly [name: string, tex
   ].join('\n')
 }
 
-/** `all` has the words that a token's `field` must have. Those of one list must all be there; any list will do. */
+/**
+ * Returns shell code that revokes matching tokens. A token matches if its `field` contains every word of at least one
+ * list in `all`.
+ */
 export function revokeTokens(field: 'policies' | 'meta', all: readonly (readonly string[])[]): string {
   const has = (words: readonly string[]): string => words.map((word) => `has ${shellQuote(word)}`).join(' && ')
   return [

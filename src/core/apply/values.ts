@@ -1,6 +1,6 @@
 /**
- * Puts the data of one entry together, right before it is written: exact values, values to keep, values to generate or
- * that the user was asked for, and values from another entry. The result is not kept after the write.
+ * Builds an entry's data just before it is written, from literal values, existing values to keep, generated or prompted
+ * values, and values from other entries. The result is discarded after the write.
  */
 import { assembleData, type DeclaredEntry, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -19,13 +19,13 @@ export interface ValueSources {
 }
 
 interface Given {
-  /** The fields in Vault at the version that the write follows. */
+  /** The entry's current fields in Vault, from the version that the write replaces. */
   readonly present: ReadonlyMap<string, Sensitive<Json>>
   /** Answers to `prompt`, by field. */
   readonly answers: ReadonlyMap<string, Sensitive<string>>
 }
 
-/** Throws ApplyError, or the VaultError of reading a source. */
+/** Builds the data to write for an entry. Throws ApplyError, or a VaultError if a source entry cannot be read. */
 export async function entryData(
   { entry, fields }: ResolvedEntry,
   given: Given,
@@ -79,8 +79,8 @@ async function readSource(
 }
 
 /**
- * Whether the field may have this value. Airflow wants text in the fields of a connection, and a number as its port. A
- * variable and the keys of an `extra` take any JSON.
+ * Checks whether `value` is valid for the field. Airflow requires strings in connection fields, and a number for the
+ * port. Variables and `extra` keys accept any JSON.
  */
 function isUsable(kind: EntryKind, name: string, value: Json): boolean {
   if (kind !== 'connection' || name.startsWith('extra.')) return true

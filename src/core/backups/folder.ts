@@ -1,4 +1,4 @@
-/** Keeps backups in a folder. A write waits for the disk, because older backups are removed next. */
+/** Stores backups in a local folder. Writes are flushed to disk, because older backups are removed right afterwards. */
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { writeDurably } from '../../base/system/private-files.ts'

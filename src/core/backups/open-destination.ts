@@ -1,4 +1,4 @@
-/** Chooses between a folder and a bucket. Connects to nothing yet. */
+/** Creates a folder or bucket destination from its address, without connecting. */
 import { resolve } from 'node:path'
 import { wrongCall } from '../../base/findings/failure.ts'
 import type { Destination, DestinationSettings } from './destination.ts'

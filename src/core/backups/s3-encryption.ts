@@ -1,8 +1,10 @@
-/** The server-side encryption that uploads to a bucket ask for. A bucket policy may refuse uploads without it. Pure. */
+/** The server-side encryption settings for S3 uploads. A bucket policy may reject uploads without them. Pure. */
 import { wrongCall } from '../../base/findings/failure.ts'
 
 export interface S3Encryption {
-  /** `AES256`, `aws:kms` or `aws:kms:dsse`. Default: `aws:kms` if a key is given, else the bucket's default. */
+  /**
+   * `AES256`, `aws:kms` or `aws:kms:dsse`. Default: `aws:kms` if a key is specified, otherwise the bucket's default.
+   */
   readonly s3Sse?: string | undefined
   /** The ID, ARN or alias of a KMS key. */
   readonly s3SseKmsKeyId?: string | undefined
@@ -10,7 +12,10 @@ export interface S3Encryption {
 
 const METHODS = ['AES256', 'aws:kms', 'aws:kms:dsse']
 
-/** For PUT only: Amazon refuses a GET that has them. @throws {CommandError} */
+/**
+ * Returns the encryption headers. Send them only with PUT, because Amazon S3 rejects a GET that has them.
+ * @throws {CommandError}
+ */
 export function encryptionHeaders({ s3Sse, s3SseKmsKeyId: key }: S3Encryption): Record<string, string> {
   if (s3Sse !== undefined && !METHODS.includes(s3Sse))
     throw wrongCall('invalid value for --s3-sse', `valid values: ${METHODS.join(', ')}`)

@@ -1,9 +1,9 @@
 /**
- * A bucket of S3, or of a server that speaks its API, as a place for backups.
+ * A backup destination in a bucket on S3 or an S3-compatible server.
  *
- * Invariant: credentials come from variables, or files that variables name, and no metadata service is asked. Requests
- * follow no redirect, only the name of the bucket's region. Of a refusal only the code is shown,
- * because its text may repeat the session token.
+ * Invariant: credentials come from environment variables or the files that they point to, never from a metadata
+ * service. Requests never follow redirects, except to retry in the region that the response specifies. Only the code of
+ * an error response is shown, because its text may echo the session token.
  */
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -23,7 +23,7 @@ export interface S3Options extends S3Encryption {
 const ATTEMPTS = 3
 const REGION = /^[\w-]{1,63}$/
 
-/** `address` is `s3://BUCKET/FOLDER`. Connects to nothing yet. */
+/** Creates the destination without connecting. `address` has the form `s3://BUCKET/FOLDER`. */
 export function s3Place(address: string, options: S3Options): Destination {
   const [, bucket, path = ''] = /^s3:\/\/([a-z\d][a-z\d.-]+)((?:\/[\w=-][\w.=-]*)*)\/?$/.exec(address) ?? []
   if (bucket === undefined)
@@ -71,7 +71,7 @@ function senderTo(bucket: string, options: S3Options) {
   return async (method: string, rest: string, body?: Buffer, maxBytes = MAX_FILE_SIZE): Promise<Reply> => {
     const headers = {
       'x-amz-content-sha256': sha256(body ?? Buffer.alloc(0)),
-      // Object Lock requires a checksum on uploads, and this is the one that every S3 server knows.
+      // Object Lock requires a checksum on uploads, and Content-MD5 is the checksum that every S3 server supports.
       ...(body && { 'content-md5': createHash('md5').update(body).digest('base64'), ...encryption }),
     }
     let isMoved = false
@@ -116,7 +116,7 @@ interface Reply {
   readonly bytes?: Body
   /** Why the request failed. */
   readonly why?: string
-  /** The bucket's region, if the failure names it. */
+  /** The bucket's region, if the error response includes it. */
   readonly region?: string | undefined
 }
 
@@ -137,7 +137,10 @@ async function exchange(url: URL, maxBytes: number, request: RequestInit): Promi
   }
 }
 
-/** The bytes are also counted, because a response need not announce its length. */
+/**
+ * Reads a response body up to `maxBytes`. Also counts the bytes as they arrive, because a response may have no
+ * Content-Length.
+ */
 async function bodyOf({ headers, body }: Response, maxBytes: number): Promise<Body> {
   if (Number(headers.get('content-length')) > maxBytes) {
     await body?.cancel()
@@ -153,7 +156,10 @@ async function bodyOf({ headers, body }: Response, maxBytes: number): Promise<Bo
   return Buffer.concat(chunks)
 }
 
-/** Amazon has the bucket in the host's name, unless a dot in it would break the certificate; others have it in the path. */
+/**
+ * Returns the bucket's base URL. For Amazon S3 the bucket goes in the hostname, unless it contains a dot, which would
+ * not match the TLS certificate. For other servers it goes in the path.
+ */
 export function bucketUrl(bucket: string, region: string, endpoint: string | undefined): string {
   if (!REGION.test(region)) throw refusal('AWS_REGION is not a valid region name')
   const amazon = `s3.${region}.amazonaws.com`
@@ -176,7 +182,10 @@ function credentialsOf(env: NodeJS.ProcessEnv) {
   return { accessKeyId, secretAccessKey, sessionToken: read('AWS_SESSION_TOKEN') }
 }
 
-/** The names of backups have no character that XML would escape. */
+/**
+ * Returns the text of each `tag` element. No unescaping is needed, because backup names contain no characters that XML
+ * escapes.
+ */
 function textsOf(xml: string, tag: string): string[] {
   return [...xml.matchAll(new RegExp(`<${tag}>([^<]+)</${tag}>`, 'g'))].map(([, text = '']) => text)
 }

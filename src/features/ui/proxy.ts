@@ -1,7 +1,8 @@
 /**
- * Passes one request of the page on to Vault, within limits of size and time.
+ * Forwards a request from the web UI to Vault, with limits on size and time.
  *
- * Invariant: the request gains no right on the way. It gets no token, and cannot log in with this machine's certificate.
+ * Invariant: the proxy never adds permissions to a request. It adds no token, and does not allow logins with this
+ * machine's client certificate.
  */
 import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -10,10 +11,13 @@ import type { EnvironmentVault } from './environment-vault.ts'
 import { refusal, type Reply } from './reply.ts'
 import { mayBeCertificateLogin, type ToVault } from './route.ts'
 
-/** Vault on raft stores 1 MiB in an entry; the rest is room for JSON's escapes. */
+/** Vault's Raft storage allows 1 MiB per entry. The rest leaves room for JSON escaping. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 
-/** A response that is too large is no outage: one team can cause it, and the web UI then goes on without that response. */
+/**
+ * HTTP statuses by error code. An oversized response is not reported as an outage: a single team can cause one, and the
+ * web UI continues without it.
+ */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 
 interface Passage {
@@ -55,7 +59,10 @@ export async function passOn(
   }
 }
 
-/** What comes beyond the limit is read and dropped, so that the sender gets to see the refusal. */
+/**
+ * Reads the request body, or returns an error reply. Data beyond `maxBytes` is read and discarded, so that the client
+ * still receives the error.
+ */
 export function readBody(request: IncomingMessage, maxBytes: number): Promise<Buffer | Reply> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = []

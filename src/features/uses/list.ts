@@ -1,4 +1,4 @@
-/** Lists what the DAG code of a folder needs, beside what is declared and stored. It changes nothing. */
+/** Lists the entries that a folder's DAG code uses, and where each is declared or stored. Read-only. */
 import { nearestWord } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { gatherFacts, hasAirflow, projectFiles } from '../doctor/index.ts'
@@ -20,19 +20,19 @@ import { denied } from '../../core/entries/refusals.ts'
 
 export interface UsesOptions extends HubOptions {
   readonly id?: string | undefined
-  /** The folder with the code. Default: that of the hub, else the current one. */
+  /** The folder with the DAG code. Default: the hub's folder, or else the current folder. */
   readonly dags?: string | undefined
   readonly offline?: boolean | undefined
-  /** Reads the values in Vault to compare them. */
+  /** Whether to read the values in Vault and compare them to find duplicates. */
   readonly duplicates?: boolean | undefined
 }
 
 export interface UsesReport {
   readonly entries: readonly Needed[]
   readonly isVaultAsked: boolean
-  /** Why Vault was not asked, if the user has not accepted its address. */
+  /** The reason that Vault was not queried. Set if the user has not trusted Vault's address. */
   readonly unchecked?: string
-  /** Each has the names under which one credential is stored. Null if values were not compared. */
+  /** Groups of entry names that store the same credential. Null if values were not compared. */
   readonly duplicates: readonly (readonly string[])[] | null
 }
 
@@ -90,7 +90,7 @@ function definedBy(entries: readonly Pick<Entry, 'kind' | 'id'>[], store: Define
   return entries.flatMap(({ kind, id }) => (kind === 'secret' ? [] : { kind, id, store }))
 }
 
-/** A string says why Vault was not asked. */
+/** Reads the stored entries from Vault. Returns the error message instead if Vault's address is not trusted. */
 async function askVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
   try {
     return await inSession(hub, options, 'look', async (session) => {
@@ -115,7 +115,7 @@ async function sameValues(session: Session, entries: readonly Entry[]): Promise<
   return duplicatesOf(named.flat(), fingerprintKey()).map(({ names }) => names)
 }
 
-/** Keeps the entry, and the ids built at run time that may be it. */
+/** Filters the report to the specified entry and any ids built at run time that could match it. */
 function narrowed(report: UsesReport, name: string): UsesReport {
   const { kind, id } = parseName(name)
   const entries = report.entries.filter(

@@ -1,4 +1,4 @@
-/** `plenum ui`: serves the web UI until Ctrl-C, or opens the one that is already running. */
+/** `plenum ui`: serves the web UI until Ctrl-C, or opens an instance that is already running. */
 import { pathToFileURL } from 'node:url'
 import { isUnannounced } from '../../../core/runtime/on-demand.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
@@ -14,7 +14,8 @@ import type { UiFlags } from './options.ts'
 
 export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(flags, screen, 'unchecked')
-  // In a hub made by `init` this may be the first command, and there would be nothing to show.
+  // This may be the first command after `init`. Start the embedded server once, or the web UI would have nothing to
+  // show.
   if (flags.url === undefined && isUnannounced(hub)) await withServerOnDemand(flags, screen, async () => undefined)
   const interruption = watchInterruption()
   try {
@@ -65,7 +66,7 @@ function titleOf({ hub, environment }: OpenHub): string {
 
 interface Opening {
   readonly address: string
-  /** What to open without a link. */
+  /** The URL to open if there is no sign-in link. */
   readonly fallback: string
   readonly handOver: HandOver | undefined
   readonly alreadyRunning: boolean

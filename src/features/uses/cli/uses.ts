@@ -1,4 +1,4 @@
-/** `plenum uses`: a table of all ids, or the places of one. */
+/** `plenum uses`: prints a table of all ids, or every use of one id. */
 import type { Needed } from '../join.ts'
 import { listUses, type UsesOptions } from '../list.ts'
 import { visible } from '../../../base/sensitive/index.ts'
