@@ -23,7 +23,7 @@ export async function requireCatalogsFit(
       if (limit === undefined) continue
       const text = `the catalog of project ${project.name} is too large, so nothing was saved: ${limit}`
       throw new CommandError('vault-too-large', text, {
-        hint: visible(`the catalog repeats values that are written out: use { file: … } for ${ids.join(', ')}`),
+        hint: visible(`the catalog includes literal values: use { file: … } instead for ${ids.join(', ')}`),
       })
     }
   }

@@ -63,7 +63,9 @@ export async function compareWithVault(hub: OpenHub, options: ComparisonOptions)
 async function compareSafely(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const { onlyFor } = hub.hub
   if (onlyFor !== undefined && onlyFor !== options.project)
-    throw new RangeError(`this hub was opened for project ${onlyFor} alone, and a plan would delete what others have`)
+    throw new RangeError(
+      `the hub was opened only for project ${onlyFor}, so a plan would delete the entries of other projects`,
+    )
   const plan = await compare(hub, options)
   if (onlyFor === undefined || plan.changes.every(({ action }) => action !== 'delete')) return plan
   // Only the files of other teams say whether one has taken the entry over, or copies a value from it.
@@ -141,7 +143,7 @@ async function expiriesOf(
 }
 
 const OPERATOR_CAUTION =
-  'whoever holds this policy can rewrite it, and so administers the WHOLE Vault\non a shared Vault, consider  confined: true  (docs/your-own-vault.md)'
+  'anyone with this policy can edit it, and can therefore administer the WHOLE Vault\non a shared Vault, consider  confined: true  (docs/your-own-vault.md)'
 
 function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
   if (target.kind === 'embedded') return plan

@@ -41,8 +41,8 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       if (why !== undefined)
         warn(
           observer,
-          `lockout is still on for auth/${access.authMount}, so a retired secret ID can lock its role: ${why}`,
-          `have an administrator run \`${disableLockoutCommand(access.authMount)}\``,
+          `user lockout is still enabled for auth/${access.authMount}, so logins with a retired secret ID can lock the role: ${why}`,
+          `ask a Vault administrator to run \`${disableLockoutCommand(access.authMount)}\``,
           'credentials-lockout-on',
         )
     return sumUp(results, performance.now() - started, signal.aborted)

@@ -23,10 +23,10 @@ export function expiryDate(time: number): string {
 /** An entry's own setting can shorten the mount's time, and cannot lift it. Neither changes existing versions. */
 export function expiryHint({ vault: { mount }, name }: Hub): string {
   return [
-    `turn it off on the mount: \`vault write ${mount}/config delete_version_after=0s\`; an entry cannot override that`,
-    `or on an entry that has its own: \`vault kv metadata put -mount=${mount} -delete-version-after=0s PATH\``,
-    `existing versions keep their date until \`vault kv undelete -mount=${mount} -versions=N PATH\`, which also restores a deleted one`,
-    `the mount's setting also deletes Plenum's records below ${ownFolder({ name })}/; docs/your-own-vault.md has a script for all paths`,
+    `turn off expiry on the mount (an entry cannot override it): \`vault write ${mount}/config delete_version_after=0s\``,
+    `if an entry has its own setting, turn it off with \`vault kv metadata put -mount=${mount} -delete-version-after=0s PATH\``,
+    `existing versions still expire unless you run \`vault kv undelete -mount=${mount} -versions=N PATH\`, which also restores a deleted version`,
+    `the mount's setting also deletes Plenum's records under ${ownFolder({ name })}/; docs/your-own-vault.md has a script for all paths`,
   ].join('\n')
 }
 
@@ -51,7 +51,9 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
       'will delete',
       dated.filter(({ at }) => at > now),
     ),
-    ...(apart.length === 0 ? [] : [`copies that do not expire with their original: ${abridged(apart, 3)}`]),
+    ...(apart.length === 0
+      ? []
+      : [`copies that expire at a different time than their original: ${abridged(apart, 3)}`]),
   ]
   warn(observer, visible(`delete_version_after: ${parts.join('; ')}`), expiryHint(hub), CODE)
 }
@@ -76,7 +78,11 @@ export async function warnOfWrittenExpiry(
       warnOfExpiry(observer, hub, new Map([sample, ...(await mapBounded(rest, client.pace, read))]))
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
-    warn(observer, `saved, but not checked for a deletion date: ${error.message}`, '`plenum list --problems` checks it')
+    warn(
+      observer,
+      `the changes were saved, but Plenum could not check whether they expire: ${error.message}`,
+      'run `plenum list --problems` to check',
+    )
   }
 }
 

@@ -87,8 +87,8 @@ export async function readHolds(
   if (unchecked.length > 0)
     warn(
       observer,
-      `this token may not read the record of revoked values, so only the history was checked for ${abridged(unchecked.sort(), 5)}`,
-      "the operator's next `plenum apply` grants that to the hub's roles",
+      `this token cannot read the record of revoked values, so only the version history was checked for ${abridged(unchecked.sort(), 5)}`,
+      "ask the hub's operator to run `plenum apply`, which grants this permission to the hub's roles",
       'revoked-values-unchecked',
     )
   return holds
@@ -110,14 +110,14 @@ async function refusalOf(
     (await hasExpired(client, mount, stored.path, signal))
   )
     return {
-      text: `expired on ${expiryDate(stored.changedAt)} (delete_version_after), and would get a new ${kept.join(', ')}`,
-      hint: `\`vault kv undelete -mount=${mount} -versions=${stored.version} ${stored.path}\` restores it; --overwrite makes a new value`,
+      text: `expired on ${expiryDate(stored.changedAt)} (delete_version_after); applying would set a new value for ${kept.join(', ')}`,
+      hint: `restore it with \`vault kv undelete -mount=${mount} -versions=${stored.version} ${stored.path}\`, or pass --overwrite to set a new value`,
     }
   const limit = await exceededLimit(client, knownData(resolved), signal)
   if (limit === undefined) return undefined
   return {
-    text: `too large, and not saved: ${limit}`,
-    hint: 'keep the value in a file or an object store, or raise that limit',
+    text: `too large to save: ${limit}`,
+    hint: 'store the value in a file or an object store, or raise the limit',
   }
 }
 

@@ -73,8 +73,8 @@ export function warnOfUnlisted(hub: Hub, observer: Observer): void {
   if (projects.length === 0) return
   warn(
     observer,
-    `no allow list for ${abridged(projects, 5)}: a project's file can read any variable or file that no other project uses`,
-    `list what each may use in plenum.yaml:  ${projects[0]}: { file: …, allow: { env: [PREFIX_*] } }`,
+    `no allow list for ${abridged(projects, 5)}: these projects can read any environment variable or file that no other project uses`,
+    `list what each project may use in plenum.yaml:  ${projects[0]}: { file: …, allow: { env: [PREFIX_*] } }`,
     'plan-reference-unlisted',
   )
 }
@@ -97,8 +97,8 @@ async function deniedSources(hub: Hub, client: VaultClient, signal: AbortSignal)
     .map(({ use, path }) =>
       brokenReference(use, {
         code: 'plan-reference-denied',
-        text: `this token may not read ${path}`,
-        hint: "apply once with a token that may read it, which also adds the path to the policies of the hub's roles",
+        text: `this token is not allowed to read ${path}`,
+        hint: "run `plenum apply` once with a token that can read the path; this also adds the path to the policies of the hub's roles",
       }),
     )
 }
@@ -145,12 +145,12 @@ export function withoutLeftOut(hub: Hub, desired: readonly Desired[], actual: re
       changes: plan.changes.filter((change) => !isTheirDeletion(change)),
       blocked: [
         ...plan.blocked,
-        ...(hub.broken ?? []).map((one) => blockedBy(hub, one, `project ${one.entry.project} is left out`)),
+        ...(hub.broken ?? []).map((one) => blockedBy(hub, one, `project ${one.entry.project} is skipped`)),
         ...[...leaving, ...arriving].map(({ kind, address, path }) => ({
           kind,
           address,
-          text: `not moved from ${path}, because one of the two projects is left out`,
-          hint: "fix that project's references, and apply again",
+          text: `not moved from ${path}, because its old or new project is skipped`,
+          hint: "fix the skipped project's references, then apply again",
         })),
       ],
       leftOut: [...projects],

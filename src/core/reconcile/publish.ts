@@ -46,16 +46,16 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
   const isTimerLeft =
     writesPolicies && project === undefined && !(await refreshTimerPolicy(rotateRole(hub), { client, signal }))
   const left = [
-    ...(catalogs === 'hidden' ? ['the catalog for the web page'] : []),
-    ...(taken === 'hidden' ? ['the policies for people'] : []),
+    ...(catalogs === 'hidden' ? ['the catalog for the web UI'] : []),
+    ...(taken === 'hidden' ? ['the user policies'] : []),
     ...(isTimerLeft ? ["the rotation timer's policy"] : []),
   ]
   if (left.length > 0) leaveToOperator(left.join(' and '), observer)
   for (const name of taken === 'hidden' ? [] : taken)
     warn(
       observer,
-      `policy ${name} was not made by Plenum, and is left alone`,
-      'rename it, so that people can get this role',
+      `policy ${name} was not created by Plenum, so it was not changed`,
+      'rename the existing policy so that users can be given this role',
     )
 }
 
@@ -117,8 +117,8 @@ export async function withoutOperatorsPart(
 function leaveToOperator(what: string, observer: Observer): void {
   warn(
     observer,
-    `this token may not write ${what}`,
-    "the operator's next `plenum apply` does it",
+    `this token is not allowed to write ${what}`,
+    "ask the hub's operator to run `plenum apply`",
     'apply-left-to-operator',
   )
 }

@@ -14,7 +14,7 @@ import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 
-const WHOLE_HUB = 'whoever runs the hub has to run `plenum apply` once, without --project'
+const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --project"
 
 /**
  * Work on a part of the hub does not move entries. In the wrong layout it would not find them, and make them anew.
@@ -24,7 +24,7 @@ export async function requireLayoutApplied(hub: Hub, client: VaultClient, signal
   const { teams = 'together' } = hub
   const applied = await readLayout(client, hub, signal)
   if (applied !== undefined && applied !== teams)
-    throw wholeHubFirst(`plenum.yaml has  teams: ${teams} , and this Vault still has  teams: ${applied}`)
+    throw wholeHubFirst(`plenum.yaml has \`teams: ${teams}\`, but Vault still uses \`teams: ${applied}\``)
 }
 
 /**
@@ -46,10 +46,15 @@ export async function requireSameIsolation(
     const [wanted, there] = hasOriginals ? [withoutSharedSources(hub, rules).rest, rest] : [rules, stored]
     if (![wanted, withoutRevokedRules(wanted)].some((text) => sameSettings({ rules: text }, { rules: there })))
       throw wholeHubFirst(
-        `policy ${name} has to change: the project is new, or shares or reads something else than before`,
+        `policy ${name} must be updated: the project is new, or the entries that it shares or reads have changed`,
       )
     if (hasOriginals)
-      warn(observer, `policy ${name} opens versions from before an entry was shared`, WHOLE_HUB, 'teams-older-versions')
+      warn(
+        observer,
+        `policy ${name} allows reading versions that were written before an entry was shared`,
+        WHOLE_HUB,
+        'teams-older-versions',
+      )
   }
 }
 
@@ -57,7 +62,9 @@ export async function requireSameIsolation(
 export function requireNoInterruption(hub: Hub, plan: Plan): void {
   const found = interruptionOf(hub, plan)
   if (found === undefined) return
-  throw new CommandError('teams-interruption', found.text, { hint: `${found.hint}\n--at-once does it all the same` })
+  throw new CommandError('teams-interruption', found.text, {
+    hint: `${found.hint}\nto apply the change anyway, pass --at-once`,
+  })
 }
 
 function wholeHubFirst(text: string): CommandError {

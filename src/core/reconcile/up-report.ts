@@ -65,16 +65,17 @@ export function leftAloneOf(
     }),
     ...missing.map((address) => ({
       address,
-      text: 'is declared external and not in Vault',
+      text: 'is declared as external but does not exist in Vault',
       hint: restoreHints?.[address] ?? missingHint,
     })),
   ]
 }
 
-const DRIFT_HINT = '`plenum plan` shows what differs, `plenum apply --overwrite` writes it again'
+const DRIFT_HINT =
+  'run `plenum plan` to see the differences, or `plenum apply --overwrite` to overwrite the value in Vault'
 
 const DRIFT_LABELS: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
-  foreign: 'was in Vault before Plenum and differs',
-  'other-hub': 'was made by Plenum for another hub',
+  foreign: 'already existed in Vault with a different value',
+  'other-hub': 'was created by Plenum for another hub',
 }

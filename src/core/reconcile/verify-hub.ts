@@ -75,7 +75,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   const { python, project, kubectl, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
   if (kubectl !== undefined && hub.target.kind === 'embedded')
-    throw wrongCall('no pod reaches the embedded server', 'choose an environment with the address of a Vault: -e')
+    throw wrongCall('pods cannot reach the embedded server', 'use -e to select an environment that has a Vault address')
   if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
   const access = accessOf(hub.hub, hub.target)
   const key = fingerprintKey()
@@ -204,7 +204,7 @@ function warnOfOtherVersions({ airflow, provider }: RealReport, { hub }: OpenHub
   if (isOfLine(airflow, declared.version) && isOfLine(provider, declared.provider)) return
   warn(
     observer,
-    `that interpreter has Airflow ${airflow} and provider ${provider}; ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,
-    'declare what runs, or name the interpreter that runs',
+    `the Python interpreter has Airflow ${airflow} and provider ${provider}, but ${shown(hub.file)} declares ${declared.version} and ${declared.provider}`,
+    'update the declared versions, or specify the interpreter that your Airflow runs on',
   )
 }

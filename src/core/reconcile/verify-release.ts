@@ -111,7 +111,7 @@ async function loginFindings(
   const own = { kind: 'account', name: accountName(account) } as const
   const token = await requestToken(options.kubectl, account, first.login?.audience)
   if (token.jwt === undefined)
-    return [{ ...own, severity: 'unchecked', text: `its login was not tried: ${token.reason}`, hint: NO_ACCOUNT_TOKEN }]
+    return [{ ...own, severity: 'unchecked', text: `login was not tested: ${token.reason}`, hint: NO_ACCOUNT_TOKEN }]
   const findings: ReleaseFinding[] = []
   for (const { role, isWanted } of admissions) {
     const refusal = await logIn(hub, role, token.jwt, options)
@@ -126,14 +126,14 @@ async function loginFindings(
       findings.push({
         ...own,
         severity: 'error',
-        text: `can log in as ${role.name}, and so read that team's entries`,
-        hint: "let a team's role admit only accounts that nobody else uses; `plenum plan` shows whether it was changed in Vault",
+        text: `can log in as ${role.name} and read that team's entries`,
+        hint: "bind each team's role only to service accounts that no one else uses; run `plenum plan` to see whether the role was changed in Vault",
       })
     else if (refusal !== undefined && !['vault-denied', 'vault-bad-request'].includes(refusal.code))
       findings.push({
         ...own,
         severity: 'unchecked',
-        text: `cannot tell whether ${role.name} refuses it: ${refusal.message}`,
+        text: `could not check whether role ${role.name} rejects this account: ${refusal.message}`,
         hint: undefined,
       })
   }
@@ -171,13 +171,13 @@ async function permissionFindings(facts: ReleaseFacts, kubectl: Kubectl): Promis
         // A team may do what it likes in a namespace of its own.
         const isOwn =
           namespace === account.namespace && namespace !== facts.release.namespace && isOfOneRole(namespace, facts)
-        const text = `runs DAG code and may ${may.join(', ')} in namespace ${namespace}, which undoes team isolation`
+        const text = `runs DAG code and is allowed to ${may.join(', ')} in namespace ${namespace}, which breaks team isolation`
         if (may.length > 0 && !isOwn)
           findings.push({ severity: 'warning', kind: 'account', name: accountName(account), text, hint: RESTRICT })
       }
     } catch (error) {
       if (!(error instanceof CommandError) || error.code !== 'kubectl-failed') throw error
-      const text = `cannot tell whether workers may create pods in namespace ${namespace}: ${error.message}`
+      const text = `could not check whether workers can create pods in namespace ${namespace}: ${error.message}`
       findings.push({
         severity: 'warning',
         kind: 'release',
@@ -195,4 +195,4 @@ function isOfOneRole(namespace: string, { release, roles }: ReleaseFacts): boole
 }
 
 const RESTRICT =
-  "that gives a DAG any team's token or credentials. Remove the permission (in the chart: allowPodLaunching: false, unless the executor needs it), or restrict it with an admission policy"
+  "this permission lets a DAG obtain any team's token or credentials. Remove it (in the chart: allowPodLaunching: false, unless the executor needs it), or restrict it with an admission policy"

@@ -86,15 +86,15 @@ export async function verifyWithCredentials(
 
 const BROKEN_METHOD = {
   kubernetes:
-    "Vault cannot review tokens (its ClusterRoleBinding or token is gone, or it cannot reach the cluster's API)",
+    "Vault cannot review tokens (its ClusterRoleBinding or token is missing, or it cannot reach the cluster's API)",
   jwt: "Vault's copy of the cluster's signing keys is outdated",
 } as const
 
 export function refusedAccountHint(hub: OpenHub): string {
   const causes = new Set(podLogins(hub.target).map(({ kind }) => BROKEN_METHOD[kind]))
   return [
-    `\`${callFor('plan', hub)}\` compares the role. If that is in sync, the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
-    `\`${callFor('airflow config helm', hub)} --setup --reconfigure --kubectl\` sets it up again for this cluster`,
+    `run \`${callFor('plan', hub)}\` to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
+    `to set up the auth method again for this cluster, run \`${callFor('airflow config helm', hub)} --setup --reconfigure --kubectl\``,
   ].join('\n')
 }
 
@@ -108,7 +108,10 @@ export async function rolesWithOutdatedCa(
     const files = hub.run.credentials(hub.environment, shortRoleName(role))
     if (!(await isCaCopyOutdated(files, endpoint))) continue
     const hint = `run \`${callFor('up', hub)}\`, then copy the folder to the machines that use it`
-    outdated.set(role.name, new Elsewhere(`${shown(files.authority)} lacks the CA of Vault's certificate`, hint))
+    outdated.set(
+      role.name,
+      new Elsewhere(`${shown(files.authority)} does not contain the CA that signed Vault's certificate`, hint),
+    )
   }
   return outdated
 }
@@ -126,7 +129,10 @@ export function elsewhereOf(
   if (platformMethods(access).length === 0) return undefined
   const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
-  return new Elsewhere(`${shown(files.folder)} has no credentials`, 'verify it where `plenum up` has written them')
+  return new Elsewhere(
+    `${shown(files.folder)} has no credentials`,
+    'verify this role on the machine where `plenum up` wrote its credentials',
+  )
 }
 
 /** Undefined if the role has its platform's token here, or needs none. */
@@ -135,16 +141,16 @@ export function missingToken(hub: OpenHub, { name, login }: HubRole, tokens?: Ro
   if (login === undefined || token?.jwt !== undefined) return undefined
   if (token !== undefined) return new Elsewhere(token.reason, NO_ACCOUNT_TOKEN, true)
   if (isReadable(login.tokenFile)) return undefined
-  return new Elsewhere(`${login.tokenFile} cannot be read here`, whereAirflowIs(hub, login), true)
+  return new Elsewhere(`cannot read ${login.tokenFile} on this machine`, whereAirflowIs(hub, login), true)
 }
 
 export const NO_ACCOUNT_TOKEN =
-  'the account must exist (install or upgrade the release), and you need permission to create serviceaccounts/token'
+  'the service account must exist (install or upgrade the release), and you need permission to create serviceaccounts/token'
 
 /** For commands that succeed without having logged in as the roles with these names. */
 export function warnOfUntried(hub: OpenHub, names: readonly string[], observer: Observer): void {
   const login = accessOf(hub.hub, hub.target).roles.find(({ name }) => names.includes(name))?.login
   if (login === undefined) return
-  const text = `Airflow's login was not tried: this machine has no token for ${names.join(', ')}`
+  const text = `Airflow's login was not tested: this machine has no token for ${names.join(', ')}`
   warn(observer, text, whereAirflowIs(hub, login))
 }

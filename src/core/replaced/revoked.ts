@@ -232,7 +232,7 @@ async function readRecord(
     // Counting it as empty would let revoked values come back.
     const undelete = () => undeleteSecretVersion(client, hub.vault.mount, path, read.version, signal)
     if (mayUndelete && (await unlessDenied(undelete)) !== 'hidden') return readRecord({ hub, client, signal }, path)
-    throw new CommandError('vault-versions-expire', `${visible(path)}, the record of revoked values, has expired`, {
+    throw new CommandError('vault-versions-expire', `the record of revoked values at ${visible(path)} has expired`, {
       hint: `turn delete_version_after off, then run \`vault kv undelete -mount=${hub.vault.mount} -versions=${read.version} ${visible(path)}\``,
     })
   }
@@ -241,7 +241,7 @@ async function readRecord(
   if (parsed.success) return { version: read.version, record: parsed.data }
   throw new CommandError(
     'revoked-values-unreadable',
-    `${visible(path)} is not a record of revoked values in format 1`,
+    `${visible(path)} is not a valid record of revoked values (expected format 1)`,
     {
       hint: 'upgrade Plenum, or restore the previous version with `vault kv rollback`',
     },

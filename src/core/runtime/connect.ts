@@ -118,7 +118,7 @@ export function ambientTokens(env: NodeJS.ProcessEnv, hub?: OpenHub): TokenProvi
   if (token !== undefined) return staticToken(token)
   const file = join(homeOf(env), '.vault-token')
   if (existsSync(file)) return fileToken(file)
-  if (hub === undefined) throw new CommandError('token-missing', 'no token', { hint: 'set VAULT_TOKEN' })
+  if (hub === undefined) throw new CommandError('token-missing', 'no Vault token found', { hint: 'set VAULT_TOKEN' })
   throw new CommandError('token-missing', `not logged in to ${hub.environment}`, {
     hint: 'run `plenum login`, set VAULT_TOKEN, or declare `auth` for the environment in plenum.yaml',
   })
@@ -144,7 +144,7 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
   const mount = jobPlatform(hub.target, job)?.mount
   if (tokenFile && mount !== undefined && job !== 'sync') {
     const role = timerRoleName(hub.hub, job)
-    const hint = `the role ${role} was moved, revoked or deleted: run the job's command with \`--schedule kubernetes\` and this namespace again, and apply its manifests\nif Airflow's logins fail too, \`${callFor('verify', hub)} --kubectl\` checks auth/${mount}`
+    const hint = `the role ${role} was moved, revoked or deleted: run the job's command again with \`--schedule kubernetes\` and this namespace, then apply the manifests\nif Airflow's logins also fail, run \`${callFor('verify', hub)} --kubectl\` to check auth/${mount}`
     const isRefusal = ({ code }: VaultError): boolean => code === 'vault-denied' || code === 'vault-bad-request'
     return guarded(hub, endpoint, withHint(platformToken({ mount, role, tokenFile, now: Date.now }), isRefusal, hint))
   }
@@ -186,9 +186,13 @@ function roleTokens(hub: OpenHub, role: HubRole, { endpoint, jwt }: ConnectOptio
   const { mount, tokenFile } = login
   if (jwt !== undefined) return guarded(hub, endpoint, issuedPlatformToken({ mount, role: name, jwt }, Date.now))
   if (!isReadable(tokenFile))
-    throw new CommandError('platform-token-missing', `${tokenFile} cannot be read here: ${name} logs in with it`, {
-      hint: whereAirflowIs(hub, login),
-    })
+    throw new CommandError(
+      'platform-token-missing',
+      `cannot read ${tokenFile}, the token that role ${name} logs in with`,
+      {
+        hint: whereAirflowIs(hub, login),
+      },
+    )
   return guarded(hub, endpoint, platformToken({ mount, role: name, tokenFile, now: Date.now }))
 }
 
@@ -246,11 +250,11 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
   if (credentials === undefined) {
     throw new CommandError('operator-credentials-missing', `no operator credentials in ${files.folder}`, {
       hint: existsSync(hub.config.unsealKey(storeId))
-        ? '`plenum down`, then `plenum up` issues new ones; or give a token with VAULT_TOKEN'
-        : "this is somebody else's server: run `plenum login`",
+        ? 'run `plenum down`, then `plenum up` to issue new credentials, or set VAULT_TOKEN'
+        : 'this server belongs to another user: run `plenum login`',
     })
   }
-  return fromFiles(hub, files, appRoleTokens(credentials), '`plenum down`, then `plenum up` issues new ones')
+  return fromFiles(hub, files, appRoleTokens(credentials), 'run `plenum down`, then `plenum up` to issue new ones')
 }
 
 /**
@@ -264,13 +268,13 @@ function credential(hub: OpenHub, field: string, reference: Reference): Sensitiv
     const [missing] = cause instanceof HubReferenceError ? cause.missing : []
     if (missing === undefined) throw cause
     const absent =
-      missing.kind === 'env' ? `${unsetVariable(missing.name)} is not set` : 'the file of this reference cannot be read'
+      missing.kind === 'env' ? `${unsetVariable(missing.name)} is not set` : 'cannot read the referenced file'
     const what = missing.reason ?? absent
     throw new CommandError(
       'environment-auth',
       `${shown(hub.hub.file)}: environments.${hub.environment}.vault.auth.${field}: ${what}`,
       {
-        hint: `${missing.kind === 'env' ? 'set it' : 'check its path and permissions'}, or log in as yourself with \`plenum login\``,
+        hint: `${missing.kind === 'env' ? 'set the variable' : "check the file's path and permissions"}, or log in as yourself with \`plenum login\``,
         cause,
       },
     )

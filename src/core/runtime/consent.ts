@@ -29,7 +29,7 @@ export interface ConsentOptions {
   readonly consent?: Consent | undefined
 }
 
-export const TRUST_HINT = 'if you trust this folder, run the command in a terminal and answer yes, or add --trust'
+export const TRUST_HINT = 'if you trust this folder, run the command in a terminal and answer yes, or pass --trust'
 
 /** `Vault at https://vault.example.com with your Vault token and the variable X` */
 export function describeRequest({ target, sends }: Pick<ConsentRequest, 'target' | 'sends'>): string {

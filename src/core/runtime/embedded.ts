@@ -61,10 +61,10 @@ export async function startEmbedded(
   prepareHome(hub)
   keepStores(run.data, hub.stores)
   let firstToken: Sensitive<string> | undefined
-  const troubles = watchServerErrors(observer)
+  const serverErrors = watchServerErrors(observer)
   const containers = listen === undefined ? undefined : await listenForContainers(listen)
   const server = await startServer({
-    ...(await settingsOf(hub, run, troubles)),
+    ...(await settingsOf(hub, run, serverErrors)),
     storage: { kind: 'lmdb', folder: run.vault },
     port,
     listeners: containers === undefined ? [] : [containers.listener],
@@ -83,7 +83,7 @@ export async function startEmbedded(
     return {
       endpoint: embeddedEndpoint(running),
       asRoot: rootOf(server, {
-        troubles,
+        serverErrors,
         auditLog: run.auditLog,
         async newToken() {
           const unused = firstToken
@@ -113,9 +113,9 @@ export async function startEmbedded(
  */
 export async function startUnlisted(hub: OpenHub, observer: Observer): Promise<Unlisted> {
   const { run } = hub
-  const troubles = watchServerErrors(observer)
+  const serverErrors = watchServerErrors(observer)
   const server = await startServer({
-    ...(await settingsOf(hub, run, troubles)),
+    ...(await settingsOf(hub, run, serverErrors)),
     storage: { kind: 'lmdb', folder: run.vault },
     port: 0,
     async beforeListen(core) {
@@ -128,7 +128,7 @@ export async function startUnlisted(hub: OpenHub, observer: Observer): Promise<U
   return {
     address: server.address,
     storeId,
-    asRoot: rootOf(server, { troubles, auditLog: run.auditLog, newToken }),
+    asRoot: rootOf(server, { serverErrors, auditLog: run.auditLog, newToken }),
     close: () => server.close(),
   }
 }
@@ -191,13 +191,13 @@ interface InMemoryOptions {
 }
 
 async function openInMemory(hub: OpenHub, { content, audit, observer, port }: InMemoryOptions) {
-  const troubles = watchServerErrors(observer)
+  const serverErrors = watchServerErrors(observer)
   /** The key of a store that was initialised here, in memory. Undefined if the content came from a store on disk. */
   let ownKey: Buffer | undefined
   const useKey = <T>(storeId: string, use: (key: Buffer) => Promise<T>): Promise<T> =>
     ownKey === undefined ? withKey(hub, storeId, use) : use(ownKey)
   const server = await startServer({
-    ...(await settingsOf(hub, audit, troubles)),
+    ...(await settingsOf(hub, audit, serverErrors)),
     storage: { kind: 'memory', content },
     port,
     async beforeListen(core) {
@@ -209,7 +209,7 @@ async function openInMemory(hub: OpenHub, { content, audit, observer, port }: In
   return {
     endpoint: embeddedEndpoint({ address: NOWHERE, storeId: core.storeId }, server),
     asRoot: rootOf(server, {
-      troubles,
+      serverErrors,
       auditLog: ownKey === undefined ? audit.auditLog : undefined,
       newToken: () => useKey(core.storeId, (key) => core.generateRootToken(key)),
     }),
@@ -236,13 +236,13 @@ async function settingsOf(
 }
 
 interface RootOptions {
-  readonly troubles: ServerErrors
+  readonly serverErrors: ServerErrors
   /** `undefined` if nothing has to be audited: a store that began empty, in memory. */
   readonly auditLog: string | undefined
   readonly newToken: () => Promise<string>
 }
 
-function rootOf(server: EmbeddedServer, { troubles, auditLog, newToken }: RootOptions): Embedded['asRoot'] {
+function rootOf(server: EmbeddedServer, { serverErrors, auditLog, newToken }: RootOptions): Embedded['asRoot'] {
   return async (work) => {
     try {
       return await withRootToken(openLocally(server, sensitive(await newToken())), async (client) => {
@@ -251,7 +251,7 @@ function rootOf(server: EmbeddedServer, { troubles, auditLog, newToken }: RootOp
       })
     } catch (error) {
       // The client only saw status 500. The error inside the server says more.
-      throw troubles.first ?? error
+      throw serverErrors.first ?? error
     }
   }
 }
@@ -288,7 +288,7 @@ async function unseal(hub: OpenHub, core: Core, key: Buffer): Promise<void> {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'invalid-request')) throw cause
     throw new KeyFileError(
       'key-file-wrong-store',
-      `${hub.config.unsealKey(core.storeId)} does not open this store: put back the one that was written for it`,
+      `the key in ${hub.config.unsealKey(core.storeId)} does not unseal this store: restore the store's original key file`,
       { cause },
     )
   }

@@ -31,10 +31,10 @@ import { requireVaultConsent, vaultRequest } from './vault-consent.ts'
 
 /** The operator of an embedded store may do what plenum.yaml needed when it was last started. */
 const EMBEDDED_DENIED =
-  'the embedded server needs no token: unset VAULT_TOKEN, or use one whose policies allow it\n`plenum down`, then `plenum up` renews what the operator may do'
+  "the embedded server needs no token: unset VAULT_TOKEN, or use a token whose policies allow this request\nto refresh the operator's permissions, run `plenum down`, then `plenum up`"
 
 const JOB_TLS =
-  "this CronJob has its own copy of Vault's CA and address: if they changed, run its command with `--schedule kubernetes` again and apply its manifests, or update the claim plenum-hub"
+  "this CronJob has its own copy of Vault's CA and address: if either changed, run the job's command again with `--schedule kubernetes` and apply the manifests, or update the volume claim plenum-hub"
 
 /** How to reach a Vault, without a token. */
 export interface Endpoint {
@@ -195,8 +195,8 @@ function sharedSettings(vault: VaultEnvironment, addressFrom: string): Omit<Endp
 
 function requireUrl(address: string, source: string): void {
   if (/^https?:\/\/./.test(address)) return
-  throw new CommandError('vault-setting', `${source} is no http or https URL`, {
-    hint: 'for example https://vault.example.com:8200; without VAULT_ADDR the environment in plenum.yaml decides',
+  throw new CommandError('vault-setting', `${source} is not a valid http or https URL`, {
+    hint: 'use an address such as https://vault.example.com:8200; if VAULT_ADDR is not set, the address comes from plenum.yaml',
   })
 }
 
@@ -204,6 +204,6 @@ export function notRunning(hub: OpenHub): CommandError {
   const { name } = hub.hub
   const whose = hub.environment === hub.stores.first ? name : `${name} for ${hub.environment}`
   return new CommandError('embedded-not-running', `the embedded server of ${whose} is not running`, {
-    hint: `\`${callFor('up', hub)}\` starts it (in another terminal, or with --detach)`,
+    hint: `start it with \`${callFor('up', hub)}\` (in another terminal, or with --detach)`,
   })
 }

@@ -33,22 +33,22 @@ export function nearestHub(from: string = process.cwd()): FoundHub | undefined {
 
 /** The message for the case that there is none. */
 export function noneFrom(from: string = process.cwd()): string {
-  return `no ${HUB_FILE} in ${resolve(from)} or any folder above it`
+  return `no ${HUB_FILE} found in ${resolve(from)} or any parent folder`
 }
 
 function givenHub(path: string): FoundHub {
   if (existsSync(path) && statSync(path).isFile()) {
-    if (basename(path) !== HUB_FILE) throw noHub(`${path} is not a ${HUB_FILE}`)
+    if (basename(path) !== HUB_FILE) throw noHub(`${path} is not a ${HUB_FILE} file`)
     return { folder: dirname(path), file: path }
   }
   const file = join(path, HUB_FILE)
-  if (!existsSync(path)) throw noHub(`there is no folder ${path}`)
+  if (!existsSync(path)) throw noHub(`folder ${path} not found`)
   if (!existsSync(file)) throw noHub(`no ${HUB_FILE} in ${path}`)
   return { folder: path, file }
 }
 
 function noHub(message: string): CommandError {
   return new CommandError('hub-not-found', message, {
-    hint: 'run `plenum init` to create a hub, or `plenum adopt` in an existing Airflow project\nif you have a hub, go to its folder or pass --hub DIR',
+    hint: 'run `plenum init` to create a hub, or `plenum adopt` in an existing Airflow project\nif you already have a hub, change to its folder or pass --hub DIR',
   })
 }

@@ -39,7 +39,7 @@ export async function checkNamespace(
   const twin = twinOf(hub)
   if (twin !== undefined)
     throw new CommandError(CODE, `${ignored}: ${hub.environment} and ${twin} would overwrite each other's entries`, {
-      hint: 'give each environment a Vault of its own, or use a server that has namespaces',
+      hint: 'use a separate Vault for each environment, or a server that supports namespaces',
     })
   if (!(await isSetUp(hub, client)))
     throw new CommandError(CODE, `${ignored}; nothing was written`, { hint: `to use the root namespace, ${remove}` })

@@ -38,10 +38,14 @@ export function readRecord(files: CredentialFiles): IssueRecord {
   try {
     return STORED.parse(JSON.parse(text))
   } catch (cause) {
-    throw new CommandError('credentials-record', `${shown(file)} is damaged, or of a newer Plenum`, {
-      hint: 'delete it; the secret-ids that it names as replaced then count as issued elsewhere',
-      cause,
-    })
+    throw new CommandError(
+      'credentials-record',
+      `${shown(file)} is damaged or was written by a newer version of Plenum`,
+      {
+        hint: 'delete the file; the replaced secret IDs that it lists are then treated as issued on another machine',
+        cause,
+      },
+    )
   }
 }
 

@@ -40,8 +40,8 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
   if (elsewhere !== undefined)
     return {
       code: 'store-elsewhere',
-      message: `the store of ${environment} is in ${elsewhere.folder}, but plenum.yaml now leads to ${shown(run.data)}`,
-      hint: `undo the change to \`store\` in plenum.yaml (or to XDG_DATA_HOME), or stop the server and move the files there\n${startOver}`,
+      message: `the store for ${environment} is in ${elsewhere.folder}, but plenum.yaml now points to ${shown(run.data)}`,
+      hint: `undo the change to \`store\` in plenum.yaml (or to XDG_DATA_HOME), or stop the server and move the files to the new location\n${startOver}`,
       lost: [],
       isError: true,
     }
@@ -60,21 +60,21 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
         ]
   const hint = [
     ...listed(
-      'values that only it had',
+      'values that existed only in the missing store',
       stored.filter(({ external }) => external),
     ),
     ...listed(
-      'values that a new store generates, asks for or resets',
+      'values that a new store will regenerate, prompt for or reset',
       stored.filter(({ external }) => !external),
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
-    `to restore a backup: \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --replace\`; it needs ${config.unsealKey(storeId)}`,
-    `if it asks which backup, name the newest of store ${storeId.slice(0, 8)}`,
+    `to restore a backup, run \`plenum down\`, then \`plenum backup restore --from DESTINATION --identity KEY_FILE --replace\` (requires ${config.unsealKey(storeId)})`,
+    `if you are asked to choose a backup, specify the newest backup of store ${storeId.slice(0, 8)}`,
     ...(isError ? [startOver] : []),
   ]
   return {
     code: 'store-vanished',
-    message: `the store of ${environment} has disappeared from ${shown(run.vault)}`,
+    message: `the store for ${environment} is missing from ${shown(run.vault)}`,
     hint: hint.join('\n'),
     lost: stored.map(({ id }) => id),
     isError,
@@ -93,8 +93,8 @@ export function checkStore(open: OpenHub, observer: Observer): void {
   if (location.kind === 'unmoved')
     warn(
       observer,
-      `plenum.yaml names the store ${location.name}, but the data is still in ${shown(location.folder)}`,
-      '`plenum init` moves it out of the work tree',
+      `plenum.yaml specifies the store ${location.name}, but the data is still in ${shown(location.folder)}`,
+      'run `plenum init` to move the data out of the work tree',
       'store-unmoved',
     )
   const missing = findMissingStore(open)
@@ -110,7 +110,10 @@ export function rememberStore(open: StoreHub, storeId: string, observer: Observe
     updateRecords(open, (stores) => ({ ...stores, [open.environment]: storeId }))
   } catch (error) {
     if (!(error instanceof CommandError || (error instanceof Error && 'syscall' in error))) throw error
-    warn(observer, `a loss of this store will not be noticed: ${describeFailure(error).problems[0]?.message}`)
+    warn(
+      observer,
+      `cannot record this store, so Plenum will not notice if it goes missing: ${describeFailure(error).problems[0]?.message}`,
+    )
   }
 }
 

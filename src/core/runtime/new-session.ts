@@ -85,8 +85,8 @@ export function checkNewPassword(password: Sensitive<string>): void {
   const text = password.reveal()
   if (text.length >= 12 && Buffer.byteLength(text) <= 72 && !/[\r\n]/.test(text)) return
   throw wrongCall(
-    'the password must be one line, from 12 characters to 72 bytes',
-    'nothing was changed; `openssl rand -base64 24` makes one',
+    'the password must be a single line of at least 12 characters and at most 72 bytes',
+    'nothing was changed; to generate a password, run `openssl rand -base64 24`',
   )
 }
 
@@ -95,11 +95,11 @@ function refusal({ mount, name }: UserPlace, why: 'wrong' | 'denied'): CommandEr
   const problem =
     why === 'wrong'
       ? `cannot log in as ${name}: wrong username or password`
-      : `cannot log in as ${name}: the name is locked, or auth/${mount} is not set up`
+      : `cannot log in as ${name}: the user is locked out, or auth/${mount} is not set up`
   const advice = isAdministrator
-    ? 'a new cluster gets its administrator from `plenum cluster harden --identity FILE`'
-    : `for a new password, ask the operator to run \`plenum people link ${name}\`. A cluster's administrator uses \`plenum login --admin NAME\``
+    ? 'to create the administrator of a new cluster, run `plenum cluster harden --identity FILE`'
+    : `to reset your password, ask the hub's operator to run \`plenum people link ${name}\`. To log in as a cluster administrator, run \`plenum login --admin NAME\``
   return new CommandError(isAdministrator ? 'cluster-sign-in' : 'login-refused', problem, {
-    hint: `five failed attempts lock a name for 15 minutes, even for the right password\n${advice}`,
+    hint: `after five failed attempts, a user is locked out for 15 minutes, even with the correct password\n${advice}`,
   })
 }

@@ -135,7 +135,7 @@ function withDev(hub: Hub, observer: Observer): Hub {
   if (hub.environments.has('dev')) return hub
   warn(
     observer,
-    `${shown(hub.file)} does not declare dev; using the store that dev has on this machine`,
+    `${shown(hub.file)} does not declare the dev environment; using the existing dev store on this machine`,
     `${DECLARE_DEV}, or choose another environment with -e`,
     'environment-undeclared',
   )
@@ -209,8 +209,8 @@ export function callFor(command: string, { environment }: Pick<OpenHub, 'environ
 
 /** A path for messages: relative to the current folder if that is shorter. */
 export function shown(path: string, from: string = process.cwd()): string {
-  const way = relative(from, path)
-  return way === '' ? '.' : way.length < path.length ? way : path
+  const short = relative(from, path)
+  return short === '' ? '.' : short.length < path.length ? short : path
 }
 
 /** @throws {ProblemsError | CommandError} */
@@ -225,8 +225,8 @@ function bytesOf(file: string): Buffer {
     return readBytes(file, MAX_HUB_SIZE)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    throw new CommandError('hub-unreadable', `${shown(file)} cannot be read: ${why}`, {
-      hint: systemHint(cause) ?? 'see who owns it and what its permissions allow',
+    throw new CommandError('hub-unreadable', `cannot read ${shown(file)}: ${why}`, {
+      hint: systemHint(cause) ?? "check the file's owner and permissions",
       cause,
     })
   }
@@ -265,8 +265,8 @@ export function problemOf({ code, at, path, text, hint }: HubMessage): Problem {
 /** @throws {CommandError} if the hub has no project of this name */
 export function requireProject({ file, projects }: Hub, project: string): void {
   if (projects.some(({ name }) => name === project)) return
-  throw new CommandError('project-unknown', `${shown(file)} has no project ${JSON.stringify(project)}`, {
-    hint: `it has: ${projects.map(({ name }) => name).join(', ')}; choose one with --project`,
+  throw new CommandError('project-unknown', `project ${JSON.stringify(project)} not found in ${shown(file)}`, {
+    hint: `available projects: ${projects.map(({ name }) => name).join(', ')}; choose one with --project`,
     status: 2,
   })
 }
@@ -275,12 +275,12 @@ function unknownEnvironment(hub: Hub, environment: string): CommandError {
   const known = [...hub.environments.keys()]
   return new CommandError(
     'environment-unknown',
-    `${shown(hub.file)} has no environment ${JSON.stringify(environment)}`,
+    `environment ${JSON.stringify(environment)} not found in ${shown(hub.file)}`,
     {
       hint:
         known.length === 0
-          ? `declare it:  environments: { ${environment}: { vault: embedded } }`
-          : `it has: ${known.join(', ')}; choose one with -e${environment === 'dev' ? `, or ${DECLARE_DEV}` : ''}`,
+          ? `declare the environment:  environments: { ${environment}: { vault: embedded } }`
+          : `available environments: ${known.join(', ')}; choose one with -e${environment === 'dev' ? `, or ${DECLARE_DEV}` : ''}`,
       status: 2,
     },
   )

@@ -56,14 +56,17 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   const known = [given, ...declared, ...(isOutranked ? [] : recorded)].filter((id) => id !== undefined)
   if (reported !== undefined && known.includes(reported)) return
   if (reported !== undefined && known.length > 0)
-    throw wrongCall(`VAULT_ADDR leads to another Vault than that of environment ${environment}`, 'unset it')
+    throw wrongCall(
+      `VAULT_ADDR points to a Vault that does not belong to environment ${environment}`,
+      'unset VAULT_ADDR',
+    )
   // A stopped embedded server has no ID to report, but its store shows that the environment's Vault is here.
   const isUnknown = known.length === 0 && !(target.kind === 'embedded' && existsSync(hub.run.vault))
   if ((await showsRoleId(hub, endpoint, roles)) ?? (isUnknown && check.acceptUnknown === true)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
   throw wrongCall(
-    `cannot tell whether VAULT_ADDR leads to the Vault of environment ${environment}; no stored credential was sent`,
-    `unset it; or, if it is that Vault, ${confirm}declare the address in plenum.yaml`,
+    `cannot confirm that VAULT_ADDR points to the Vault of environment ${environment}, so no stored credentials were sent`,
+    `unset VAULT_ADDR; if it does point to the right Vault, ${confirm}declare the address in plenum.yaml`,
   )
 }
 

@@ -34,8 +34,8 @@ export async function settlePort(hub: OpenHub, named: number | undefined, observ
   if (copies.includes(hub.environment))
     warn(
       observer,
-      `${hub.environment} shared the server of ${first} until now; it gets its own at ${addressAt(port)}, with a copy of all secrets`,
-      `\`plenum up -e ${hub.environment}\` tells its Airflow, which has to be started again then; whatever else reads its secrets needs the new address`,
+      `environment ${hub.environment} used to share the server of ${first}; it now gets its own server at ${addressAt(port)}, with a copy of all secrets`,
+      `run \`plenum up -e ${hub.environment}\` to update Airflow's settings, then restart Airflow; give the new address to any other clients of this environment`,
     )
   return port
 }

@@ -24,21 +24,21 @@ export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string 
   if (credentials !== undefined) return credentials
   throw new CommandError(
     'credentials-missing',
-    `no credentials of ${shortRoleName(role)} for environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
+    `no credentials for role ${shortRoleName(role)} of environment ${hub.environment} in ${shown(files?.folder ?? hub.run.path)}`,
     {
       // `up` issues credentials only for an embedded environment's own server.
       hint:
         hub.target.kind === 'embedded' && storeId === undefined
-          ? 'VAULT_ADDR leads to another Vault than the one of this environment: unset it, or declare that Vault as an environment'
-          : '`plenum up` issues new ones',
+          ? 'VAULT_ADDR points to a Vault that does not belong to this environment: unset it, or declare that Vault as an environment'
+          : 'run `plenum up` to issue new credentials',
     },
   )
 }
 
 export function whereAirflowIs({ environment }: OpenHub, login: PlatformLogin): string {
   return serviceAccountsOf(login).length > 0
-    ? `\`plenum verify --kubectl -e ${environment}\` logs in with a token from the cluster`
-    : `run \`plenum verify -e ${environment}\` where Airflow runs, which has that file`
+    ? `run \`plenum verify --kubectl -e ${environment}\` to log in with a token from the cluster`
+    : `run \`plenum verify -e ${environment}\` on a machine that runs Airflow and has the token file`
 }
 
 export function isReadable(path: string): boolean {

@@ -60,8 +60,8 @@ export function readSession(user: User, place: SessionLocation): SavedSession | 
   const stored = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()) ?? {}
   const { version, token, expiresAt, renewAt, isPrinted } = stored
   if (version !== 1 || typeof token !== 'string' || typeof expiresAt !== 'number')
-    throw new CommandError('cluster-sign-in', `${file} is not a session of version 1`, {
-      hint: '`plenum login` replaces it, and `plenum logout` removes it',
+    throw new CommandError('cluster-sign-in', `${file} is not a valid session file (expected version 1)`, {
+      hint: 'run `plenum login` to replace it, or `plenum logout` to remove it',
     })
   const method = parseMethod(stored['method'])
   const isAdministrators = method === undefined || (method.kind === 'password' && method.mount === ADMINISTRATORS.mount)

@@ -63,8 +63,8 @@ function refuseLinks(local: string, { namedStores }: ConfigFolder): void {
     .flatMap((home) => ['', 'vault', 'vault/data.mdb'].map((path) => join(home, path)))
     .find((path) => isInside(root, realPath(path)))
   if (link !== undefined)
-    throw new CommandError('store-untrusted', `${link} is a link into ${namedStores}`, {
-      hint: 'remove the link, and name the store with `store` in plenum.yaml',
+    throw new CommandError('store-untrusted', `${link} is a symlink into ${namedStores}`, {
+      hint: 'remove the symlink and set `store` in plenum.yaml instead',
     })
 }
 
@@ -74,7 +74,7 @@ export function requireStoreConsent(owner: StoreOwner): void {
   if (location.kind !== 'untrusted') return
   throw new CommandError('store-untrusted', describeUntrusted(owner.config, location.name), {
     hint: [
-      'if this is the same hub (moved, a second clone or a worktree), `plenum init` asks to share the store; without a terminal, add --trust',
+      'if this is the same hub (moved, a second clone or a worktree), run `plenum init` to share the store (pass --trust when not running in a terminal)',
       'for a separate, empty store, change `store` in plenum.yaml',
     ].join('\n'),
   })
@@ -82,7 +82,7 @@ export function requireStoreConsent(owner: StoreOwner): void {
 
 export function describeUntrusted(config: ConfigFolder, name: string): string {
   const folders = [...consentsFor(config, name).values()].toSorted()
-  return `plenum.yaml names the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
+  return `plenum.yaml specifies the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
 }
 
 export function allowStore({ hub, config }: StoreOwner, name: string): void {

@@ -75,7 +75,11 @@ function readStores(runPath: string): Stores | undefined {
   const { format, version, first, copies } = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()) ?? {}
   const isSound = format === FORMAT && version === VERSION && typeof first === 'string' && Array.isArray(copies)
   if (isSound) return { first, copies: copies.map(String) }
-  throw new CommandError('stores-unreadable', `${file} does not say which environment has which store`, {
-    hint: 'restore it from a backup, or use the Plenum that wrote it: a guess could give one environment the secrets of another',
-  })
+  throw new CommandError(
+    'stores-unreadable',
+    `cannot determine which store each environment uses: ${file} is damaged or has an unsupported format`,
+    {
+      hint: 'restore the file from a backup, or use the version of Plenum that wrote it; guessing could give one environment the secrets of another',
+    },
+  )
 }

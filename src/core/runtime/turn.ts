@@ -74,7 +74,7 @@ async function waitForLock(path: string, { observer, signal }: Waiting, beforeTr
     })
   const soon = await wait(QUIET_MS)
   if (soon !== undefined) return soon
-  const hint = 'it may be waiting for an answer in another terminal'
+  const hint = 'the other command may be waiting for input in another terminal'
   warn(observer, 'waiting for another plenum command that is using the store', hint)
   const lock = await wait(TURN_MS)
   if (lock !== undefined) return lock

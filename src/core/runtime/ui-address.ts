@@ -33,22 +33,19 @@ export interface UiAddress {
 /** @throws {CommandError} */
 export function placeOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKey, url }: PlaceOptions): UiAddress {
   if ((tlsCert === undefined) !== (tlsKey === undefined))
-    throw wrongCall('--tls-cert and --tls-key go together', 'give both')
+    throw wrongCall('--tls-cert and --tls-key must be used together', 'pass both options')
   const tls = tlsCert === undefined || tlsKey === undefined ? undefined : { cert: tlsCert, key: tlsKey }
   const plain = `http://${inUrl(host)}`
   if (tls === undefined && !(URL.canParse(plain) && isLoopback(plain)))
-    throw needsTls(
-      `on ${host}`,
-      'give --tls-cert, --tls-key and --url; or listen on 127.0.0.1 behind a proxy that has TLS',
-    )
+    throw needsTls(`on ${host}`, 'pass --tls-cert, --tls-key and --url, or listen on 127.0.0.1 behind a TLS proxy')
   if (tls !== undefined && url === undefined)
-    throw wrongCall(
-      'the page needs to know the address under which people open it',
-      'add --url https://plenum.example.com',
-    )
+    throw wrongCall('serving the web UI over TLS requires its public URL', 'pass --url https://plenum.example.com')
   const publicOrigin = url === undefined ? undefined : originOf(url)
   if (publicOrigin?.startsWith('http:') === true)
-    throw wrongCall('--url is the https address of a page for others', 'leave it out for a page on this machine')
+    throw wrongCall(
+      '--url must be the public https address of the web UI',
+      'omit --url to use the web UI on this machine only',
+    )
   return { host, port, tls, publicOrigin }
 }
 
@@ -62,8 +59,11 @@ export function originsOf({ host, publicOrigin }: UiAddress, port: number): [str
 export function originOf(text: string): string {
   const url = /^https?:\/\//.test(text) && URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !['/', '/ui', '/ui/'].some((path) => url.href === `${url.origin}${path}`))
-    throw wrongCall('--url is not the address of a page', 'write it without a path, as in https://plenum.example.com')
-  if (url.protocol === 'http:' && !isLoopback(text)) throw needsTls(`at ${url.origin}`, 'give an https address')
+    throw wrongCall(
+      '--url is not a valid web UI address',
+      'use an address without a path, such as https://plenum.example.com',
+    )
+  if (url.protocol === 'http:' && !isLoopback(text)) throw needsTls(`at ${url.origin}`, 'use an https address')
   return url.origin
 }
 
@@ -72,6 +72,6 @@ function inUrl(host: string): string {
 }
 
 function needsTls(where: string, hint: string): CommandError {
-  const message = `${where} passwords and tokens would cross the network in plain HTTP`
+  const message = `the web UI ${where} requires TLS: passwords and tokens would cross the network in plaintext`
   return new CommandError('ui-needs-tls', message, { hint, status: 2 })
 }

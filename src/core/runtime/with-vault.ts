@@ -103,8 +103,8 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
   checkStore(open, observer)
   const { message, hint } = notRunning(open)
   const hints = [
-    isNamed ? 'nothing is stored on this machine yet: begin with `plenum add`, `plenum run` or `plenum up`' : hint,
-    ...(others.length === 0 ? [] : [`for another environment, add ${others.join(' or ')}`]),
+    isNamed ? 'nothing is stored on this machine yet: start with `plenum add`, `plenum run` or `plenum up`' : hint,
+    ...(others.length === 0 ? [] : [`to use another environment, pass ${others.join(' or ')}`]),
   ]
   throw new CommandError('embedded-not-running', message, { hint: hints.join('\n') })
 }
@@ -116,8 +116,8 @@ export async function checkServing(hub: OpenHub, observer: Observer): Promise<vo
   if (!isOnDemand(hub)) throw notRunning(hub)
   warn(
     observer,
-    'the embedded server is not running, so this checks its store',
-    'Airflow can read it only under `plenum run` or after `plenum up`',
+    'the embedded server is not running, so its store is checked directly',
+    'Airflow can read secrets only while `plenum run` or `plenum up` is running the server',
   )
 }
 

@@ -43,7 +43,7 @@ export async function noteWritten(hub: Hub, client: VaultClient, observer: Obser
     )
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    if (!signal.aborted) warn(observer, `the change lists for the web UI were not written: ${problem?.message}`)
+    if (!signal.aborted) warn(observer, `could not update the change lists for the web UI: ${problem?.message}`)
   }
 }
 

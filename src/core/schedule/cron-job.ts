@@ -52,7 +52,7 @@ export function cronJobFiles(job: CronJob): Record<string, string> {
     }),
   ]
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } }
-  const claim = `# Deleting this claim deletes what the job has stored.\n${object('v1', 'PersistentVolumeClaim', { spec })}`
+  const claim = `# Deleting this claim deletes all data that the job has stored.\n${object('v1', 'PersistentVolumeClaim', { spec })}`
   return {
     ...(output && { [`${name}-volume.yaml`]: claim }),
     [`${name}.yaml`]: `# ${summary}\n${objects.join('---\n')}`,

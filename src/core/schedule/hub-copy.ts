@@ -40,17 +40,17 @@ export async function copyHub(
   recipients: readonly string[],
 ): Promise<CopiedHub | string> {
   const { hub, target } = open
-  if (target.kind === 'embedded') return 'it has the embedded store'
+  if (target.kind === 'embedded') return 'the folder contains the embedded store'
   if (target.clientKey !== undefined) return 'the job needs the key of a client certificate'
   const declared = [...declaredFiles(hub)]
-  if (!declared.every(([, file]) => isInside(hub.folder, file))) return "a project's file is outside that folder"
+  if (!declared.every(([, file]) => isInside(hub.folder, file))) return "a project's file is outside the folder"
   const files = new Map(declared.map(([path, file]) => [path, readStoredFile(file)]))
   const keys = new Map(recipients.map((file, index) => [file, `${EXTRAS}/recipient-${index + 1}`]))
   for (const [file, path] of keys) files.set(path, readStoredFile(file))
   const ca = certificatesIn((await locateVault(open)).connection.caCert)
   if (ca !== undefined) files.set(CA_COPY, Buffer.from(`${ca}\n`))
   if ([...files.values()].reduce((sum, { length }) => sum + length, 0) > MAX_SIZE)
-    return 'its files are too large for a ConfigMap'
+    return "the hub's files are too large for a ConfigMap"
   const words = args.flatMap((word) => /^(--hub|--recipient)=(.*)$/.exec(word)?.slice(1) ?? word)
   return {
     files,

@@ -45,7 +45,8 @@ export interface PlannedFiles {
 /** Sets the job's login up, once nothing is wrong with the command line. @throws {CommandError | VaultError} */
 export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Observer): Promise<PlannedFiles> {
   const { name, image, namespace, login, pod = {} } = job
-  if (!image) throw wrongCall('a CronJob needs --image', "build one from Plenum's Dockerfile (see docs/image.md)")
+  if (!image)
+    throw wrongCall('a CronJob requires --image', "build an image from Plenum's Dockerfile (see docs/image.md)")
   const output = pod.output === undefined ? undefined : ownVolumeAt(pod.output)
   const account = accountOf(hub, job, observer)
   // `--trust` writes to the configuration folder, which is read-only in the pod.
@@ -67,23 +68,23 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
   if (missing.length > 0)
     warn(
       observer,
-      `the job does not get ${missing.join(', ')} from this shell`,
-      `set what it needs in the Secret ${name}`,
+      `the job does not inherit ${missing.join(', ')} from this shell`,
+      `set any variables that the job needs in the Secret ${name}`,
     )
   const notes = [
     copy === undefined
-      ? `the job takes the hub's folder from the claim ${HUB_CLAIM}${typeof copied === 'string' ? `, because ${copied}` : ''}`
-      : 'the job has a copy of plenum.yaml: after a change, run this command and apply its files again',
+      ? `the job mounts the hub's folder from the volume claim ${HUB_CLAIM}${typeof copied === 'string' ? `, because ${copied}` : ''}`
+      : 'the job uses a copy of plenum.yaml: after changing the file, run this command again and apply the manifests',
     ...(output === undefined
       ? []
-      : [`${output} is on the new claim ${name}${copy ? '' : ", which the image's user has to be able to write to"}`]),
-    ...(account === undefined ? [] : [`it logs in with the service account ${name}, at auth/${account.mount}`]),
+      : [`${output} is on the new volume claim ${name}${copy ? '' : ", which must be writable by the image's user"}`]),
+    ...(account === undefined ? [] : [`the job logs in at auth/${account.mount} with the service account ${name}`]),
     ...(held === undefined
       ? []
       : [
-          `create its login, and again after each renewal:\n  kubectl -n ${namespace} create secret generic ${loginSecret(name)} ${[held.roleId, held.secretId].map((file) => `--from-file ${shellQuote(shown(file))}`).join(' ')} --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -`,
+          `create the job's login Secret now, and again after each credential renewal:\n  kubectl -n ${namespace} create secret generic ${loginSecret(name)} ${[held.roleId, held.secretId].map((file) => `--from-file ${shellQuote(shown(file))}`).join(' ')} --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -`,
         ]),
-    `it takes secret variables, if it needs any, from the Secret ${name}`,
+    `if the job needs secret environment variables, put them in the Secret ${name}`,
   ]
   return {
     texts: cronJobFiles({
@@ -129,7 +130,10 @@ function ownVolumeAt(given: string): string | undefined {
   const isWithin = (folder: string, one: string): boolean => `${one}/`.startsWith(posix.join(folder, '/'))
   if (isWithin(HUB_FOLDER, path)) return undefined
   if (path === '/tmp' || path.includes(':') || TAKEN.some((one) => isWithin(one, path) || isWithin(path, one)))
-    throw wrongCall(`a CronJob cannot have a volume at ${path}`, 'choose another folder, such as /var/backups/plenum')
+    throw wrongCall(
+      `cannot mount the CronJob's volume at ${path}`,
+      'choose another folder, such as /var/backups/plenum',
+    )
   return path
 }
 
@@ -139,7 +143,7 @@ function needOfFolder(
   output: string | undefined,
   account: PlatformLogin | undefined,
 ): string | undefined {
-  if (pod.output !== undefined && output === undefined) return `${pod.output} is in that folder`
+  if (pod.output !== undefined && output === undefined) return `${pod.output} is inside the folder`
   const auth = target.kind === 'remote' && account === undefined ? target.auth : { kind: 'ambient' as const }
   const references = auth.kind === 'token' ? [auth.token] : auth.kind === 'approle' ? [auth.roleId, auth.secretId] : []
   return pod.folder ?? (references.some(({ kind }) => kind === 'file') ? '`auth` refers to a file' : undefined)
@@ -156,20 +160,20 @@ function accountOf(
     if (platform !== undefined)
       warn(
         observer,
-        'the job needs a stored credential',
-        'add --namespace, and it logs in with its own service account',
+        'without a namespace, the job needs stored credentials',
+        'pass --namespace so that the job logs in with its own service account',
       )
     return undefined
   }
   if (!/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace))
-    throw wrongCall('--namespace takes a name of lower-case letters, digits and hyphens')
+    throw wrongCall('invalid --namespace: expected a name with only lower-case letters, digits and hyphens')
   const isAirflows = (one: PlatformLogin): boolean =>
     serviceAccountsOf(one).some((other) => admitsAccount(one, { namespace, name: other.name }))
   if (podLogins(target).some(isAirflows))
     warn(
       observer,
-      `Airflow runs in ${namespace} too, and whoever may create pods there can use the job's access to Vault`,
-      "choose a namespace of its own: by default the chart's workers and triggerer may create pods",
+      `Airflow also runs in namespace ${namespace}, and anyone who can create pods there can use the job's access to Vault`,
+      "use a separate namespace for the job: by default, the chart's workers and triggerer can create pods",
     )
   return platform && loginOfAccount(platform, { namespace, name })
 }

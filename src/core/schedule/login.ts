@@ -29,15 +29,20 @@ export function requireTimerLogin(
 ): string | undefined {
   if (target.kind === 'embedded') return undefined
   if (own !== undefined && readCredentials(run.credentials(environment, own.role)) !== undefined) return undefined
-  const needs = (what: string): string => `the ${noun} has no login of its own, and needs ${what}`
-  if (target.auth.kind !== 'ambient') return needs(`the credentials that \`auth\` of ${environment} refers to`)
+  const needs = (what: string): string => `the ${noun} has no login of its own, so it needs ${what}`
+  if (target.auth.kind !== 'ambient')
+    return needs(`the credentials specified by \`auth\` for environment ${environment}`)
   if (scheduler === 'kubernetes') return needs(`VAULT_TOKEN in the Secret ${name}`)
   const file = variablesFile(name)
   if (mayExist(file)) return needs(`a valid VAULT_TOKEN in ${file}`)
   if (existsSync(join(homeOf(env.all()), '.vault-token'))) return needs('a valid token in ~/.vault-token')
-  throw new CommandError('token-missing', `the ${noun} could not log in to ${environment}, so it was not written`, {
-    hint: `${own === undefined ? '' : `${own.fix}, or `}put VAULT_TOKEN in ${file} first`,
-  })
+  throw new CommandError(
+    'token-missing',
+    `the ${noun} was not written, because it would not be able to log in to ${environment}`,
+    {
+      hint: `${own === undefined ? '' : `${own.fix}, or `}put VAULT_TOKEN in ${file} first`,
+    },
+  )
 }
 
 /** Its folder may be readable only by root. */

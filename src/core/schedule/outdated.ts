@@ -28,7 +28,7 @@ export function warnOfOutdatedJobs(open: OpenHub, { connection }: Endpoint, obse
       warn(
         observer,
         `the CronJob in ${shown(manifest)} has an outdated copy of ${outdated.join(', ')}`,
-        `run its \`plenum ${job}\` command with \`--schedule kubernetes\` again, and apply its manifests`,
+        `run the job's \`plenum ${job}\` command again with \`--schedule kubernetes\`, then apply the manifests`,
         'job-outdated',
       )
   }

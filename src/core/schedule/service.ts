@@ -40,10 +40,10 @@ ${unitBody(service, needsVariables)}Restart=on-failure
 RestartSec=10
 RestartPreventExitStatus=2
 UMask=0077
-# Plenum records a refused login here, so that a restart does not repeat it.
+# Plenum records a rejected login here, so that it does not retry after a restart.
 StateDirectory=${name}
 StateDirectoryMode=0700
-# Secrets in memory reach no disk.
+# Keep secrets in memory from being written to disk by a core dump or swap.
 LimitCORE=0
 MemorySwapMax=0
 NoNewPrivileges=yes
@@ -65,7 +65,7 @@ RestrictNamespaces=yes
 RestrictRealtime=yes
 RestrictSUIDSGID=yes
 LockPersonality=yes
-# Node compiles code as it runs, so it needs @pkey and cannot have MemoryDenyWriteExecute.
+# Node's JIT compiler needs @pkey and does not work with MemoryDenyWriteExecute.
 SystemCallArchitectures=native
 SystemCallFilter=@system-service @pkey
 SystemCallErrorNumber=EPERM

@@ -80,7 +80,7 @@ Description=${unitText(summary)}
 
 [Timer]
 OnCalendar=${PERIODS[every].calendar}
-# A run that was missed while the machine was off follows its start.
+# If a run was missed while the machine was off, run it after the next boot.
 Persistent=true
 
 [Install]

@@ -72,13 +72,15 @@ export async function scheduleJob(
 
 async function planTimer(hub: OpenHub, scheduler: 'systemd' | 'cron', timer: KubernetesJob): Promise<PlannedFiles> {
   const { name, login, variables = [] } = timer
-  if (timer.namespace !== undefined) throw wrongCall('--namespace needs --schedule kubernetes')
+  if (timer.namespace !== undefined) throw wrongCall('--namespace requires --schedule kubernetes')
   await login?.setUp?.(undefined)
   return {
     texts: timerFiles(scheduler, timer),
     warning: requireTimerLogin(hub, scheduler, name, login),
     notes:
-      variables.length > 0 ? [] : [`the timer takes secret variables, if it needs any, from ${variablesFile(name)}`],
+      variables.length > 0
+        ? []
+        : [`if the timer needs secret environment variables, put them in ${variablesFile(name)}`],
   }
 }
 
@@ -122,8 +124,8 @@ function pick(env: NodeJS.ProcessEnv, names: readonly string[]): Record<string, 
 function requireSchedulable(invocation: Invocation): void {
   if (!isSchedulable(invocation))
     throw wrongCall(
-      'a path or an argument has a backslash or a line break',
-      'a timer or service cannot pass that on: choose another name',
+      'a path or argument contains a backslash or a line break',
+      'a timer or service cannot use these characters: choose another name',
     )
 }
 

@@ -86,7 +86,7 @@ export function inheritedSettings(target: KvVersion, { settings, isUntimed }: Kv
 export function expiryWarning(target: KvState, source: KvState): string | undefined {
   const after = target.settings.deleteVersionAfter
   if (after === undefined || !source.isUntimed || inheritedSettings(target, source).isUntimed === true) return undefined
-  return `the new value of ${target.path} will expire after ${after} (delete_version_after), although its source never does`
+  return `the new value of ${target.path} will expire after ${after} (delete_version_after), although the source value does not expire`
 }
 
 /** Appends the versions to what was seen. Pass `written` to `writeMarks` or `saveRecords`. `loss` is as in `historyLoss`. */

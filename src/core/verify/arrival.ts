@@ -108,7 +108,7 @@ async function proveOne(object: ExpectedObject, client: VaultClient, options: Ar
       ? { ...compared, translatesType: true }
       : compared
   }
-  if (outcome.kind === 'untried') throw new Error(`${path}: a look-up that was made cannot be untried`)
+  if (outcome.kind === 'untried') throw new Error(`${path}: unexpected outcome "untried" for a completed lookup`)
   return outcome
 }
 

@@ -232,23 +232,23 @@ const PROBLEMS: Readonly<Record<Check['expected'], Judge>> = {
     if (role.purpose.kind === 'page')
       return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     return {
-      text: `403 and not 404 for what is not there (${path} as role ${role.name})`,
-      hint: `Airflow then raises instead of looking further; ${deniedHint(role.name)}`,
+      text: `403 instead of 404 for a missing entry (${path} as role ${role.name})`,
+      hint: `a 403 makes Airflow raise an error instead of trying its other sources; ${deniedHint(role.name)}`,
     }
   },
   gone: (answer, { path, role }) => {
     if (answer.kind === 'denied') return { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
     if (answer.kind === 'absent') return undefined
     return {
-      text: `${path} is there, and opens to a team what is not shared with it`,
-      hint: '`plenum apply` of the whole hub removes it, or says what is in the way',
+      text: `${path} exists and gives a team access to entries that are not shared with it`,
+      hint: 'run `plenum apply` for the whole hub to remove it, or to see why it cannot be removed',
     }
   },
   refused: (answer, { method, path, role }) => {
     if (answer.kind === 'denied') return undefined
     return {
-      text: `${method} ${path} is allowed as role ${role.name}`,
-      hint: `the role can do more than it needs: \`plenum plan\` shows what was changed in policy or role ${role.name}`,
+      text: `role ${role.name} is unexpectedly allowed to ${method} ${path}`,
+      hint: `the role has more permissions than it needs: run \`plenum plan\` to see what changed in policy or role ${role.name}`,
     }
   },
 }

@@ -5,7 +5,7 @@ import { EXTERNAL_HINT } from '../../hub/index.ts'
 export function missingHint(external: boolean): string {
   return external
     ? EXTERNAL_HINT
-    : 'it is declared and not in Vault: `plenum apply` writes it, or says what is in the way'
+    : 'the entry is declared but missing from Vault: run `plenum apply` to write it, or to see why it cannot be written'
 }
 
 /**
@@ -13,5 +13,5 @@ export function missingHint(external: boolean): string {
  * `--overwrite`.
  */
 export function deniedHint(role: string): string {
-  return `policy or role ${role} is not as declared: \`plenum apply\` corrects it, with --overwrite also what somebody else changed; a revocation stays until it is lifted`
+  return `policy or role ${role} does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`
 }

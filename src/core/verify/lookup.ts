@@ -111,15 +111,16 @@ export function judgeStored(
   return {
     kind: 'resolved',
     digests: key === undefined ? {} : digestsOf(reading, key),
-    warning: other.kind === 'lost' ? `${OTHER[generation].providers} would lose it: ${other.reason}` : undefined,
+    warning:
+      other.kind === 'lost' ? `${OTHER[generation].providers} cannot read this entry: ${other.reason}` : undefined,
   }
 }
 
 const OTHER: Readonly<
   Record<ProviderGeneration, { readonly generation: ProviderGeneration; readonly providers: string }>
 > = {
-  constructor: { generation: 'json', providers: 'providers from 4.7.2 on' },
-  json: { generation: 'constructor', providers: 'providers up to 4.7.1' },
+  constructor: { generation: 'json', providers: 'provider versions 4.7.2 and later' },
+  json: { generation: 'constructor', providers: 'provider versions 4.7.1 and earlier' },
 }
 
 export function readAs(

@@ -101,7 +101,7 @@ export function parseRealAnswer(stdout: string): RealAnswer {
     if (outcome !== undefined) outcomes.set(keyOf({ kind: String(record['kind']), id: String(record['id']) }), outcome)
   }
   return versions === undefined || asked === undefined
-    ? { kind: 'broken', reason: 'it ended without an answer', kwargsFrom: undefined }
+    ? { kind: 'broken', reason: 'Python exited without returning a result', kwargsFrom: undefined }
     : { kind: 'answers', ...versions, asked, outcomes }
 }
 
@@ -139,12 +139,12 @@ export function compareReal(
 }
 
 function differenceOf(ours: LookupFinding['outcome'], real: RealOutcome | undefined): string | undefined {
-  if (real === undefined) return 'it gave no answer'
-  if (ours.kind !== 'resolved') return real.kind === 'found' ? 'it finds a value, but Plenum does not' : undefined
-  if (real.kind === 'missing') return 'it finds nothing'
-  if (real.kind === 'raised') return `it raises ${real.error}`
+  if (real === undefined) return 'returned no result'
+  if (ours.kind !== 'resolved') return real.kind === 'found' ? 'found a value, but Plenum did not' : undefined
+  if (real.kind === 'missing') return 'found nothing'
+  if (real.kind === 'raised') return `raised ${real.error}`
   const different = differingFields(ours.digests, real.digests)
-  return different.length === 0 ? undefined : `it gets a different ${different.join(', ')}`
+  return different.length === 0 ? undefined : `returned a different value for ${different.join(', ')}`
 }
 
 const ASKED_KINDS: ReadonlySet<string> = new Set<Lookup['kind']>(['connection', 'variable', 'option'])

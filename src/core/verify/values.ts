@@ -59,7 +59,7 @@ function unanswered({ kind, id, fields }: DeclaredEntry, data: JsonObject): Valu
     .map(([field]) => ({
       field,
       severity: 'error',
-      text: `${visible(field)} is declared with prompt and has no value`,
+      text: `${visible(field)} is declared as a prompt but has no value`,
       hint: `set it with \`plenum set ${visible(id)} ${visible(field)}\``,
     }))
 }

@@ -178,9 +178,9 @@ function comparedWithOriginals(
     const { hiddenBy } = one.outcome
     const advice =
       hiddenBy === undefined
-        ? '`plenum apply` renews an old copy, and says what to do about one that somebody else wrote'
-        : `its team has an entry of its own at ${hiddenBy}. Save that under another id, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
-    const text = `role ${one.role} gets another ${fields.join(', ')} than the original has: ${advice}`
+        ? 'run `plenum apply` to update an outdated copy, or to see what to do about a copy that was changed outside Plenum'
+        : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
+    const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the original: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
   })
 }
@@ -208,7 +208,7 @@ async function enter(
     }
     const why = explainRefusedLogin(error, isRefused ? await factsOf?.(role) : undefined, newCredentialsHint)
     const problem = {
-      text: `cannot log in: ${why === undefined ? error.message : `${why.text} (Vault says ${error.status ?? ''})`}`,
+      text: `cannot log in: ${why === undefined ? error.message : `${why.text} (Vault returned ${error.status ?? ''})`}`,
       hint: why?.hint,
     }
     return { role, first: loginFinding(role, first, problem), inside: undefined }
@@ -217,7 +217,7 @@ async function enter(
 
 function leaveOut(role: HubRole, { text, hint, lacksToken }: Elsewhere, [first]: readonly Check[]): Entered {
   if (first === undefined) throw new Error(`no checks for role ${role.name}`)
-  const problem = { text: `its rights were not tried from this machine: ${text}`, hint }
+  const problem = { text: `permissions were not tested from this machine: ${text}`, hint }
   const finding = { ...loginFinding(role, first, problem), isUntried: true as const, ...(lacksToken && { lacksToken }) }
   return { role, first: finding, inside: undefined, elsewhere: hint }
 }
