@@ -19,18 +19,19 @@ export function applyBaseline(
   { baseline, writeBaseline = false }: BaselineOptions,
 ): { readonly findings: readonly DoctorFinding[]; readonly file?: string } {
   if (baseline === false) {
-    if (writeBaseline) throw wrongCall('--write-baseline cannot be used with --no-baseline', 'leave one of them out')
+    if (writeBaseline)
+      throw wrongCall('--write-baseline cannot be used with --no-baseline', 'pass only one of these options')
     return { findings }
   }
   const file = baseline ?? join(folder, 'plenum-baseline.json')
-  const isThere = lstatSync(file, { throwIfNoEntry: false }) !== undefined
+  const isPresent = lstatSync(file, { throwIfNoEntry: false }) !== undefined
   const subtract = (): DoctorFinding[] => {
     const isFile = existsSync(file) && lstatSync(file).isFile()
     const left = isFile ? withoutKnown(findings, readBaseline(file)) : undefined
     if (left === undefined)
       throw new CommandError(
         'doctor-baseline',
-        `${file} is ${isFile ? 'no baseline of version 1' : isThere ? 'no plain file' : 'missing'}`,
+        `${file} is ${isFile ? 'not a valid baseline file (expected format version 1)' : isPresent ? 'not a regular file' : 'missing'}`,
         {
           status: 2,
         },
@@ -38,9 +39,9 @@ export function applyBaseline(
     return left
   }
   if (writeBaseline) {
-    if (isThere) subtract()
+    if (isPresent) subtract()
     writePublicFile(file, baselineText(findings))
-  } else if (baseline === undefined && !isThere) return { findings }
+  } else if (baseline === undefined && !isPresent) return { findings }
   return { findings: subtract(), file }
 }
 

@@ -52,7 +52,7 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
   const files = projectFiles(folder, env, exclude)
   let facts = await gatherFacts(files)
   if (!hasAirflow(facts) && facts.unread.length + files.unread.size === 0)
-    throw new CommandError('doctor-no-airflow', `no file in ${files.folder} belongs to an Airflow`, { status: 2 })
+    throw new CommandError('doctor-no-airflow', `no Airflow project found in ${files.folder}`, { status: 2 })
 
   const failures: DoctorFinding[] = []
   const failed =
@@ -84,7 +84,7 @@ export async function examineWithFacts(options: ExamineOptions): Promise<{ exami
     ...[...files.unread].map(([file, why]) => whole(file, why)),
     ...files.paths
       .filter((path) => path.endsWith('.ipynb'))
-      .map((file) => ({ ...whole(file, 'the code of notebooks is not examined'), level: 'note' as const })),
+      .map((file) => ({ ...whole(file, 'code in notebooks is not checked'), level: 'note' as const })),
   ].map((hit) => findingOf({ code: 'doctor-not-read', level: 'warning' }, hit))
   const { findings, silenced } = withoutSilenced([...own, ...others, ...unread, ...failures], (path) =>
     files.read(path),

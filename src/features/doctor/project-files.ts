@@ -41,24 +41,24 @@ const MAX_MIB = 2
 /** `exclude` has paths or names, with `*` and `?`. @throws {CommandError} if this is no folder. */
 export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: readonly string[] = []): FolderFiles {
   if (!existsSync(given) || !statSync(given).isDirectory())
-    throw new CommandError('doctor-no-airflow', `${given} is no folder`, { status: 2 })
+    throw new CommandError('doctor-no-airflow', `${given} is not a folder`, { status: 2 })
   const folder = realpathSync(given)
   const patterns = exclude.map((pattern) => pattern.replaceAll(/^\.\/|\/$/g, ''))
   const paths: string[] = []
   const skipped: string[] = []
   const unread = new Map<string, string>()
-  const trying = <T>(path: string, work: (whole: string) => T): T | undefined => {
+  const attempt = <T>(path: string, work: (whole: string) => T): T | undefined => {
     try {
       return work(join(folder, path))
     } catch (error) {
       if (path === '' || !(error instanceof Error && 'syscall' in error && 'code' in error)) throw error
-      unread.set(path, `it cannot be read (${String(error.code)})`)
+      unread.set(path, `cannot be read (${String(error.code)})`)
       return undefined
     }
   }
   const folders = ['']
   for (const parent of folders) {
-    for (const entry of trying(parent, (whole) => readdirSync(whole, { withFileTypes: true })) ?? []) {
+    for (const entry of attempt(parent, (whole) => readdirSync(whole, { withFileTypes: true })) ?? []) {
       const path = posix.join(parent, entry.name)
       const isExcluded = patterns.some((pattern) => matchesText(pattern, path) || matchesText(pattern, entry.name))
       if (
@@ -70,20 +70,20 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
       else if (entry.isDirectory()) folders.push(path)
       else if (entry.isFile()) paths.push(path)
       else if (entry.isSymbolicLink())
-        trying(path, (link) => {
-          if (!isInside(folder, realpathSync(link))) unread.set(path, 'it is a link that leaves the folder')
+        attempt(path, (link) => {
+          if (!isInside(folder, realpathSync(link))) unread.set(path, 'the symlink points outside the project folder')
           else if (statSync(link).isFile()) paths.push(path)
         })
     }
   }
   const listed = new Set(paths)
   const read = (path: string): string | undefined => {
-    const most = MAX_MIB * 2 ** 20
-    const bytes = listed.has(path) ? trying(path, (whole) => readBytes(whole, most)) : undefined
+    const maxBytes = MAX_MIB * 2 ** 20
+    const bytes = listed.has(path) ? attempt(path, (whole) => readBytes(whole, maxBytes)) : undefined
     if (bytes === undefined) return undefined
     const text = textWithGaps({ bytes })
-    if (bytes.length <= most && !text.includes('\0')) return text
-    unread.set(path, bytes.length > most ? `it is larger than ${MAX_MIB} MiB` : 'it is no text')
+    if (bytes.length <= maxBytes && !text.includes('\0')) return text
+    unread.set(path, bytes.length > maxBytes ? `the file is larger than ${MAX_MIB} MiB` : 'not a text file')
     return undefined
   }
   return {

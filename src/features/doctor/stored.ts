@@ -17,8 +17,8 @@ export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.
   const named = facts.backends.length > 0 ? facts.backends.flatMap(foldersOf) : facts.hubFolders
   const folders = [...new Map(named.map((folder) => [prefixOf(folder), folder])).values()]
   if (folders.length === 0)
-    throw new CommandError('doctor-not-asked', 'no file says which of its folders Airflow reads', {
-      hint: 'leave --address out; `plenum verify` checks the Vault of a hub',
+    throw new CommandError('doctor-not-asked', 'no project file specifies which Vault folders Airflow reads', {
+      hint: "omit --address, or run `plenum verify` to check a hub's Vault",
     })
   const client = openClient(await endpointAt(address, '--address', env), ambientTokens(env))
   try {

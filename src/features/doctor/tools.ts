@@ -46,7 +46,7 @@ export async function runTool(
         const report = z.array(item).safeParse(parseJsonText(result.stdout)?.value).data
         if (result.failure === undefined && report !== undefined) return report
         const ending = result.startError?.code ?? result.signal ?? result.status
-        throw new CommandError('doctor-not-asked', `it ended with ${ending} and gave no report`)
+        throw new CommandError('doctor-not-asked', `the tool exited (${ending}) without producing a report`)
       },
       settings(file, text) {
         writeFileSync(join(scratch, file), text)
@@ -95,7 +95,11 @@ async function ruff({ facts, run, place }: ToolContext): Promise<DoctorFinding[]
       found.push(
         findingOf(
           { code: `ruff/${code}`, level },
-          { at: place(filename, location.row, location.column), text: message, hint: `see \`ruff rule ${code}\`` },
+          {
+            at: place(filename, location.row, location.column),
+            text: message,
+            hint: `run \`ruff rule ${code}\` for details`,
+          },
         ),
       )
     }
@@ -125,7 +129,7 @@ async function gitleaks({ files, run, settings, place }: ToolContext): Promise<D
     const hit = {
       at,
       text: Description,
-      hint: 'move the secret to Vault, and replace it at its source',
+      hint: 'move the secret to Vault, and rotate it in the system that issued it',
       level: noteInSample(at),
     }
     return files.isShared(at.file) ? [findingOf({ code: `gitleaks/${RuleID}`, level: 'error' }, hit)] : []
@@ -149,7 +153,7 @@ async function hadolint({ files, run, settings, place }: ToolContext): Promise<D
   return (await run(['--config', config, '--no-fail', '--format', 'json', ...paths], item)).map(
     ({ code, message, file, line, level }) => {
       // The messages of its parser and of ShellCheck quote the file.
-      const text = /^DL[34]/.test(code) ? message : 'hadolint objects to this line: run it to see why'
+      const text = /^DL[34]/.test(code) ? message : 'hadolint found a problem on this line (run hadolint for details)'
       return findingOf(
         { code: `hadolint/${code}`, level: level === 'error' || level === 'warning' ? 'warning' : 'note' },
         { at: place(file, line, 1), text },

@@ -91,7 +91,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
           ...forOtherEnvironments(
             session,
             edits,
-            (other) => `${other} lacks it until \`plenum add ${kind} ${id} -e ${other}\``,
+            (other) => `the entry will be missing in ${other} until you run \`plenum add ${kind} ${id} -e ${other}\``,
           ),
         ],
         undo: `plenum remove ${nameOf(session, entry)}`,
@@ -121,9 +121,9 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
     const prefix = entry.kind === 'secret' ? '' : (newIdsOf(hub, entry.project ?? '') ?? '')
     if (!(cause instanceof CommandError) || cause.code !== 'entry-denied' || entry.id.startsWith(prefix)) throw cause
     const hasRole = (await roleFor(session, entry.project, 'write')) !== undefined
-    const next = hasRole ? "use such an id, or ask the hub's operator to add this one" : cause.hint
+    const next = hasRole ? "use an id with that prefix, or ask the hub's operator to add this entry" : cause.hint
     throw new CommandError(cause.code, cause.message, {
-      hint: `the people of a project may add ids that begin with ${prefix}\n${next}`,
+      hint: `project members can add ids that start with ${prefix}\n${next}`,
       cause,
     })
   }
@@ -136,7 +136,10 @@ export async function freePlace(session: Session, entry: Entry): Promise<Entry> 
 function withProject(hub: Hub, secret: NewEntry): NewEntry {
   const [, named, name = ''] = /^(?:([^/]*)\/)?(.*)$/s.exec(secret.id) ?? []
   if (named !== undefined && secret.project !== undefined && named !== secret.project)
-    throw wrongCall('the id and --project name different projects', 'give only one of them')
+    throw wrongCall(
+      'the project in the id does not match --project',
+      'specify the project either in the id or with --project',
+    )
   const project = named ?? secret.project ?? projectFor(hub, name)
   return { ...secret, id: `${project}/${name}`, project }
 }
@@ -154,8 +157,8 @@ function secretFields(text: Sensitive<string>): Values {
   if (fields.length > 0 && fields.every(([name, value]) => name !== '' && value !== '' && value !== null))
     return flattenData('secret', sensitive(data))
   throw badValue(
-    'expected a JSON object with at least one field, and a value for each',
-    'for example {"api_key": "…"}; to give a single value as it is, add --field NAME',
+    'expected a JSON object with at least one field and no empty values',
+    'use a format such as {"api_key": "…"}, or pass --field NAME to enter a single raw value',
   )
 }
 
@@ -172,5 +175,5 @@ function projectFor(hub: Hub, id: string): string {
   const [only, ...more] =
     names.length === 1 ? names : names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
   if (only !== undefined && more.length === 0) return only
-  throw wrongCall(`${id} needs a project`, `add --project with one of ${names.join(', ')}`)
+  throw wrongCall(`no project specified for ${id}`, `pass --project with one of: ${names.join(', ')}`)
 }

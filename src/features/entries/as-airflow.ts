@@ -65,7 +65,7 @@ async function byPolicy(session: Session, { name }: HubRole): Promise<Asker> {
   const text = await unlessDenied(() => readPolicy(session.client, name, session.signal))
   const acl = text === 'hidden' ? undefined : compileAcl([parsePolicy(name, text ?? '')], undefined, Date.now())
   return {
-    limit: `this token cannot sign in as ${name}${acl === undefined ? ' or read its policy' : ', so its policy is judged here'}`,
+    limit: `your token cannot log in as ${name}${acl === undefined ? ' or read its policy' : ", so the role's policy was evaluated locally"}`,
     async ask(place) {
       const request = {
         path: `${session.mount}/data/${place.path}`,

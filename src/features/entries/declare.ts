@@ -57,7 +57,7 @@ export function declareEntries(
     }
     const notes = others.map(
       (other) =>
-        `${other} then needs the value too: \`plenum promote --from ${hub.environment} --to ${other}\` copies it`,
+        `${other} will also need a value: run \`plenum promote --from ${hub.environment} --to ${other}\` to copy it`,
     )
     return declareIn(session, entries, (review) => approve({ ...review, notes: [...notes, ...review.notes] }))
   })
@@ -73,8 +73,8 @@ async function requireNoNamesake({ hub, client, mount, signal }: Session, entry:
     if (stored === 'hidden' || stored === undefined || !isLive(stored) || isCopy(stored.customMetadata)) continue
     throw new CommandError(
       'entry-exists',
-      `${titleOf(entry)} is declared in project ${declared.project}, so the one that ${name} has at ${visible(path)} cannot be declared`,
-      { hint: `save the one of ${name} under another id, then delete it in the web UI` },
+      `cannot declare the entry of project ${name} at ${visible(path)}: ${titleOf(entry)} is already declared in project ${declared.project}`,
+      { hint: `save the entry of project ${name} under another id, then delete the original in the web UI` },
     )
   }
 }
@@ -97,8 +97,8 @@ export async function declareIn(
   if (misplaced !== undefined)
     throw new CommandError(
       'entry-decided-elsewhere',
-      `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is not a folder of project ${misplaced.project}`,
-      { hint: 'choose the project that has it, or run `plenum apply` first' },
+      `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is outside the folders of project ${misplaced.project}`,
+      { hint: 'choose the project that owns this path, or run `plenum apply` first' },
     )
   const review: DeclarationReview = {
     entries: entries.map(({ kind, id, project }) => ({ kind, id, project })),
@@ -118,6 +118,6 @@ function withProject({ hub }: Session, entry: Entry): Entry & { readonly project
   const names = hub.projects.map(({ name }) => name)
   const project = entry.project ?? (names.length === 1 ? names[0] : undefined)
   if (project === undefined)
-    throw wrongCall(`${titleOf(entry)} needs a project`, `add --project with one of ${names.join(', ')}`)
+    throw wrongCall(`no project specified for ${titleOf(entry)}`, `pass --project with one of: ${names.join(', ')}`)
   return { ...entry, project }
 }

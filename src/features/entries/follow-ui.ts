@@ -71,12 +71,12 @@ async function undeclare(first: Session, entries: readonly Owned[], isDryRun: bo
   for (const entry of entries.filter(({ declared, stored }) => declared !== undefined && stored !== undefined)) {
     if (!isPlainExternal(session, entry)) {
       notes.add(
-        `the declaration of ${titleOf(entry)} has more than \`external: true\`, so it stays: \`plenum remove\` removes it`,
+        `the declaration of ${titleOf(entry)} was kept because it contains more than \`external: true\`; run \`plenum remove\` to remove it`,
       )
       continue
     }
     if (!isDryRun && isLive(entry.stored))
-      throw new CommandError('entry-race', `${titleOf(entry)} is not deleted, so it stays declared`)
+      throw new CommandError('entry-race', `${titleOf(entry)} still exists in Vault, so its declaration was kept`)
     const removed = await removeIn(session, entry, { ...session, approve: async () => !isDryRun })
     for (const file of removed.files) files.add(file)
     for (const note of [...removed.notes, ...removed.unfinished]) notes.add(note)

@@ -41,16 +41,16 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
     if (unseen.length > 0)
       warn(
         options.observer,
-        `not listed, because your role does not cover the path: ${abridged(unseen.map(titleOf), 3)}`,
+        `some entries are not listed because your role cannot access their paths: ${abridged(unseen.map(titleOf), 3)}`,
         NOT_COVERED_HINT,
         'entry-denied',
       )
     warnOfExpiry(options.observer, hub.hub, new Map(entries.map(({ path, stored }) => [path, expiresAt(stored)])))
-    const doubtful = entries
+    const writtenElsewhere = entries
       .filter(({ kind, stored }) => kind !== 'secret' && isLive(stored) && !isInSync(stored))
       .sort((a, b) => writtenAt(b) - writtenAt(a))
     const losses = new Map(
-      await mapBounded(doubtful.slice(0, MAX_CHECKED), session.client.pace, async (entry) => {
+      await mapBounded(writtenElsewhere.slice(0, MAX_CHECKED), session.client.pace, async (entry) => {
         const names = await readNames(session, entry)
         return [entry, typeof names === 'object' ? lossOf(hub.hub, entry, names) : undefined] as const
       }),

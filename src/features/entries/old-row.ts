@@ -20,8 +20,8 @@ export async function oldRowNotes(session: Session, entry: Entry): Promise<strin
   })
   if (isCleanedUp === true) return []
   return [
-    `it was imported: if Airflow's database still has a row for ${id}, Airflow falls back to that old value`,
-    `to delete such a row: airflow ${kind}s delete ${shellQuote(id)}`,
+    `this entry was imported: if Airflow's database still has a row for ${id}, Airflow will fall back to that old value`,
+    `to delete the row from Airflow's database, run: airflow ${kind}s delete ${shellQuote(id)}`,
   ]
 }
 

@@ -49,8 +49,8 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   if (declared?.rotate !== undefined) await (await import('../rotate/index.ts')).Journal.requireFinished(session, entry)
   const users = [...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
   if (users.length > 0)
-    throw new CommandError('entry-in-use', `${titleOf(entry)} gives its value to ${users.join(', ')}`, {
-      hint: 'change or remove that first',
+    throw new CommandError('entry-in-use', `${titleOf(entry)} is referenced by ${users.join(', ')}`, {
+      hint: 'change or remove those references first',
     })
   const edits = new FileEdits(session)
   const written = declared === undefined ? [] : writtenPlaces(session, edits, declared)
@@ -58,8 +58,8 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
   const elsewhere = (other: string): string =>
     declared?.external === true
-      ? `if ${other} has it too, it stays there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
-      : `\`plenum apply -e ${other}\` then deletes it there too`
+      ? `if the entry also exists in ${other}, it remains there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
+      : `the next \`plenum apply -e ${other}\` will also delete the entry in that environment`
   return propose(
     session,
     {
@@ -69,7 +69,9 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       fields: [],
       notes: [
         ...(stored === undefined
-          ? [`Vault has no version to restore; ${shown(keptFile(session, entry, places[0]))} keeps the declaration`]
+          ? [
+              `Vault has no version of this entry to restore later; the declaration is saved in ${shown(keptFile(session, entry, places[0]))}`,
+            ]
           : []),
         ...(await oldRowNotes(session, entry)),
         ...twinsNotRemoved(session, entry),
@@ -123,7 +125,9 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
   const project =
     entry.project ?? hub.projects.find(({ name }) => keptOf(session, { ...entry, project: name }).length > 0)?.name
   if (project === undefined)
-    return needsDeclaration(hub, entry) ? ['its project is gone: declare it, or the next apply deletes it again'] : []
+    return needsDeclaration(hub, entry)
+      ? ["the entry's project no longer exists: declare the entry, or the next `plenum apply` will delete it again"]
+      : []
   const kept = keptOf(session, { ...entry, project })
   for (const [file, before] of new Map(kept.map((one) => [one.file, one.before]))) {
     const here = kept.filter((one) => one.file === file)
@@ -135,7 +139,7 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
   }
   if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
   declareExternal(session, edits, { ...entry, project })
-  return ['its old declaration is not on this machine, so it is declared as external']
+  return ["the entry's previous declaration is not saved on this machine, so it will be declared as external"]
 }
 
 /** Whether this machine has kept the declaration that `removeIn` took out. */

@@ -73,15 +73,13 @@ export function renameEntry(
     await requireChangeable(session, found)
     const marks = found.stored?.customMetadata ?? {}
     if (marks[SOURCE] === 'sync')
-      throw new CommandError(
-        'entry-decided-elsewhere',
-        `sync keeps ${titleOf(found)} equal to its row in Airflow's database`,
-        { hint: 'rename it in Airflow' },
-      )
+      throw new CommandError('entry-decided-elsewhere', `${titleOf(found)} is synced from Airflow's database`, {
+        hint: 'rename it in Airflow',
+      })
     const interrupted = interruptedHistory(marks, versionOf(found))
     if (interrupted !== undefined)
       throw new CommandError('entry-unfinished', `${titleOf(found)} cannot be renamed: ${interrupted}`, {
-        hint: 'run that command again first',
+        hint: 'run the interrupted command again first',
       })
     await requireNotRevoked(session, found)
     const content = await readContent(session, found)
@@ -109,13 +107,13 @@ export function renameEntry(
         edits,
         fields: [],
         notes: [
-          `whatever asks for ${titleOf(entry)} will no longer find it in Vault`,
+          `DAGs and services that look up ${titleOf(entry)} will no longer find it in Vault`,
           ...(await oldRowNotes(session, entry)),
           ...forOtherEnvironments(
             session,
             edits,
             (other) =>
-              `run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next apply there, which would not keep its values`,
+              `run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next apply in that environment, which would not preserve the entry's values`,
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
@@ -155,7 +153,7 @@ async function requireCopiesWritable(
   if (paths.every((path) => may(path, 'create', 'update') !== false)) return
   throw new CommandError(
     'entry-denied',
-    `${titleOf(entry)} is shared, and this token may not write copies under the new id`,
+    `${titleOf(entry)} is shared, and your token cannot write its shared copies under the new id`,
     {
       hint: "ask the hub's operator to rename it",
     },
@@ -170,7 +168,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
   if (of !== undefined)
     throw new CommandError(
       'revocation-in-force',
-      `${visible(of)} is revoked, and Airflow could read it under a new id`,
+      `${visible(of)} is revoked, and renaming the entry would let Airflow read it again`,
       {
         hint: `replace the value first; ${liftHint(of)}`,
       },
@@ -188,7 +186,10 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const folder = projectPart(entry)
   const id = given.includes('/') ? given : folder + given
   if (kind !== entry.kind || !id.startsWith(folder))
-    throw wrongCall('an entry keeps its kind and its project', 'give only the new name')
+    throw wrongCall(
+      "renaming cannot change an entry's kind or project",
+      'pass only the new name, without a kind or project',
+    )
   const begun = entry.declared === undefined ? await entryNamed(session, `${kind}:${id}`) : undefined
   if (begun !== undefined && isLive(begun.stored) && isBegunByRename(begun)) {
     const present = await overlap(session, begun, history)
@@ -241,8 +242,8 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
     )
   for (const [option, secret] of hub.airflow.options)
     if (entry.kind === 'secret' && secret === entry.id)
-      throw new CommandError('entry-in-use', `Airflow reads its option ${option} from ${titleOf(entry)}`, {
-        hint: 'take it out of airflow.options first, and give Airflow new settings afterwards',
+      throw new CommandError('entry-in-use', `Airflow reads the option ${option} from ${titleOf(entry)}`, {
+        hint: "remove the option from airflow.options first, and update Airflow's settings afterwards",
       })
   if (entry.declared === undefined) return edits
   for (const { file, keys } of writtenPlaces(session, edits, entry.declared))
@@ -279,7 +280,7 @@ async function copyHistory(
     if (written.length > 0) await withStore(session, target, (kv) => removeVersions(kv, target.path, written))
     if (!isLostAnswer(error)) throw error
     throw new CommandError(error.code, error.message, {
-      hint: `it keeps its old id; remove ${target.id} if a part has arrived there, and try again`,
+      hint: `the entry still has its old id; remove ${target.id} if it was partially copied, then try again`,
       cause: error,
     })
   }

@@ -80,7 +80,7 @@ function makeReadable(session: Session, entry: Entry, version: number, options: 
     await withStore(session, entry, (kv, seen) => undeleteStored(kv, seen, version))
     return versionOf(entry)
   }
-  const notes = [`version ${version} is deleted: this first step only makes it readable again`]
+  const notes = [`version ${version} is deleted, so this first step only undeletes it`]
   return propose(
     session,
     { action: 'restore', entry, edits: new FileEdits(session), fields: [], notes, undo: null, save, finish: () => [] },
@@ -90,6 +90,6 @@ function makeReadable(session: Session, entry: Entry, version: number, options: 
 
 function noVersion(session: Session, entry: Entry, version: number): CommandError {
   return new CommandError('entry-version', `Vault has no version ${version} of ${titleOf(entry)}`, {
-    hint: `\`plenum history ${nameOf(session, entry)}\` shows those that it has`,
+    hint: `run \`plenum history ${nameOf(session, entry)}\` to list the available versions`,
   })
 }

@@ -45,8 +45,8 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     const blocking = above.find((one) => fields.has(one) && !isJsonObject(fields.get(one)?.reveal()))
     if (blocking !== undefined)
       throw badValue(
-        `${visible(blocking)} is stored as one value, which this would replace`,
-        'set that field as a whole',
+        `cannot set a nested key: ${visible(blocking)} is stored as a single value, which would be overwritten`,
+        'set the whole field instead',
       )
     const isSecret =
       entry.declared?.fields.get(field)?.kind !== 'literal' &&
@@ -77,7 +77,7 @@ function fieldsOfUri(id: string, uri: Sensitive<string>): Values {
 /** A key with dots, such as `extra.bootstrap.servers`, needs no escapes where the entry or its type has it. */
 function fieldMeant(entry: Entry, type: string, given: string | undefined, known: readonly string[]): string {
   const field = given ?? (entry.kind === 'variable' ? 'value' : '')
-  const usual = {
+  const standard = {
     connection: [
       ...CONNECTION_FIELDS,
       URI_FIELD,
@@ -86,7 +86,7 @@ function fieldMeant(entry: Entry, type: string, given: string | undefined, known
     variable: ['value'],
     secret: [],
   }
-  const all = [...known, ...usual[entry.kind]]
+  const all = [...known, ...standard[entry.kind]]
   const found = all.includes(field) ? field : all.find((one) => splitFieldPath(one).join('.') === field)
   const meant = found ?? fieldOfLabel(entry, type, field, known)
   if (meant !== undefined) return meant
@@ -109,13 +109,13 @@ function asJson(field: string, text: Sensitive<string>): Value {
   const parsed = parseJsonText(text.reveal())
   if (field === 'extra' && !isJsonObject(parsed?.value))
     throw badValue(
-      'extra has to be a JSON object',
-      'for example {"sslmode": "require"}; or set one key, as extra.sslmode',
+      'extra must be a JSON object',
+      'use a format such as {"sslmode": "require"}, or set a single key such as extra.sslmode',
     )
   if (parsed === undefined)
     throw badValue(
-      `${visible(field)} takes JSON, and this is none`,
-      'for example 30, true, ["a"], or a text in double quotes',
+      `the value for ${visible(field)} must be valid JSON`,
+      'use a value such as 30, true, ["a"] or a string in double quotes',
     )
   return text.map(parseExactJson)
 }

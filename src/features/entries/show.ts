@@ -90,7 +90,7 @@ export function noField(entry: Entry, field: string, known: readonly string[]): 
   const nearest = nearestWord(field, known) ?? known.find((one) => one === `extra.${field}`)
   return new CommandError(
     'entry-field',
-    field === '' ? `name a field of ${titleOf(entry)}` : `${titleOf(entry)} has no such field`,
+    field === '' ? `specify a field of ${titleOf(entry)}` : `${titleOf(entry)} has no such field`,
     {
       hint: visible(
         nearest === undefined ? `valid fields: ${[...new Set(known)].join(', ')}` : `did you mean ${nearest}?`,

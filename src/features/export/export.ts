@@ -55,7 +55,11 @@ async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut>
   const named = { kind, id, project }
   const read = await unlessDenied(() => readSecret(client, mount, path, { exactNumbers: true, signal }))
   if (read === 'hidden')
-    return { ...named, reason: 'this login may not read it', hint: (await denied(session, entry, 'read')).hint }
+    return {
+      ...named,
+      reason: 'your login is not allowed to read it',
+      hint: (await denied(session, entry, 'read')).hint,
+    }
   if (read.kind !== 'found') return { ...named, reason: 'it has no value in Vault', hint: missing(session, entry).hint }
   const value = valueOf(session, entry, read.data)
   if (typeof value !== 'string') return { ...named, value }
@@ -70,5 +74,7 @@ function valueOf(
 ): Sensitive<ExportedConnection | string> | string {
   if (kind === 'connection') return exportedConnection(id, data, providerOf(hub.airflow.provider).generation)
   const reading = readStoredVariable(data)
-  return reading.kind === 'variable' ? reading.value : 'Airflow cannot read it: its "value" is missing or not a string'
+  return reading.kind === 'variable'
+    ? reading.value
+    : 'Airflow cannot read it: its "value" field is missing or not a string'
 }

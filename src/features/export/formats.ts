@@ -51,7 +51,7 @@ export function formatItems(items: readonly Item[], format: ExportFormat, quotin
   return { text: sensitive(text), exported, leftOut }
 }
 
-const DOTENV_HEAD = '# Written by plenum export. It holds secrets: never commit it.'
+const DOTENV_HEAD = '# Written by plenum export. This file contains secrets: never commit it.'
 const USE_JSON = 'use `plenum export connections` or `plenum export variables`'
 
 function canShareLine(item: Item, other: Item): boolean {
@@ -60,8 +60,8 @@ function canShareLine(item: Item, other: Item): boolean {
 
 function collision(item: Item, twin: Item): Refusal {
   return twin.id === item.id
-    ? { reason: 'another team has the same id', hint: 'export each team with --project' }
-    : { reason: `${visible(twin.id)} has another value, and would also be ${visible(envName(item))}`, hint: USE_JSON }
+    ? { reason: 'another team has an entry with the same id', hint: 'export each team separately with --project' }
+    : { reason: `${visible(twin.id)} also maps to ${visible(envName(item))} but has a different value`, hint: USE_JSON }
 }
 
 /** A variable is always a JSON string: Airflow would reformat any other value, and Airflow 3 unwraps `{"value": …}`. */
@@ -73,7 +73,9 @@ function jsonMember({ kind, id, value }: Item): string | Refusal {
 
 /** Why `airflow connections import` would skip this id. It would still exit with status 0. */
 function skippedByImport(id: string): string | undefined {
-  return checkConnectionId(id)?.text ?? (id.includes('..') ? 'Airflow 3.3 does not import an id with ".."' : undefined)
+  return (
+    checkConnectionId(id)?.text ?? (id.includes('..') ? 'Airflow 3.3 does not import ids that contain ".."' : undefined)
+  )
 }
 
 /** Airflow opens the file in the encoding of its locale. */
@@ -92,19 +94,22 @@ function envName({ kind, id }: Named): string {
 function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
   // A shell would take a line with any other name for a command, and print its value in the error.
   if (!(quoting === 'compose' ? /^[\w.-]+$/ : /^\w+$/).test(item.id)) {
-    const hint = /^[\w.-]+$/.test(item.id) ? `add --quoting compose, or ${USE_JSON}` : USE_JSON
-    return { reason: 'its id cannot be part of the name of an environment variable', hint }
+    const hint = /^[\w.-]+$/.test(item.id) ? `pass --quoting compose, or ${USE_JSON}` : USE_JSON
+    return { reason: 'its id is not valid in an environment variable name', hint }
   }
-  const clear = item.value.reveal()
-  const text = typeof clear === 'string' ? clear : connectionJson(clear)
+  const plaintext = item.value.reveal()
+  const text = typeof plaintext === 'string' ? plaintext : connectionJson(plaintext)
   if (!fitsFormat(sensitive(text), quoting ?? 'shell'))
-    return { reason: 'it is over 64 KiB, or has a character that an environment variable cannot hold', hint: USE_JSON }
+    return {
+      reason: 'its value is larger than 64 KiB or contains a character that is not allowed in an environment variable',
+      hint: USE_JSON,
+    }
   if (quoting !== undefined) return ENV_LINES[quoting](envName(item), text)
   const quoted = portableQuote(text)
   if (quoted !== undefined) return `${envName(item)}=${quoted}`
   return {
-    reason: 'python-dotenv, Docker Compose and shells would not all read its value alike',
-    hint: 'choose one reader with --quoting compose, shell or systemd',
+    reason: 'its value cannot be quoted in a way that works for python-dotenv, Docker Compose and shells',
+    hint: 'choose one target with --quoting compose, shell or systemd',
   }
 }
 

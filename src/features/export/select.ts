@@ -76,12 +76,12 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
   // A login may read an entry in a folder that it may not list.
   const entry = await findEntry(session, name, 'or-copy')
   if (entry.kind === 'secret')
-    throw wrongCall(`${visible(id)} is a service secret`, '`plenum env` writes the secrets of a project')
+    throw wrongCall(`${visible(id)} is a service secret`, "use `plenum env` to export a project's service secrets")
   if (!scope.kinds.includes(entry.kind))
     throw wrongCall(`${visible(id)} is a ${entry.kind}`, `use \`plenum export ${entry.kind}s\``)
   if (scope.project !== undefined && entry.project !== scope.project)
     throw new CommandError('entry-unknown', `${titleOf(entry)} is not in project ${scope.project}`, {
-      hint: 'leave out --project',
+      hint: 'omit --project',
     })
   return [entry]
 }
@@ -92,6 +92,6 @@ function inAirflowFolders({ hub, observer }: Session, entries: readonly Entry[])
   const places = placesOf(hub, teamFolders(hub))
   const outside = new Set(entries.filter(({ path }) => locate(places, path)?.team === undefined))
   for (const { path } of outside)
-    warn(observer, `${visible(path)} is not exported: it is in no team's folder, so Airflow does not read it`)
+    warn(observer, `skipped ${visible(path)}: it is not in a team's folder, so Airflow does not read it`)
   return entries.filter((one) => !outside.has(one))
 }

@@ -26,7 +26,7 @@ const DISK: FileAccess = {
   read: (path) => readFileSync(path),
   replace(path, before, after) {
     if (!readFileSync(path).equals(before))
-      throw new FinishError('finish-file-changed', `${shown(path)} was edited at the same time`)
+      throw new FinishError('finish-file-changed', `${shown(path)} was modified while Plenum was updating it`)
     writePublicFile(path, after)
   },
 }

@@ -37,7 +37,7 @@ export function dagFiles(root: string, observer?: Observer): DagFile[] {
     }),
   )
   if (tooLarge.length > 0 && observer !== undefined)
-    warn(observer, `${abridged(tooLarge, 1)}: larger than 2 MB, so not searched for the ids that DAGs use`)
+    warn(observer, `skipped DAG files larger than 2 MB when searching for ids: ${abridged(tooLarge, 1)}`)
   return files
 }
 
@@ -64,22 +64,22 @@ function filesNearby(
   options: EnvironmentOptions,
   observer: Observer,
 ): DagFile[] {
-  const beside = [...files.map(dirname), ...(airflowHome === undefined ? [] : [airflowHome])]
-  const usual = defaultAirflowHome(options)
+  const roots = [...files.map(dirname), ...(airflowHome === undefined ? [] : [airflowHome])]
+  const defaultHome = defaultAirflowHome(options)
   const mounted = containersAround(files, options)()
     .flatMap(({ isAirflow, mounts }) => (isAirflow ? mounts : []))
     .flatMap(({ source, target }) => (CODE_FOLDERS.some((name) => `${target}/`.includes(`/${name}/`)) ? source : []))
-  const near = beside.flatMap((folder) => CODE_FOLDERS.map((name) => join(folder, name)))
+  const near = roots.flatMap((folder) => CODE_FOLDERS.map((name) => join(folder, name)))
   const folders = [...new Map([...mounted, ...near].map((path) => [resolve(path), path])).values()].filter(isFolder)
-  return (folders.length > 0 ? folders : [join(usual, 'dags')].filter(isFolder)).flatMap((folder) => {
+  return (folders.length > 0 ? folders : [join(defaultHome, 'dags')].filter(isFolder)).flatMap((folder) => {
     try {
       return dagFiles(folder, observer)
     } catch (error) {
       if (!(error instanceof ImportError)) throw error
       warn(
         observer,
-        `${error.message}; what its DAGs ask for is not known`,
-        'make them readable, or name a copy with --dags',
+        `${error.message}; cannot determine which ids its DAGs use`,
+        'make the DAG files readable, or pass a copy with --dags',
       )
       return []
     }

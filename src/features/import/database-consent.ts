@@ -18,7 +18,7 @@ export async function requireDatabaseConsent(
   if (request === undefined || options.consent === undefined || (await options.consent.obtain(request))) return
   throw new ImportError(
     'address-untrusted',
-    `did not connect to ${visible(request.target)}: you have not accepted it for this folder`,
+    `did not connect to ${visible(request.target)}: you have not approved this server for this folder`,
     { hint: TRUST_HINT },
   )
 }

@@ -84,7 +84,8 @@ function textOf(path: string, instead: ReadonlyMap<string, TextFile> = new Map()
 }
 
 const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'
-const ELSEWHERE = "its backend_kwargs do not lead to this entry in the hub's Vault, or cannot be read here"
+const ELSEWHERE =
+  "its backend_kwargs do not point to this entry in the hub's Vault, or cannot be read from this machine"
 
 type Environment = ReadonlyMap<string, Sensitive<string>>
 

@@ -108,7 +108,7 @@ export function filesOfFolder(
       if (source === undefined) return []
       if (other === undefined) return [passedOver(source, at(name), compose.map(at))]
       const call = `plenum import folder ${shellQuote(folder)} -e ${shellQuote(other)}`
-      const why = `it belongs to the environment ${other}, which must be among the environments of plenum.yaml`
+      const why = `it belongs to the ${other} environment (to import it, that environment must be declared in plenum.yaml)`
       return [{ source, file: at(name), why, call }]
     }),
   }
@@ -116,7 +116,7 @@ export function filesOfFolder(
 
 function passedOver(source: TextSource, file: string, compose: readonly string[]): PassedOver {
   const isOverlay = source === 'compose' && /\.ya?ml$/i.test(file)
-  const why = isOverlay ? 'docker compose takes it only with -f' : 'its name is none of the usual ones'
+  const why = isOverlay ? 'docker compose uses it only with -f' : 'it does not have a standard file name'
   // A second base file is a project of its own, and is not combined with the others.
   const files = isOverlay && !/compose\.ya?ml$/i.test(file) ? [...compose, file] : [file]
   return { source, file, why, call: `plenum import ${source} ${files.map(shellQuote).join(' ')}` }

@@ -52,7 +52,11 @@ export interface ChangedFile {
 }
 
 /** `said` has the versions of Airflow that the sources show, for a new plenum.yaml. */
-export function openImportHub(options: ImportOptions, observer: Observer, said: readonly DetectedVersion[]): ImportHub {
+export function openImportHub(
+  options: ImportOptions,
+  observer: Observer,
+  detected: readonly DetectedVersion[],
+): ImportHub {
   const found = locate(options)
   const { amend = (same: string): string => same } = options
   const written = existsSync(found.file) ? readHubFile(found.file) : undefined
@@ -67,7 +71,7 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
   const overridden = new Set(
     current?.hub.entries.flatMap(({ kind, id, override }) => (override === undefined ? [] : `${kind}:${id}`)),
   )
-  const { airflow, provider, doubts } = versionsOf(options, said)
+  const { airflow, provider, doubts } = versionsOf(options, detected)
   const name = options.name ?? hubNameOf(basename(found.folder))
   const settings = { file: found.file, hub: { name, airflow, provider, isGuess: doubts.length > 0 } }
   return {
@@ -77,7 +81,7 @@ export function openImportHub(options: ImportOptions, observer: Observer, said: 
     doubts: text === undefined ? doubts : [],
     declaring(additions, how, projects = []) {
       if (current !== undefined)
-        for (const one of additions) requireNotLeftOut(current, one, ', or add --except with its id')
+        for (const one of additions) requireNotLeftOut(current, one, ', or skip it with --except ID')
       const entries = additions.filter(({ kind, id }) => !overridden.has(`${kind}:${id}`))
       // A new hub needs a project, even without an entry.
       const wanted = text === undefined && entries.length + projects.length === 0 ? [options.holding] : projects
@@ -121,14 +125,14 @@ function locate({ hub }: ImportOptions): FoundHub {
 
 function versionsOf(
   { airflowVersion, provider, seenVersion, installedVersions = [] }: ImportOptions,
-  said: readonly DetectedVersion[],
+  detected: readonly DetectedVersion[],
 ): ChosenVersions {
-  const isSaid = said.some(({ of, versions }) => of === 'airflow' && versions.length > 0)
+  const isDetected = detected.some(({ of, versions }) => of === 'airflow' && versions.length > 0)
   const seen: DetectedVersion[] =
-    isSaid || seenVersion === undefined ? [] : [{ of: 'airflow', versions: [seenVersion], where: 'the project' }]
+    isDetected || seenVersion === undefined ? [] : [{ of: 'airflow', versions: [seenVersion], where: 'the project' }]
   try {
     if (provider !== undefined) providerOf(provider)
-    return chooseVersions([...installedVersions, ...said, ...seen], { airflow: airflowVersion, provider })
+    return chooseVersions([...installedVersions, ...detected, ...seen], { airflow: airflowVersion, provider })
   } catch (cause) {
     if (!(cause instanceof AirflowVersionError)) throw cause
     throw new CommandError('call-wrong', cause.message, { status: 2, cause })
@@ -151,7 +155,7 @@ export function hubNameOf(folder: string): string {
 /** The hub that an earlier import has filled. @throws {CommandError} if there is no plenum.yaml yet. */
 export function requireImported({ current, found }: ImportHub, option: 'check' | 'finish' | 'undo'): OpenHub {
   if (current !== undefined) return current
-  throw new CommandError('hub-not-found', `there is no ${shown(found.file)}: nothing was imported yet`, {
-    hint: `run it without --${option} first`,
+  throw new CommandError('hub-not-found', `${shown(found.file)} not found: nothing has been imported yet`, {
+    hint: `run the import without --${option} first`,
   })
 }

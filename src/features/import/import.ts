@@ -60,7 +60,8 @@ export async function importEntries(
       const planned = await planImport(hub, entries, planning)
       const { plan } = planned
       const leftAlone = leftAloneOf(plan, {
-        driftHint: 'the plan above says what differs; the same call with --overwrite writes it again',
+        driftHint:
+          'see the plan above for the differences, and run the command again with --overwrite to replace the value in Vault',
       })
       observer.tell({ kind: 'planned', plan })
       if (dryRun || (plan.changes.length > 0 && !(await approve(plan, endpoint)))) return undefined
@@ -163,9 +164,13 @@ function declare({ text, changed }: Declared, { out, observer }: ImportRunOption
 /** Somebody may have edited the file while the plan was read and approved, and would lose that. */
 function requireSame({ file, before }: ChangedFile): void {
   if ((existsSync(file) ? readHubFile(file) : undefined) === before) return
-  throw new CommandError('import-hub-changed', `${shown(file)} was edited during the import, and is left as it is`, {
-    hint: 'the values are in Vault: run the import again, and it adds their declarations',
-  })
+  throw new CommandError(
+    'import-hub-changed',
+    `${shown(file)} was edited during the import, so Plenum did not update it`,
+    {
+      hint: 'the values are already in Vault; run the import again to add their declarations',
+    },
+  )
 }
 
 /** `--out` takes one text. */
@@ -173,13 +178,13 @@ function requireOneFile({ changed }: Declared, { out }: ImportRunOptions): void 
   if (out === undefined || changed.length <= 1) return
   const files = changed.map(({ file }) => shown(file)).join(', ')
   throw wrongCall(
-    `--out takes one file, and these declarations belong into several: ${files}`,
-    'import one project after the other with --only, or leave --out away',
+    `--out writes a single file, but these declarations belong in several: ${files}`,
+    'import one project at a time with --only, or omit --out',
   )
 }
 
 function interrupted({ done, left, notDone }: ApplyResult): CommandError {
-  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
-    hint: 'run it again: it goes on where it stopped, and writes nothing twice',
+  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} remaining`, {
+    hint: 'run the command again to resume; nothing will be written twice',
   })
 }

@@ -68,5 +68,5 @@ export class Missing {
   }
 }
 
-const LATER = 'then run this again: it imports what is missing, and writes nothing twice'
-const LATER_ROWS = `${LATER}; or name the database in PLENUM_IMPORT_DSN for \`plenum import airflow-db\``
+const LATER = 'once the source is readable, run the import again to add the missing entries (nothing is written twice)'
+const LATER_ROWS = `${LATER}, or set PLENUM_IMPORT_DSN and run \`plenum import airflow-db\``

@@ -11,8 +11,8 @@ export async function otherVault(options: ImportOptions): Promise<VaultClient | 
   if (fromAddress === undefined) return undefined
   if (fromTokenFile === undefined)
     throw wrongCall(
-      '--from-address needs --from-token-file',
-      'a file that holds a token of that Vault; ~/.vault-token is one when you are logged in there',
+      '--from-address requires --from-token-file',
+      'pass a file that contains a token for the source Vault, such as ~/.vault-token if you are logged in to it',
     )
   return new VaultClient({
     address: fromAddress,

@@ -174,7 +174,7 @@ export async function proveImport(
     throw new CommandError('platform-token-missing', `cannot log in as ${role.name}: ${missing.text}`, {
       hint:
         kubectl === undefined
-          ? 'add --kubectl to get a token from the cluster, or run this where Airflow runs'
+          ? 'pass --kubectl to get a token from the cluster, or run this command where Airflow runs'
           : missing.hint,
     })
   }

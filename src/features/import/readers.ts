@@ -43,13 +43,13 @@ export function findReaders(
   options: Pick<ImportOptions, 'moved'> & EnvironmentOptions,
 ): FoundReaders {
   const { moved = [] } = options
-  const { projects, beside } = projectsAround(files, options)
+  const { projects, sameFolder } = projectsAround(files, options)
   // The values of another environment may refer to a Secret's key in these.
-  const otherValues = beside
+  const otherValues = sameFolder
     .flatMap((one) => one.passedOver)
     .flatMap(({ source, file }) => (source === 'helm' ? file : []))
   const texts = opened([
-    ...[...projects, ...beside.flatMap((one) => one.texts)].flatMap((one) => one.files),
+    ...[...projects, ...sameFolder.flatMap((one) => one.texts)].flatMap((one) => one.files),
     ...otherValues,
   ])
   const code = readingCode(dags().map(({ path, text }) => ({ path: shown(path), text })))
@@ -95,9 +95,9 @@ export function containersAround(
 function projectsAround(
   files: readonly string[],
   options: EnvironmentOptions,
-): { projects: ComposeProject[]; beside: FolderFiles[] } {
+): { projects: ComposeProject[]; sameFolder: FolderFiles[] } {
   const folders = [...new Set(files.map((file) => dirname(resolve(file))))]
-  const beside = folders.map((folder) => filesOfFolder(folder, options))
+  const sameFolder = folders.map((folder) => filesOfFolder(folder, options))
   const edited = new Set(files.map((file) => resolve(file)))
   // A project in another folder counts only if a service gets one of the files: else it has nothing to do with them.
   const getsFile = (project: ComposeProject): boolean =>
@@ -105,8 +105,8 @@ function projectsAround(
       variables.some(({ places }) => places.some(({ file }) => edited.has(file))),
     )
   const nearby = foldersNear(folders).flatMap((folder) => orNone(() => projectsOf(filesOfFolder(folder, options))))
-  const projects = [{ files, calledIn: undefined }, ...beside.flatMap(projectsOf), ...nearby.filter(getsFile)]
-  return { projects, beside }
+  const projects = [{ files, calledIn: undefined }, ...sameFolder.flatMap(projectsOf), ...nearby.filter(getsFile)]
+  return { projects, sameFolder }
 }
 
 const isTree = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path)

@@ -12,7 +12,7 @@ export function reading<T>(path: string, read: () => T): T {
   } catch (cause) {
     if (!(cause instanceof Error && 'syscall' in cause)) throw cause
     throw new ImportError('import-unreadable', `${path} cannot be read: ${cause.message}`, {
-      hint: systemHint(cause) ?? 'is the path right?',
+      hint: systemHint(cause) ?? 'check that the path is correct',
       cause,
     })
   }

@@ -63,7 +63,7 @@ export async function openImport(
   const local = await readLocalSources(source, paths, options, signal)
   const { readings } = local
   for (const { file, why, call } of local.passedOver)
-    warn(observer, `${file} is not read: ${why}`, `\`${call}\` reads it`)
+    warn(observer, `skipped ${file}: ${why}`, `run \`${call}\` to import it`)
   const hub = openImportHub(options, observer, local.versions)
   const dags = dagsAtHand(options, local, observer)
   const selection = selectFrom(readings, hub, options, dags)
@@ -73,7 +73,7 @@ export async function openImport(
 /** An empty map is probably the result of a script or a spreadsheet that failed. */
 function warnOfEmptyMap(path: string, observer: Observer): void {
   if (parseProjectMap(openText(path)).length === 0)
-    warn(observer, `${path} has no rules: it assigns nothing to a project`)
+    warn(observer, `${path} contains no rules, so it does not assign any entries to projects`)
 }
 
 function selectFrom(
@@ -108,10 +108,14 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
   const names = current?.hub.projects.map(({ name }) => name)
   const stray = entries.find(({ kind, project }) => kind === 'secret' && names?.includes(project) === false)
   if (stray === undefined) return
-  throw new CommandError('project-unknown', 'cannot tell which project has the service secrets of this source', {
-    hint: `pass the same --project as for the import (plenum.yaml has: ${names?.join(', ')}), or import the source first`,
-    status: 2,
-  })
+  throw new CommandError(
+    'project-unknown',
+    "cannot determine which project this source's service secrets were imported into",
+    {
+      hint: `pass the same --project as for the import (projects in plenum.yaml: ${names?.join(', ')}), or import the source first`,
+      status: 2,
+    },
+  )
 }
 
 /**
@@ -192,7 +196,10 @@ function parseRule(text: string): { readonly pattern: string | undefined; readon
   const pattern = at === -1 ? undefined : text.slice(0, at)
   const project = text.slice(at + 1)
   if (pattern !== '' && project !== '') return { pattern, project }
-  throw wrongCall(`--project ${text} is not a rule`, "write --project 'trading_*=trading', or --project trading")
+  throw wrongCall(
+    `invalid --project ${text}: expected PROJECT or PATTERN=PROJECT`,
+    "use a format such as --project 'trading_*=trading' or --project trading",
+  )
 }
 
 function classesOf({ class: given }: ImportOptions): readonly NameClass[] {
@@ -200,7 +207,7 @@ function classesOf({ class: given }: ImportOptions): readonly NameClass[] {
   return classes.map((one) => {
     const known = CLASSES.find((name) => name === one)
     if (known !== undefined) return known
-    throw wrongCall(`--class ${one} does not exist`, `it is one of ${CLASSES.join(', ')}`)
+    throw wrongCall(`unknown class in --class ${one}`, `use one of: ${CLASSES.join(', ')}`)
   })
 }
 
@@ -208,7 +215,7 @@ function preferred({ prefer }: ImportOptions): SourceKind | undefined {
   if (prefer === undefined) return undefined
   const known = SOURCE_KINDS.find((kind) => kind === prefer)
   if (known !== undefined) return known
-  throw wrongCall(`--prefer ${prefer} is not a source`, `it is one of ${SOURCE_KINDS.join(', ')}`)
+  throw wrongCall(`unknown source in --prefer ${prefer}`, `use one of: ${SOURCE_KINDS.join(', ')}`)
 }
 
 async function readOtherVault(
@@ -235,8 +242,8 @@ async function readOtherVault(
     }
   }
   if (current === undefined)
-    throw new ImportError('import-no-vault', 'there is no plenum.yaml here that says which Vault to read', {
-      hint: 'name the Vault with --from-address and --from-token-file',
+    throw new ImportError('import-no-vault', 'cannot determine which Vault to read: no plenum.yaml found', {
+      hint: 'specify the Vault with --from-address and --from-token-file',
     })
   const { port } = options
   return withVault({

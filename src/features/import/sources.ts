@@ -122,16 +122,16 @@ export async function readLocalSources(
     return { readings, versions, database: rows?.source, reread, passedOver, files, airflowHome }
   }
   const calls = found.passedOver.map(({ call }) => `\`${call}\``)
-  throw new ImportError('import-nothing-found', `${paths[0] ?? '.'} has nothing that Plenum can read`, {
+  throw new ImportError('import-nothing-found', `no importable sources found in ${paths[0] ?? '.'}`, {
     hint:
       calls.length === 0
         ? DEFAULT_NAMES
-        : `files of other names and environments are read by calls of their own:\n${calls.join('\n')}`,
+        : `files with other names, or for other environments, must be imported separately:\n${calls.join('\n')}`,
   })
 }
 
 const DEFAULT_NAMES =
-  'it looks for airflow.cfg, airflow.db, .env, compose files, Dockerfile, devcontainer.json, exports (connections.json, variables.json …), airflow_settings.yaml and values.yaml'
+  'Plenum looks for airflow.cfg, airflow.db, .env, compose files, Dockerfile, devcontainer.json, exports (connections.json, variables.json …), airflow_settings.yaml and values.yaml'
 
 /** Like `files`, but adds the absolute path of each file that is read to `paths`. */
 function remembering(files: TextFiles, paths: Set<string>): TextFiles {
@@ -206,9 +206,13 @@ export async function findDatabase(
         ? isUsers(where) || ((await consent?.obtain(commandRequest(home, where, command))) ?? true)
         : await mayRun(where)
     if (isAllowed) return runCommand(command, own)
-    throw new ImportError('import-command', `the command of ${where} was not run, so the rows were not read`, {
-      hint: `look at that command; ${mayRun === undefined ? TRUST_HINT : 'without --dry-run, answer yes or add --yes'}`,
-    })
+    throw new ImportError(
+      'import-command',
+      `the database was not read, because the command in ${where} was not approved`,
+      {
+        hint: `review the command first; ${mayRun === undefined ? TRUST_HINT : 'then run again without --dry-run, and answer yes or pass --yes'}`,
+      },
+    )
   }
   const settings = await airflowHomeSettings({ home, env, runCommand: run, readFile: readConfig })
   const fernetKeys = fernetKeyFile === undefined ? settings.fernetKeys : keysIn(fernetKeyFile)
@@ -298,7 +302,7 @@ async function runCommand(command: string, env: NodeJS.ProcessEnv): Promise<Sens
 
 /** The command's own messages are not shown, because they may hold the secret that it was to print. */
 function commandFailed(): ImportError {
-  return new ImportError('import-command', 'a _CMD setting of Airflow failed', {
-    hint: 'run the command of that setting yourself, as the user who runs this; Airflow runs it without a shell',
+  return new ImportError('import-command', 'the command in an Airflow _CMD setting failed', {
+    hint: 'run the command yourself as the same user to see the error; Airflow runs it without a shell',
   })
 }

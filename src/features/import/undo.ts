@@ -85,8 +85,8 @@ export async function removeRecord(
     if (!(error instanceof VaultError) || error.code !== 'vault-denied') throw error
     warn(
       observer,
-      `the record ${id} stays in Vault: this token may not remove it`,
-      `\`plenum apply\` gives the operator that right; then --undo --forget ${id}`,
+      `the undo record ${id} remains in Vault because your token is not allowed to delete it`,
+      `run \`plenum apply\` to grant that permission to the \`operator\` role, then pass --undo --forget ${id}`,
     )
   }
 }
@@ -103,7 +103,7 @@ export function forgetCleanUp(
   const work = async (_: unknown, client: VaultClient): Promise<boolean> => {
     const listed = await listUndo(storeOf(hub, client), signal)
     const one = listed.find((each) => idOf(each) === id)
-    if (one === undefined) throw unknown(listed, `there is no record ${id}`)
+    if (one === undefined) throw unknown(listed, `undo record ${id} not found`)
     if (!(await approve(one))) return false
     await forgetUndo(storeOf(hub, client), id, signal)
     return true
@@ -127,12 +127,12 @@ function chosen(listed: readonly UndoListed[], id: string, database?: DatabaseId
   const own = database === undefined ? open : open.filter(({ index }) => isOfDatabase(index, database))
   const record = id === 'last' ? (own[0] ?? open[0]) : records.find(({ index }) => index.id === id)
   if (record !== undefined) return record
-  throw unknown(listed, id === 'last' ? 'nothing was cleaned up' : `there is no record ${id}`)
+  throw unknown(listed, id === 'last' ? 'no clean-up to undo' : `undo record ${id} not found`)
 }
 
 function unknown(listed: readonly UndoListed[], message: string): FinishError {
   return new FinishError('finish-undo-unknown', message, {
-    hint: listed.length === 0 ? undefined : `there are: ${listed.map(idOf).join(', ')}`,
+    hint: listed.length === 0 ? undefined : `available undo records: ${listed.map(idOf).join(', ')}`,
   })
 }
 

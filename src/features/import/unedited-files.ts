@@ -48,10 +48,10 @@ function piped(path: string, { input }: ImportOptions): UneditedFile {
   const bytes = path === STANDARD_INPUT ? (input?.reveal() ?? Buffer.alloc(0)) : openText(path).bytes
   if (bytes.toString().trim() === '')
     throw new ImportError('import-nothing-found', `${shown} is empty`, {
-      hint: 'did the command before the pipe fail?',
+      hint: 'check whether the command that produces the piped input failed',
     })
   const instruction =
-    'once Airflow reads Vault, remove it where the piped text came from: first from the pods, then from its Secret or file'
+    'once Airflow reads Vault, remove the value from the origin of the piped input: first from the pods, then from its Secret or file'
   return { shown, path: resolve(path), bytes, instruction }
 }
 
@@ -74,7 +74,7 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
   if (program === undefined)
     throw new ImportError(
       'import-sops',
-      `${path} is encrypted with SOPS, and PATH has no sops outside of the current folder`,
+      `${path} is encrypted with SOPS, but sops was not found on PATH (programs in the current folder are ignored)`,
       {
         hint: 'install sops; nothing was imported',
       },
@@ -83,16 +83,16 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
   const { failure, status, stdout } = await run(program, args, { env, timeoutMs: TIMEOUT_MS, signal })
   if (failure !== undefined)
     throw new ImportError('import-sops', `cannot decrypt ${path}: ${REASONS.get(status) ?? `sops ${failure}`}`, {
-      hint: `\`sops decrypt ${shellQuote(path)} > /dev/null\` shows the reason; nothing was imported`,
+      hint: `run \`sops decrypt ${shellQuote(path)} > /dev/null\` to see the error; nothing was imported`,
     })
-  const instruction = `once Airflow reads Vault, remove it with \`sops edit ${shellQuote(path)}\`, after what refers to it; Plenum does not rewrite an encrypted file`
+  const instruction = `once Airflow reads Vault, remove any references to the value, then remove the value with \`sops edit ${shellQuote(path)}\` (Plenum does not edit encrypted files)`
   return { ...file, bytes: Buffer.from(stdout), isSopsDotenv: format === 'dotenv', instruction }
 }
 
 /** By the exit status of sops. Its messages are not shown, because they may quote the file. */
 const REASONS: ReadonlyMap<number | null, string> = new Map([
-  [128, 'sops has none of its keys'],
-  [51, 'it was changed after it was encrypted'],
+  [128, "sops cannot access any of the file's keys"],
+  [51, 'the file was modified after it was encrypted'],
 ])
 
 /** Gives the entries of these files a place that says what to do by hand. */

@@ -27,14 +27,14 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   if (options.dsn === undefined)
     screen.say(
       examined.managed === undefined
-        ? "Not checked: the connections and variables in Airflow's database. --dsn URL includes them."
-        : 'Not checked: the connections, variables and settings that are stored in the service.',
+        ? "Not checked: the connections and variables in Airflow's database. Pass --dsn URL to include them."
+        : 'Not checked: the connections, variables and settings stored in the managed Airflow service.',
     )
   if (!options.tools || examined.missingTools.includes('gitleaks'))
     screen.say(
-      'Not checked: secrets in other files and in comments, because gitleaks did not run. Doctor itself looks only where Airflow projects usually keep them.',
+      'Not checked: secrets in other files and in comments, because gitleaks did not run. Without it, doctor only checks where Airflow projects usually store secrets.',
     )
-  if (examined.missingTools.length > 0) screen.say(`Not installed, so not asked: ${examined.missingTools.join(', ')}.`)
+  if (examined.missingTools.length > 0) screen.say(`Skipped (not installed): ${examined.missingTools.join(', ')}.`)
   return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
 }
 
@@ -46,7 +46,7 @@ async function fix(folder: string, options: DoctorFlags, screen: Screen): Promis
     show: (proposal) => showProposal(proposal, screen, false),
     approve: () => ask('Change these files?', options.yes, screen),
   })
-  screen.say(status === 'done' ? 'The files are changed: `git diff` shows how.' : 'Nothing was changed.')
+  screen.say(status === 'done' ? 'Files updated. Run `git diff` to review the changes.' : 'Nothing was changed.')
 }
 
 /** Adds the advice of the catalogue, and makes the path one that an editor or CI finds from the current folder. */

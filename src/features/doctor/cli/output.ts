@@ -35,25 +35,26 @@ export function reportText(
       `${index + 1}. ${colours[severity](severity)} ${paint.bold(code)}`,
       ...(effect === undefined ? [] : [effect]),
       ...shown.map(({ where, text }) => `  ${paint.dim(visible(where))}  ${visible(text)}`),
-      ...(shown.length < step.length ? [`  and ${step.length - shown.length} more: --all shows them`] : []),
+      ...(shown.length < step.length ? [`  and ${step.length - shown.length} more (use --all to show them)`] : []),
       ...new Set(
         shown.flatMap(({ hint }) =>
-          hint === undefined ? [] : `${paint.good('to do:')} ${visible(hint.replaceAll('\n', '; '))}`,
+          hint === undefined ? [] : `${paint.good('fix:')} ${visible(hint.replaceAll('\n', '; '))}`,
         ),
       ),
     ].join('\n   ')
   })
   const counts = LEVELS.map((level) => plural(grouped.filter(({ severity }) => severity === level).length, level))
   const sum = [
-    findings.length === 0 ? paint.good('Nothing to report') : counts.join(', '),
-    ...(listed.length < findings.length ? ['--all lists each place and the notes'] : []),
+    findings.length === 0 ? paint.good('No problems found') : counts.join(', '),
+    ...(listed.length < findings.length ? ['use --all to list every location and note'] : []),
     ...(known > 0 ? [`${known} in the baseline`] : []),
-    ...(silenced > 0 ? [`${silenced} silenced`] : []),
+    ...(silenced > 0 ? [`${silenced} suppressed by comments`] : []),
   ]
   const head =
     airflow === undefined
-      ? 'No file names the version of Airflow.'
-      : `Airflow ${airflow}${airflow.startsWith('2.') ? ', which gets no further fixes' : ''}.`
-  const where = managed === undefined ? '' : ` It runs on ${managed.map((one) => SERVICE_TITLES[one]).join(' and ')}.`
+      ? 'Could not detect the Airflow version from the project files.'
+      : `Airflow ${airflow}${airflow.startsWith('2.') ? ', which no longer receives fixes' : ''}.`
+  const where =
+    managed === undefined ? '' : ` The project runs on ${managed.map((one) => SERVICE_TITLES[one]).join(' and ')}.`
   return [head + where, ...blocks, `${sum.join('; ')}.`].join('\n\n')
 }

@@ -14,8 +14,8 @@ export function backendsOf(settings: readonly Setting[]): Backend[] {
     const kwargs = KWARGS_SETTING.test(setting.name) ? jsonObjectOf(withDefaults(setting.value)) : undefined
     if (kwargs === undefined) return []
     const named = classes.filter(({ name }) => `${name}_KWARGS` === setting.name)
-    const beside = named.filter(({ at }) => at.file === setting.at.file)
-    if (!(beside.length > 0 ? beside : named).some(({ value }) => /\.VaultBackend\b/.test(value))) return []
+    const inSameFile = named.filter(({ at }) => at.file === setting.at.file)
+    if (!(inSameFile.length > 0 ? inSameFile : named).some(({ value }) => /\.VaultBackend\b/.test(value))) return []
     const prefix = setting.name.replace(/S$/, '__')
     const singles = settings
       .filter(({ name }) => name.startsWith(prefix))

@@ -35,8 +35,8 @@ export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
   readDagLiterals(dags.files, files.paths, read, used)
 
   const { settings, packages, images, unread } = used
-  const said = new Set(unread.map(({ at }) => at.file))
-  for (const at of dags.unparsed) if (!said.has(at.file)) unread.push({ text: 'the syntax is wrong here', at })
+  const reported = new Set(unread.map(({ at }) => at.file))
+  for (const at of dags.unparsed) if (!reported.has(at.file)) unread.push({ text: 'syntax error', at })
   for (const { name, value, at } of settings)
     if (name === '_PIP_ADDITIONAL_REQUIREMENTS') packages.push({ text: value, at })
   const managed = readManaged(files.paths, read)

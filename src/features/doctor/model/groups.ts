@@ -14,17 +14,20 @@ interface Grouping {
 
 /** For other codes, findings with the same text are a group. */
 const GROUPINGS: ReadonlyMap<string, Grouping> = new Map<string, Grouping>([
-  ['empty-entry-hides-variable', { by: 'project', text: (ids) => `empty, or empty unless the host sets them: ${ids}` }],
-  ['dag-reads-variable-at-parse-time', { by: 'file', text: (ids) => `each load of the file reads ${ids}` }],
-  ['dag-reads-connection-at-parse-time', { by: 'file', text: (ids) => `each load of the file reads ${ids}` }],
-  ['encryption-key-in-repository', { by: 'file', text: (ids) => `committed in plaintext: ${ids}` }],
+  [
+    'empty-entry-hides-variable',
+    { by: 'project', text: (ids) => `these variables are empty, or are empty unless set on the host: ${ids}` },
+  ],
+  ['dag-reads-variable-at-parse-time', { by: 'file', text: (ids) => `reads ${ids} every time the file is parsed` }],
+  ['dag-reads-connection-at-parse-time', { by: 'file', text: (ids) => `reads ${ids} every time the file is parsed` }],
+  ['encryption-key-in-repository', { by: 'file', text: (ids) => `keys committed in plaintext: ${ids}` }],
   ['connection-password-in-repository', { by: 'file', text: (ids) => `passwords in plaintext: ${ids}` }],
   ['secret-read-from-environment', { by: 'id' }],
 ])
 /** Code that reads `AIRFLOW_CONN_*` or `AIRFLOW_VAR_*` itself does so by habit, often for dozens of names. */
 const OWN_NAMES: Grouping = {
   by: 'project',
-  text: (ids) => `code reads ${ids}, and finds nothing once they are in Vault`,
+  text: (ids) => `code reads ${ids} from the environment, which stops working once they move to Vault`,
 }
 const MAX_IDS = 4
 const MAX_APART = 8
@@ -45,7 +48,7 @@ export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding
     const ids = [...new Set([first, ...rest].map(({ id }) => id))]
     const list = ids.slice(0, MAX_IDS).join(', ') + (ids.length > MAX_IDS ? ', …' : '')
     const text = (ids.length > 1 ? groupingOf(first)?.text?.(list) : undefined) ?? first.text
-    return { ...first, text: `${text} (${rest.length + 1} places)` }
+    return { ...first, text: `${text} (${rest.length + 1} locations)` }
   })
 }
 

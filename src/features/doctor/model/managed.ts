@@ -17,7 +17,7 @@ export function soleService({ managed, services }: Facts): ManagedService | unde
 }
 
 export function configHint(service: ManagedService): string {
-  return `\`plenum airflow config ${service} -e ENVIRONMENT\` writes the settings for ${SERVICE_TITLES[service]} to a private file`
+  return `Run \`plenum airflow config ${service} -e ENVIRONMENT\` to write the settings for ${SERVICE_TITLES[service]} to a private file`
 }
 
 /** Replaces the advice that needs a file, a shell or the database where Airflow runs. */
@@ -25,12 +25,12 @@ export function withManagedAdvice(found: DoctorFinding, facts: Facts): DoctorFin
   const service = soleService(facts)
   if (service === undefined) return found
   const hints: Readonly<Record<string, string | undefined>> = {
-    'vault-credential-in-settings': found.hint ?? `revoke it. ${configHint(service)}`,
+    'vault-credential-in-settings': found.hint ?? `revoke the credential. ${configHint(service)}`,
     'vault-login-settings-refused': `add or correct the setting. ${configHint(service)}`,
-    'backend-setting-without-effect': `remove it. ${configHint(service)}`,
+    'backend-setting-without-effect': `remove the setting. ${configHint(service)}`,
     'connection-used-but-not-defined': found.hint?.replace(
       'check the database with `plenum doctor --dsn URL`',
-      `look for it in Airflow's UI on ${SERVICE_TITLES[service]}`,
+      `look for the connection in the Airflow UI on ${SERVICE_TITLES[service]}`,
     ),
   }
   return { ...found, hint: hints[found.code] ?? found.hint }

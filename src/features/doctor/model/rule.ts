@@ -37,8 +37,8 @@ export interface DoctorFinding {
 
 export function findingOf({ code, level }: { readonly code: string; readonly level: Level }, hit: Hit): DoctorFinding {
   const { id, text, hint } = hit
-  const said = { code, severity: hit.level ?? level, id, text, hint }
-  if (typeof hit.at === 'string') return { ...said, where: hit.at, at: undefined }
+  const common = { code, severity: hit.level ?? level, id, text, hint }
+  if (typeof hit.at === 'string') return { ...common, where: hit.at, at: undefined }
   const { file, line, column } = hit.at
-  return { ...said, where: `${file}:${line}:${column}`, at: { file, line, column } }
+  return { ...common, where: `${file}:${line}:${column}`, at: { file, line, column } }
 }

@@ -31,7 +31,7 @@ export function withoutSilenced(
         found,
         findingOf(
           { code: 'doctor-no-reason', level: 'warning' },
-          { at, id: code, text: `the comment on ${code} gives no reason` },
+          { at, id: code, text: `the ignore comment for ${code} is missing a reason` },
         ),
       ]
     silenced.push(found)

@@ -135,14 +135,18 @@ async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolea
 
 async function prepareRetry(code: string, memory: Memory, typed: Sensitive<string>, screen: Screen): Promise<boolean> {
   const { io } = screen
-  const isOfText =
+  const isInputError =
     code.startsWith('hub-') || ['entry-value', 'entry-decided-elsewhere', 'entry-not-editable'].includes(code)
   if (
-    !(await askYesNo(isOfText ? 'Correct what you typed in your editor?' : 'Try again with what you typed?', true, io))
+    !(await askYesNo(
+      isInputError ? 'Open your editor to correct what you typed?' : 'Try again with what you typed?',
+      true,
+      io,
+    ))
   )
     return false
   try {
-    if (isOfText) memory.typed = editText(typed, io)
+    if (isInputError) memory.typed = editText(typed, io)
   } catch (error) {
     screen.failure(describeFailure(error))
     return prepareRetry('entry-editor', memory, typed, screen)
@@ -150,7 +154,7 @@ async function prepareRetry(code: string, memory: Memory, typed: Sensitive<strin
   if (code === 'entry-race') memory.hasLostRace = true
   // A token in a file is read again by the next try. Nobody else can change this process's variable.
   if (code.endsWith('-denied') && io.env['VAULT_TOKEN'] !== undefined) {
-    const token = (await askSecret('A new token, or nothing for the same', io)).reveal()
+    const token = (await askSecret('New Vault token (leave empty to keep the current one)', io)).reveal()
     if (token !== '') memory.processEnv = { ...io.env, VAULT_TOKEN: token }
   }
   return true
@@ -165,26 +169,30 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
     undo: undo === null ? null : screen.calls(undo).slice(1, -1),
   })
   if (status !== 'saved') {
-    screen.say(status === 'unchanged' ? 'nothing to change: it is so already' : 'nothing was changed')
+    screen.say(status === 'unchanged' ? 'nothing to change: the entry is already up to date' : 'nothing was changed')
     return status === 'unchanged' || dryRun ? 0 : 1
   }
   screen.say(
-    `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; ${undo} takes it back`}`,
+    `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; to undo, run ${undo}`}`,
   )
   if (action === 'add' && changed.kind === 'connection')
-    screen.say(`Next: \`plenum test ${shellQuote(changed.id)}\` checks that it connects`)
+    screen.say(`Next: run \`plenum test ${shellQuote(changed.id)}\` to test the connection`)
   for (const text of unfinished)
-    screen.fail(`it is saved, but not all that follows: ${text}`, '`plenum apply` does the rest', 'entry-unfinished')
+    screen.fail(
+      `the change was saved, but a follow-up step failed: ${text}`,
+      'run `plenum apply` to complete the remaining steps',
+      'entry-unfinished',
+    )
   const isStale = changed.login !== undefined && reportLogin(changed.login, screen)
   return unfinished.length === 0 && !isStale ? 0 : 1
 }
 
 /** Returns whether the provider rejects the restored value. */
 function reportLogin({ status, cause, reason, fix }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
-  if (status === 'works') screen.say('its provider accepts the restored value')
+  if (status === 'works') screen.say('the provider accepts the restored value')
   else if (status === 'stale') screen.fail(`the restored value is stale: ${reason}`, fix ?? undefined, 'rotation-stale')
   else if (status === 'expiring') screen.warn(`the restored value works, but ${reason}`, fix ?? undefined)
   else if (cause !== 'no-provider')
-    screen.warn(`the restored value was not tested at its provider: ${reason}`, fix ?? undefined)
+    screen.warn(`the restored value was not tested against its provider: ${reason}`, fix ?? undefined)
   return status === 'stale'
 }

@@ -28,12 +28,13 @@ export async function enterConnection(
   if (options.uri === true || options.fromFile !== undefined || (!interactive && options.type === undefined)) {
     if ([...PLAIN, ...OTHER].every((name) => options[name] === undefined))
       return enterValue('URI or JSON of the connection', true, screen, signal, options.fromFile)
-    throw wrongCall('a connection needs a type', 'add --type, such as postgres, http or generic')
+    throw wrongCall('missing connection type', 'pass --type with a value such as postgres, http or generic')
   }
   const given = objectIn(options.extra ?? '{}')
-  if (given === undefined) throw wrongCall('--extra is no JSON object', `for example --extra '{"sslmode": "require"}'`)
+  if (given === undefined)
+    throw wrongCall('--extra is not a JSON object', `use a format such as --extra '{"sslmode": "require"}'`)
   if (options.port !== undefined && options.port !== '' && parsePort(options.port) === undefined)
-    throw badValue('invalid --port', `a port is ${PORT_TEXT}`)
+    throw badValue('invalid --port', `expected ${PORT_TEXT}`)
   const type = options.type ?? (await askType(io))
   const fields = new Map<string, Json>(
     PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
@@ -48,7 +49,7 @@ export async function enterConnection(
     const [name, key] = fieldLabelled(type, flag) ?? []
     if (name === undefined) throw notForType(flag, type)
     if (key === undefined ? fields.has(name) : extra.has(key))
-      throw wrongCall(`${flag} and --${name} set the same field`, 'give only one of them')
+      throw wrongCall(`${flag} and --${name} set the same field`, 'pass only one of these options')
     if (key === undefined) fields.set(name, value)
     else extra.set(key, value)
   }
@@ -87,8 +88,8 @@ function notForType(flag: string, type: string): Error {
 
 /** A known type is accepted in any case. */
 async function askType(io: Io): Promise<string> {
-  const answer = await askText('Type, such as postgres, http, aws or generic', io, (text) =>
-    /^[\w.+-]+$/.test(text.trim()) ? undefined : 'A type is one word',
+  const answer = await askText('Connection type (such as postgres, http, aws or generic)', io, (text) =>
+    /^[\w.+-]+$/.test(text.trim()) ? undefined : 'The type must be a single word',
   )
   const type = answer.trim()
   return problemOf(type, new Map()) === undefined ? type : type.toLowerCase()
@@ -110,7 +111,7 @@ async function fillIn(
 
 function complaintOf(type: string, keys: readonly string[], answer: string): string | undefined {
   if (answer === '') return undefined
-  if (keys[0] === 'port') return parsePort(answer) === undefined ? `A port is ${PORT_TEXT}` : undefined
+  if (keys[0] === 'port') return parsePort(answer) === undefined ? `The port must be ${PORT_TEXT}` : undefined
   return problemOf(type, new Map([[joinFieldPath(keys), answer]]))?.text
 }
 

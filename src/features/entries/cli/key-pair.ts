@@ -27,7 +27,7 @@ export function readKeyPair(file: string, passphrase: Sensitive<string> | undefi
 /** Undefined if the user chooses a password instead. @throws {CommandError} if the user cancels. */
 export async function askKeyPair(screen: Screen): Promise<KeyPair | undefined> {
   for (;;) {
-    const answer = (await askText('Private key (path of a PEM file; empty to use a password)', screen.io)).trim()
+    const answer = (await askText('Path to the private key PEM file (leave empty to use a password)', screen.io)).trim()
     if (answer === '') return undefined
     try {
       return await keyPairOf(
@@ -57,15 +57,15 @@ async function keyPairOf(
   const key = pem.map((text) => Buffer.from(`${text.trimEnd()}\n`).toString('base64'))
   if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.reveal())) {
     if (!opens(pem, ''))
-      throw badValue('this is not a private key in PEM format', 'use the private key file, such as rsa_key.p8')
+      throw badValue('not a private key in PEM format', 'use the private key file, such as rsa_key.p8')
     // The hook takes the password as the passphrase, and fails if the key has none.
     if (given !== undefined)
-      throw badValue('the private key is not encrypted, so it takes no password', 'leave out --password-stdin')
+      throw badValue('a password was provided, but the private key is not encrypted', 'omit --password-stdin')
     return { key, passphrase: NONE }
   }
   if (given === undefined && screen.interactive) {
     const complaintOf = (answer: string) =>
-      answer === '' || opens(pem, answer) ? undefined : 'Wrong passphrase (empty to choose another key)'
+      answer === '' || opens(pem, answer) ? undefined : 'Wrong passphrase (leave empty to choose another key)'
     const passphrase = await askSecret('Passphrase', screen.io, { hint: NOT_SAVED, complaintOf })
     if (passphrase.reveal() !== '') return { key, passphrase }
     throw badValue('the private key is encrypted', 'enter its passphrase')

@@ -45,7 +45,7 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
     changed && `; changed: ${changed}`,
   ]
   return [
-    `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` of project ${project}`}`,
+    `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` in project ${project}`}`,
     paint.dim(visible(written.join(''))),
     ...(copied === undefined ? [] : [paint.dim(visible(copyText(copied, prefix, now)))]),
     ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
@@ -60,20 +60,20 @@ function copyText({ at, writtenBy, reported }: NonNullable<ShownEntry['copied']>
 }
 
 export function lookupText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {
-  const gets = `Airflow gets ${kind} ${visible(id)} from Vault`
+  const gets = `Airflow can read ${kind} ${visible(id)} from Vault`
   const heads = {
     found: reason === null ? paint.good(gets) : paint.bad(`${gets}, but cannot use it`),
-    unknown: paint.warn(`it is not known whether ${gets}`),
+    unknown: paint.warn(`cannot determine whether ${gets}`),
     'not-found': paint.bad(visible(message ?? '')),
   }
   return [
     heads[outcome],
     ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
-    ...(mend === null ? [] : [`mend:   ${mend.split('\n').map(visible).join('\n        ')}`]),
+    ...(mend === null ? [] : [`fix:    ${mend.split('\n').map(visible).join('\n        ')}`]),
     '',
     ...table(steps.map(({ step, status, text }) => ['', status, step, text])),
     ...(kind === 'connection' && outcome === 'found'
-      ? ['', `checked the lookup, not the login: \`plenum test ${visible(shellQuote(id))}\` connects`]
+      ? ['', `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the login`]
       : []),
   ].join('\n')
 }
@@ -88,12 +88,12 @@ const SIGNS = { added: '+', changed: '~', removed: '-' }
 export function reviewText(review: EntryReview, paint: Paint): string {
   const { follows, fields, files, notes } = review
   return [
-    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, now at version ${follows}`}`,
+    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, currently at version ${follows}`}`,
     ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}`, change, place ?? ''])),
     ...(fields.some(({ place }) => place !== null) ? [] : files.map((file) => `  edits ${file}`)),
     ...notes.map((note) => paint.warn(`  ! ${visible(note)}`)),
     ...((review.action === 'remove' || review.action === 'rename') && review.kind !== 'secret'
-      ? [paint.dim(`  \`plenum uses ${visible(shellQuote(review.id))}\` shows the DAGs that use it`)]
+      ? [paint.dim(`  run \`plenum uses ${visible(shellQuote(review.id))}\` to see which DAGs use it`)]
       : []),
   ].join('\n')
 }

@@ -52,7 +52,7 @@ export async function importCommand(
       if (isFailure)
         screen.fail(
           'nothing was checked: the input has no entries',
-          'check the command before the pipe, and its namespace',
+          'check the command that produces the piped input, including its namespace',
         )
       else screen.say(mode === 'check' ? 'nothing to import, so nothing was checked' : 'nothing to import')
       return conclude(run, undefined, !isFailure)
@@ -62,7 +62,7 @@ export async function importCommand(
 }
 
 async function readPipe({ io }: Screen): Promise<Sensitive<Buffer>> {
-  if (io.stdin.isTTY === true) throw wrongCall('`-` reads a pipe, and standard input is a terminal')
+  if (io.stdin.isTTY === true) throw wrongCall('`-` requires piped input, but standard input is a terminal')
   const text = await interruptible((signal) => readValueFile(STANDARD_INPUT, io, signal))
   return text.map((all) => Buffer.from(`${all}\n`))
 }
@@ -132,8 +132,8 @@ function conclude(
   const { errors } = report.counts
   if (errors > 0)
     screen.fail(
-      `${plural(errors, 'object')} of the source could not be read or were refused`,
-      'the report says which and why; everything else went on',
+      `${plural(errors, 'entry', 'entries')} in the source could not be read or failed validation`,
+      'see the report for details; the other entries were processed normally',
     )
   return errors === 0 && (outcome === undefined ? isWanted : isImported(outcome)) ? 0 : 1
 }

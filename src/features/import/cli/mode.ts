@@ -21,9 +21,9 @@ export function modeOf({ check, finish, moved, undo, list, forget, restored }: I
 }
 
 function belongsTo(one: string, other: string): CommandError {
-  return wrongCall(`--${one} belongs to --${other}`, `write --${other} before it`)
+  return wrongCall(`--${one} requires --${other}`, `add --${other} to the command`)
 }
 
 function twoThings(one: string, other: string): CommandError {
-  return wrongCall(`--${one} and --${other} are two different things`, 'do one after the other')
+  return wrongCall(`--${one} cannot be used with --${other}`, 'run the command separately for each option')
 }

@@ -42,7 +42,10 @@ const WRITERS: Readonly<Record<string, Writer>> = {
  */
 export function checkReportFile({ report }: ImportOptions): void {
   if (report === undefined || WRITERS[extname(report)] !== undefined) return
-  throw wrongCall(`--report ${report} has an ending that is no form of a report`, 'end it in .json, .md or .txt')
+  throw wrongCall(
+    `--report ${report} has an unsupported file extension`,
+    'use a file name that ends in .json, .md or .txt',
+  )
 }
 
 export function writeReport(
@@ -56,7 +59,7 @@ export function writeReport(
   const writer = file === undefined ? undefined : WRITERS[extname(file)]
   if (file === undefined || writer === undefined) return
   writePublicFile(file, writer(report, outcome))
-  screen.say(`report in ${shown(file)}`)
+  screen.say(`report written to ${shown(file)}`)
 }
 
 function importDocument(report: ImportReport, outcome: ImportOutcome | undefined): unknown {
@@ -71,7 +74,7 @@ function conclusion(outcome: ImportOutcome | undefined): string {
   const { notDone } = outcome.applied
   const lines = [
     ...notDone.map(({ address, text }) => `- not imported: ${address}: ${text}`),
-    ...outcome.leftAlone.map(({ address, text }) => `- left alone: ${address}: ${text}`),
+    ...outcome.leftAlone.map(({ address, text }) => `- not changed: ${address}: ${text}`),
     ...outcome.proof.flatMap(({ kind, id, outcome: one }) =>
       one.kind === 'equal' ? [] : [`- ${one.kind}: ${kind}:${id}`],
     ),

@@ -56,7 +56,7 @@ function readChart(chart: Tree, into: FileFacts): void {
   for (const [section, options] of chart.get('config').entries) {
     for (const [option, { text, at, kind }] of options.entries) {
       const value = text.trim()
-      const fault = value.includes('\n') || kind === 'map' ? 'the chart needs it as a text of one line' : undefined
+      const fault = value.includes('\n') || kind === 'map' ? 'the chart requires a single-line string' : undefined
       if (kind !== undefined)
         into.settings.push({ name: settingName(section, option), value, at, source: 'helm', fault })
     }

@@ -102,8 +102,8 @@ function readYaml(file: string, text: string, into: FileFacts): void {
     const tree = new Tree(node, { file, line: 1, column: 1 })
     readGenerators(tree, into)
     if (tree.get('services').kind !== 'map') return true
-    const beside = posix.join(posix.dirname(file), '.env')
-    const known = into.settings.filter(({ at }) => at.file === beside)
+    const envFile = posix.join(posix.dirname(file), '.env')
+    const known = into.settings.filter(({ at }) => at.file === envFile)
     readCompose(tree, new Map(known.map(({ name, value }) => [name, value])), into)
     return false
   })
@@ -140,13 +140,13 @@ function readPackages(file: string, text: string, into: FileFacts): void {
     .split('\n')
     .entries()) {
     if (isLock && !/^[\w-]+==/.test(line)) continue
-    const said = line
+    const requirement = line
       .replace(/(?:^|\s)#.*/, '')
       .replace(
         /^([\w-]+) *= *(?:\{.*version *= *)?"(?:[~^]?(\d)|([<>=]))/,
         (_, name: string, digit?: string, sign?: string) => `${name}${sign ?? `==${digit}`}`,
       )
-    if (/airflow|cryptography|constraint/i.test(said))
-      into.packages.push({ text: said, at: { file, line: index + 1, column: 1 } })
+    if (/airflow|cryptography|constraint/i.test(requirement))
+      into.packages.push({ text: requirement, at: { file, line: index + 1, column: 1 } })
   }
 }

@@ -27,13 +27,13 @@ export function* cfgSettings(file: string, text: string): Generator<Setting> {
     for (const [option, { value, line, isCutOff }] of options) {
       // Anything else is a part of the value above it, whose line was not indented.
       if (!/^\w+$/.test(option)) continue
-      const percent = value.replaceAll(/%%|%\(\w+\)s/g, '').includes('%') ? 'a % is not written as %%' : undefined
+      const percent = value.replaceAll(/%%|%\(\w+\)s/g, '').includes('%') ? 'a % is not escaped as %%' : undefined
       yield {
         name: settingName(section, option),
         value: value.replaceAll('%%', '%'),
         at: { file, line, column: 1 },
         source: 'cfg',
-        fault: isCutOff ? 'a line of it is not indented' : percent,
+        fault: isCutOff ? 'a continuation line is not indented' : percent,
       }
     }
   }

@@ -27,15 +27,15 @@ export const backendClassNotLoadable: Rule = {
       const hit = { at, id: name, level: noteInSample(at) }
       if (path.startsWith('airflow.contrib.')) {
         const level = hit.level ?? (facts.airflow?.startsWith('3.') === true ? 'error' : 'warning')
-        yield { ...hit, level, text: `${name} names a class below airflow.contrib, which Airflow 3 no longer has` }
+        yield { ...hit, level, text: `${name} refers to a class in airflow.contrib, which was removed in Airflow 3` }
       } else if (known.includes(path)) {
         if (path === BACKEND && lacksProvider(facts))
-          yield { ...hit, text: 'nothing installs apache-airflow-providers-hashicorp' }
+          yield { ...hit, text: 'no file in the project installs apache-airflow-providers-hashicorp' }
       } else if (known.length > 0 || /^\w+$/.test(path)) {
         yield {
           ...hit,
-          text: `${name} names a class that does not exist`,
-          hint: `write ${known.join(' or ') || 'it with its module'}`,
+          text: `${name} refers to a class that does not exist`,
+          hint: `use ${known.join(' or ') || 'the full class name, including its module'}`,
         }
       }
     }

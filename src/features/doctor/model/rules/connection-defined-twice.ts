@@ -24,8 +24,9 @@ export const connectionDefinedTwice: Rule = {
         yield {
           at,
           id,
-          text: `Airflow takes the ${kind} ${id} from ${winner.store === 'environment' ? 'the environment' : 'Vault'} (${placeName(winner.at)}), not from here`,
-          hint: winner.store === 'environment' ? 'remove this definition, or the one in the environment' : undefined,
+          text: `Airflow ignores this definition and reads the ${kind} ${id} from ${winner.store === 'environment' ? 'the environment' : 'Vault'} (${placeName(winner.at)})`,
+          hint:
+            winner.store === 'environment' ? 'remove either this definition or the environment variable' : undefined,
         }
     }
   },

@@ -30,7 +30,7 @@ export const connectionKeptAsLooseValues: Rule = {
         // `secret-read-from-environment` has reported the password.
         level: at.kind === 'environment' ? 'note' : undefined,
         id: isJson ? at.id : password,
-        text: `${parts.join(', ')}${isJson ? ` of ${at.id}` : ''} seem to be the parts of one connection`,
+        text: `${parts.join(', ')}${isJson ? ` in ${at.id}` : ''} appear to be fields of a single connection`,
       }
     }
   },

@@ -22,7 +22,7 @@ export const connectionPasswordInRepository: Rule = {
         yield {
           at,
           id: name,
-          text: `${name} has a password in plaintext`,
+          text: `${name} contains a plaintext password`,
           level: repeatsLogin ? 'note' : levelOf(password, host, at),
           hint: source === 'helm' ? HINTS[isOwn ? 'cluster' : 'vault'] : undefined,
         }
@@ -38,7 +38,7 @@ export const connectionPasswordInRepository: Rule = {
       yield {
         at,
         id,
-        text: `${holder === undefined ? id : `key ${id} of ${holder}`} has ${isDefault ? 'a default password' : 'a password in plaintext'}`,
+        text: `${holder === undefined ? id : `key ${id} of ${holder}`} contains ${isDefault ? 'a default password' : 'a plaintext password'}`,
         level: isDefault ? 'note' : levelOf(text, host, at),
         hint: belongsIn && HINTS[belongsIn],
       }
@@ -75,10 +75,11 @@ function secretsBelow(value: unknown): string[] {
 }
 
 const HINTS = {
-  code: 'change it, store it as a connection or variable (`plenum add`), and read it from there',
-  option: 'change it, and set the option from an environment variable or a file that is not committed',
-  cluster: 'change it, and keep it in a Secret that is not committed, or encrypt the file with SOPS',
-  vault: 'move it to Vault (`plenum adopt`), and change it in the system that it opens',
+  code: 'change the secret, store it as a connection or variable with `plenum add`, and read it through Airflow',
+  option: 'change the secret, and set the option from an environment variable or a file that is not committed',
+  cluster:
+    'change the secret, then store it in a Kubernetes Secret that is not committed, or encrypt the file with SOPS',
+  vault: 'move the password to Vault with `plenum adopt`, and change it in the system that it gives access to',
 }
 
 /** Plain words are a dummy, or the name of a secret, if they say so or are in a file for development. */

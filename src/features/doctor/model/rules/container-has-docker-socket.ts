@@ -9,6 +9,10 @@ export const containerHasDockerSocket: Rule = {
     for (const service of services)
       for (const { text, at } of service.mounts)
         if (/(?:docker|podman|containerd)\.sock$|^(?:\/var)?\/run\/?$/.test(text))
-          yield { at, text: 'the socket of the container engine is mounted', level: noteOutsideAirflow(service, at) }
+          yield {
+            at,
+            text: "the container engine's socket is mounted into the container",
+            level: noteOutsideAirflow(service, at),
+          }
   },
 }

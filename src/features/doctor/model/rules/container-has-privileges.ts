@@ -12,7 +12,10 @@ export const containerHasPrivileges: Rule = {
           yield {
             at,
             id,
-            text: id === 'privileged' ? 'the container is privileged' : `the capability ${id} is added`,
+            text:
+              id === 'privileged'
+                ? 'the container runs in privileged mode'
+                : `the container is granted the ${id} capability`,
             level: noteOutsideAirflow(service, at),
           }
   },

@@ -12,7 +12,7 @@ export const containerImageWithoutVersion: Rule = {
         yield {
           at,
           id,
-          text: `${id} has no version`,
+          text: `the image ${id} is not pinned to a version`,
           level: /(?:^|\/)(?:airflow|vault|openbao)(?::|$)/.test(id) ? noteInDevelopment(at) : 'note',
         }
   },

@@ -17,7 +17,7 @@ export const containerMountsCredentials: Rule = {
           yield {
             at,
             id,
-            text: `${id} is mounted whole`,
+            text: `${id} is mounted into the container with all of its contents`,
             level: text.startsWith('./') ? 'note' : noteOutsideAirflow(service, at),
           }
       }

@@ -13,7 +13,7 @@ export const containerRunsAsRoot: Rule = {
         service === undefined
           ? bases.length === 0 || bases.some((image) => /airflow|astro/.test(image.text))
           : services.some((one) => one.name === service && one.isAirflow)
-      yield { at, text: 'the user is root', level: noteOutsideAirflow({ isAirflow }, at) }
+      yield { at, text: 'the container runs as root', level: noteOutsideAirflow({ isAirflow }, at) }
     }
   },
 }

@@ -10,6 +10,6 @@ export const containerSecretInBuildArgument: Rule = {
   *check({ buildArguments }) {
     for (const { text: id, at } of buildArguments)
       if ((isSecretName(id) && !isKeyId(id)) || id.startsWith('AIRFLOW_CONN_'))
-        yield { at, id, text: `${id} is a build argument`, level: noteInSample(at) }
+        yield { at, id, text: `the secret ${id} is passed as a build argument`, level: noteInSample(at) }
   },
 }

@@ -15,7 +15,7 @@ export function dagReadsAtParseTime({ code, kind }: Pick<Rule, 'code'> & Pick<Us
       // The calls of a wrapper have the ids, so the read inside it adds nothing.
       for (const at of reads.some(({ isWrapped }) => isWrapped) ? reads.filter(({ isOpen }) => !isOpen) : reads) {
         const what = at.id === '*' ? `a ${kind}` : `the ${kind} ${at.id}`
-        yield { at, id: at.id, level, text: `${at.by} reads ${what} each time that the file is loaded` }
+        yield { at, id: at.id, level, text: `${at.by} reads ${what} every time the file is parsed` }
       }
     },
   }

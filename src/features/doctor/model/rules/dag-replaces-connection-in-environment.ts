@@ -14,7 +14,7 @@ export const dagReplacesConnectionInEnvironment: Rule = {
         yield {
           at,
           id: at.id,
-          text: `the file sets ${at.id}, which a ${object.kind} ${object.id} in Vault would overrule`,
+          text: `the file sets ${at.id}, which Airflow ignores if the ${object.kind} ${object.id} exists in Vault`,
         }
     }
     for (const at of dags.leaks) {
@@ -23,8 +23,8 @@ export const dagReplacesConnectionInEnvironment: Rule = {
       yield {
         at,
         id: at.through,
-        text: `the file puts ${at.secret} into ${at.through}, where all its tasks and their programs see it`,
-        hint: 'give it to the one task that needs it, as Jinja in `env`',
+        text: `the file copies ${at.secret} into the environment variable ${at.through}, which all of its tasks and their subprocesses can read`,
+        hint: 'pass the secret only to the task that needs it, using a Jinja template in `env`',
       }
     }
   },

@@ -15,7 +15,7 @@ export const emptyEntryHidesVariable: Rule = {
       const from = source === 'compose' ? /^\$\{(\w+)(?::?-)?\}$/.exec(value)?.[1] : undefined
       if (value === '') yield { at, id, text: `${id} is empty` }
       else if (from !== undefined && !set.has(from))
-        yield { at, id, text: `${id} is empty unless the host sets ${from}` }
+        yield { at, id, text: `${id} is empty unless ${from} is set on the host` }
     }
   },
 }

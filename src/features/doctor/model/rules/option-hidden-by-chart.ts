@@ -13,7 +13,7 @@ export const optionHiddenByChart: Rule = {
     for (const { text: option, at } of hubOptions) {
       // Any file may be the last that Helm is given.
       if (used.some(({ switches }) => hiddenOptions([option], { [SWITCHES]: switches }).length === 0)) continue
-      const text = `${option} in Vault is hidden by the chart's ${variableOfOption(option)} (${placeName(first.at)})`
+      const text = `${option} in Vault is overridden by ${variableOfOption(option)}, which the Helm chart sets (${placeName(first.at)})`
       yield { at, id: option, text }
     }
   },

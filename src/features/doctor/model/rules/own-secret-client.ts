@@ -6,9 +6,8 @@ export const ownSecretClient: Rule = {
   level: 'note',
   *check({ dags }) {
     for (const at of dags.clients) {
-      const text = `the code has its own client for ${at.store}`
-      if (at.atParseTime)
-        yield { at, id: at.store, level: 'warning', text: `${text}, and makes it each time that the file is loaded` }
+      const text = `the code creates its own client for ${at.store}`
+      if (at.atParseTime) yield { at, id: at.store, level: 'warning', text: `${text} every time the file is parsed` }
       else yield { at, id: at.store, text }
     }
   },

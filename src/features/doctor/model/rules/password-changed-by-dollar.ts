@@ -15,7 +15,12 @@ export const passwordChangedByDollar: Rule = {
       if (/^\$[A-Z_][A-Z\d_]*(?:\/|$)/.test(password)) continue
       const names = password.replaceAll('$$', '').match(/(?<=\$)[A-Za-z_]\w*/g) ?? []
       if (names.some((name) => !set.has(name)))
-        yield { at, id, text: `${id} loses what follows its $`, level: noteInSample(at) }
+        yield {
+          at,
+          id,
+          text: `the password in ${id} contains a $, so the text after it is expanded as a variable and lost`,
+          level: noteInSample(at),
+        }
     }
   },
 }

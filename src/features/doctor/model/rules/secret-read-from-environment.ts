@@ -17,8 +17,8 @@ export const secretReadFromEnvironment: Rule = {
           at,
           id,
           level: 'error',
-          text: `${at.by} reads ${id}, and finds nothing once the ${object.kind} is in Vault`,
-          hint: `ask Airflow for the ${object.kind} ${object.id}`,
+          text: `${at.by} reads ${id} from the environment, which stops working once the ${object.kind} moves to Vault`,
+          hint: `read the ${object.kind} ${object.id} through Airflow instead`,
         }
       else if (namesSecret(id) && !isKeyId(id, ids))
         yield { at, id, text: `${at.by} reads the secret ${id} from the environment` }

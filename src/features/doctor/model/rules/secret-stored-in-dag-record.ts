@@ -7,7 +7,7 @@ export const secretStoredInDagRecord: Rule = {
   *check({ dags }) {
     for (const at of dags.leaks) {
       if (at.to === 'templated-argument' && at.atParseTime)
-        yield { at, id: at.through, text: `${at.secret} goes into ${at.through}, which Airflow stores in plaintext` }
+        yield { at, id: at.through, text: `${at.secret} is passed to ${at.through}, which Airflow stores in plaintext` }
     }
   },
 }

@@ -32,13 +32,13 @@ export const serviceCannotStart: Rule = {
         at,
         id: first.service.name,
         level: isPrivate || blocked.length === 0 ? 'note' : undefined,
-        text: `${NOUNS[kind]}${path} does not exist, and is needed by ${names}`,
+        text: `${NOUNS[kind]}${path} does not exist, but is required by ${names}`,
         hint:
           kind !== 'env_file'
-            ? 'correct `build:`, or replace it with `image:`'
+            ? 'correct the path in `build:`, or use `image:` instead'
             : sample === undefined
               ? `create ${path}, or mark it \`required: false\``
-              : `run \`cp ${sample} ${path}\` and fill it in`,
+              : `run \`cp ${sample} ${path}\`, then fill in the values`,
       }
     }
   },

@@ -34,7 +34,7 @@ export const serviceLosesCommonEnvironment: Rule = {
         yield {
           at,
           id,
-          text: `the service ${id} lacks ${lost.join(', ')}`,
+          text: `the service ${id} is missing ${lost.join(', ')}`,
           level: mayBeMeant ? 'note' : noteInSample(at),
         }
     }
@@ -44,7 +44,7 @@ export const serviceLosesCommonEnvironment: Rule = {
         yield {
           at,
           id: service,
-          text: `only ${service} gets the secrets backend`,
+          text: `the secrets backend is configured only for ${service}`,
           level: service === 'apiServer' ? 'note' : undefined,
         }
   },

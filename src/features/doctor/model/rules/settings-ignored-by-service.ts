@@ -35,19 +35,23 @@ function faultOf({ service, name, written, text }: ManagedSetting): Omit<Hit, 'a
   const indirect = indirectOption(given)
   const option = indirect?.option ?? given
   const isBackend = /^(?:secrets\.|workers\.secrets_)backend/.test(option)
-  const hint = isBackend ? `remove it. ${configHint(service)}` : 'remove it'
+  const hint = isBackend ? `remove the setting. ${configHint(service)}` : 'remove the setting'
   if (SERVICE_OPTIONS.has(option))
-    return { text: `${written} does not apply: ${title} manages ${option}`, hint, level: 'warning' }
+    return { text: `${written} has no effect: ${title} manages ${option}`, hint, level: 'warning' }
   if (service === 'composer' && written === name)
     return {
-      text: `${title} refuses the environment variable ${name}`,
-      hint: isBackend ? hint : `set it as the configuration override ${given.replace('.', '-')}`,
+      text: `${title} rejects the environment variable ${name}`,
+      hint: isBackend ? hint : `use the configuration override ${given.replace('.', '-')} instead`,
     }
   if (!isBackend || indirect === undefined) return undefined
   if (service === 'mwaa')
-    return { text: `${written} is ignored: ${title} sets ${option} itself, which comes first`, hint }
+    return { text: `${written} is ignored: ${title} sets ${option} directly, which takes precedence`, hint }
   if (indirect.from !== 'command') return undefined
   if (/\.plenum\/|\/run\/plenum\//.test(text))
-    return { text: `${written} reads a file that ${title} does not have`, hint }
-  return { text: `${written} runs a command, but ${title} has no private file for it to read`, hint, level: 'warning' }
+    return { text: `${written} reads a file that does not exist on ${title}`, hint }
+  return {
+    text: `${written} runs a command to load the settings, but ${title} provides no private file to load them from`,
+    hint,
+    level: 'warning',
+  }
 }

@@ -38,7 +38,7 @@ export const vaultCredentialInSettings: Rule = {
               at,
               id,
               text: `the ${id} for Vault is committed in plaintext`,
-              hint: `revoke it. ${configHint(service)}`,
+              hint: `revoke the credential. ${configHint(service)}`,
               level: noteInSample(at),
             }
   },
