@@ -1,4 +1,4 @@
-/** Warns of entries that Vault will delete, or has deleted, because of `delete_version_after`. */
+/** Warns about entries that Vault will delete, or has already deleted, because of `delete_version_after`. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -9,18 +9,24 @@ import { type Observer, type OperationOptions, warn } from '../runtime/observer.
 
 const CODE = 'vault-versions-expire'
 
-/** An apply writes a copy this soon after its original, so closer dates count as the same. */
+/** Expiry dates closer together than this count as equal, because an apply writes a copy shortly after its original. */
 const SAME_DATE_MS = 3_600_000
 
-/** For each path that was read, when its newest version expires or has expired, in Unix ms. Undefined for never. */
+/**
+ * Maps each path that was read to the expiry time of its newest version, in Unix ms. The value is undefined if the
+ * version never expires.
+ */
 export type Expiries = ReadonlyMap<string, number | undefined>
 
-/** `2027-01-25 17:33 UTC` */
+/** Formats a time like `2027-01-25 17:33 UTC`. */
 export function expiryDate(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 }
 
-/** An entry's own setting can shorten the mount's time, and cannot lift it. Neither changes existing versions. */
+/**
+ * Returns the hint on how to turn off expiry. An entry's setting can shorten the mount's limit but cannot remove it,
+ * and neither setting affects existing versions.
+ */
 export function expiryHint({ vault: { mount }, name }: Hub): string {
   return [
     `turn off expiry on the mount (an entry cannot override it): \`vault write ${mount}/config delete_version_after=0s\``,
@@ -59,8 +65,9 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
 }
 
 /**
- * For every command that writes entries. The hub's roles may not read the mount's settings, so the first of the written
- * paths is read back, and the others only if it expires. A failed read is a warning, because the write has succeeded.
+ * Warns if entries that were just written will expire. Every command that writes entries calls this. The hub's roles
+ * cannot read the mount's settings, so it reads back the first path, and the remaining paths only if the first one
+ * expires. A failed read only causes a warning, because the write succeeded.
  */
 export async function warnOfWrittenExpiry(
   hub: Hub,
@@ -96,7 +103,7 @@ function copiesApart({ entries }: Hub, expiries: Expiries): string[] {
   )
 }
 
-/** For a command with several steps that would each warn. */
+/** Wraps an observer so that a command with several steps shows the expiry warning only once. */
 export function withOneExpiryWarning(observer: Observer): Observer {
   let hasWarned = false
   return {

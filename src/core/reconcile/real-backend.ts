@@ -1,7 +1,7 @@
 /**
- * Makes look-ups with the real VaultBackend of Airflow, in a Python that has it installed. That Python gets the
- * environment variables of the operation, like an Airflow that is started here. Its stderr is dropped, because libraries
- * may log anything there.
+ * Runs lookups through Airflow's real VaultBackend, in a Python interpreter that has it installed. The interpreter
+ * inherits the operation's environment variables, as a locally started Airflow would. Its stderr is discarded, because
+ * libraries may log anything to it.
  */
 import {
   parseRealAnswer,

@@ -1,11 +1,15 @@
-/** The operator's order to move an entry between teams, and the warning where two teams have the same id. */
+/** Parses `--hand-over`, which moves an entry between teams, and warns when two teams use the same ID. */
 import { wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Hub } from '../../hub/index.ts'
 import { type Actual, type Address, addressOf, handOver, isEntry, type Plan } from '../plan/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 
-/** Each name is an id, or `variable:id` where both kinds have it. @throws {CommandError} */
+/**
+ * Resolves the arguments of `--hand-over` to addresses. Each is an ID, or has the form `variable:id` if a connection
+ * and a variable share the ID.
+ * @throws {CommandError}
+ */
 export function handedOver(hub: Hub, names: readonly string[] = [], project?: string): ReadonlySet<Address> {
   if (names.length > 0 && hub.teams === undefined)
     throw wrongCall('--hand-over moves an entry between teams, but this hub does not use team isolation')

@@ -1,4 +1,4 @@
-/** Refuses work that would harm a hub whose teams are apart, or on their way there or back. */
+/** Rejects operations that would damage a hub that uses team isolation or is migrating to or from it. */
 import { readLayout, unlessDenied } from '../apply/index.ts'
 import {
   copiesLeftOut,
@@ -17,7 +17,8 @@ import { type OperationOptions, warn } from '../runtime/observer.ts'
 const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --project"
 
 /**
- * Work on a part of the hub does not move entries. In the wrong layout it would not find them, and make them anew.
+ * Throws if the `teams` layout in plenum.yaml has not been applied to Vault. A partial run does not move entries, so it
+ * would miss the existing ones and create them again.
  * @throws {CommandError | VaultError}
  */
 export async function requireLayoutApplied(hub: Hub, client: VaultClient, signal: AbortSignal): Promise<void> {
@@ -28,7 +29,8 @@ export async function requireLayoutApplied(hub: Hub, client: VaultClient, signal
 }
 
 /**
- * The policies of a team say with whom it shares, so the plan of one project may not change them.
+ * Throws if a single-project plan would change a team's policies. The policies define what the team shares, so only an
+ * apply of the whole hub may change them.
  * @throws {CommandError | VaultError}
  */
 export async function requireSameIsolation(

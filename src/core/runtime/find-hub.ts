@@ -1,4 +1,4 @@
-/** Finds plenum.yaml without loading what parses it. */
+/** Finds plenum.yaml without loading the parser. */
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -6,14 +6,15 @@ import { CommandError } from '../../base/findings/failure.ts'
 export const HUB_FILE = 'plenum.yaml'
 
 export interface FoundHub {
-  /** Absolute. */
+  /** The absolute path of the hub's folder. */
   readonly folder: string
   readonly file: string
 }
 
 /**
- * `--hub` names the folder (or the file itself). Without it, the nearest plenum.yaml in this folder or above it counts.
- * @throws {CommandError} if there is none.
+ * Finds the hub. `given` is the value of `--hub`: a folder or the file itself. Without it, uses the nearest plenum.yaml
+ * in `from` or a parent folder.
+ * @throws {CommandError} if no plenum.yaml is found.
  */
 export function findHub(given: string | undefined, from: string = process.cwd()): FoundHub {
   if (given !== undefined) return givenHub(resolve(from, given))
@@ -22,7 +23,7 @@ export function findHub(given: string | undefined, from: string = process.cwd())
   return found
 }
 
-/** The nearest plenum.yaml in this folder or above it. */
+/** Returns the nearest plenum.yaml in `from` or a parent folder. */
 export function nearestHub(from: string = process.cwd()): FoundHub | undefined {
   for (let folder = resolve(from); ; folder = dirname(folder)) {
     const file = join(folder, HUB_FILE)
@@ -31,7 +32,7 @@ export function nearestHub(from: string = process.cwd()): FoundHub | undefined {
   }
 }
 
-/** The message for the case that there is none. */
+/** Returns the error message for when no plenum.yaml is found. */
 export function noneFrom(from: string = process.cwd()): string {
   return `no ${HUB_FILE} found in ${resolve(from)} or any parent folder`
 }

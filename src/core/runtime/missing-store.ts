@@ -1,8 +1,8 @@
 /**
- * Reports an embedded store that this machine had and no longer finds, before an empty one takes its place.
+ * Reports an embedded store that used to exist on this machine and is now missing, before an empty store replaces it.
  *
- * It is an error if the store still exists somewhere else, or if a named store held values that no file has. Otherwise
- * it is a warning, because scripts delete `.plenum` to start over.
+ * This is an error if the store still exists elsewhere, or if it was a named store with values that are not in any
+ * file. Otherwise it is a warning, because scripts delete `.plenum` to start over.
  */
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'
@@ -19,15 +19,18 @@ export interface MissingStore {
   readonly code: 'store-vanished' | 'store-elsewhere'
   readonly message: string
   readonly hint: string
-  /** The ids of the declared entries whose values only that store had. */
+  /** The IDs of the declared entries whose values existed only in the missing store. */
   readonly lost: readonly string[]
-  /** Commands refuse to start an empty store. */
+  /** If true, commands fail instead of creating an empty store. */
   readonly isError: boolean
 }
 
 type StoreHub = Pick<OpenHub, 'hub' | 'environment' | 'config' | 'run'>
 
-/** Undefined if the environment has its store, or never had one on this machine. Writes nothing. */
+/**
+ * Describes the missing store. Returns undefined if the environment's store exists or never existed on this machine.
+ * Writes nothing.
+ */
 export function findMissingStore(open: OpenHub): MissingStore | undefined {
   const { hub, environment, target, run, config } = open
   if (target.kind !== 'embedded' || hasStore(run.home) || locateStores(open).kind === 'untrusted') return undefined
@@ -86,7 +89,11 @@ function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
   return external || rotate !== undefined || isKept
 }
 
-/** Call it before the environment's store is opened or created. @throws {CommandError} */
+/**
+ * Checks that the environment's store is trusted and has not gone missing. Call this before opening or creating the
+ * store.
+ * @throws {CommandError}
+ */
 export function checkStore(open: OpenHub, observer: Observer): void {
   requireStoreConsent(open)
   const location = locateStores(open)
@@ -104,7 +111,10 @@ export function checkStore(open: OpenHub, observer: Observer): void {
   observer.tell({ kind: 'warning', text: message, hint, code, isUrgent: lost.length > 0 })
 }
 
-/** A configuration folder that is read-only, as under some service managers, does not stop the server. */
+/**
+ * Records the ID of the environment's store. A failure is only a warning, so that the server still starts if the
+ * configuration folder is read-only, as it is under some service managers.
+ */
 export function rememberStore(open: StoreHub, storeId: string, observer: Observer): void {
   try {
     updateRecords(open, (stores) => ({ ...stores, [open.environment]: storeId }))
@@ -117,7 +127,7 @@ export function rememberStore(open: StoreHub, storeId: string, observer: Observe
   }
 }
 
-/** Accepts the loss of the environment's store: the next start creates an empty one. */
+/** Forgets the environment's store, so that the next start creates an empty one without reporting a loss. */
 export function forgetStore(open: StoreHub): void {
   for (const key of keysOf(open)) {
     const known = recordOf(open, key)

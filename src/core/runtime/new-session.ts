@@ -1,4 +1,7 @@
-/** Starts a saved session with a password, and revokes tokens. `plenum login` and `plenum cluster harden` share it. */
+/**
+ * Logs in with a password to start a saved session, and revokes tokens. Shared by `plenum login` and `plenum cluster
+ * harden`.
+ */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS } from '../../hub/index.ts'
@@ -25,7 +28,7 @@ export interface LoginTarget {
   readonly signal: AbortSignal
 }
 
-/** Saves nothing. */
+/** Builds a session from a login result without saving it. */
 export function sessionOf(
   method: LoginMethod,
   { token, leaseSeconds, renewable }: Pick<LoginResult, 'token' | 'leaseSeconds' | 'renewable'>,
@@ -44,7 +47,7 @@ export async function passwordSession(
   return sessionOf({ kind: 'password', ...user }, login)
 }
 
-/** Also saves it. @throws {CommandError | VaultError} */
+/** Logs in with a password and saves the session. @throws {CommandError | VaultError} */
 export async function startPasswordSession(
   at: LoginTarget,
   user: UserPlace,
@@ -55,7 +58,10 @@ export async function startPasswordSession(
   return session
 }
 
-/** `denied`: the name is locked, or there is no such auth method. */
+/**
+ * Tries a password login. Returns `wrong` for invalid credentials, and `denied` if the user is locked out or the auth
+ * method does not exist.
+ */
 export async function tryPassword(
   { endpoint }: LoginTarget,
   user: UserPlace,
@@ -72,7 +78,7 @@ export async function tryPassword(
   }
 }
 
-/** False if Vault refuses the request, as it does for a token that has already expired. */
+/** Revokes a token. Returns false if Vault denies the request, as it does for an expired token. */
 export async function revokeToken({ endpoint, signal }: LoginTarget, token: Sensitive<string>): Promise<boolean> {
   const result = await withClient(openClient(endpoint, staticToken(token)), (client) =>
     againAfterLostAnswer(() => unlessDenied(() => revokeSelf(client, signal))),
@@ -80,7 +86,10 @@ export async function revokeToken({ endpoint, signal }: LoginTarget, token: Sens
   return result !== 'hidden'
 }
 
-/** Vault hashes passwords with bcrypt, which takes 72 bytes. @throws {CommandError} */
+/**
+ * Validates a new password. The maximum is 72 bytes because Vault hashes passwords with bcrypt.
+ * @throws {CommandError}
+ */
 export function checkNewPassword(password: Sensitive<string>): void {
   const text = password.reveal()
   if (text.length >= 12 && Buffer.byteLength(text) <= 72 && !/[\r\n]/.test(text)) return

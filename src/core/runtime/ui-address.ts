@@ -1,24 +1,24 @@
 /**
- * Decides where the page listens and under which address it is opened. Pure.
+ * Determines the listen address and the URL of the web UI. Pure.
  *
- * Invariant: passwords and tokens never cross a network in plain HTTP.
+ * Invariant: passwords and tokens never cross a network over plain HTTP.
  */
 import { isLoopback } from './endpoint.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 
 const UI_PORT = 8190
-/** Where `plenum ui` is when it gets no options. */
+/** The URL of `plenum ui` when it runs without options. */
 export const DEFAULT_ORIGIN: string = `http://127.0.0.1:${UI_PORT}`
 
 export interface PlaceOptions {
-  /** Default 127.0.0.1. */
+  /** The address to listen on. Default 127.0.0.1. */
   readonly host?: string | undefined
-  /** Default 8190; 0 picks a free one. */
+  /** The port to listen on. Default 8190. 0 picks a free port. */
   readonly port?: number | undefined
-  /** Paths of PEM files. */
+  /** The paths of the TLS certificate and key, in PEM format. */
   readonly tlsCert?: string | undefined
   readonly tlsKey?: string | undefined
-  /** The https address under which others open the page. With it nobody is signed in by hand-over. */
+  /** The public https URL of the web UI. Setting it disables automatic sign-in with the command line's login. */
   readonly url?: string | undefined
 }
 
@@ -26,7 +26,7 @@ export interface UiAddress {
   readonly host: string
   readonly port: number
   readonly tls: { readonly cert: string; readonly key: string } | undefined
-  /** Undefined for a page that serves this machine alone. */
+  /** The public origin of the web UI. Undefined if it only serves this machine. */
   readonly publicOrigin: string | undefined
 }
 
@@ -49,13 +49,16 @@ export function placeOf({ host = '127.0.0.1', port = UI_PORT, tlsCert, tlsKey, u
   return { host, port, tls, publicOrigin }
 }
 
-/** The origins that the page answers to, once its port is known. People are told the first. */
+/** Returns the origins that the web UI accepts, given its actual port. The first one is shown to users. */
 export function originsOf({ host, publicOrigin }: UiAddress, port: number): [string, ...string[]] {
   const at = (name: string): string => new URL(`http://${name}:${port}`).origin
   return publicOrigin === undefined ? [at(inUrl(host)), at('localhost')] : [publicOrigin]
 }
 
-/** Checks the address of a page as somebody typed it, with or without `/ui/`. @throws {CommandError} */
+/**
+ * Validates a web UI address entered by the user, with or without `/ui/`, and returns its origin.
+ * @throws {CommandError}
+ */
 export function originOf(text: string): string {
   const url = /^https?:\/\//.test(text) && URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !['/', '/ui', '/ui/'].some((path) => url.href === `${url.origin}${path}`))

@@ -1,8 +1,9 @@
 /**
  * Decides how a CronJob gets the hub's files, how it logs in, and where it writes.
  *
- * Without a namespace it has the hub's whole folder from a claim, and logs in with what is there. With one, a role can be
- * bound to its service account, and it gets a ConfigMap unless it needs the folder itself.
+ * Without a namespace, the job mounts the hub's whole folder from a volume claim and logs in with the credentials in
+ * it. With a namespace, a role can be bound to the job's service account, and the job gets a ConfigMap unless it needs
+ * the real folder.
  */
 import { posix, relative, resolve, sep } from 'node:path'
 import { POD_FILES, shellQuote } from '../../airflow/index.ts'
@@ -17,13 +18,15 @@ import { copyHub } from './hub-copy.ts'
 import { requireTimerLogin, type TimerLogin } from './login.ts'
 import type { Timer } from './timer.ts'
 
-/** What a command's pod needs besides plenum.yaml. */
+/** A command's requirements for its pod, in addition to plenum.yaml. */
 export interface PodNeeds {
-  /** Why it needs the hub's folder itself, as a clause: `the job renews the credentials in it`. Default: it does not. */
+  /**
+   * Set if the job needs the real hub folder. The value is the reason, as a clause that follows "because" in a message.
+   */
   readonly folder?: string | undefined
-  /** The folder that it writes to, as on its command line. Default: none. */
+  /** The folder that the job writes to, as passed on the command line. Default: none. */
   readonly output?: string | undefined
-  /** The files that `--recipient` names. Default: none. */
+  /** The files passed with `--recipient`. Default: none. */
   readonly recipients?: readonly string[] | undefined
 }
 
@@ -35,14 +38,17 @@ export interface KubernetesJob extends Timer {
 }
 
 export interface PlannedFiles {
-  /** By their file names. */
+  /** The file contents, keyed by file name. */
   readonly texts: Readonly<Record<string, string>>
-  /** What the job still needs in order to log in. */
+  /** A warning about credentials that the job still needs. */
   readonly warning: string | undefined
   readonly notes: readonly string[]
 }
 
-/** Sets the job's login up, once nothing is wrong with the command line. @throws {CommandError | VaultError} */
+/**
+ * Validates the options, sets up the job's login, and returns the CronJob's manifests.
+ * @throws {CommandError | VaultError}
+ */
 export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Observer): Promise<PlannedFiles> {
   const { name, image, namespace, login, pod = {} } = job
   if (!image)
@@ -101,7 +107,7 @@ export async function planCronJob(hub: OpenHub, job: KubernetesJob, observer: Ob
   }
 }
 
-/** Whether a variable of this shell only says what plenum.yaml says too. */
+/** Returns whether an environment variable has the same value as the corresponding setting in plenum.yaml. */
 function repeatsTarget({ target }: OpenHub, variable: string, value: string): boolean {
   if (target.kind === 'embedded') return false
   if (variable === 'VAULT_ADDR') return [target.address, ...target.otherAddresses].includes(value.replace(/\/+$/, ''))
@@ -109,7 +115,7 @@ function repeatsTarget({ target }: OpenHub, variable: string, value: string): bo
   return variable === 'VAULT_NAMESPACE' && value === target.namespace
 }
 
-/** The image's own folders, and the pod's other volumes. A volume there would hide them. */
+/** Folders used by the image or by the pod's other volumes. Mounting a volume there would hide their contents. */
 const TAKEN = [
   '/bin',
   '/dev',
@@ -124,7 +130,10 @@ const TAKEN = [
   POD_FILES.folder,
 ]
 
-/** Undefined for a folder on the hub's claim. @throws {CommandError} */
+/**
+ * Returns the mount path for the job's output volume, or undefined if the folder is inside the hub's folder.
+ * @throws {CommandError}
+ */
 function ownVolumeAt(given: string): string | undefined {
   const path = posix.resolve(HUB_FOLDER, given)
   const isWithin = (folder: string, one: string): boolean => `${one}/`.startsWith(posix.join(folder, '/'))
@@ -149,7 +158,7 @@ function needOfFolder(
   return pod.folder ?? (references.some(({ kind }) => kind === 'file') ? '`auth` refers to a file' : undefined)
 }
 
-/** Undefined if the job does not log in with a service account. @throws {CommandError} */
+/** Returns the job's service account login, or undefined if the job does not use one. @throws {CommandError} */
 function accountOf(
   { target }: OpenHub,
   { name, namespace, login }: KubernetesJob,

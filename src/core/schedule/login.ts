@@ -1,4 +1,6 @@
-/** Makes sure that a timer has a way to log in. It gets neither this shell's VAULT_TOKEN nor, for long, a saved session. */
+/**
+ * Checks that a timer can log in. A timer does not inherit this shell's VAULT_TOKEN, and a saved session soon expires.
+ */
 import { accessSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -11,15 +13,18 @@ import type { Scheduler } from './periods.ts'
 import { variablesFile } from './timer.ts'
 
 export interface TimerLogin {
-  /** The role of its own that the command uses where this machine has it. */
+  /** The command's own role, which is used if its credentials are on this machine. */
   readonly role: Job
-  /** How to get that role. */
+  /** A hint on how to get credentials for the role. */
   readonly fix: string
   /** Runs before the timer is written. `account` is the login of a CronJob that has its own service account. */
   readonly setUp?: (account: PlatformLogin | undefined) => Promise<void>
 }
 
-/** Returns a warning if the login cannot be confirmed from here. @throws {CommandError} if there is none */
+/**
+ * Checks that the timer has a login. Returns a warning if this cannot be confirmed from here.
+ * @throws {CommandError} if it has no login
+ */
 export function requireTimerLogin(
   { target, run, environment, env }: OpenHub,
   scheduler: Scheduler,
@@ -45,7 +50,7 @@ export function requireTimerLogin(
   )
 }
 
-/** Its folder may be readable only by root. */
+/** Returns true unless the file definitely does not exist. Its folder may be readable only by root. */
 function mayExist(file: string): boolean {
   try {
     accessSync(file)

@@ -1,16 +1,16 @@
-/** Makes the sandboxed systemd unit of a command that runs until it is stopped. Pure. */
+/** Generates a sandboxed systemd unit for a long-running command. Pure. */
 import { type Invocation, unitBody, unitText, unitWord } from './timer.ts'
 
 export interface Service extends Invocation {
   readonly isRoot: boolean
-  /** Absolute paths of existing folders. Everything else is read-only. */
+  /** The absolute paths of existing folders that the service may write to. Everything else is read-only. */
   readonly writable: readonly string[]
-  /** Absolute paths that it reads, besides the program and its working folder. */
+  /** The absolute paths that the service reads, in addition to the program and its working folder. */
   readonly reads: readonly string[]
-  /** A folder below /run, without that prefix, which systemd creates at each start. */
+  /** A folder that systemd creates at each start, relative to /run. */
   readonly runtimeFolder?: string | undefined
   readonly port?: number | undefined
-  /** It must not start without its file of secret variables. */
+  /** If true, the service does not start without its file of secret environment variables. */
   readonly needsVariables?: boolean | undefined
 }
 
@@ -18,7 +18,7 @@ const TEMPORARY = /^\/(?:var\/)?tmp(?:\/|$)/
 
 export function serviceUnit(service: Service): string {
   const { name, summary, program, folder, env, isRoot, reads, runtimeFolder, port = 0, needsVariables } = service
-  // A private /tmp would hide these files.
+  // If the service uses any path in a temporary folder, `PrivateTmp` must be off, because it would hide that path.
   const usesTmp = [...program, folder, ...Object.values(env), ...reads, ...service.writable].some((path) =>
     TEMPORARY.test(path),
   )

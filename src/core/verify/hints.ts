@@ -1,7 +1,7 @@
-/** Hints about an entry in Vault that its reader does not get. */
+/** Hints for an entry that its client cannot read from Vault. */
 import { EXTERNAL_HINT } from '../../hub/index.ts'
 
-/** For a 404. When a reference leads nowhere or a question was not answered, `plenum apply` says so itself. */
+/** Returns the hint for a 404. `plenum apply` itself reports broken references and unanswered prompts. */
 export function missingHint(external: boolean): string {
   return external
     ? EXTERNAL_HINT
@@ -9,8 +9,8 @@ export function missingHint(external: boolean): string {
 }
 
 /**
- * For a 403: the policy lost a rule, or the role lost its policy. What has no mark of Plenum is overwritten only with
- * `--overwrite`.
+ * Returns the hint for a 403, which means that the policy lost a rule or the role lost its policy. Anything without
+ * Plenum's marks is only overwritten with `--overwrite`.
  */
 export function deniedHint(role: string): string {
   return `policy or role ${role} does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum); a revocation stays in effect until it is lifted`

@@ -1,4 +1,7 @@
-/** Explains from the settings and environment of a real Airflow why it does not get what Vault has for it. Pure. */
+/**
+ * Examines the settings and environment of a real Airflow installation to explain why it cannot read its entries from
+ * Vault. Pure.
+ */
 import type { AskedBackend } from './real-backend.ts'
 
 export interface Cause {
@@ -6,7 +9,9 @@ export interface Cause {
   readonly hint: string
 }
 
-/** `settingsFile`: the file with the settings that Plenum wrote for this Airflow. */
+/**
+ * Returns the likely causes of failed lookups. `settingsFile` is the settings file that Plenum wrote for this Airflow.
+ */
 export function causesOf(asked: AskedBackend, settingsFile: string): readonly Cause[] {
   const { backend, isVault, backendFrom = "Airflow's configuration", kwargsFrom = "Airflow's configuration" } = asked
   const startWith = `start Airflow with the settings in ${settingsFile}`
@@ -34,7 +39,10 @@ export function causesOf(asked: AskedBackend, settingsFile: string): readonly Ca
   return causes
 }
 
-/** Why Airflow does not find these options, whatever else it gets. */
+/**
+ * Returns a cause for each option that Airflow looks up in Vault and does not find. These are reported even if all
+ * other lookups succeed.
+ */
 export function lostOptionCauses({ lostOptions }: AskedBackend): readonly Cause[] {
   return lostOptions.map((setting) => ({
     text: `${setting} refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value`,

@@ -1,16 +1,17 @@
 /**
- * The Python program that asks the secrets backend of a real Airflow, in the way that tasks of that Airflow do.
+ * The Python program that queries the secrets backend of a real Airflow installation the same way its tasks do.
  *
- * Invariants: no secret value leaves the process, only digests under a key that comes on standard input. Of an error
- * that may quote a value, only its class is printed. The program writes nothing into the folders of that Airflow.
+ * Invariants: no secret value leaves the process, only digests computed with a key that is passed on standard input. If
+ * an error message could include a value, only the error's class is printed. The program writes nothing to Airflow's
+ * folders.
  *
- * The program examines the environment itself, because the interpreter may be a script that runs Python in a container.
- * Only if this Airflow names no secrets backend at all, it gets Plenum's settings, as if it had been started with them.
+ * The program inspects the environment itself, because the interpreter may be a script that runs Python in a container.
+ * It applies Plenum's settings only if Airflow has no secrets backend configured.
  *
- * Digests are as `base/sensitive/fingerprint.ts` makes them: HMAC-SHA-256 of JSON text with keys in code-unit order and
- * numbers as ECMAScript writes them.
+ * Digests match `base/sensitive/fingerprint.ts`: HMAC-SHA-256 of JSON text, with keys in code-unit order and numbers in
+ * ECMAScript format.
  */
-/** Airflow prints to stdout too. Only lines with this mark are answers of the program. */
+/** The prefix of the program's result lines, which separates them from Airflow's own output on stdout. */
 export const ANSWER_MARK = 'plenum-answer:'
 
 export const REAL_BACKEND_PROGRAM: string = String.raw`

@@ -1,27 +1,26 @@
 /**
- * Explains why a role cannot log in. Vault gives the same answer to every wrong secret_id, and another one to
- * everything that it does not explain. When Plenum may read the role and the secret_id in Vault, their settings show
- * the reason. Pure.
+ * Explains why a role cannot log in. Vault returns one generic error for every invalid secret ID and another for all
+ * other denials. If Plenum can read the role and the secret ID from Vault, their settings show the reason. Pure.
  */
 import type { PlatformLogin } from '../../hub/index.ts'
 import type { JsonRecord, SecretIdInfo, VaultError } from '../../vault/index.ts'
 
-/** What Plenum could read about a role, and about the secret_id that the hub has for it. */
+/** What Plenum could read from Vault about a role and the hub's secret ID for it. */
 export interface RoleFacts {
-  /** Undefined: there is no such role. */
+  /** The role's settings. Undefined if the role does not exist. */
   readonly settings: JsonRecord | undefined
-  /** Whether the role_id that the hub has is the role's. */
+  /** Whether the hub's stored role ID matches the one in Vault. */
   readonly isItsRoleId: boolean
-  /** Undefined: Vault does not have it any more. */
+  /** Information about the secret ID. Undefined if it no longer exists in Vault. */
   readonly secretId: SecretIdInfo | undefined
-  /** By `plenum revoke`. Default false. */
+  /** True if the role was revoked with `plenum revoke`. Default false. */
   readonly isRevoked?: boolean
 }
 
 export interface LoginFacts {
-  /** Undefined if the role may not be read. */
+  /** Undefined if Plenum is not allowed to read the role. */
   readonly role: RoleFacts | undefined
-  /** Its revocation is pending. Default false. */
+  /** True if the role's revocation is pending. Default false. */
   readonly isBeingRevoked?: boolean
   /** The command that unlocks the role. Undefined if lockout is known to be off. */
   readonly unlock: string | undefined
@@ -34,7 +33,10 @@ export interface RefusedLogin {
 
 const DAY = 24 * 60 * 60
 
-/** `found`: undefined when nothing was read. Returns undefined when these credentials were not refused. */
+/**
+ * Explains a rejected login. `found` is undefined if no details could be read. Returns undefined if the error is not a
+ * rejection of the credentials.
+ */
 export function explainRefusedLogin(
   { code, errors }: Pick<VaultError, 'code' | 'errors'>,
   found: LoginFacts | undefined,
@@ -50,7 +52,7 @@ export function explainRefusedLogin(
   return { text: explainWrong(facts), hint: `the role ID or secret ID is invalid: ${newCredentialsHint}` }
 }
 
-/** For a role that admits tokens of a platform. Vault's own message says what it did not accept. */
+/** Returns the hint for a rejected platform token. Vault's own error message gives the specific reason. */
 export function refusedTokenHint({ kind, tokenFile }: PlatformLogin): string {
   return `the token in ${tokenFile} on this machine is not accepted by airflow_auth.${kind} in plenum.yaml: fix that setting, or verify on a machine that runs Airflow`
 }

@@ -1,10 +1,10 @@
-/** Turns the report of a verification into text for people, and into a JSON document. Pure. */
+/** Renders a verification report as human-readable text or as a JSON document. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
 import type { LookupFinding, LookupOutcome, ValueFinding, VerifyReport } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
 import { table } from '../../base/text/table.ts'
 
-/** What the command line paints with; no other colour is used. */
+/** The colour functions used for terminal output. */
 export interface VerifyPaint {
   readonly bad: (text: string) => string
   readonly warn: (text: string) => string
@@ -20,12 +20,12 @@ export interface Line {
   readonly code?: 'value-malformed'
 }
 
-/** One line for each finding, with a hint below it, and the totals at the end. */
+/** Renders one line per finding, each followed by its hint, and then the totals. */
 export function renderVerify(report: VerifyReport, paint: VerifyPaint): string {
   return [...findingLines(report, paint), ...verifySums(report)].join('\n')
 }
 
-/** `11 of 11 look-ups resolve …`, `3 of 3 projects read their own secrets and nothing else`. */
+/** Returns the summary lines, such as `3 of 3 projects can read their own secrets and nothing else`. */
 export function verifySums({ lookups, isolation, provider, values = [] }: VerifyReport): string[] {
   const resolved = lookups.filter(({ outcome }) => outcome.kind === 'resolved').length
   const elsewhere = lookups.filter(
@@ -78,7 +78,7 @@ function isolationTotals(isolation: VerifyReport['isolation']): string[] {
   ]
 }
 
-/** What is wrong, before it is aligned and coloured. */
+/** Returns the report's problems as unformatted lines. */
 export function problemsOf(report: VerifyReport): Line[] {
   return [
     ...report.lookups.flatMap((lookup) => lookupLine(lookup, lookup.role ?? report.role)),
@@ -87,14 +87,14 @@ export function problemsOf(report: VerifyReport): Line[] {
   ]
 }
 
-/** Lines for what is wrong, and nothing else. */
+/** Returns the formatted lines for the report's problems, without the totals. */
 export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
   return problemTable(problemsOf(report), paint)
 }
 
 export function problemTable(problems: readonly Line[], paint: VerifyPaint): string[] {
   const rows = problems.flatMap(({ mark, kind, name, text, hint }, index, lines) => {
-    // A hint that helps several lines in a row is given once, below the last.
+    // If consecutive lines have the same hint, show it once, after the last one.
     const hints = hint === undefined || hint === lines[index + 1]?.hint ? [] : hint.split('\n')
     const sign = mark === 'x' ? paint.bad(mark) : paint.warn(mark)
     return [[`${sign} ${kind}`, name, text], ...hints.map((line) => ['', '', paint.dim(line)])]
@@ -179,7 +179,10 @@ function lookupLine(
   }
 }
 
-/** The hint for an `external` entry. plenum.yaml has no value for it, so only whoever writes it can correct it. */
+/**
+ * The hint for an `external` entry in the wrong format. plenum.yaml has no value for it, so only the entry's writer can
+ * fix it.
+ */
 const EXTERNAL_FORM =
   'the entry is declared as external: change the format in the system that writes it, or import it with --overwrite'
 
