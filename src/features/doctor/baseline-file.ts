@@ -7,12 +7,18 @@ import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 
 export interface BaselineOptions {
-  /** Default: `plenum-baseline.json` in the folder, if it is there. False: none. */
+  /**
+   * Path of the baseline file, or `false` to use none. Defaults to `plenum-baseline.json` in the project folder, if it
+   * exists.
+   */
   readonly baseline?: string | false | undefined
   readonly writeBaseline?: boolean | undefined
 }
 
-/** Returns the findings that the baseline does not have. A file that is no baseline is never overwritten. */
+/**
+ * Returns the findings that are not in the baseline. With `writeBaseline`, writes the baseline first, but never
+ * overwrites a file that is not a valid baseline.
+ */
 export function applyBaseline(
   findings: readonly DoctorFinding[],
   folder: string,

@@ -1,6 +1,7 @@
 /**
- * Looks at what Vault and Airflow's database hold, and keeps the names alone. It only reads, and only at an address that
- * the caller gives: one in the project's files is never asked, as it would get the user's token.
+ * Reads the names, but not the values, of what is stored in Vault and in Airflow's database. Connects only to an
+ * address that the caller passes. An address in the project's files is never used, because it would receive the user's
+ * token.
  */
 import { openAirflowDatabase, parseDsn } from '../../airflow/db/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'

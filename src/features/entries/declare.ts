@@ -1,7 +1,8 @@
 /**
- * Declares entries that Vault already has as `external`, as `plenum add` would have. No value is read or written.
+ * Declares entries that already exist in Vault as `external`, as `plenum add` would have. No values are read or
+ * written.
  *
- * Invariant: a declaration is for the path where the entry is, so it never moves an entry to another team.
+ * Invariant: a declaration always refers to the entry's current path, so it never moves an entry to another team.
  */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -25,9 +26,9 @@ export interface DeclarationReview {
 }
 
 export interface DeclareOptions extends EntryOptions {
-  /** Default: the project that each entry is stored or marked for. */
+  /** The project to declare the entries in. Defaults to the project given by each entry's path or metadata. */
   readonly project?: string | undefined
-  /** Only called if something would change. */
+  /** Asks for confirmation. Called only if something would change. */
   readonly approve: (review: DeclarationReview) => Promise<boolean>
 }
 
@@ -35,7 +36,10 @@ export interface EntriesDeclared extends DeclarationReview {
   readonly status: 'saved' | 'unchanged' | 'declined'
 }
 
-/** Without `names`, all that were created in the web UI. @throws {CommandError | ProblemsError | VaultError} */
+/**
+ * Declares the named entries or, if `names` is empty, all entries that were created in the web UI.
+ * @throws {CommandError | ProblemsError | VaultError}
+ */
 export function declareEntries(
   hub: OpenHub,
   names: readonly string[],
@@ -63,7 +67,10 @@ export function declareEntries(
   })
 }
 
-/** An id is declared once in a hub, so a team's own entry with the id of a declared one cannot be. */
+/**
+ * Fails if another team has its own entry with the same id as this declared one. An id can be declared only once per
+ * hub.
+ */
 async function requireNoNamesake({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const { kind, id, declared } = entry
   if (hub.teams !== 'apart' || kind === 'secret' || declared === undefined) return
@@ -79,7 +86,10 @@ async function requireNoNamesake({ hub, client, mount, signal }: Session, entry:
   }
 }
 
-/** Skips entries that are declared. The token must be allowed to write each of the others. */
+/**
+ * Declares the entries, skipping those that are already declared. The token needs write access to each entry that it
+ * declares.
+ */
 export async function declareIn(
   session: Session,
   all: readonly Entry[],

@@ -1,7 +1,8 @@
 /**
- * An entry as a text for an editor, and the way back. Secrets stand behind a placeholder that keeps their value.
+ * Converts an entry to text for an editor, and saves the edited text. Secrets are replaced with a placeholder that
+ * means "keep the current value".
  *
- * Invariant: only the fields that were edited are written, and a placeholder is never saved as a value.
+ * Invariant: only edited fields are written, and a placeholder is never saved as a value.
  */
 import { assembleData, flattenData, objectIn, textOf } from '../../hub/index.ts'
 import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
@@ -19,11 +20,11 @@ import { raceLost } from '../../core/entries/write.ts'
 const KEPT = '<kept>'
 
 export interface EntryDraft {
-  /** `connection:warehouse` */
+  /** The entry's qualified name, such as `connection:warehouse`. */
   readonly name: string
-  /** The version that the text shows. Without it, the edited fields go on top of whatever version is the newest. */
+  /** The version that the draft was created from. If undefined, the edits are applied to the newest version. */
   readonly version: number | undefined
-  /** JSON below some comments, without a secret. */
+  /** The entry as JSON, preceded by comment lines. Contains no secrets. */
   readonly text: string
 }
 

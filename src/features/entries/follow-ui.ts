@@ -1,9 +1,9 @@
 /**
- * Makes plenum.yaml follow what a person does in a local web UI, as `plenum add`, `remove` and `restore` would. The
- * browser writes the values itself, before it asks for this.
+ * Updates plenum.yaml to match changes made in a local web UI, as `plenum add`, `remove` and `restore` would. The
+ * browser writes the values to Vault itself before it requests this update.
  *
- * Invariant: only a plain `external: true` is added or removed, of an entry that the token may write, in a project that
- * it may see. No value is read, written or deleted.
+ * Invariant: only plain `external: true` declarations are added or removed, and only for entries that the token can
+ * write in projects that it can see. No values are read, written or deleted.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'

@@ -1,6 +1,7 @@
 /**
- * Removes an entry, and takes that back. Vault deletes its newest version softly. The files that declared or overrode
- * it, which have no secret, are kept in `.plenum/removed/`, so that the declaration can come back too.
+ * Removes an entry, and undoes a removal. The newest version is soft-deleted in Vault. Copies of the files that
+ * declared or overrode the entry, which contain no secrets, are saved in `.plenum/removed/` so that the declaration can
+ * be restored too.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -96,7 +97,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   )
 }
 
-/** Takes back the deletion of the newest version, which needs no right to read it. */
+/** Undeletes the entry's newest version. Does not require permission to read it. */
 export function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
   const edits = new FileEdits(session)
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
@@ -118,7 +119,7 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
   )
 }
 
-/** Returns notes for the review. */
+/** Restores the entry's declaration from the saved copy, or declares it as external. Returns notes for the review. */
 function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
   const { hub } = session
   requireNotLeftOut(session, entry)
@@ -142,12 +143,12 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
   return ["the entry's previous declaration is not saved on this machine, so it will be declared as external"]
 }
 
-/** Whether this machine has kept the declaration that `removeIn` took out. */
+/** Checks whether this machine has a saved copy of the declaration that `removeIn` removed. */
 export function hasKeptDeclaration(open: OpenHub, entry: Entry & { readonly project: string }): boolean {
   return keptOf(open, entry).length > 0
 }
 
-/** The places from which the entry was removed, each with the text that its file had. */
+/** Returns the locations that the entry's declaration was removed from, each with the file's previous contents. */
 function keptOf(
   open: OpenHub,
   entry: Entry & { readonly project: string },
@@ -165,7 +166,10 @@ function forget(open: OpenHub, declared: DeclaredEntry | undefined): void {
     rmSync(keptFile(open, declared, place), { force: true })
 }
 
-/** An id may be too long for the name of a file, and may have slashes. Default: the project's declaration. */
+/**
+ * Returns the path of the saved copy of `place`, which defaults to the project's declaration. The name is a hash,
+ * because an id may contain slashes or be too long for a file name.
+ */
 function keptFile(
   hub: OpenHub,
   { project, kind, id }: Pick<Entry, 'project' | 'kind' | 'id'>,

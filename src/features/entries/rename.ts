@@ -1,9 +1,9 @@
 /**
- * Gives an entry another id in its project. Its readable versions and its settings move along, so nothing is generated anew,
- * and what refers to it in plenum.yaml follows. Where the file has the new id already, only Vault is changed: that is how
- * the other environments follow.
+ * Renames an entry within its project. Its readable versions and settings are moved to the new id, so no values are
+ * regenerated, and references in plenum.yaml are updated. If plenum.yaml already has the new id, only Vault is changed,
+ * which is how the rename is applied to other environments.
  *
- * Invariant: the old path is deleted last, so the same command finishes a rename that was interrupted.
+ * Invariant: the old path is deleted last, so running the same command again completes an interrupted rename.
  */
 import {
   type History,
@@ -131,7 +131,8 @@ export function renameEntry(
           },
           ...copySteps(session, { ...target, copies }, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
-          // Older versions often have the same password, and would stay readable after a revocation or a hand-over.
+          // Delete all versions at the old path. Older ones often contain the same password, and would stay readable
+          // after a revocation or a transfer to another project.
           () => withStore(session, entry, (kv, seen) => remove(kv, seen, 'all')),
         ],
       },
@@ -142,7 +143,10 @@ export function renameEntry(
   })
 }
 
-/** A team's policies name each copy by its id. Its readers would have neither id until an apply of the whole hub. */
+/**
+ * Fails unless the token can write the shared copies under the new id. A team's policies list each copy by id, so other
+ * teams would otherwise find neither id until the whole hub is applied.
+ */
 async function requireCopiesWritable(
   { client, mount, signal }: Session,
   entry: Entry,
@@ -160,7 +164,10 @@ async function requireCopiesWritable(
   )
 }
 
-/** A revocation denies paths, so the new one would be open. @throws {CommandError | VaultError} */
+/**
+ * Fails if the entry or its project is revoked. A revocation denies access by path, so the new path would be readable.
+ * @throws {CommandError | VaultError}
+ */
 async function requireNotRevoked(session: Session, { kind, id, project }: Entry): Promise<void> {
   const { revokedNames } = await import('../revoke/index.ts')
   const names = await unlessDenied(() => revokedNames(session, 'all'))
@@ -177,7 +184,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
 
 interface Target {
   readonly target: Entry
-  /** The numbers of its versions that have the first values of the history already. */
+  /** The target's versions that already contain the first values of the history. */
   readonly present: readonly number[]
 }
 
@@ -202,16 +209,19 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const known = await requireFree(session, kind, id)
   if (known?.declared !== undefined && entry.declared !== undefined) throw taken(session, known)
   const target = await freePlace(session, known?.declared === undefined ? renamed(entry, id) : known)
-  // Its newest version is deleted, so the current value is written in any case.
+  // The target's newest version is deleted, so the current value must be written even if the target had it before.
   return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
 }
 
-/** A rename edits the files first, and marks the target before it writes older versions. */
+/**
+ * Checks whether a rename to this entry has started. A rename edits the files first, and marks the target before
+ * writing older versions.
+ */
 function isBegunByRename({ declared, stored }: Entry): boolean {
   return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
 }
 
-/** The last readable versions of `target`, as far as they repeat the beginning of the history. */
+/** Returns the numbers of the last readable versions of `target` whose values match the start of the history. */
 async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
   const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)
   const start = found.findIndex((_, from) => found.slice(from).every(({ data }, at) => isSameData(data, versions[at])))
@@ -228,7 +238,7 @@ function renamed(entry: Entry, id: string): Entry {
   return { ...entry, id, path: moved(entry.path), copies: entry.copies?.map(moved), stored: undefined }
 }
 
-/** The id of a secret begins with its project. */
+/** Returns the `PROJECT/` prefix of a service secret's id, or an empty string for other kinds. */
 function projectPart({ kind, id }: Entry): string {
   return kind === 'secret' ? id.slice(0, id.indexOf('/') + 1) : ''
 }
@@ -251,7 +261,10 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
   return edits
 }
 
-/** Returns the newest version of the target. Adds to `losses` what it lacks of the history. */
+/**
+ * Copies the entry's versions to the target and returns the target's newest version. Adds a message to `losses` if some
+ * history was not preserved.
+ */
 async function copyHistory(
   session: Session,
   entry: Entry,
@@ -276,7 +289,7 @@ async function copyHistory(
     if (loss !== undefined) losses.push(loss)
     return newest
   } catch (error) {
-    // Half a history would serve an old password under the new id.
+    // Remove a partially copied history, which would serve an old password under the new id.
     if (written.length > 0) await withStore(session, target, (kv) => removeVersions(kv, target.path, written))
     if (!isLostAnswer(error)) throw error
     throw new CommandError(error.code, error.message, {

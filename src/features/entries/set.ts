@@ -1,4 +1,4 @@
-/** Sets or removes one field of an entry, from a text that somebody enters. */
+/** Sets one field of an entry from user input, or removes the field. */
 import { CONNECTION_FIELDS, formOf, isJsonObject, isSecretField, parseJsonText } from '../../airflow/index.ts'
 import { assembleData, flattenData, joinFieldPath, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
 import { readUriText } from '../../hub/connection-text.ts'
@@ -14,11 +14,20 @@ import { typeOf } from '../../core/entries/secrecy.ts'
 import { fieldOfLabel, noField } from './show.ts'
 
 export interface FieldValue {
-  /** `password`, `extra.sslmode`, or a form's label such as `Database`; `extra` and `uri` replace all that they hold. A variable needs none. */
+  /**
+   * The field to set: `password`, `extra.sslmode`, or a form label such as `Database`. Setting `extra` or `uri`
+   * replaces all the fields that they cover. Optional for a variable.
+   */
   readonly field?: string | undefined
-  /** Null removes the field. A function is called once entry and field are found. */
+  /**
+   * The new value, or null to remove the field. If this is a function, it is called after the entry and field are
+   * resolved.
+   */
   readonly value: Sensitive<string> | null | ((question: string, isSecret: boolean) => Promise<Sensitive<string>>)
-  /** Whether the text for a key of `extra` is JSON. Default: only where that key holds something else than text. */
+  /**
+   * Whether to parse the value for a key of `extra` as JSON. By default, it is parsed only if the key's value is not a
+   * string.
+   */
   readonly isJson?: boolean | undefined
 }
 
@@ -74,7 +83,10 @@ function fieldsOfUri(id: string, uri: Sensitive<string>): Values {
   return reading.fields
 }
 
-/** A key with dots, such as `extra.bootstrap.servers`, needs no escapes where the entry or its type has it. */
+/**
+ * Resolves the user's input to a field path. Dots in a key, as in `extra.bootstrap.servers`, need no escaping if the
+ * entry or its type already has that key.
+ */
 function fieldMeant(entry: Entry, type: string, given: string | undefined, known: readonly string[]): string {
   const field = given ?? (entry.kind === 'variable' ? 'value' : '')
   const standard = {

@@ -1,4 +1,4 @@
-/** Makes one look-up step by step as Airflow does, and says why it fails and what mends it. No value leaves here. */
+/** Repeats an Airflow lookup step by step, and explains why it fails and how to fix it. Never returns secret values. */
 import {
   checkConnectionId,
   checkVariableKey,
@@ -49,7 +49,7 @@ interface LookupStep {
 }
 
 interface Verdict {
-  /** `unknown`: this token may not see enough to tell. */
+  /** `unknown` means that the user's token cannot see enough to determine the outcome. */
   readonly outcome: 'found' | 'not-found' | 'unknown'
   readonly reason: string | null
   readonly mend: string | null
@@ -58,13 +58,13 @@ interface Verdict {
 export interface ExplainedLookUp extends Verdict {
   readonly kind: ObjectKind
   readonly id: string
-  /** What a task is told, unless its environment or Airflow's database has the id. */
+  /** The error that a task gets, unless the id is defined in its environment or in Airflow's database. */
   readonly message: string | null
   readonly steps: readonly LookupStep[]
 }
 
 export interface LookupOptions extends EntryOptions {
-  /** Where teams are apart: the project whose task asks. Default: the one that has the entry. */
+  /** With `teams: apart`, the project whose task performs the lookup. Defaults to the project that owns the entry. */
   readonly project?: string | undefined
 }
 
@@ -72,7 +72,7 @@ interface Asked {
   readonly kind: ObjectKind
   readonly id: string
   readonly entry: Entry | undefined
-  /** What was probably meant, if there is no such entry. */
+  /** The closest match, if the requested entry does not exist. */
   readonly near: Entry | undefined
   readonly role: HubRole
 }
@@ -83,7 +83,10 @@ const RATE_LIMITED: Verdict = {
   mend: 'try again later, or raise the quota',
 }
 
-/** @throws {CommandError} for a wrong call. A Vault that fails is an answer. */
+/**
+ * Explains how Airflow looks up an id. Vault failures are reported in the result instead of being thrown.
+ * @throws {CommandError} for invalid arguments.
+ */
 export async function explainLookUp(hub: OpenHub, name: string, options: LookupOptions): Promise<ExplainedLookUp> {
   if (options.project !== undefined) requireProject(hub.hub, options.project)
   const { kind: given, id } = parseName(name)
@@ -157,7 +160,7 @@ async function replay(session: Session, reader: Asker, asked: Asked, steps: Look
   }
 }
 
-/** Undefined if Vault failed, and did not refuse the login. */
+/** Explains why Vault rejected the login. Returns undefined if the error was not a rejected login. */
 async function explainLogin(session: Session, role: HubRole, error: VaultError): Promise<RefusedLogin | undefined> {
   if (error.code !== 'vault-denied' && error.code !== 'vault-bad-request') return undefined
   if (role.login !== undefined) return { text: 'Vault rejected its token', hint: refusedTokenHint(role.login) }

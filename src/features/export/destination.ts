@@ -1,4 +1,4 @@
-/** Checks where an export goes, and writes it there. */
+/** Validates an export's destination and writes the export to it. */
 import { existsSync, fchmodSync, fstatSync, lstatSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -12,7 +12,7 @@ export interface Permissions {
   readonly processEnv: NodeJS.ProcessEnv
 }
 
-/** @throws {CommandError} if the export may not be written to this file. */
+/** @throws {CommandError} if it is not safe to write the export to this file. */
 export function checkFile(path: string, permissions: Permissions): void {
   const existing = lstatSync(path, { throwIfNoEntry: false })
   if (existing?.isSymbolicLink() === true)
@@ -25,7 +25,7 @@ export function checkFile(path: string, permissions: Permissions): void {
     throw refused(`${path} already exists`, 'choose another name, or pass --overwrite')
 }
 
-/** Writes the file whole, with mode 0600. Follows no link, even one that has appeared since `checkFile`. */
+/** Writes the file atomically with mode 0600. Never follows a symlink, even one created after `checkFile` ran. */
 export function writeExport(path: string, text: Sensitive<string>, { overwrite = false }: Permissions): void {
   const exclusive = { mode: 0o600, flag: 'wx' }
   writeWhole(path, (temporary) => {
@@ -35,7 +35,10 @@ export function writeExport(path: string, text: Sensitive<string>, { overwrite =
   })
 }
 
-/** Gives a file to which the shell has redirected the output the protection of `--out`. @throws {CommandError} */
+/**
+ * Applies the protections of `--out` (the git check and mode 0600) to a file that the shell redirected the output to.
+ * @throws {CommandError}
+ */
 export function protectRedirection(descriptor: number, permissions: Permissions): void {
   const stats = fstatSync(descriptor)
   if (!stats.isFile() || stats.nlink === 0) return

@@ -1,7 +1,7 @@
 /**
- * Exports what Airflow would get from Vault.
+ * Exports the values that Airflow would read from Vault.
  *
- * Invariant: each entry of the scope is in the export, or is named as left out.
+ * Invariant: every selected entry is either exported or reported as omitted.
  */
 import { type ExportedConnection, exportedConnection, providerOf, readStoredVariable } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -35,7 +35,8 @@ const KINDS: Readonly<Record<ExportFormat, readonly ObjectKind[]>> = {
 export async function exportEntries(hub: OpenHub, options: ExportOptions): Promise<Export> {
   const { format, quoting, project, ids, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  // A stopped server is started, and not read from a copy of its store: the audit log has to show each read.
+  // Use a `change` session so that every read appears in the audit log. It starts a stopped server instead of reading a
+  // copy of its store.
   return inSession(hub, { observer, signal }, 'change', async (session) => {
     const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
     const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
@@ -66,7 +67,7 @@ async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut>
   return { ...named, reason: visible(value), hint: `fix it with \`plenum edit ${nameOf(session, entry)}\`` }
 }
 
-/** Returns the reason if there is no value. */
+/** Returns the entry's value as Airflow reads it, or a plain string that explains why Airflow cannot read it. */
 function valueOf(
   { hub }: Session,
   { kind, id }: Entry,

@@ -1,7 +1,7 @@
 /**
- * Reads DAG files: those that `--dags` names, else those in the folders where Airflow usually has them. They show how
- * an id is spelled if its source does not keep upper and lower case, and which variables code reads from its
- * environment. Only DAGs named with `--dags` also decide which project an object goes to.
+ * Reads DAG files from `--dags`, or else from Airflow's usual folders. DAGs show the correct case of an id whose source
+ * does not preserve case, and which environment variables the code reads. Only DAGs passed with `--dags` are also used
+ * to assign entries to projects.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -20,7 +20,7 @@ const CODE_FOLDERS = ['dags', 'plugins', 'include']
 const MAX_DAG_FILE_SIZE = 2 * 1024 * 1024
 
 /**
- * Files that are too large are left out; without an observer nobody is told.
+ * Reads the DAG files under `root`. Files that are too large are skipped, with a warning if `observer` is passed.
  * @throws {ImportError} 'import-unreadable'
  */
 export function dagFiles(root: string, observer?: Observer): DagFile[] {
@@ -41,7 +41,7 @@ export function dagFiles(root: string, observer?: Observer): DagFile[] {
   return files
 }
 
-/** The files are read when they are first needed, and only once. */
+/** Returns a function that reads the DAG files on first use and caches them. */
 export function dagsAtHand(
   options: Pick<ImportOptions, 'dags'> & EnvironmentOptions,
   sources: Pick<ReadSources, 'files' | 'airflowHome'>,
@@ -56,8 +56,8 @@ export function dagsAtHand(
 }
 
 /**
- * Reads the code folders beside the sources and those that Airflow's services mount, else the one in the Airflow home. A folder that cannot be read only
- * causes a warning, because nobody asked for it.
+ * Reads the code folders that are next to the sources or mounted by Airflow's services, falling back to `dags` in the
+ * Airflow home. An unreadable folder only causes a warning, because the user did not specify it.
  */
 function filesNearby(
   { files, airflowHome }: Pick<ReadSources, 'files' | 'airflowHome'>,

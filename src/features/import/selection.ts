@@ -1,6 +1,5 @@
 /**
- * Reads the sources of an import and selects the objects that it is about. These are all steps before the hub's Vault
- * is changed.
+ * Reads an import's sources and selects the entries to import. All of this happens before the hub's Vault is changed.
  */
 import { resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -70,7 +69,7 @@ export async function openImport(
   return { ...local, hub, history: new Map(), selection, dags }
 }
 
-/** An empty map is probably the result of a script or a spreadsheet that failed. */
+/** Warns about an empty project map, which probably comes from a failed script or spreadsheet export. */
 function warnOfEmptyMap(path: string, observer: Observer): void {
   if (parseProjectMap(openText(path)).length === 0)
     warn(observer, `${path} contains no rules, so it does not assign any entries to projects`)
@@ -103,7 +102,10 @@ function selectFrom(
 
 const isAfterImport = ({ check, finish }: ImportOptions): boolean => check === true || finish !== undefined
 
-/** A service secret is read with its project's role, so one of an undeclared project cannot have been imported. */
+/**
+ * Fails if a service secret belongs to an undeclared project. Service secrets are read with their project's role, so
+ * such a secret cannot have been imported.
+ */
 function requireKnownProjects({ current }: ImportHub, { entries }: Selection): void {
   const names = current?.hub.projects.map(({ name }) => name)
   const stray = entries.find(({ kind, project }) => kind === 'secret' && names?.includes(project) === false)
@@ -119,8 +121,9 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 }
 
 /**
- * `plenum adopt` keeps what belongs to no team in the project `shared`, or in one with the hub's name. After an import,
- * the only project with such a secret is meant: the values are compared before anything is removed.
+ * Returns the project for entries that belong to no team. `plenum adopt` stores them in the project `shared` or in a
+ * project named after the hub. For `--check` and `--finish`, falls back to the only project that has an `ENV_SECRET`
+ * secret. That guess is safe, because values are compared before anything is removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
@@ -132,7 +135,7 @@ function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   return ['shared', name].find((project) => holders.includes(project)) ?? only ?? given
 }
 
-/** For a caller that knows the code and the projects itself. */
+/** Selects entries using id spellings and project rules that the caller has already determined. */
 export function selectWith(
   readings: readonly Reading[],
   hub: ImportHub,
@@ -162,12 +165,12 @@ export function selectWith(
   })
 }
 
-/** The options that decide which project an object goes to. */
+/** The options that determine which project an entry is assigned to. */
 export type ProjectOptions = Pick<ImportOptions, 'project' | 'projectMap' | 'dags' | 'holding'>
 
 /**
- * `projects` are the declared ones, `ids` the objects to look for in the DAGs, and `files` the DAGs in the folder
- * `dags`.
+ * Builds the rules that assign entries to projects. `projects` lists the declared projects, `ids` the ids to search for
+ * in DAGs, and `files` the DAG files in the `dags` folder.
  */
 export function projectRules(
   { project = [], projectMap, dags, holding }: ProjectOptions,
@@ -180,8 +183,8 @@ export function projectRules(
   const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
   const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
   return {
-    // A rule without a pattern matches everything. It was given explicitly, so it counts before names and DAGs, but
-    // after the map.
+    // A rule without a pattern matches everything. Because it is explicit, it takes precedence over assignment by name
+    // or by DAG, but not over the map.
     rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
     map: rest.length === 0 ? map : [],
     projects,
@@ -190,7 +193,7 @@ export function projectRules(
   }
 }
 
-/** `PATTERN=PROJECT`, or only a project, which then gets everything. */
+/** Parses `PATTERN=PROJECT`, or a bare project name, which matches all entries. */
 function parseRule(text: string): { readonly pattern: string | undefined; readonly project: string } {
   const at = text.lastIndexOf('=')
   const pattern = at === -1 ? undefined : text.slice(0, at)

@@ -1,9 +1,10 @@
 /**
- * Opens the inputs whose plaintext is only in memory, and which a clean-up therefore never edits: pipes, and
- * files that the user's own `sops` decrypts.
+ * Opens inputs whose plaintext exists only in memory, and that a clean-up therefore never edits: pipes, and files
+ * decrypted with the user's `sops`.
  *
- * A SOPS file names the key services that `sops` then logs in to. So only a file that the user named is decrypted,
- * and a Vault among them needs consent, because it would get the user's token.
+ * A SOPS file specifies the key services that `sops` logs in to. For that reason, only files that the user passed
+ * explicitly are decrypted. If a key service is a Vault, consent is required, because it would receive the user's
+ * token.
  */
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -20,11 +21,14 @@ import { reading } from './reading.ts'
 export const STANDARD_INPUT = '-'
 
 export interface UneditedFile extends TextFile {
-  /** How to clean it up by hand. */
+  /** Instructions for removing a value from this input manually. */
   readonly instruction: string
 }
 
-/** By absolute path. @throws {ImportError} */
+/**
+ * Opens the pipes and SOPS-encrypted files among `paths`. Returns them keyed by absolute path.
+ * @throws {ImportError}
+ */
 export async function openUnedited(
   paths: readonly string[],
   options: ImportOptions,
@@ -38,7 +42,10 @@ export async function openUnedited(
   return files
 }
 
-/** A pipe such as `<(…)` can be read only once. @throws {ImportError} */
+/**
+ * Checks whether the path is standard input or a pipe such as `<(…)`, which can be read only once.
+ * @throws {ImportError}
+ */
 export function isPipe(path: string): boolean {
   return path === STANDARD_INPUT || reading(path, () => statSync(path)).isFIFO()
 }
@@ -55,7 +62,7 @@ function piped(path: string, { input }: ImportOptions): UneditedFile {
   return { shown, path: resolve(path), bytes, instruction }
 }
 
-/** A key service may ask for a touch or a login. */
+/** The timeout for `sops`. It is long because a key service may wait for a login or a touch on a hardware key. */
 const TIMEOUT_MS = 120_000
 
 async function decrypted(path: string, options: ImportOptions, signal: AbortSignal): Promise<UneditedFile | undefined> {
@@ -89,13 +96,15 @@ async function decrypted(path: string, options: ImportOptions, signal: AbortSign
   return { ...file, bytes: Buffer.from(stdout), isSopsDotenv: format === 'dotenv', instruction }
 }
 
-/** By the exit status of sops. Its messages are not shown, because they may quote the file. */
+/**
+ * Failure reasons by `sops` exit status. The messages of `sops` itself are not shown, because they may quote the file.
+ */
 const REASONS: ReadonlyMap<number | null, string> = new Map([
   [128, "sops cannot access any of the file's keys"],
   [51, 'the file was modified after it was encrypted'],
 ])
 
-/** Gives the entries of these files a place that says what to do by hand. */
+/** Marks the entries found in `files` as not editable, and attaches the instructions for cleaning them up manually. */
 export function withoutEdits(read: Reading, files: ReadonlyMap<string, UneditedFile>): Reading {
   if (files.size === 0) return read
   const found = read.found.map((entry): FoundEntry => {

@@ -1,4 +1,4 @@
-/** `plenum doctor` */
+/** Implements `plenum doctor`. */
 import { join, relative } from 'node:path'
 import { type DoctorFinding, findingOf, LEVELS } from '../model/index.ts'
 import { explain } from '../../../base/findings/index.ts'
@@ -38,7 +38,7 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
 }
 
-/** The report stays alone on stdout. */
+/** Runs `--fix`. Prints to stderr so that stdout contains only the report. */
 async function fix(folder: string, options: DoctorFlags, screen: Screen): Promise<void> {
   const { fixFindings } = await import('../../adopt/index.ts')
   const { status } = await fixFindings(folder, {
@@ -49,7 +49,10 @@ async function fix(folder: string, options: DoctorFlags, screen: Screen): Promis
   screen.say(status === 'done' ? 'Files updated. Run `git diff` to review the changes.' : 'Nothing was changed.')
 }
 
-/** Adds the advice of the catalogue, and makes the path one that an editor or CI finds from the current folder. */
+/**
+ * Prepares a finding for display: adds the default hint for its code, and makes its path relative to the current folder
+ * so that editors and CI can resolve it.
+ */
 function shown({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
   const place = at === undefined ? where : { ...at, file: relative('.', join(folder, at.file)) }
   return findingOf({ code, level: severity }, { at: place, id, text, hint: hint ?? explain(code)?.mend })

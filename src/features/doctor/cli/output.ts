@@ -1,4 +1,4 @@
-/** The report of doctor as text: one numbered step for each thing to do, with its places. */
+/** Formats doctor's report as text: one numbered step per kind of problem, with the locations where it occurs. */
 import { type DoctorFinding, groupFindings, type Level, LEVELS } from '../model/index.ts'
 import { SERVICE_TITLES } from '../../../airflow/index.ts'
 import { explain } from '../../../base/findings/index.ts'
@@ -8,7 +8,7 @@ import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 const MAX_LINES = 8
-/** These say why nothing works yet, so they are listed at every level. */
+/** Findings that explain why the setup does not work yet. They are listed even when their level is `note`. */
 const ALWAYS_LISTED = new Set(['service-cannot-start', 'airflow-does-not-read-vault'])
 
 export function reportText(

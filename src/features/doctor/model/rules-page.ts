@@ -1,4 +1,4 @@
-/** Makes `docs/doctor-rules.md` from the table of rules and the catalogue. */
+/** Generates `docs/doctor-rules.md` from the list of rules and the explanations of their codes. */
 import { explain } from '../../../base/findings/index.ts'
 import { RULES } from './rules/index.ts'
 

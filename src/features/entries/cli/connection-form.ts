@@ -1,7 +1,7 @@
 /**
- * Gathers a new connection from options, and asks for the fields that its type needs beyond them.
+ * Builds a new connection from command-line options, and prompts for any other fields that its type needs.
  *
- * Invariant: options are checked before the first question, and each answer before the next question.
+ * Invariant: the options are validated before the first prompt, and each answer is validated before the next prompt.
  */
 import { fieldLabelled, type FormField, formOf, normalizeConnType } from '../../../airflow/index.ts'
 import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
@@ -18,7 +18,7 @@ import type { AddConnectionFlags } from './options.ts'
 const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
 const OTHER = ['database', 'roleArn', 'privateKeyFile', 'extra', 'passwordStdin'] as const
 
-/** Returns a URI or JSON. @throws {CommandError} */
+/** Collects a connection from options and prompts. Returns it as a URI or JSON. @throws {CommandError} */
 export async function enterConnection(
   options: AddConnectionFlags,
   screen: Screen,
@@ -86,7 +86,7 @@ function notForType(flag: string, type: string): Error {
   )
 }
 
-/** A known type is accepted in any case. */
+/** Prompts for the connection type. Known types are matched case-insensitively. */
 async function askType(io: Io): Promise<string> {
   const answer = await askText('Connection type (such as postgres, http, aws or generic)', io, (text) =>
     /^[\w.+-]+$/.test(text.trim()) ? undefined : 'The type must be a single word',
@@ -115,7 +115,7 @@ function complaintOf(type: string, keys: readonly string[], answer: string): str
   return problemOf(type, new Map([[joinFieldPath(keys), answer]]))?.text
 }
 
-/** The first problem for which saving these fields would be refused. */
+/** Returns the first error that would prevent these fields from being saved. */
 function problemOf(type: string, fields: ReadonlyMap<string, Json>): { text: string; hint: string } | undefined {
   const values = new Map([['conn_type', type] as const, ...fields].map(([name, value]) => [name, sensitive(value)]))
   return problemsOfFields({ kind: 'connection', id: 'new' }, values).find(({ severity }) => severity === 'error')

@@ -1,4 +1,4 @@
-/** `plenum declare`: shows the declarations that it would add, and asks. */
+/** Implements `plenum declare`: shows the declarations to be added and asks for confirmation. */
 import { plural } from '../../../base/text/plural.ts'
 import { table } from '../../../base/text/table.ts'
 import { visible } from '../../../base/sensitive/index.ts'

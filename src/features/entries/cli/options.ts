@@ -1,4 +1,4 @@
-/** The options of the commands that see and change entries. */
+/** The options of the commands that view and change entries. */
 import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'

@@ -1,4 +1,7 @@
-/** Entries, look-ups and reviews as text. Whatever others may have written is made harmless for a terminal. Pure. */
+/**
+ * Formats entries, lookups and change reviews as text. Escapes untrusted text so that it is safe to print to a
+ * terminal. Pure.
+ */
 import type { EntryReview } from '../../../core/entries/review.ts'
 import type { EntrySummary } from '../../../core/entries/summary.ts'
 import type { ShownEntry } from '../show.ts'
@@ -33,7 +36,7 @@ export function listText(entries: readonly EntrySummary[], now: number, paint: P
   return [paint.dim(head), ...lines].join('\n')
 }
 
-/** `prefix` is what the hub's role names begin with. */
+/** Formats one entry for `plenum show`. `prefix` is the prefix of the hub's role names. */
 export function entryText(entry: ShownEntry, prefix: string, now: number, paint: Paint): string {
   const { kind, id, project, version, writtenAt, writtenBy, reported, copied, fields, problem } = entry
   const by = describeAuthor(prefix, writtenBy, reported)
@@ -78,7 +81,7 @@ export function lookupText({ kind, id, outcome, message, reason, mend, steps }: 
   ].join('\n')
 }
 
-/** `change connection warehouse in dev` */
+/** Describes the change in a phrase such as `change connection warehouse in dev`. */
 export function actionText({ action, kind, id, newId, environment }: EntryReview): string {
   return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${environment}`)
 }

@@ -1,4 +1,4 @@
-/** Gathers the fields of a new service secret. */
+/** Collects the fields of a new service secret from prompts, a file or standard input. */
 import { problemsOfFields, joinFieldPath } from '../../../hub/index.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -11,7 +11,7 @@ import type { AddSecretFlags } from './options.ts'
 const FIELD_NAME = /^[\w.-]+$/
 const FIELD_RULE = 'A field name can contain only letters, digits, "_", "." and "-"'
 
-/** Returns a JSON object. @throws {CommandError} */
+/** Collects the secret's fields and returns them as a JSON object. @throws {CommandError} */
 export async function enterSecret(
   { field: names = [], fromFile }: AddSecretFlags,
   screen: Screen,
@@ -31,7 +31,7 @@ export async function enterSecret(
   return value.map((text) => JSON.stringify({ [name]: text }))
 }
 
-/** Without names, it asks for those too. */
+/** Prompts for the value of each field. If `names` is empty, prompts for the field names too. */
 async function askFields(names: readonly string[], io: Io): Promise<Sensitive<string>> {
   const fields = new Map<string, string>()
   const askValue = async (name: string): Promise<void> => {

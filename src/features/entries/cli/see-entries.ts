@@ -1,4 +1,4 @@
-/** `plenum list`, `show` and `why`: they change nothing. */
+/** Implements the read-only commands `plenum list`, `show` and `why`. */
 import type { EntryOptions } from '../../../core/entries/find.ts'
 import { listEntries } from '../list.ts'
 import { revealField, showEntry } from '../show.ts'

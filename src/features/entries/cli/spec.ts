@@ -1,4 +1,4 @@
-/** Defines the commands that see and change entries. */
+/** Defines the commands that view and change entries. */
 import { InvalidArgumentError } from 'commander'
 import { defineCommand } from '../../../terminal/command.ts'
 import {

@@ -1,4 +1,4 @@
-/** `plenum export`: checks the destination, writes the export, and names what is not in it. */
+/** Implements `plenum export`: checks the destination, writes the export and reports any entries that were omitted. */
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
@@ -31,7 +31,7 @@ export async function exportCommand(
   const { text, ...report } = result
   const isOk = reportGaps(result, screen, project !== undefined)
   const isComplete = isOk && result.unseenFolders.length === 0
-  // An export in which everything failed must not replace a good one.
+  // Write nothing if every entry failed, so that an empty export cannot replace a good one.
   const isWritten = isOk || result.exported.length > 0
   if (isWritten && out !== undefined) writeExport(out, text, options)
   else if (isWritten) {
@@ -60,7 +60,7 @@ function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): vo
   if ('fd' in stdout && typeof stdout.fd === 'number') protectRedirection(stdout.fd, options)
 }
 
-/** Returns whether the export has succeeded. */
+/** Reports omitted entries and folders that could not be listed. Returns whether the export succeeded. */
 function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOneProject: boolean): boolean {
   for (const one of leftOut) {
     const owner = one.project === undefined ? '' : ` in project ${one.project}`
@@ -68,7 +68,8 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
   }
   if (unseenFolders.length === 0) return leftOut.length === 0
   const message = `your login cannot see everything in ${unseenFolders.join(' and ')}, so entries that are not declared in plenum.yaml may be missing`
-  // A project's own people can never list the folders that all projects share.
+  // For a single project this is only a warning, because project members can never list the folders that all projects
+  // share.
   if (isOneProject) screen.warn(message, 'to export an undeclared entry, specify its id', 'export-partial-view')
   else screen.fail(message, 'limit the export with --project, or specify the ids to export', 'export-incomplete')
   return isOneProject && leftOut.length === 0

@@ -1,6 +1,6 @@
 /**
- * Shows a clean-up: its plan before the question, its result, and the document for `--json`. None of them has a secret
- * value.
+ * Output for a clean-up: the plan shown before confirmation, the result, and the `--json` document. None of it contains
+ * secret values.
  */
 import type { ByHand, FinishOutcome, FinishPlan, LeftPlace } from '../../../sources/clean-up/index.ts'
 import type { ServiceReader } from '../../../sources/read/index.ts'
@@ -14,7 +14,7 @@ interface Extent {
   readonly database?: { readonly label: string } | undefined
 }
 
-/** `.env, 3 rows of PostgreSQL at db.example.com:5432/airflow` */
+/** Describes what a clean-up affects, for example `.env, 3 rows in PostgreSQL at db.example.com:5432/airflow`. */
 export function extentOf({ files, rows, database }: Extent): string {
   const inDatabase = database === undefined ? '' : ` in ${database.label}`
   return [...files, ...(rows > 0 ? [`${plural(rows, 'row')}${inDatabase}`] : [])].join(', ')
@@ -54,7 +54,8 @@ function tellStillRead(places: readonly LeftPlace[], screen: Screen): void {
 }
 
 /**
- * Warns if no service tells Airflow to ask Vault, which is why its connections and variables stay.
+ * Warns if no compose service configures Airflow's secrets backend, which is why its connections and variables are not
+ * removed.
  */
 export function warnOfAirflow(services: readonly ServiceReader[], screen: Screen): void {
   const airflow = services.filter(({ mayRunAirflow, variables }) => mayRunAirflow && variables.some(isForAirflow))

@@ -1,6 +1,6 @@
 /**
- * `plenum import SOURCE --finish`: removes from the source what an import has brought into Vault. Shows first what
- * would change, without any value, and asks.
+ * Implements `plenum import SOURCE --finish`, which removes imported values from their source. First shows what would
+ * change, without secret values, and asks for confirmation.
  */
 import type { FinishOutcome, FinishPlan, UndoIndex } from '../../../sources/clean-up/index.ts'
 import { cleanUp, type CleanUpEvent, type CleanUpQuestion, isCleanedUp } from '../clean-up.ts'
@@ -55,7 +55,10 @@ function tell(event: CleanUpEvent, screen: Screen): void {
   }
 }
 
-/** The interrupted clean-up is about another source or database. Only a call for that one can finish it. */
+/**
+ * Warns about an interrupted clean-up of another source or database, which can be resumed only by running the command
+ * for that source.
+ */
 function tellOthers({ id, source, database }: UndoIndex, screen: Screen): void {
   const databaseLabel = database === undefined ? '' : `, ${database.label},`
   screen.warn(

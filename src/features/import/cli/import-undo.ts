@@ -1,6 +1,6 @@
 /**
- * `plenum import SOURCE --undo`: puts back what `--finish` removed, and deletes its undo record. `--list` shows all
- * records, `--forget` deletes one without putting anything back. No secret value is shown.
+ * Implements `plenum import SOURCE --undo`, which restores what `--finish` removed and deletes its undo record.
+ * `--list` shows all undo records, and `--forget` deletes one without restoring anything. No secret values are shown.
  */
 import type { UndoListed, UndoState } from '../../../sources/clean-up/index.ts'
 import { openImportHub, requireImported } from '../import-hub.ts'
@@ -63,7 +63,7 @@ function tellRecords(listed: readonly UndoListed[], screen: Screen): number {
   return 0
 }
 
-/** `2026-11-28 09:45Z` */
+/** Formats a time as `2026-11-28 09:45Z`. */
 function dateOf(time: number): string {
   return new Date(time)
     .toISOString()
@@ -93,7 +93,7 @@ async function undo({ hub, source, paths, options, screen, signal }: Run): Promi
   return outcome.left.length === 0 ? 0 : 1
 }
 
-/** Asks, except in a dry run, which only says what would be done. */
+/** Returns a function that asks for confirmation. In a dry run, the function only prints what would be done. */
 function maySay(options: ImportOptions, screen: Screen): (what: string) => Promise<boolean> {
   return async (what) => {
     if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true

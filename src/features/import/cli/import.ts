@@ -1,7 +1,7 @@
 /**
- * `plenum import SOURCE`: reads a source, shows the plan, asks, writes everything to Vault and plenum.yaml, and proves
- * that it arrived. `--check` only does the last part. `--finish` and `--undo` are in `import-finish.ts` and
- * `import-undo.ts`.
+ * Implements `plenum import SOURCE`: reads a source, shows the plan, asks for confirmation, writes to Vault and
+ * plenum.yaml, and verifies the result. `--check` runs only the verification. `--finish` and `--undo` are in
+ * `import-finish.ts` and `import-undo.ts`.
  */
 import type { ImportReport } from '../../../sources/read/index.ts'
 import { NOTHING_DONE } from '../../../core/apply/result.ts'
@@ -47,7 +47,8 @@ export async function importCommand(
     const report = tellSelection(opened, options, screen)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
-      // A file is empty after its clean-up. An empty pipe more likely comes from a wrong namespace or filter.
+      // A file with no entries is normal after a clean-up. Piped input with no entries more likely means a wrong
+      // namespace or filter.
       const isFailure = mode === 'check' && opened.files.some(isPipe)
       if (isFailure)
         screen.fail(
@@ -67,7 +68,7 @@ async function readPipe({ io }: Screen): Promise<Sensitive<Buffer>> {
   return text.map((all) => Buffer.from(`${all}\n`))
 }
 
-/** What the steps of one call share, after its source was read. */
+/** The state shared by the steps of one command, after its source has been read. */
 interface Run {
   readonly opened: OpenedImport
   readonly report: ImportReport

@@ -1,11 +1,11 @@
-/** Describes in words whether the imported objects arrive at their readers. Pure. */
+/** Formats the result of reading imported entries back with their clients' roles. Pure. */
 import type { Paint } from '../../../core/plan/index.ts'
 import type { ArrivalFinding, ArrivalOutcome } from '../../../core/verify/index.ts'
 import { type AddressProblem, problemLines } from '../../../terminal/apply-output.ts'
 import { untriedReaders } from '../outcome.ts'
 import { plural } from '../../../base/text/plural.ts'
 
-/** `1012 of 1012 objects arrive as the source has them, field by field`. */
+/** Returns a summary such as `1012 of 1012 entries read back from Vault, identical to the source`. */
 export function proofSummary(proof: readonly ArrivalFinding[]): string {
   const equal = proof.filter(({ outcome }) => outcome.kind === 'equal').length
   const untried = untriedReaders(proof)
@@ -17,8 +17,8 @@ export function proofSummary(proof: readonly ArrivalFinding[]): string {
 const MAX_NAMED = 5
 
 /**
- * Warns about connection types that Airflow's own backend changes when it reads them from Vault. Storing them in
- * another way would not help, but tasks get another type than from the source.
+ * Warns about connection types that Airflow's Vault backend normalizes when it reads them. Tasks then get a different
+ * type than they did from the source, and storing the type differently would not prevent that.
  */
 export function translationWarning(proof: readonly ArrivalFinding[]): string | undefined {
   const ids = proof.flatMap(({ id, outcome }) =>

@@ -1,4 +1,7 @@
-/** The report of an import: on the screen, as the document of `--json`, and as a file. It has no secret value. */
+/**
+ * Outputs an import's report to the terminal, as the `--json` document or to a file. The report contains no secret
+ * values.
+ */
 import { extname } from 'node:path'
 import { type ImportReport, importReport, renderReport, renderReportMarkdown } from '../../../sources/read/index.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
@@ -10,7 +13,7 @@ import type { ImportOutcome } from '../outcome.ts'
 import { proofSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
 
-/** Shows the report. `--check` imports nothing, so it only shows what could not be read from the source. */
+/** Prints the report. With `--check`, which imports nothing, prints only the errors from reading the source. */
 export function tellSelection(
   { readings, selection }: OpenedImport,
   { all = false, check = false }: ImportOptions,
@@ -37,8 +40,8 @@ const WRITERS: Readonly<Record<string, Writer>> = {
 }
 
 /**
- * Checks the name of the report file before anything is read, so that a wrong one does not make a whole import fail at
- * its end. @throws {CommandError}
+ * Validates the report's file extension before anything is read, so that an import does not fail at the very end.
+ * @throws {CommandError}
  */
 export function checkReportFile({ report }: ImportOptions): void {
   if (report === undefined || WRITERS[extname(report)] !== undefined) return
@@ -64,7 +67,7 @@ export function writeReport(
 
 function importDocument(report: ImportReport, outcome: ImportOutcome | undefined): unknown {
   if (outcome === undefined) return { ...report, outcome: null }
-  // Programs read this field under the name `application`.
+  // The published JSON name of this field is `application`.
   const { applied: application, ...rest } = outcome
   return { ...report, outcome: { application, ...rest } }
 }

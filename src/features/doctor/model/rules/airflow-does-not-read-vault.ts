@@ -1,4 +1,4 @@
-/** A hub is of no use until Airflow has a secrets backend. */
+/** Reports a hub whose Airflow has no secrets backend configured, and therefore cannot read from Vault. */
 import { BACKEND, SERVICE_TITLES } from '../../../../airflow/index.ts'
 import { configHint, soleService } from '../managed.ts'
 import { isSample } from '../places.ts'
@@ -24,7 +24,7 @@ export const airflowDoesNotReadVault: Rule = {
         }
       return
     }
-    // An Airflow that no file here starts may get the setting from a shell, or from another repository.
+    // If no file in this project starts Airflow, the backend may be configured in a shell or in another repository.
     const isStartedHere =
       services.some(({ isAirflow, at }) => isAirflow && !isSample(at)) ||
       images.some(({ text, at }) => text.includes('astro') && !isSample(at))

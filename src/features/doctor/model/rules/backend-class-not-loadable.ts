@@ -1,4 +1,4 @@
-/** The class of the backend must exist, and its package must be installed. A project's own class is trusted. */
+/** Checks that the secrets backend class exists and that its package is installed. Custom classes are not checked. */
 import { BACKEND } from '../../../../airflow/index.ts'
 import { imageVersion } from '../../../../sources/read/detected-version.ts'
 import { CLASS_SETTING } from '../backends.ts'
@@ -42,7 +42,10 @@ export const backendClassNotLoadable: Rule = {
   },
 }
 
-/** The full official image brings it. What an image of unknown origin has, nobody can tell. */
+/**
+ * Checks whether the HashiCorp provider is known to be missing. The full official image includes it, and an unknown
+ * image is assumed to include it.
+ */
 function lacksProvider({ packages, images }: Facts): boolean {
   const installed = packages.filter(({ at }) => !/constraints[^/]*$/.test(at.file))
   if (installed.some(({ text }) => /hashicorp/i.test(text))) return false

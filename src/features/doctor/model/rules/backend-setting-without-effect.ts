@@ -1,4 +1,4 @@
-/** Finds settings of the backend in places where Airflow does not look. */
+/** Finds secrets backend settings that Airflow ignores. */
 import { noteInDevelopment, noteInSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
@@ -13,7 +13,7 @@ export const backendSettingWithoutEffect: Rule = {
       const hit = (why: string) => ({ at, id: name, text: `${name} ${why}`, level: noteInSample(at) })
       if (value === '' || !/^AIRFLOW_+(?:SECRETS?(?:[.:]|__|_BACKEND)|\w+__SECRETS_BACKEND)/.test(name)) continue
       if (!OPTIONS.test(name)) {
-        // A name with single underscores may be the project's own, which another setting refers to.
+        // Skip a name that another setting refers to: it is probably one of the project's own variables.
         if (!settings.some((other) => other.value.includes(name))) yield hit('is not an Airflow option')
       } else if (/__WORKERS__|_KWARG__/.test(name) && airflow?.startsWith('2.') === true)
         yield hit('does not exist in Airflow 2')

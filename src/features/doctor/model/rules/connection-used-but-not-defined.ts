@@ -1,4 +1,7 @@
-/** Most projects keep connections where no file shows them, so this rule needs a hub or files that define nearly all. */
+/**
+ * Finds connections that DAGs use but that are not defined. Most projects define connections outside their files, so
+ * the rule applies only if there is a hub, the database was read, or the files define nearly all connections.
+ */
 import { connectionTypeOf, fallsBackOnMachine, objectOfName } from '../../../../sources/dags/index.ts'
 import type { Rule } from '../rule.ts'
 

@@ -1,4 +1,7 @@
-/** Mounting the socket read-only does not help: requests still go through it. */
+/**
+ * Finds containers that mount the container engine's socket. Read-only mounts are reported too, because they still
+ * allow requests.
+ */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'
 

@@ -1,4 +1,7 @@
-/** Finds root where a file asks for it. A service that only prepares folders needs it, as `airflow-init` does. */
+/**
+ * Finds containers that are explicitly configured to run as root. Setup services such as `airflow-init` are exempt,
+ * because they need root to prepare folders.
+ */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'
 

@@ -1,4 +1,4 @@
-/** The history of an image keeps the value of each build argument. */
+/** Finds secrets passed as build arguments, whose values are recorded in the image history. */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import { noteInSample } from '../places.ts'

@@ -1,4 +1,4 @@
-/** Airflow 2 sets no upper limit for cryptography, and cannot use its Fernet key with version 51. */
+/** Airflow 2 does not cap the version of the `cryptography` package, but cannot use its Fernet key with version 51. */
 import { imageVersion } from '../../../../sources/read/detected-version.ts'
 import { noteInSample } from '../places.ts'
 import { soleService } from '../managed.ts'

@@ -1,4 +1,7 @@
-/** A backend is asked before the environment, so what a DAG file puts there stops working without a word. */
+/**
+ * Finds DAG files that put connections, variables or secrets into the environment. Airflow checks the secrets backend
+ * first, so an entry in Vault silently overrides such a value.
+ */
 import { objectOfName } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'

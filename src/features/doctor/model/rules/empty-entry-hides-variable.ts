@@ -1,4 +1,7 @@
-/** For Airflow an empty `AIRFLOW_VAR_*` is a value. An empty connection is none. */
+/**
+ * Finds empty `AIRFLOW_VAR_*` variables, which Airflow treats as set. Empty connections are not reported, because
+ * Airflow treats them as unset.
+ */
 import { BACKEND } from '../../../../airflow/index.ts'
 import { CLASS_SETTING } from '../backends.ts'
 import { isSample } from '../places.ts'

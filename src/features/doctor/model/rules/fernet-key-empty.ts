@@ -1,4 +1,4 @@
-/** An empty Fernet key switches encryption off, and hides the key in airflow.cfg. */
+/** Finds an empty Fernet key, which disables encryption and overrides any key in airflow.cfg. */
 import { isSample, noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { withDefaults } from '../values.ts'

@@ -1,4 +1,7 @@
-/** A client of the project's own is a choice. At parse time it is a risk for every DAG of the file. */
+/**
+ * Finds code that creates its own client for a secret store. This is normally a note, but a client created at parse
+ * time is a warning because it can break every DAG in the file.
+ */
 import type { Rule } from '../rule.ts'
 
 export const ownSecretClient: Rule = {

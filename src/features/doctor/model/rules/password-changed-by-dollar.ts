@@ -1,4 +1,7 @@
-/** Compose takes `$word` in a password for a variable. That word is a part of the password, so no message has it. */
+/**
+ * Finds passwords containing `$word`, which compose expands as a variable. The word is part of the password, so
+ * messages must not include it.
+ */
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import { noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'

@@ -1,4 +1,4 @@
-/** What code takes from its environment goes past Vault and past the masking of logs. */
+/** Finds secrets that code reads from environment variables, which bypasses Vault and Airflow's log masking. */
 import { namesSecret, objectOfName } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'

@@ -1,4 +1,7 @@
-/** Airflow stores the templated arguments of each task as they are when the file is loaded. */
+/**
+ * Finds secrets passed to a task's templated arguments at parse time. Airflow stores the values that those arguments
+ * have when the file is parsed.
+ */
 import type { Rule } from '../rule.ts'
 
 export const secretStoredInDagRecord: Rule = {

@@ -1,4 +1,7 @@
-/** Airflow masks a variable only if its key has one of a few words. Each key is told once. */
+/**
+ * Finds secret variables that Airflow does not mask. Airflow masks a variable only if its key contains one of a few
+ * keywords. Each key is reported once.
+ */
 import { isMaskedBy } from '../../../../airflow/index.ts'
 import { namesSecret } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'

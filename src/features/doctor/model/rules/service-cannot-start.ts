@@ -1,4 +1,7 @@
-/** Finds the missing files that stop `docker compose up`. Each is reported once, with all services that need it. */
+/**
+ * Finds missing files that make `docker compose up` fail. Each file is reported once, with all the services that need
+ * it.
+ */
 import { posix } from 'node:path'
 import type { Facts, NeededPath, Service } from '../facts.ts'
 import { isSample } from '../places.ts'
@@ -18,7 +21,8 @@ export const serviceCannotStart: Rule = {
       for (const need of missingPaths(service, facts)) append(causes, `${need.kind} ${need.path}`, { service, need })
     for (const all of causes.values()) {
       const blocked = all.filter(
-        // Compose tries to pull an image before it builds it.
+        // Compose tries to pull an image before building it, so a service with a public image can start without its
+        // build files.
         ({ service, need }) =>
           service.profiles.length === 0 && !isSample(need.at) && (need.kind === 'env_file' || !isPublic(service)),
       )
@@ -45,7 +49,7 @@ export const serviceCannotStart: Rule = {
 }
 
 function missingPaths({ name, at, needs, extendsAnother }: Service, { services, exists }: Facts): NeededPath[] {
-  // The keys of `build` are merged across files, which doctor reads one by one.
+  // Compose merges `build` keys across files, but doctor reads each file separately, so it cannot check a merged build.
   const isMerged =
     extendsAnother ||
     services.some(

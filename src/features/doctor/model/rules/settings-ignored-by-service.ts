@@ -1,4 +1,4 @@
-/** Finds settings that Astro, Amazon MWAA or Cloud Composer refuses, or replaces with its own. */
+/** Finds settings that Astro, Amazon MWAA or Cloud Composer rejects or overrides. */
 import { indirectOption, SERVICE_OPTIONS, SERVICE_TITLES } from '../../../../airflow/index.ts'
 import type { Facts, ManagedSetting } from '../facts.ts'
 import { configHint, managedServicesOf } from '../managed.ts'
@@ -17,7 +17,7 @@ export const settingsIgnoredByService: Rule = {
   },
 }
 
-/** The variables that reach a service from MWAA's startup script and from the image of an Astro project. */
+/** Returns the environment variables set in MWAA's startup script or in an Astro project's Dockerfile. */
 function variablesOf(facts: Facts): ManagedSetting[] {
   const isOnMwaa = managedServicesOf(facts).includes('mwaa')
   return facts.settings.flatMap(({ name, value: text, at, source }): ManagedSetting[] => {

@@ -1,4 +1,4 @@
-/** The settings of the backend must still be JSON after the file that holds them has taken its own quotes off. */
+/** Checks that the secrets backend settings are still valid JSON after the file format's own quoting is removed. */
 import { findStandIn } from '../../../../airflow/detect/index.ts'
 import { KWARGS_SETTING } from '../backends.ts'
 import { noteInSample } from '../places.ts'

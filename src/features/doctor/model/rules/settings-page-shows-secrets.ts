@@ -1,4 +1,7 @@
-/** Airflow 2 shows its configuration unmasked if it is told to show it. Airflow 3 masks it. */
+/**
+ * Finds settings that expose secrets in the Airflow UI. With `expose_config`, Airflow 2 shows its configuration
+ * unmasked, while Airflow 3 masks it.
+ */
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'
 import { isTrue, withDefaults } from '../values.ts'

@@ -1,4 +1,7 @@
-/** Finds dev servers, and the root tokens that guides give them. The images start one if they get no command. */
+/**
+ * Finds Vault dev servers, and the root tokens that tutorials use for them. The Vault images start a dev server by
+ * default.
+ */
 import { hasRootToken, isDevServer } from '../dev-server.ts'
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'

@@ -1,4 +1,7 @@
-/** `vault status` asks https://127.0.0.1:8200 unless it is told otherwise. */
+/**
+ * Finds health checks that run `vault status` against a server without TLS. The command connects to
+ * https://127.0.0.1:8200 by default.
+ */
 import { isVault } from '../backends.ts'
 import type { Rule } from '../rule.ts'
 

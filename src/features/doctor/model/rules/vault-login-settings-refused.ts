@@ -1,10 +1,10 @@
-/** Makes the checks that VaultBackend and hvac make of their arguments. */
+/** Validates the secrets backend settings in the same way as VaultBackend and hvac. */
 import { logsInWithJwt, takesPathLists } from '../../../../airflow/index.ts'
 import type { Backend } from '../facts.ts'
 import { noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
-/** What each `auth_type` needs. */
+/** The settings that each `auth_type` requires. */
 const NEEDS: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     token: [],

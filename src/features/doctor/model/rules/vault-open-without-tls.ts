@@ -1,4 +1,7 @@
-/** Plain HTTP is a finding only where it leaves the machine, the compose network or the cluster. */
+/**
+ * Finds Vault traffic over plain HTTP. It is reported only if it leaves the machine, the compose network or the
+ * cluster.
+ */
 import { isVault } from '../backends.ts'
 import { noteInSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'

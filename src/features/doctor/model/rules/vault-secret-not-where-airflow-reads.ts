@@ -1,4 +1,4 @@
-/** Compares the paths and fields of secrets with those that the settings make Airflow ask for. */
+/** Checks that Vault secrets have the paths and fields that Airflow is configured to read. */
 import { CONNECTION_FIELDS } from '../../../../airflow/index.ts'
 import { foldersOf, prefixOf } from '../backends.ts'
 import { isSample } from '../places.ts'
