@@ -37,11 +37,11 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
   requireName('--name', name)
   requireName('--project', project)
   if (/-project(?:-|$)/.test(name))
-    throw wrongCall('the name of a hub cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
+    throw wrongCall('a hub name cannot contain "-project"', `use ${name.replaceAll('-project', '_project')}`)
   let nearest = folder
   while (!existsSync(nearest)) nearest = dirname(nearest)
   if (!statSync(nearest).isDirectory())
-    throw wrongCall(`${shown(nearest)} is not a folder`, 'give --hub the folder for the new hub')
+    throw wrongCall(`${shown(nearest)} is not a folder`, 'set --hub to the folder for the new hub')
   const env = processEnvOf(options)
   const facts = existsSync(folder) ? await gatherFacts(projectFiles(folder, env)) : undefined
   const installed = facts?.hasAirflowImage === true ? undefined : await findAirflow(folder, env, options.signal)

@@ -23,7 +23,7 @@ export async function moveStores(hub: OpenHub, name: string, to: string): Promis
   const from = hub.run.path
   if (existsSync(to))
     throw new CommandError('store-unmoved', `cannot move the store in ${shown(from)}: ${to} already exists`, {
-      hint: `to keep both, change \`store\` in plenum.yaml\nto use that one, move ${shown(from)} out of this folder and run \`plenum init\` again`,
+      hint: `to keep both stores, change \`store\` in plenum.yaml\nto use the store at the destination, move ${shown(from)} out of this folder and run \`plenum init\` again`,
     })
   await requireStopped(hub)
   const embedded = new Set([hub.stores.first, ...embeddedOf(hub.hub)])
@@ -56,7 +56,7 @@ async function requireStopped(hub: OpenHub): Promise<void> {
     const run = runOf(hub, environment)
     await waitForOthersTurn({ ...hub, run }, { observer: silent })
     if ((await findRunning(run)) !== undefined)
-      throw new CommandError('store-unmoved', `cannot move the store: the server of ${environment} is running`, {
+      throw new CommandError('store-unmoved', `cannot move the store while the server for ${environment} is running`, {
         hint: `stop it with \`${callFor('down', { environment })}\`, and run \`plenum init\` again`,
       })
   }

@@ -20,14 +20,14 @@ export async function bringDown(options: HubOptions): Promise<StoppedServer | un
   // A repository can bring such a record, so the process that it names gets no signal.
   const moved = running === undefined ? await findMoved(folder) : undefined
   if (moved !== undefined)
-    throw new CommandError('store-locked', 'the server that was started before this folder moved still runs', {
-      hint: `check with \`ps ${moved.pid}\` that it is Plenum's, then stop it with \`kill ${moved.pid}\``,
+    throw new CommandError('store-locked', 'a server that was started before this folder was moved is still running', {
+      hint: `run \`ps ${moved.pid}\` to confirm that the process is Plenum, then stop it with \`kill ${moved.pid}\``,
     })
   if (running === undefined) return undefined
   process.kill(running.pid, 'SIGTERM')
   if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => !isAlive(running.pid))))
     throw new CommandError('down-timeout', `process ${running.pid} did not stop within ${TIMEOUT_MS / 1000} s`, {
-      hint: `look at ${shown(folder.serverLog)}; \`kill -9 ${running.pid}\` loses no acknowledged write`,
+      hint: `check ${shown(folder.serverLog)}, or force it to stop with \`kill -9 ${running.pid}\` (no acknowledged write is lost)`,
     })
   return { pid: running.pid, data: folder.vault }
 }

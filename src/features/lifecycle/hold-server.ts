@@ -46,7 +46,7 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
       approve: async () => true,
     }
     const report = await makeReady(hub, { ...fixed, resolved, endpoint, client, observer, signal })
-    if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
+    if (report === undefined) throw new Error('an auto-approved plan was unexpectedly rejected')
     return report
   }
   return inTurn(hub, options, async () => {
@@ -80,14 +80,14 @@ function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => 
         async () => (await findRunning(hub.run)) ?? start(hub, Number(new URL(first.address).port), observer),
       )
       if (!('pid' in next)) return next
-      if (next.address !== first.address) throw new Error(`it now runs at ${next.address}`)
+      if (next.address !== first.address) throw new Error(`the server is now running at ${next.address}`)
       pid = next.pid
     }
     return undefined
   }
   const taken = takeOver().catch((error: unknown) => {
     const why = describeFailure(error).problems.map(({ message }) => message)
-    const text = `the embedded server at ${first.address} has stopped, so Airflow's lookups fail: ${why.join('; ')}`
+    const text = `the embedded server at ${first.address} has stopped, so Airflow's lookups will fail: ${why.join('; ')}`
     warn(observer, text, 'stop this command and start it again')
     return undefined
   })

@@ -26,7 +26,12 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
       isFailing = false
     } catch (error) {
       const [problem] = describeFailure(error).problems
-      if (!isFailing) warn(observer, `Airflow's lookups fail without your login: ${problem?.message}`, problem?.hint)
+      if (!isFailing)
+        warn(
+          observer,
+          `your login could not be renewed, and Airflow's lookups will fail without it: ${problem?.message}`,
+          problem?.hint,
+        )
       isFailing = true
       // Repeating a refused secret ID would make Vault lock its role.
       if (own.identity.method !== 'approle') after(RETRY_MS)

@@ -122,7 +122,7 @@ export async function makeReady(open: OpenHub, options: ReadyOptions): Promise<U
 
 const KEPT = {
   text: 'is no longer declared, but is still in Vault',
-  hint: '`plenum apply` deletes it',
+  hint: 'run `plenum apply` to delete it',
 }
 
 function deletesEntry({ action, kind, place }: Change): boolean {
@@ -130,7 +130,7 @@ function deletesEntry({ action, kind, place }: Change): boolean {
 }
 
 function interrupted({ done, left, notDone }: ApplyResult): CommandError {
-  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} left`, {
-    hint: 'run it again: it goes on where it stopped',
+  return new CommandError('interrupted', `interrupted: ${done.length} applied, ${left + notDone.length} remaining`, {
+    hint: 'run the command again to resume',
   })
 }

@@ -97,7 +97,7 @@ function requireReader({ hub }: OpenHub, identity: Identity, project: string | u
   const { privilege, grants } = identity
   const counts = (grant: Grant): boolean => project === undefined || (grant.project ?? project) === project
   if (privilege !== undefined || grants.some((grant) => counts(grant) && readsValues(grant))) return
-  const text = `${describeHolder(identity)} has no role that reads values${project === undefined ? '' : ` in project ${project}`}`
+  const text = `${describeHolder(identity)} has no role that can read values${project === undefined ? '' : ` in project ${project}`}`
   const hint = `ask the operator of ${hub.name} for the read or edit role; \`plenum whoami\` shows your roles`
   // Vault's administrator may have given access with other policies.
   if (grants.length === 0) return warn(observer, text, hint)
@@ -120,7 +120,7 @@ async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<s
   if (only !== undefined && others.length === 0) return only
   throw wrongCall(
     'missing --project: each team of this hub reads only its own entries',
-    `projects: ${names.join(', ')}`,
+    `available projects: ${names.join(', ')}`,
   )
 }
 
@@ -148,7 +148,7 @@ async function checkAirflow(
   signal: AbortSignal,
 ): Promise<InstalledAirflow | undefined> {
   if (program === 'airflow' && findProgram(program, env.all()) === undefined)
-    throw new CommandError('exec-not-found', 'there is no program "airflow"', {
+    throw new CommandError('exec-not-found', 'command "airflow" not found', {
       hint: `activate the virtualenv that has Airflow, or install it:  pip install 'apache-airflow==${hub.airflow.version}.*' ${PROVIDER_PACKAGE}`,
     })
   const python = pythonOf(program, env.all())
@@ -156,7 +156,7 @@ async function checkAirflow(
   if (python === undefined || found?.airflow === undefined) return undefined
   const { airflow: version, provider } = found
   if (provider !== undefined) return found
-  const text = `Airflow ${visible(version)} in ${visible(python)} lacks the provider that reads from Vault`
+  const text = `Airflow ${visible(version)} in ${visible(python)} is missing the HashiCorp provider, which it needs to read from Vault`
   // Naming Airflow's version keeps the installer from upgrading it.
   const packages = `${shellQuote(`apache-airflow==${version}`)} ${PROVIDER_PACKAGE}`
   const hint = `install it:  ${shellQuote(python)} -m pip install ${packages}\nor with uv:  uv pip install --python ${shellQuote(python)} ${packages}`

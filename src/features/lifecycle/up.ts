@@ -47,8 +47,8 @@ export async function placeToBringUp(
   if (running !== undefined && isTemporary(hub))
     throw new CommandError(
       'store-locked',
-      `the embedded server was started for one command (process ${running.pid}), and stops when that ends`,
-      { hint: `let that command end, then run \`${callFor('up', hub)}\` again` },
+      `the embedded server was started temporarily by another command (process ${running.pid}) and will stop when that command exits`,
+      { hint: `wait for that command to exit, then run \`${callFor('up', hub)}\` again` },
     )
   forgetStarter(hub, 'run')
   if (running !== undefined) rememberStore(hub, running.storeId, observer)
@@ -58,14 +58,14 @@ export async function placeToBringUp(
   if (listen !== undefined && !listen.startsWith('127.'))
     warn(
       observer,
-      `the server also listens on ${listen}: everybody who reaches that address can connect, not only your containers`,
-      'it has TLS and asks for credentials; keep the port closed to other machines in your firewall',
+      `the server also listens on ${listen}: anyone who can reach that address can connect, not only your containers`,
+      'block the port for other machines in your firewall, even though the server uses TLS and requires credentials',
     )
   else if (listen !== undefined && hub.target.listen === undefined && process.platform === 'linux')
     warn(
       observer,
-      `Docker's bridge was not found, so the server listens for containers on ${listen}, which only Docker Desktop reaches`,
-      'start Docker and then the server again, or set `listen` in plenum.yaml to an address that containers reach',
+      `Docker's bridge was not found, so the server listens for containers on ${listen}, which only Docker Desktop can reach`,
+      'start Docker and restart the server, or set `listen` in plenum.yaml to an address that containers can reach',
     )
   return { kind: 'here', port: settled }
 }
@@ -120,7 +120,7 @@ export async function bringUpHere(
     const report = await embedded.asRoot((client) =>
       makeReady(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve: async () => true }),
     )
-    if (report === undefined) throw new Error('a plan that nobody is asked about was not approved')
+    if (report === undefined) throw new Error('an auto-approved plan was unexpectedly rejected')
     return { report, reopenAudit: () => embedded.reopenAudit(), close: () => embedded.close() }
   } catch (error) {
     await embedded.close()

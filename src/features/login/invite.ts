@@ -21,7 +21,7 @@ import { loginName } from '../../core/people/person.ts'
 export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<string> {
   const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
-    throw wrongCall('this is not an invite link', 'paste the whole link, which ends with /welcome#wrap=…')
+    throw wrongCall('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
   // Somebody else's embedded server may be declared here under another name.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
     throw wrongCall(
@@ -40,10 +40,14 @@ export async function acceptInvite(
   const { hub, endpoint, signal } = at
   const unusable = (cause: unknown): never => {
     if (!(cause instanceof VaultError && (cause.status === 400 || cause.status === 403))) throw cause
-    throw new CommandError('invite-unusable', `this invite has expired, was used, or is not from ${endpoint.address}`, {
-      hint: 'if you have set your password, run `plenum login`. Otherwise ask the operator for a new link (`plenum people link NAME`), and tell them that this one did not work',
-      cause,
-    })
+    throw new CommandError(
+      'invite-unusable',
+      `this invite has expired, has already been used, or was not issued by ${endpoint.address}`,
+      {
+        hint: 'if you have already set your password, run `plenum login`. Otherwise, tell the operator that this link did not work and ask for a new one (`plenum people link NAME`)',
+        cause,
+      },
+    )
   }
   await withClient(openClient(endpoint, noToken), (client) => lookupWrapped(client, invite, signal)).catch(unusable)
   const password = await newPassword()
@@ -58,7 +62,7 @@ export async function acceptInvite(
     const login = await tryPassword(at, user, sensitive(data.at('password').string()))
     if (typeof login === 'string')
       throw new CommandError('invite-unusable', `hub ${hub.hub.name} does not accept this invite for ${user.name}`, {
-        hint: `a newer link replaced it, it is for another hub, or the name is locked for 15 minutes; use the newest link, or ${newLink}`,
+        hint: `the link was replaced by a newer one, the link is for another hub, or the user is locked out for 15 minutes. Use the newest link, or ${newLink}`,
       })
     await withClient(openClient(endpoint, staticToken(login.token)), (client) => setOwnPassword(client, user, password))
     return sessionOf({ kind: 'password', ...user }, login)

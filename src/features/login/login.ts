@@ -44,7 +44,7 @@ export async function logIn(hub: OpenHub, options: LoginOptions): Promise<Logged
   const at = { hub, endpoint: await loginEndpoint(hub), signal }
   const { address } = at.endpoint
   if (address.startsWith('http:') && !isLoopback(address))
-    warn(observer, `${address} has no TLS, so your password or token crosses the network in plaintext`)
+    warn(observer, `${address} does not use TLS, so your password or token is sent in plaintext`)
   await requireReachable(at)
   const stored = readOrDamaged(hub, at.endpoint)
   const previous = stored === 'damaged' ? undefined : stored
@@ -99,9 +99,9 @@ async function loginEndpoint(hub: OpenHub): Promise<Endpoint> {
     if (!isNotRunning(cause)) throw cause
     throw new CommandError(
       'embedded-not-running',
-      `environment ${environment} uses an embedded server, and none is running from this folder`,
+      `environment ${environment} uses an embedded server, but no server is running for this folder`,
       {
-        hint: `to log in to somebody else's, set VAULT_ADDR to the address that they gave you\na server of your own needs no login: \`plenum up\` starts it`,
+        hint: `to log in to another user's server, set VAULT_ADDR to the address that they gave you\nto use your own server, run \`plenum up\`; it needs no login`,
         cause,
       },
     )
@@ -109,8 +109,8 @@ async function loginEndpoint(hub: OpenHub): Promise<Endpoint> {
   // A VAULT_ADDR that was left in the shell must not get the password.
   if (target.kind === 'remote' && !isDeclared(hub, endpoint))
     throw wrongCall(
-      `VAULT_ADDR is not an address of environment ${environment}`,
-      'nothing was sent there; unset VAULT_ADDR, or name that address in plenum.yaml',
+      `VAULT_ADDR does not match an address of environment ${environment}`,
+      'unset VAULT_ADDR, or add that address to plenum.yaml; nothing was sent to it',
     )
   await refuseOtherEnvironment(hub, endpoint)
   return endpoint
@@ -138,7 +138,7 @@ function isOnlyOurs({ method, isPrinted }: SavedSession): boolean {
 async function tryRevoke(at: LoginTarget, { token }: SavedSession): Promise<string | undefined> {
   try {
     const isOver = (await revokeToken(at, token)) || (await lookUp(at, token)) === 'hidden'
-    return isOver ? undefined : 'its policies do not allow that'
+    return isOver ? undefined : "the token's policies do not allow it to revoke itself"
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     return error.message
@@ -158,7 +158,7 @@ async function requireValid(at: LoginTarget, token: Sensitive<string>): Promise<
   const info = await lookUp(at, token)
   if (info !== 'hidden') return info
   throw new CommandError('login-refused', `Vault at ${at.endpoint.address} does not accept this token`, {
-    hint: 'it may be mistyped, expired or revoked, or lack the `default` policy',
+    hint: 'the token may be mistyped, expired or revoked, or it may lack the `default` policy',
   })
 }
 

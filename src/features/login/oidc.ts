@@ -32,23 +32,28 @@ export function oidcSession(
     const url = await startOidcLogin(client, request, signal).catch((cause: unknown) => {
       if (!(cause instanceof VaultError && [400, 403, 404].includes(cause.status ?? 0))) throw cause
       if (cause.status === 400 && /\brole\b/.test(cause.errors.join())) return ''
-      throw new CommandError('login-refused', `${hub.environment} has no OIDC login at auth/${method.mount}`, {
-        hint: 'name the method with --mount, or log in with --user NAME; the embedded server has no OIDC',
-        cause,
-      })
+      throw new CommandError(
+        'login-refused',
+        `environment ${hub.environment} has no OIDC auth method at auth/${method.mount}`,
+        {
+          hint: 'specify the auth method with --mount, or log in with --user NAME; the embedded server does not support OIDC',
+          cause,
+        },
+      )
     })
     // The browser's opener would also run other schemes.
     const state = /^https?:\/\//.test(url) ? URL.parse(url)?.searchParams.get('state') : undefined
     if (typeof state !== 'string')
       throw new CommandError('login-refused', `Vault has no OIDC role ${method.role} that allows ${CLI_CALLBACK}`, {
-        hint: '`plenum people add GROUP --group` creates it; --oidc-role names another. If it exists, Vault may be unable to reach the provider',
+        hint: 'create the role with `plenum people add GROUP --group`, or select another role with --oidc-role. If the role exists, Vault may be unable to reach the identity provider',
       })
     const answer = await receiveRedirect(state, signal, () => open(url))
     const code = answer.get('code')
-    if (code === null) throw notAdmitted(`your provider refused the login (${answer.get('error') ?? 'no code'})`)
+    if (code === null)
+      throw notAdmitted(`your identity provider rejected the login (${answer.get('error') ?? 'no code'})`)
     const login = await finishOidcLogin(client, request, state, sensitive(code)).catch((cause: unknown) => {
       if (!(cause instanceof VaultError && (cause.status === 400 || cause.status === 403))) throw cause
-      throw notAdmitted(`Vault refused the login: ${cause.errors.join('; ')}`)
+      throw notAdmitted(`Vault rejected the login: ${cause.errors.join('; ')}`)
     })
     return sessionOf(method, login)
   })
@@ -61,8 +66,8 @@ async function receiveRedirect(
 ): Promise<URLSearchParams> {
   const server = createServer()
   await once(server.listen(Number(CALLBACK.port), '127.0.0.1'), 'listening').catch((cause: unknown) => {
-    throw new CommandError('login-refused', `cannot listen on port ${CALLBACK.port} for the browser`, {
-      hint: 'another login may be waiting there: finish or stop it',
+    throw new CommandError('login-refused', `cannot listen on port ${CALLBACK.port} for the browser redirect`, {
+      hint: 'another login may be using the port: finish or cancel that login',
       cause,
     })
   })
@@ -76,8 +81,8 @@ async function receiveRedirect(
         if (isOurs) response.once('close', () => resolve(searchParams))
         response.end(isOurs ? 'You can close this tab and return to the terminal.\n' : 'Not found\n')
       })
-      const late = new CommandError('login-refused', `the login was not finished within ${TIMEOUT_MINUTES} minutes`, {
-        hint: `run it again. If the browser is on another machine, forward the port: ssh -L ${CALLBACK.port}:127.0.0.1:${CALLBACK.port}`,
+      const late = new CommandError('login-refused', `the login was not completed within ${TIMEOUT_MINUTES} minutes`, {
+        hint: `try again. If the browser is on another machine, forward the port: ssh -L ${CALLBACK.port}:127.0.0.1:${CALLBACK.port}`,
       })
       timer = setTimeout(reject, TIMEOUT_MINUTES * 60_000, late)
       signal.throwIfAborted()

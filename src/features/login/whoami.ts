@@ -19,7 +19,7 @@ export async function whoAmI(hub: OpenHub, signal: AbortSignal): Promise<Identit
     'login-expired',
     `Vault at ${endpoint.address} does not accept the login from ${SOURCES[source]}`,
     {
-      hint: `it may have expired or been revoked: ${source === 'VAULT_TOKEN' ? 'unset VAULT_TOKEN and ' : ''}run \`plenum login\``,
+      hint: `the login may have expired or been revoked: ${source === 'VAULT_TOKEN' ? 'unset VAULT_TOKEN and ' : ''}run \`plenum login\``,
     },
   )
 }

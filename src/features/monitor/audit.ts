@@ -44,11 +44,11 @@ export function auditCheck({
       ...log,
       files: log.files.filter((file) => file === log.name || statSync(file).mtimeMs >= since),
     }))
-    const judge = lookupJudge(hub.hub, accessOf(hub.hub, hub.target))
+    const classify = lookupJudge(hub.hub, accessOf(hub.hub, hub.target))
     // A pass that fails is made again, so it must not count.
     const pass = new Tally(windowMs)
     const count = (record: AuditRecord): void => {
-      for (const one of judge(record)) pass.add(one, record.time)
+      for (const one of classify(record)) pass.add(one, record.time)
     }
     const hasStandbyLogs = !writers.isActiveOnly && logs.length > 1
     let last: number | undefined
@@ -76,8 +76,10 @@ export function auditCheck({
     const gaps = damage.at >= since ? [...damage.gaps] : []
     if (writers.isActiveOnly) gaps.push(...timeline.gaps(writers, since).map(({ text }) => text))
     if (!writers.isActiveOnly && writers.missing > 0)
-      gaps.push(`there are audit logs of ${logs.length} of ${writers.nodes} nodes: name them with --audit-log`)
-    else if (newest < now - silenceMs) gaps.push("the audit logs lack the monitor's own recent requests")
+      gaps.push(
+        `audit logs are available for only ${logs.length} of ${writers.nodes} nodes: specify every node's log with --audit-log`,
+      )
+    else if (newest < now - silenceMs) gaps.push("the audit logs do not contain the monitor's own recent requests")
     return { samples: tally.samples(now), gaps }
   }
 }

@@ -15,7 +15,7 @@ import { isRaft, nodesOf } from './outside.ts'
 
 export const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
 
-export const unseen = (what: string): string => `this login may not see ${what}: run \`plenum monitor setup\``
+export const unseen = (what: string): string => `this login is not allowed to see ${what}: run \`plenum monitor setup\``
 
 /** One sample for each project, and one for what belongs to none. */
 export function byProject(
@@ -66,7 +66,7 @@ export async function checkCredentials(session: Session): Promise<CheckedCredent
     hasAny: credentials.some(({ kind }) => kind !== 'role'),
     samples: [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates],
     gaps: [
-      ...hidden.map((role) => unseen(`the secret-ids of ${role}`)),
+      ...hidden.map((role) => unseen(`the secret IDs of ${role}`)),
       // The readers of another Vault may have their files on other machines.
       ...(session.endpoint.kind === 'embedded' ? files.map(({ text, hint }) => `${text}: ${hint}`) : []),
     ],
@@ -84,7 +84,7 @@ function fileProblems(session: Session, credentials: readonly ListedCredential[]
     .filter((role) => !secretIds.some(({ name, place }) => name === role && place !== undefined))
   const text = `no credential files for ${abridged(absent, 3)} in this folder`
   return [
-    ...(absent.length === 0 ? [] : [{ text, hint: `\`${callFor('up', session)}\` writes them` }]),
+    ...(absent.length === 0 ? [] : [{ text, hint: `run \`${callFor('up', session)}\` to write them` }]),
     ...findOutdatedSettings(session, access),
   ]
 }
@@ -111,7 +111,7 @@ export async function checkBackup(session: Session): Promise<Checked> {
 /** A backup that is lost, or dated in the future, counts as none. */
 function backupAge(metric: MetricName, backup: Dated | undefined, lost: string | undefined): Sample {
   const isMisdated = backup !== undefined && isInFuture(backup, Date.now())
-  const why = lost ?? (isMisdated ? 'it is dated in the future, so its age is unknown' : undefined)
+  const why = lost ?? (isMisdated ? 'the backup is dated in the future, so its age is unknown' : undefined)
   if (why !== undefined) return sample(metric, Infinity, {}, [why])
   return sample(metric, -secondsUntil(backup?.takenAt ?? -Infinity))
 }

@@ -64,12 +64,12 @@ export class Monitor {
     this.#staleMs = Math.max(interval, fullEvery) + MAX_ROUND_MS
     this.#audit = auditCheck({ auditLog, windowMs, silenceMs: this.#staleMs })
     const wanted = CHECKS.filter((name) => !skip.includes(name) && (name !== 'sync' || syncUrl !== undefined))
-    this.#results = new Map(wanted.map((name) => [name, { gaps: ['it has not run yet'] }]))
+    this.#results = new Map(wanted.map((name) => [name, { gaps: ['the check has not run yet'] }]))
   }
 
   /** The logs come last, because they must show the requests of the other checks. */
   async once(): Promise<Firing[]> {
-    await Promise.all([this.#outside(), this.#inside()])
+    await Promise.all([this.#unauthenticatedChecks(), this.#authenticatedChecks()])
     await this.#logs()
     return firingOf(this.#samples())
   }
@@ -88,8 +88,8 @@ export class Monitor {
       }
     }
     await Promise.all([
-      repeat(interval, () => this.#outside()),
-      repeat(fullEvery, () => this.#inside()),
+      repeat(interval, () => this.#unauthenticatedChecks()),
+      repeat(fullEvery, () => this.#authenticatedChecks()),
       repeat(interval, () => this.#logs()),
     ])
   }
@@ -101,23 +101,23 @@ export class Monitor {
 
   #samples(): Sample[] {
     return [...this.#results].flatMap(([check, { samples = [], gaps = [], at = Infinity }]) => {
-      const notes = performance.now() - at > this.#staleMs ? ['it hangs'] : gaps
+      const notes = performance.now() - at > this.#staleMs ? ['the check is hanging'] : gaps
       return [sample('plenum_check_ok', notes.length === 0, { check }, notes), ...samples]
     })
   }
 
-  async #outside(): Promise<void> {
+  async #unauthenticatedChecks(): Promise<void> {
     const { signal, syncUrl } = this.#options
-    await this.#make('seal', () => checkSeal(this.#hub, signal))
-    if (syncUrl !== undefined) await this.#make('sync', () => checkSync(syncUrl))
+    await this.#runCheck('seal', () => checkSeal(this.#hub, signal))
+    if (syncUrl !== undefined) await this.#runCheck('sync', () => checkSync(syncUrl))
   }
 
   #logs(): Promise<void> {
-    return this.#make('audit', () => this.#audit(this.#hub, this.#options.signal))
+    return this.#runCheck('audit', () => this.#audit(this.#hub, this.#options.signal))
   }
 
-  async #inside(): Promise<void> {
-    await this.#make('hub', () => {
+  async #authenticatedChecks(): Promise<void> {
+    await this.#runCheck('hub', () => {
       this.#hub = reopenHub(this.#hub, 'unchecked')
       return { samples: [] }
     })
@@ -129,17 +129,17 @@ export class Monitor {
         // A login that is refused is then tried once, and not once for each check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
-        for (const [name, check] of INSIDE) await this.#make(name, () => check(session))
+        for (const [name, check] of INSIDE) await this.#runCheck(name, () => check(session))
       })
     } catch (error) {
       for (const [name] of INSIDE) this.#fail(name, error)
     }
   }
 
-  async #make(name: CheckName, check: () => Checked | Promise<Checked>): Promise<void> {
+  async #runCheck(name: CheckName, check: () => Checked | Promise<Checked>): Promise<void> {
     if (!this.#results.has(name)) return
     try {
-      this.#keep(name, await check())
+      this.#saveResult(name, await check())
     } catch (error) {
       this.#fail(name, error)
     }
@@ -148,10 +148,10 @@ export class Monitor {
   #fail(name: CheckName, error: unknown): void {
     this.#options.signal.throwIfAborted()
     const gaps = describeFailure(error).problems.flatMap(({ message, hint }) => [message, hint ?? []].flat())
-    this.#keep(name, { gaps })
+    this.#saveResult(name, { gaps })
   }
 
-  #keep(name: CheckName, checked: Checked): void {
+  #saveResult(name: CheckName, checked: Checked): void {
     const before = this.#results.get(name)
     if (before !== undefined) this.#results.set(name, { ...before, gaps: [], ...checked, at: performance.now() })
   }

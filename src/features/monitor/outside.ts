@@ -29,7 +29,7 @@ export function judgeNodes(nodes: readonly NodeState[]): { problems: Problem[]; 
 export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Checked> {
   const nodes = await nodesOf(hub, signal)
   const { problems, isServing } = judgeNodes(nodes)
-  const notes = nodes.length === 0 ? ['the embedded server does not run'] : problems.map(({ message }) => message)
+  const notes = nodes.length === 0 ? ['the embedded server is not running'] : problems.map(({ message }) => message)
   return {
     samples: [
       sample('plenum_vault_serving', isServing, {}, notes),
@@ -41,12 +41,14 @@ export async function checkSeal(hub: OpenHub, signal: AbortSignal): Promise<Chec
 
 export async function checkSync(url: string): Promise<Checked> {
   const health = await askSync(url)
-  if (health === undefined) return { gaps: [`no plenum sync answers at ${url}`] }
+  if (health === undefined) return { gaps: [`no response from plenum sync at ${url}`] }
   const { lagSeconds, problems, status } = health
   return {
     samples: [
       sample('plenum_sync_age_seconds', lagSeconds ?? Infinity),
-      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, ['`plenum sync --status` says more']),
+      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, [
+        'run `plenum sync --status` for details',
+      ]),
     ],
   }
 }

@@ -34,8 +34,8 @@ export interface MonitoringFilesOptions extends Mail {
 export function writeMonitoringFiles({ hub, environment }: OpenHub, options: MonitoringFilesOptions): string[] {
   const { out = join(hub.folder, 'monitoring', environment), mailTo, smtp, runbook, force = false, observer } = options
   if (!isMailAddress(mailTo))
-    throw wrongCall('--mail-to needs one mail address', 'for example --mail-to ops@example.com')
-  if (!/^[\w.-]+:\d{1,5}$/.test(smtp)) throw wrongCall('--smtp needs HOST:PORT', 'for example mail.example.com:587')
+    throw wrongCall('--mail-to must be a single email address', 'for example --mail-to ops@example.com')
+  if (!/^[\w.-]+:\d{1,5}$/.test(smtp)) throw wrongCall('--smtp must be HOST:PORT', 'for example mail.example.com:587')
   const scope = { hub: hub.name, environment }
   const files = Object.entries({
     'rules.yml': rulesText(scope, runbook),
@@ -45,8 +45,8 @@ export function writeMonitoringFiles({ hub, environment }: OpenHub, options: Mon
   const differing = files.filter(({ text, old }) => old !== text)
   if (differing.length > 0 && !force)
     throw wrongCall(
-      `this would change ${differing.map(({ path }) => shown(path)).join(' and ')}`,
-      '--force does it, and keeps each file as .old',
+      `this command would overwrite ${differing.map(({ path }) => shown(path)).join(' and ')}`,
+      'pass --force to overwrite, saving each previous version as .old',
     )
   mkdirSync(out, { recursive: true })
   // Somebody may have added the password of the mail server.
@@ -54,6 +54,10 @@ export function writeMonitoringFiles({ hub, environment }: OpenHub, options: Mon
   for (const { path, text } of files) writePublicFile(path, text)
   for (const { name, owner } of hub.projects)
     if (!isMailAddress(owner))
-      warn(observer, `the alerts of ${name} go to ${mailTo} alone`, 'give it a mail address as `owner`')
+      warn(
+        observer,
+        `alerts for project ${name} are sent only to ${mailTo}`,
+        "set the project's `owner` to an email address",
+      )
   return files.map(({ path }) => path)
 }

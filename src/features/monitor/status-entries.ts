@@ -23,7 +23,7 @@ import { type EntryStates, planSettings } from './drift.ts'
 import { note, notChecked, problem, section, type StatusFinding, type StatusSection } from './model/status.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
 
-const OVERWRITE = '`plenum plan` shows the difference, and `plenum apply --overwrite` undoes it'
+const OVERWRITE = 'run `plenum plan` to see the difference, or `plenum apply --overwrite` to undo it'
 
 const NONE_DECLARED = note('none declared')
 
@@ -33,7 +33,7 @@ export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSectio
   const from = otherEnvironment(hub, environment)
   const sources = [
     ...(from === undefined ? [] : [`to copy values: \`plenum promote --from ${from} --to ${environment}\``]),
-    'to enter values: `plenum add`; from a backup: `plenum backup restore`',
+    'to enter values: `plenum add`; to restore a backup: `plenum backup restore`',
   ]
   const hint = [
     ...(hub.entries.some(({ external }) => !external) ? ['run `plenum up`'] : []),
@@ -66,11 +66,11 @@ export async function entriesSection(
     ...expiring.map(({ kind, id, expiresAt }) =>
       problem(
         `Vault will delete ${kind} ${id} on ${expiryDate(expiresAt)} (delete_version_after)`,
-        '`plenum plan` prints the commands that prevent it',
+        'run `plenum plan` to see the commands that prevent this',
       ),
     ),
     ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
-    ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} that this login may not see`)]),
+    ...(foreign.length === 0 ? [] : [notChecked(`${entryCount(foreign)} hidden from this login`)]),
     ...undeclared,
   ])
 }
@@ -78,7 +78,7 @@ export async function entriesSection(
 /** For somebody who may not apply, and whose `.env` is not the one that counts: only the versions of entries. */
 export function driftOfVersions({ changed }: EntryStates): StatusSection {
   return section('drift', null, [
-    ...versionFindings(changed, "the hub's operator resolves it with `plenum plan`"),
+    ...versionFindings(changed, "ask the hub's operator to review this with `plenum plan`"),
     notChecked("values, policies and roles, which need the operator's login"),
   ])
 }
@@ -115,11 +115,11 @@ export async function driftSection(
   const pending = await unlessDenied(() => readPending(session))
   const findings = [
     ...(pending === 'hidden'
-      ? [notChecked('pending revocations, which this login may not see')]
+      ? [notChecked('pending revocations (hidden from this login)')]
       : pending.map(pendingProblem).map(({ message, hint }) => problem(message, hint))),
     ...warnings,
     ...listed(present(plan.drifted), 'changed in Vault', OVERWRITE),
-    ...(hasValues ? [] : versionFindings(states.changed, '`plenum plan` shows whether the values differ')),
+    ...(hasValues ? [] : versionFindings(states.changed, 'run `plenum plan` to see whether the values differ')),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
     ...listed(present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied', 'run `plenum apply`'),
     ...[...blocked].flatMap(([hint, all]) =>
@@ -130,7 +130,7 @@ export async function driftSection(
       ),
     ),
     ...(hasValues ? [] : [notChecked(open)]),
-    ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)}: this login may not see that`)]),
+    ...(plan.hidden.length === 0 ? [] : [notChecked(`${abridged(plan.hidden, 2)} (hidden from this login)`)]),
   ]
   const isEqual = findings.length === 0 && missing.size === 0
   return section('drift', isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : null, findings)

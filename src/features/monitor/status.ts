@@ -68,10 +68,10 @@ export async function readStatus(
     const missing = isStopped ? findMissingStore(hub) : undefined
     if (missing !== undefined) {
       done.set('server', section('server', null, [problem(missing.message, missing.hint)]))
-      return finish('there is no store')
+      return finish('the store is missing')
     }
     if (isStopped && !hasStore(hub.run.home) && !hub.stores.copies.includes(hub.environment)) {
-      const hint = '`plenum run -- COMMAND` or `plenum up` starts it'
+      const hint = 'start it with `plenum run -- COMMAND` or `plenum up`'
       done.set('server', section('server', null, [note('embedded, never started on this machine', hint)]))
       done.set('login', section('login', null, [note('none')]))
       done.set('entries', entriesWithoutStore(hub))
@@ -127,7 +127,9 @@ async function checkInside(
 ): Promise<StatusSection[]> {
   const mounts = await unlessDenied(() => readMounts(session.client, session.signal))
   if (mounts !== 'hidden' && !mounts.has(`${session.mount}/`)) {
-    const hint = isConfined(session.target) ? 'give the administrator `plenum admin --offline`' : 'run `plenum up`'
+    const hint = isConfined(session.target)
+      ? 'send the output of `plenum admin --offline` to your Vault administrator'
+      : 'run `plenum up`'
     return [section('entries', null, [problem(`the hub is not set up: Vault has no mount ${session.mount}`, hint)])]
   }
   const isTeammate = identity !== undefined && identity.privilege === undefined && identity.grants.length > 0
@@ -182,7 +184,7 @@ function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: read
     return section('server', null, found)
   }
   const { address } = nodes.find(({ state }) => state === 'active') ?? first
-  if (nodes.length > 1) return section('server', `${nodes.length} nodes, unsealed, led by ${address}`)
+  if (nodes.length > 1) return section('server', `${nodes.length} nodes, unsealed, leader at ${address}`)
   return section('server', isEmbedded ? `embedded, running at ${address}` : `${address}, unsealed`)
 }
 
@@ -238,14 +240,14 @@ async function credentialsSection(
       session,
       samples.filter((one) => !atStart.includes(one)),
     ),
-    ...findingsOf(session, atStart).map(({ message }) => note(message, '`plenum run` or `plenum up` renews it')),
+    ...findingsOf(session, atStart).map(({ message }) => note(message, 'run `plenum run` or `plenum up` to renew it')),
     ...(hasFiles ? ofFiles() : []),
-    ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} that this login may not see`)]),
+    ...(hidden.length === 0 ? [] : [notChecked(`${plural(hidden.length, 'role')} hidden from this login`)]),
   ]
   if (found.length > 0) return section('credentials', null, found)
   if (!hasAny) return section('credentials', null, [note('no secret ID or certificate')])
   const left = least(samples, 'plenum_credential_left_seconds', 'plenum_certificate_left_seconds')
-  return section('credentials', left === Infinity ? 'none that expire' : `the next expires in ${spanText(left)}`)
+  return section('credentials', left === Infinity ? 'none that expire' : `next expiry in ${spanText(left)}`)
 }
 
 async function rotationsSection(session: Session): Promise<StatusSection> {
@@ -259,7 +261,7 @@ async function rotationsSection(session: Session): Promise<StatusSection> {
   if (found.length > 0) return section('rotations', null, found)
   if (samples.length === 0) return section('rotations', null, [note('none declared')])
   if (left <= 0) return section('rotations', null, [note('a rotation is due', 'run `plenum rotate --due`')])
-  return section('rotations', left === Infinity ? 'none due' : `the next is due in ${spanText(left)}`)
+  return section('rotations', left === Infinity ? 'none due' : `next due in ${spanText(left)}`)
 }
 
 /** Only a cluster that Plenum set up must have backups: a laptop may need none, and a company backs up its own Vault. */

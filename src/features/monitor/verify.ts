@@ -40,7 +40,10 @@ export async function checkVerify(session: Session): Promise<Checked> {
           elsewhereOf(session, role, marked) ??
           connect(session, { as: role, endpoint: marked.endpoint })
         )
-      return new Elsewhere(credential?.state === 'hidden' ? unseen('its secret-id') : 'no valid secret-id is here', '')
+      return new Elsewhere(
+        credential?.state === 'hidden' ? unseen("the role's secret ID") : 'no valid secret ID on this machine',
+        '',
+      )
     },
   })
   const ofLookups = lookups.flatMap(({ kind, id, project, outcome }) =>

@@ -46,40 +46,45 @@ export async function planShutOut(
   const { client, signal } = at
   const active = all.filter(({ canSignIn }) => canSignIn)
   if (active.length === 1 && active[0]?.name === name)
-    throw new CommandError('administrator-last', `${name} is the last administrator who can sign in`, {
-      hint: 'add another with `plenum cluster harden --admin NAME`, sign in with `plenum login --admin NAME`, and run this again',
+    throw new CommandError('administrator-last', `${name} is the last administrator who can log in`, {
+      hint: 'add another administrator with `plenum cluster harden --admin NAME`, log in with `plenum login --admin NAME`, and run this command again',
     })
   const tokens = await listTokens(client, signal)
   const { accessor } = await lookupSelf(client, signal)
   const own = tokens.find((one) => one.accessor === accessor)
   const sessions = tokens.filter(({ path }) => path.toLowerCase() === `auth/${mount}/login/${name}`)
   if (sessions.some((one) => one === own || (one.entityId !== '' && one.entityId === own?.entityId)))
-    throw new CommandError('revocation-of-self', `you are signed in as ${name}, and would be locked out halfway`, {
-      hint: 'sign in as another administrator with `plenum login --admin NAME`, and run this again',
-    })
+    throw new CommandError(
+      'revocation-of-self',
+      `you are logged in as ${name}, so this command would lock you out before it finishes`,
+      {
+        hint: 'log in as another administrator with `plenum login --admin NAME`, and run this command again',
+      },
+    )
   const orphans = tokens.filter(isCreatedOrphan)
   const theirs = await createdBy(at, name, orphans, auditLogs)
   const ended = orphans.filter((one) => one !== own && (theirs.includes(one) || one.policies.includes(POLICY)))
   return {
     says: [
-      `end the password, the sessions and the child tokens of administrator ${name}, for good`,
+      `permanently revoke the password, sessions and child tokens of administrator ${name}`,
       ...ended.map(
-        (one) => `end ${describeToken(one)}, ${theirs.includes(one) ? `which ${name} created` : 'whoever created it'}`,
+        (one) =>
+          `revoke ${describeToken(one)}, ${theirs.includes(one) ? `which ${name} created` : 'regardless of who created it'}`,
       ),
     ],
     gaps: [
       ...(findAuditLogs(at, auditLogs).logs.length === 0
         ? [
-            `without an audit log, the orphan tokens and one-time links of ${name} cannot be found: run \`plenum revoke ${name} --audit-log FILE\` first, as it no longer works after \`plenum people remove ${name}\``,
+            `without an audit log, the orphan tokens and invite links that ${name} created cannot be found: run \`plenum revoke ${name} --audit-log FILE\` first, because that command no longer works after \`plenum people remove ${name}\``,
           ]
         : []),
       ...orphans
         .filter((one) => !ended.includes(one))
         .map(
           (one) =>
-            `${describeToken(one)} still works, and no audit log here shows that ${name} created it: if ${name} may have it, run \`vault token revoke -accessor ${one.accessor}\``,
+            `${describeToken(one)} is still valid, because no available audit log shows that ${name} created it. If ${name} may have this token, run \`vault token revoke -accessor ${one.accessor}\``,
         ),
-      `an administrator can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for what ${name} created`,
+      `administrators can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for anything that ${name} created`,
     ],
     take: () => shutOut(at, name, theirs),
   }

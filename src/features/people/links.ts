@@ -54,25 +54,27 @@ export async function planLinkRemoval(
     names.length === 0
       ? []
       : [
-          `${text(visible(names.join(', ')))}: \`plenum people link ${names.length === 1 ? visible(names.join()) : 'NAME'}\` replaces link and password`,
+          `${text(visible(names.join(', ')))}: run \`plenum people link ${names.length === 1 ? visible(names.join()) : 'NAME'}\` to replace the link and the password`,
         ]
   return {
     says: unused.map(
       (name) =>
-        `end the one-time link that ${maker.name} made for ${visible(name)}, and their sessions; \`plenum people link ${visible(name)}\` makes a new one`,
+        `revoke the invite link that ${maker.name} created for ${visible(name)}, and that user's sessions (\`plenum people link ${visible(name)}\` creates a new link)`,
     ),
     gaps: [
       ...gap(
         used,
         (names) =>
-          `${maker.name} made a one-time link for ${names}, which was used or replaced since. If somebody else used it, they know the password`,
+          `${maker.name} created an invite link for ${names}, which has since been used or replaced. If someone else used the link, they know the password`,
       ),
       ...gap(
         unknown,
         (names) =>
-          `no audit log here shows whether ${maker.name} made a one-time link for ${names}. An unused link still works, and whoever used one knows the password`,
+          `no available audit log shows whether ${maker.name} created an invite link for ${names}. An unused link still works, and anyone who used a link knows the password`,
       ),
-      ...(users === 'hidden' ? [`could not check for one-time links: this token may not list auth/${mount}`] : []),
+      ...(users === 'hidden'
+        ? [`could not check for invite links: this token is not allowed to list auth/${mount}`]
+        : []),
     ],
     async take() {
       for (const name of unused) {
@@ -85,7 +87,7 @@ export async function planLinkRemoval(
   }
 }
 
-type LinkState = 'unused' | 'used' | 'unknown' | 'of another'
+type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
 
 /** A replaced link counts as used, because a restore may have brought it back. A token or a role may be the maker's too. */
 function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkMaker, isComplete: boolean): LinkState {
@@ -95,5 +97,5 @@ function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkMaker,
   if (last !== undefined && isBy(last, maker)) return 'unused'
   if (writes.some((one) => isBy(one, maker))) return 'used'
   const links = writes.filter((one) => !isBy(one, { kind: 'person', name }))
-  return isComplete && links.length > 0 && links.every(({ who }) => who.kind === 'person') ? 'of another' : 'unknown'
+  return isComplete && links.length > 0 && links.every(({ who }) => who.kind === 'person') ? 'other-creator' : 'unknown'
 }

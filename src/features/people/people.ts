@@ -110,18 +110,18 @@ async function administratorSteps(
   name: string,
 ): Promise<AccessStep[]> {
   const { client, observer, signal } = at
-  const shutOut = await planShutOut(at, all, name)
+  const adminRevocation = await planShutOut(at, all, name)
   const links = await planLinkRemoval(at, { kind: 'person', name })
-  for (const gap of [...shutOut.gaps, ...links.gaps]) warn(observer, gap)
+  for (const gap of [...adminRevocation.gaps, ...links.gaps]) warn(observer, gap)
   const { secretIds, hidden } = await listHubSecretIds(at)
   if (hidden.length > 0 || secretIds.some(({ issuer }) => issuer === `person:${name}`))
     warn(
       observer,
-      `the secret IDs that ${name} issued keep working`,
-      `\`plenum credentials\` shows who issued each, and \`plenum credentials retire --issuer ${name}\` ends them`,
+      `the secret IDs that ${name} issued remain valid`,
+      `run \`plenum credentials\` to see who issued each ID, and \`plenum credentials retire --issuer ${name}\` to revoke them`,
     )
   return [
-    shutOut,
+    adminRevocation,
     links,
     {
       says: [`remove the administrator ${name}`],

@@ -26,8 +26,7 @@ export async function compareEnvironments(
   all: readonly OpenHub[],
   options: CompareEnvironmentsOptions,
 ): Promise<EnvironmentComparison> {
-  if (all.length < 2)
-    throw wrongCall('a comparison needs two environments or more', 'for example `plenum compare dev prod`')
+  if (all.length < 2) throw wrongCall('at least two environments are required', 'for example `plenum compare dev prod`')
   const { project } = options
   const key = fingerprintKey()
   const columns: Column[] = []

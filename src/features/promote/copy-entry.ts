@@ -33,8 +33,8 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
   const { unsaved } = await writeDue(kv, planned, from, to)
   const left = await syncCopies(kv, hub.name, await withStoredCopies(to, target))
   if (left.length > 0)
-    throw new CommandError('promotion-unfinished', `somebody else wrote its copy at ${left.join(', ')}`, {
-      hint: `\`plenum plan -e ${to.environment}\` shows it`,
+    throw new CommandError('promotion-unfinished', `someone else wrote to this entry's copy at ${left.join(', ')}`, {
+      hint: `run \`plenum plan -e ${to.environment}\` for details`,
     })
   const newest = await readBack(kv, planned, to)
   await writeMarks(kv, { ...newest, unsaved }, (present) =>
@@ -78,8 +78,8 @@ async function writeDue(
     openingMarks: (present) => ({ ...present, ...record }),
     onDenied(_, isNeeded) {
       if (!isNeeded) return
-      const message = 'this token may not give it the settings that it needs, such as max_versions'
-      throw new CommandError('promotion-unfinished', message, { hint: "promote it with the operator's token" })
+      const message = 'this token is not allowed to write the settings that the entry needs, such as max_versions'
+      throw new CommandError('promotion-unfinished', message, { hint: "promote the entry with the operator's token" })
     },
   }).catch((error: unknown) => {
     throw kv.failureOf(error) === 'conflict' ? changedMeanwhile(to) : error
@@ -99,15 +99,19 @@ async function readBack(kv: KvMount, { target, due }: PlannedEntry, to: Side): P
   if (wrong === undefined) return newest
   throw new CommandError(
     'promotion-unfinished',
-    `version ${wrong.version} of the source does not read back as it was written`,
+    `version ${wrong.version} from the source did not match when it was read back from the target`,
     {
-      hint: 'the mount may keep fewer versions: see max_versions in its configuration',
+      hint: "check max_versions in the mount's configuration: it may retain too few versions",
     },
   )
 }
 
 function changedMeanwhile({ environment }: Side): CommandError {
-  return new CommandError('promotion-unfinished', `somebody changed it in ${environment} after the plan was made`, {
-    hint: 'run it again for a new plan',
-  })
+  return new CommandError(
+    'promotion-unfinished',
+    `the entry was changed in ${environment} after the plan was created`,
+    {
+      hint: 'run the command again to create a new plan',
+    },
+  )
 }

@@ -81,7 +81,7 @@ export async function planEntry(entry: Entry, promoting: Promoting): Promise<Pla
   const isDecided = target.declared?.external === false
   const marks = target.stored?.customMetadata ?? {}
   if (isCopy(marks) || isOfOtherHub(target, to))
-    return idle(target, 'blocked', `its path in ${to.environment} holds a copy, or an entry of another hub`)
+    return idle(target, 'blocked', `its path in ${to.environment} already contains a copy or another hub's entry`)
   const misplaced = notMoved(to.hub, target, to.byAddress.get(addressOfEntry(target)) ?? [])
   if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${NOT_MOVED_HINT}`)
   // What the target's files decide by themselves is made along with the rest, so that a new environment is complete.
@@ -105,15 +105,15 @@ function whyItStays(source: Entry | undefined, target: Entry, { from, to }: Prom
     [from, source],
   ] as const) {
     const override = entry?.declared?.override
-    if (hub.leftOut?.has(addressOfEntry(target)) === true) return `the overrides of ${environment} leave it out`
-    if (override !== undefined && override.parts === undefined) return `the overrides of ${environment} decide it`
+    if (hub.leftOut?.has(addressOfEntry(target)) === true) return `excluded by the overrides for ${environment}`
+    if (override !== undefined && override.parts === undefined) return `set by the overrides for ${environment}`
   }
-  if (source?.stored === undefined || versionOf(source) === 0) return `${from.environment} does not have it`
-  if (!isLive(source.stored)) return `it is deleted in ${from.environment}`
+  if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`
+  if (!isLive(source.stored)) return `deleted in ${from.environment}`
   // A team writes the copies of what it shares, and can make one look like an original in another team's folder.
-  if (from.copies.has(source.path)) return `it is a copy in ${from.environment}`
-  if (isOfOtherHub(source, from)) return 'it belongs to another hub'
-  return target.declared === undefined && needsDeclaration(from.hub, source) ? 'it is no longer declared' : undefined
+  if (from.copies.has(source.path)) return `only a copy of another entry in ${from.environment}`
+  if (isOfOtherHub(source, from)) return 'belongs to another hub'
+  return target.declared === undefined && needsDeclaration(from.hub, source) ? 'no longer declared' : undefined
 }
 
 function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
@@ -158,7 +158,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     newestData(to, target),
   ])
   if (source !== undefined && read.at(-1)?.version !== versionOf(source))
-    return idle(target, 'skip', `it is deleted in ${from.environment}`)
+    return idle(target, 'skip', `deleted in ${from.environment}`)
   const { versions, own } = await shapeFor(target, read, present, promoting)
   const found = dueVersions(versions, { version: follows, data: present, record })
   const version = record?.isOpen === true && !found.isOwn ? record.target : follows
@@ -181,8 +181,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     present === undefined ? [] : [...differences(fieldsOf(target, present), fieldsOf(target, last.data)).keys()].sort()
   if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
-    const reason =
-      present === undefined ? `it was deleted in ${to.environment}` : `${to.environment} has a value of its own`
+    const reason = present === undefined ? `deleted in ${to.environment}` : `${to.environment} has its own value`
     return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
   }
   if (returns.length > 0 && !overwrite)

@@ -131,10 +131,10 @@ async function chosen(from: Side, to: Side, { ids = [], project }: PromoteOption
     unknown.id,
     known.map(({ id }) => id),
   )
-  throw new CommandError('entry-unknown', `there is no entry ${visible(unknown.id)} in ${from.environment}`, {
+  throw new CommandError('entry-unknown', `entry ${visible(unknown.id)} not found in ${from.environment}`, {
     hint:
       nearest === undefined
-        ? `\`plenum list -e ${from.environment}\` shows what there is`
+        ? `run \`plenum list -e ${from.environment}\` to see the available entries`
         : `did you mean ${visible(nearest)}?`,
   })
 }
@@ -159,9 +159,9 @@ async function setUp(to: Side, plan: Plan): Promise<void> {
   if (first !== undefined)
     throw new CommandError(
       'promotion-unfinished',
-      `no entry was promoted, because ${first.address} could not be made: ${first.text}`,
+      `no entries were promoted, because ${first.address} could not be created: ${first.text}`,
       {
-        hint: first.hint ?? 'run it again',
+        hint: first.hint ?? 'run the command again',
       },
     )
 }

@@ -42,24 +42,29 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   const { declared, inSource, present } = shaping
   const { kind } = declared
   const flat = (data: SecretData | undefined): Values => (data === undefined ? new Map() : flattenData(kind, data))
-  const isSetApart = (field: string): boolean =>
+  const isOverriddenField = (field: string): boolean =>
     [declared, inSource].some((one) => one !== undefined && isOverridden(one, field))
   const newest = versions.at(-1)
   const given = newest === undefined ? [] : [...fieldsOf(declared, newest.data)]
   const data = await declaredData(
-    new Map([...flat(present), ...given.filter(([field]) => !isSetApart(field))]),
+    new Map([...flat(present), ...given.filter(([field]) => !isOverriddenField(field))]),
     shaping,
   )
   const wanted = flat(data)
-  const own = new Set([...differences(flat(newest?.data), wanted).keys(), ...[...wanted.keys()].filter(isSetApart)])
+  const own = new Set([
+    ...differences(flat(newest?.data), wanted).keys(),
+    ...[...wanted.keys()].filter(isOverriddenField),
+  ])
   if (own.size === 0 && declared.override === undefined && inSource?.override === undefined)
     return { versions, own: [] }
   // A URI or an extra that cannot be taken apart may hold any field.
-  const travels = (field: string): boolean =>
-    !own.has(field) && !isSetApart(field) && !(kind === 'connection' && ['conn_uri', 'uri', 'extra'].includes(field))
+  const isCopied = (field: string): boolean =>
+    !own.has(field) &&
+    !isOverriddenField(field) &&
+    !(kind === 'connection' && ['conn_uri', 'uri', 'extra'].includes(field))
   const older = versions.slice(0, -1).map(({ version, data: old }) => {
     const fields = [
-      ...[...fieldsOf(declared, old)].filter(([field]) => travels(field)),
+      ...[...fieldsOf(declared, old)].filter(([field]) => isCopied(field)),
       ...[...wanted].filter(([field]) => own.has(field)),
     ]
     return { version, data: assembleData(kind, new Map(fields)) }

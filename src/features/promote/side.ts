@@ -46,8 +46,8 @@ export function withSide<T>(
   const twin = all.toSpliced(all.indexOf(hub), 1).find((other) => isSameVault(hub, other))
   if (twin !== undefined)
     throw wrongCall(
-      `${hub.environment} and ${twin.environment} are the same Vault`,
-      'name environments with different servers or namespaces',
+      `${hub.environment} and ${twin.environment} use the same Vault`,
+      'specify environments that use different servers or namespaces',
     )
   let saved: SavedSession | undefined
   return withVault({

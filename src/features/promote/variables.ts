@@ -40,12 +40,13 @@ export function variablesFor(
   // Handed on, so that a session which ends in a moment does not give way to ~/.vault-token.
   const own = session?.(target)
   if (own !== undefined) return { ...tuning, VAULT_TOKEN: own.reveal() }
-  const why = given === undefined ? 'nothing says which server they are for' : 'VAULT_ADDR names another server'
+  const why =
+    given === undefined ? 'it is unclear which server they belong to' : 'VAULT_ADDR points to a different server'
   throw new CommandError(
     'environment-token-unclear',
-    `VAULT_TOKEN and ~/.vault-token are not sent to ${environment}: ${why}`,
+    `refusing to send VAULT_TOKEN or ~/.vault-token to ${environment}: ${why}`,
     {
-      hint: `if the token is that of ${environment}, set VAULT_ADDR=${target.address}\nelse run \`plenum login -e ${environment}\`, or give it its own in plenum.yaml:  auth: { token: { env: NAME } }`,
+      hint: `if the token is for ${environment}, set VAULT_ADDR=${target.address}\notherwise run \`plenum login -e ${environment}\`, or give the environment its own token in plenum.yaml: \`auth: { token: { env: NAME } }\``,
       status: 2,
     },
   )

@@ -31,15 +31,15 @@ export interface Begun {
 function requirePending({ hub }: OpenHub, id: string): string {
   const path = `${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`
   return [
-    '# Stop if this revocation was finished, withdrawn or lifted since this was printed.',
+    '# Stop if this revocation has been finished, withdrawn or lifted since this script was generated.',
     `pending=$(${command('read', '-format=json', path)}) ||`,
-    `  stop ${shellQuote(`Nothing was changed: this token has to read ${path}.`)}`,
+    `  stop ${shellQuote(`Nothing was changed: this token must be able to read ${path}.`)}`,
     `case $pending in *${shellQuote(`"${id}"`)}*) ;; *) stop 'Nothing was changed: this revocation is no longer pending.' ;; esac`,
   ].join('\n')
 }
 
 const HALFWAY =
-  'trap \'[ $? = 0 ] || echo "STOPPED HALFWAY: the revocation is not complete. Have plenum revoke run again at once, and run the new script." >&2\' EXIT'
+  'trap \'[ $? = 0 ] || echo "STOPPED HALFWAY: the revocation is not complete. Ask the operator to run plenum revoke again immediately, then run the new script." >&2\' EXIT'
 
 /** Takes the place of a script that was refused, so that a redirected file does not run as if it had worked. */
 export const NO_SCRIPT = "echo 'This is not a script: plenum revoke failed, and printed the reason.' >&2; exit 1"
@@ -87,7 +87,7 @@ export function revocationScript(open: OpenHub, scope: Scope, { at, pendingId }:
 /** `vault list` fails for an empty list too. The next `plenum revoke` destroys any secret ID that was missed. */
 function endAppRole(role: string): string {
   return [
-    '# A new role ID, and no secret ID.',
+    '# Replace the role ID and destroy all secret IDs.',
     'role_id=$(vault write -field=random_bytes sys/tools/random/16 format=hex)',
     `${command('write', `${role}/role-id`)} role_id="$role_id"`,
     `for accessor in $(${command('list', '-format=yaml', `${role}/secret-id`)} | sed -n 's/^- //p'); do`,

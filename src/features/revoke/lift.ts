@@ -50,7 +50,11 @@ export interface Lifted extends AccessChanged {
 export function listRevocations(hub: OpenHub, options: EntryOptions): Promise<Revocation[]> {
   return inSession(hub, options, 'look', async (session) => {
     if (isConfined(session.target) && (await readAdministrators(session)) === 'hidden')
-      warn(session.observer, 'a confined token cannot see whether a person is revoked', "an administrator's token can")
+      warn(
+        session.observer,
+        'a confined token cannot see whether a person is revoked',
+        "use an administrator's token to list revoked people",
+      )
     return withPending(session, revocationsIn(await readHubPolicies(session)))
   })
 }
@@ -85,12 +89,12 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     requireUnambiguous(found.map(({ of }) => of))
     const [revocation] = found
     if (revocation === undefined)
-      throw new CommandError('revocation-unknown', 'nothing of this name is revoked', {
-        hint: '`plenum revoke` lists what is',
+      throw new CommandError('revocation-unknown', 'no revocation found with this name', {
+        hint: 'run `plenum revoke` to list the active revocations',
       })
     const { of } = revocation
     const withdraw = {
-      says: revocation.isPending ? [`withdraw the unfinished revocation of ${of}: what has leaked is NOT rotated`] : [],
+      says: revocation.isPending ? [`withdraw the unfinished revocation of ${of}: leaked secrets are NOT rotated`] : [],
       take: () => removePending(session, of),
     }
     if (revocation.policies.length === 0) {
@@ -109,7 +113,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     const risk = await riskOf(session, revocation, logins)
     if (risk !== undefined && options.atOnce !== true)
       throw new CommandError('revocation-too-early', risk.text, {
-        hint: `${risk.mend}; --at-once lifts it all the same`,
+        hint: `${risk.fix}, or pass --at-once to lift the revocation anyway`,
       })
     await warnIfNotReplaced(session, of)
     const platforms = logins.filter(({ kind }) => kind === 'platform')
@@ -128,7 +132,8 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     const steps = [
       {
         says: platforms.map(
-          ({ name, mount }) => `trust auth/${mount} again for ${name}: a stolen identity must have ended there`,
+          ({ name, mount }) =>
+            `trust auth/${mount} again for ${name}: any stolen identity must already be revoked on that platform`,
         ),
         // These roles could go on signing in.
         take: async () =>
@@ -140,7 +145,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       },
       { says: risk === undefined ? [] : [`DANGER: ${risk.text}`], take: async () => undefined },
       ...revocation.policies.map((policy) => ({
-        says: [`take the denial of ${of} out of policy ${policy}`],
+        says: [`remove the denial of ${of} from policy ${policy}`],
         take: () => editPolicy(session, policy, (text) => withoutDenials(text, of)),
       })),
       withdraw,
@@ -156,21 +161,21 @@ async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
   if (left.length > 0)
     warn(
       session.observer,
-      `not replaced since it was revoked: ${abridged(left, 8)}`,
-      'replace what has leaked with `plenum set` or `plenum rotate`',
+      `these values have not been replaced since they were revoked: ${abridged(left, 8)}`,
+      'replace leaked values with `plenum set` or `plenum rotate`',
     )
 }
 
 async function riskOf(session: Session, { of, safeAt }: Revocation, logins: readonly Login[]) {
   const again = `run \`plenum revoke ${shellQuote(of)}\` again`
   if (safeAt === undefined)
-    return { text: `not all credentials of ${of} were ended, and they would work again`, mend: again }
+    return { text: `some credentials of ${of} were not revoked and would work again`, fix: again }
   for (const login of logins)
     if ((await endLogin(session, login, true)).secretIds > 0)
-      return { text: `somebody has issued a secret_id of ${login.name} since it was revoked`, mend: again }
+      return { text: `a new secret ID was issued for ${login.name} after it was revoked`, fix: again }
   if ((await serverTime(session.client, session.signal)) >= safeAt) return undefined
-  const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and read the new values`
-  return { text, mend: 'wait until then' }
+  const text = `a stolen batch token of ${of} would work again until ${new Date(safeAt).toISOString()}, and could read the new values`
+  return { text, fix: 'wait until then' }
 }
 
 async function issuersOf(session: Session, logins: readonly Login[]): Promise<string[]> {

@@ -52,11 +52,11 @@ export async function readersOf(
   )
   const logGaps = [...read.gaps]
   if (read.since !== undefined) {
-    if (read.since > since) logGaps.push(`an audit log begins only at ${new Date(read.since).toISOString()}`)
+    if (read.since > since) logGaps.push(`an audit log only goes back to ${new Date(read.since).toISOString()}`)
     if (read.until < Date.now() - STALE_LOG_MS)
       logGaps.push(`the audit logs end at ${new Date(read.until).toISOString()}`)
   }
-  for (const gap of logGaps) warn(observer, `reads may be missing: ${gap}`)
+  for (const gap of logGaps) warn(observer, `the list of reads may be incomplete: ${gap}`)
   const readers = [...found].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, reads]) => reads)
   return { readers: read.since === undefined ? undefined : readers, logGaps }
 }

@@ -46,14 +46,15 @@ async function replace(
   { isDrill, revokedProject, observer, signal }: ReplaceOptions,
 ): Promise<Omit<Replacement, 'entry' | 'sources'>> {
   const rule = entry.declared?.rotate
-  if (rule === undefined) return { state: 'by-hand', text: 'no rotate rule: if it is secret, REPLACE IT YOURSELF' }
+  if (rule === undefined)
+    return { state: 'by-hand', text: 'no rotation rule: if the value is secret, REPLACE IT YOURSELF' }
   const call = `\`plenum rotate ${nameOf(hub, entry)} --after 0s\``
   if (!rotatesAlone(entry)) return { state: 'by-hand', text: `REPLACE IT YOURSELF: ${call}` }
-  if (isDrill) return { state: 'has-rule', text: `its ${rule.field} would be rotated by ${rule.by}` }
+  if (isDrill) return { state: 'has-rule', text: `${rule.field} would be rotated (by: ${rule.by})` }
   const failed = (why: readonly string[]) =>
     ({
       state: 'failed',
-      text: `NOT ROTATED: ${why.join('; ')}; the old value may still work: fix that and run ${call}, or change it at its provider now and store it with \`plenum set ${nameOf(hub, entry)}\``,
+      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}, or change the value at its provider now and store it with \`plenum set ${nameOf(hub, entry)}\``,
     }) as const
   const { rotateEntry } = await import('../rotate/index.ts')
   try {
@@ -65,7 +66,7 @@ async function replace(
       revokedProject,
     })
     return status === 'rotated'
-      ? { state: 'rotated', text: [`its ${rule.field} is rotated`, ...notes].join('; ') }
+      ? { state: 'rotated', text: [`${rule.field} was rotated`, ...notes].join('; ') }
       : failed([status, ...notes])
   } catch (error) {
     if (signal.aborted) throw error

@@ -63,7 +63,7 @@ export interface Revoked extends Closed, ReadsFound {
 }
 
 export const NOT_REMEMBERED =
-  'this token may not record the revoked values, so only their history keeps an apply from writing them again'
+  'this token is not allowed to record the revoked values, so only the version history prevents `plenum apply` from writing them again'
 const WEEK_MS = 7 * 86_400_000
 /** A drill's reads become about as many writes again, and a write takes about twice as long. */
 const DRILL_FACTOR = 3
@@ -73,7 +73,8 @@ const MARGIN_MS = 60_000
 /** Undefined if it was not approved. @throws {CommandError | VaultError} */
 export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
   const { isDrill = false, since = Date.now() - WEEK_MS, auditLogs = [], observer } = options
-  if (since > Date.now()) throw wrongCall('--since lies in the future', 'give 7d, or a past date')
+  if (since > Date.now())
+    throw wrongCall('--since must not be in the future', 'specify a duration such as 7d, or a past date')
   // A mistyped path is refused before anything is changed.
   if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
   const done = await inSession(hub, options, isDrill ? 'look' : 'change', async (session) => {
@@ -111,7 +112,9 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (!(await rememberValues(session, scope))) return [NOT_REMEMBERED]
   const inForce = await revokedNames(session, 'all')
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
-  return others.length === 0 ? [] : [`a revoked value is still served as ${abridged(others, 8)}: revoke that too`]
+  return others.length === 0
+    ? []
+    : [`a revoked value is still in use as ${abridged(others, 8)}: revoke those entries too`]
 }
 
 /** `pendingId` is from `addPending`. Without it, `commands` only shows that the administrator is needed. */
@@ -149,7 +152,7 @@ export async function close(session: Session, scope: Scope, isDrill: boolean, pe
   const tokens = await unlessDenied(() => endTokens(session, ofRoles, isDrill))
   if (tokens === 'hidden') notEnded.push('service tokens')
   if (!isDrill && links !== undefined && (await unlessDenied(() => links.take())) === 'hidden')
-    notEnded.push('one-time links')
+    notEnded.push('invite links')
   if (notEnded.length === 0)
     for (const one of denials) if (one.loses === 'everything') await deny(one, batchTokensEndAt ?? 0)
   return { secretIds, tokens: tokens === 'hidden' ? 0 : tokens, batchTokensEndAt, notEnded }
@@ -173,16 +176,16 @@ export function closingStepsOf({ hub }: Session, { denials, logins, administrato
   const short = (name: string): string => name.replace(namePrefix(hub), '')
   const ending = ({ kind, name, mount }: Login): string | readonly string[] =>
     ({
-      approle: `end the role_id, secret_ids and service tokens of ${short(name)}, for good`,
-      platform: `end the service tokens of ${short(name)}; only its platform can end what it shows to auth/${mount}`,
-      person: `end the password and the sessions of ${name}, for good`,
+      approle: `permanently revoke the role ID, secret IDs and service tokens of ${short(name)}`,
+      platform: `revoke the service tokens of ${short(name)}; its credential for auth/${mount} can only be revoked on its platform`,
+      person: `permanently revoke the password and sessions of ${name}`,
       administrator: administrator?.says ?? [],
     })[kind]
   return [
     ...denials.map(({ policy, loses }) =>
       loses === 'everything'
-        ? `deny everything to ${short(policy)}: whatever signs in as it STOPS WORKING`
-        : `deny to ${short(policy)} ${abridged(loses.map(titleOf), 8)}: what needs that STOPS WORKING`,
+        ? `deny all access for ${short(policy)}: anything that logs in with this role STOPS WORKING`
+        : `deny ${short(policy)} access to ${abridged(loses.map(titleOf), 8)}: anything that needs this access STOPS WORKING`,
     ),
     ...logins.flatMap(ending),
     ...(links?.says ?? []),
@@ -196,13 +199,13 @@ function stepsOf(session: Session, scope: Scope): string[] {
   return [
     ...(isLeft
       ? [
-          "this token only destroys secret IDs; the rest waits for the commands that it prints for Vault's administrator:",
+          'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:',
         ]
       : []),
     ...closingStepsOf(session, scope),
     ...(rotating.length === 0
       ? []
-      : [`rotate ${abridged(rotating.map(titleOf), 8)}: whoever still uses an old value fails`]),
-    `list the entries within reach (${reach.length}), and who read them`,
+      : [`rotate ${abridged(rotating.map(titleOf), 8)}: anything that still uses an old value will fail`]),
+    `list the exposed entries (${reach.length}) and who read them`,
   ]
 }

@@ -73,9 +73,9 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   const all = loginsOf(session, policies, administrators)
   const logins = all.filter(({ policy }) => cut.includes(policy))
   const admin = logins.find(({ kind }) => kind === 'administrator')
-  const shutOut =
+  const adminRevocation =
     admin && administrators !== 'hidden' ? await planShutOut(session, administrators, admin.name, auditLogs) : undefined
-  const gaps = [...(shutOut?.gaps ?? [])]
+  const gaps = [...(adminRevocation?.gaps ?? [])]
   if (administrators === 'hidden' && of.startsWith('person:')) gaps.push(`${notChecked(of)}; ${AS_ADMINISTRATOR}`)
   const rights = new Map<string, Rights>()
   for (const policy of cut) rights.set(policy, await rightsBeside(session, policy, logins, gaps))
@@ -90,7 +90,9 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   // For a person, the report lists the secret IDs themselves.
   if (!logins.some(isUser))
     for (const other of issuable)
-      gaps.push(`it could issue credentials of another role: consider \`plenum revoke ${labelOf(session, other)}\``)
+      gaps.push(
+        `the revoked login could issue credentials for another role: consider running \`plenum revoke ${labelOf(session, other)}\``,
+      )
 
   const [login] = logins
   const links =
@@ -118,7 +120,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   )
   if (cut.length === 0)
     for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
-      gaps.push(`${titleOf(entry)} takes a value from it: revoke that too`)
+      gaps.push(`${titleOf(entry)} copies a value from the revoked entry: revoke it too`)
   const denials = [
     ...[...rights].map(
       ([policy, { patterns }]): PolicyDenial => ({
@@ -139,7 +141,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
     ),
     denials,
     logins,
-    administrator: shutOut,
+    administrator: adminRevocation,
     links,
     couldIssue: issuable.length > 0,
     reach,
@@ -168,7 +170,9 @@ async function rightsBeside(
   for (const name of names) {
     const text = await unlessDenied(() => readPolicy(client, name, signal))
     if (text === 'hidden')
-      gaps.push(`policy ${name} cannot be read, so what it allows is not denied: let an administrator run this`)
+      gaps.push(
+        `policy ${name} cannot be read, so the access that it grants is not denied: ask an administrator to run this command`,
+      )
     else if (text !== undefined) texts.push(text)
   }
   return rightsIn(texts)
@@ -208,7 +212,10 @@ function entryDenials(
 ): PolicyDenial[] {
   const isLiteral = ({ path }: Entry): boolean => !/\*|\{\{|\$\{|\/\+(?:\/|$)/.test(path)
   for (const entry of owned)
-    if (!isLiteral(entry)) gaps.push(`no policy can name ${titleOf(entry)}, so it is not denied: remove it`)
+    if (!isLiteral(entry))
+      gaps.push(
+        `access to ${titleOf(entry)} cannot be denied, because a policy cannot match its path exactly: remove the entry`,
+      )
   const { hub, target } = session
   const declared = accessOf(hub, target).roles.flatMap(({ name, purpose }) =>
     isReader(purpose) || purpose.kind === 'project' ? name : [],
@@ -230,9 +237,13 @@ async function refuseOwnPolicy(session: Session, denials: readonly PolicyDenial[
   const { policies: own } = await lookupSelf(session.client, session.signal)
   const held = denials.find(({ policy }) => own.includes(policy))
   if (held !== undefined)
-    throw new CommandError('revocation-of-self', `your own token has policy ${held.policy}, and would be locked out`, {
-      hint: "run it with an administrator's token in VAULT_TOKEN; docs/emergency.md says how to get one",
-    })
+    throw new CommandError(
+      'revocation-of-self',
+      `this revocation would lock you out, because your own token has policy ${held.policy}`,
+      {
+        hint: "run this command with an administrator's token in VAULT_TOKEN; see docs/emergency.md for how to get one",
+      },
+    )
 }
 
 /** Whether this token may not write these policies of a confined hub. @throws {CommandError} if the hub is not confined */
@@ -242,8 +253,8 @@ export async function needsAdministrator(session: Session, policies: readonly st
     policies.map((policy) => `sys/policies/acl/${policy}`),
   )
   if (closed === undefined || isConfined(session.target)) return closed !== undefined
-  throw new CommandError('revocation-denied', `this token may not write ${closed}`, {
-    hint: "run it as the hub's operator",
+  throw new CommandError('revocation-denied', `this token is not allowed to write ${closed}`, {
+    hint: "run this command as the hub's operator",
   })
 }
 

@@ -21,6 +21,6 @@ export async function secretIdsOf(
     if (machine !== undefined && machines.includes(machine)) return listed('same-machine')
     return couldIssue && issuer?.startsWith('person:') !== true ? listed('unknown') : []
   })
-  const gap = `could not check who issued the secret IDs of ${hidden.join(', ')}: this token may not list them`
+  const gap = `could not check who issued the secret IDs of ${hidden.join(', ')}: this token is not allowed to list them`
   return { issued, gaps: hidden.length === 0 ? [] : [gap] }
 }

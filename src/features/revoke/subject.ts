@@ -75,7 +75,7 @@ export function isCalled({ hub }: Session, of: string, name: string): boolean {
 
 /** @throws {CommandError} if there are several */
 export function requireUnambiguous(labels: readonly string[]): void {
-  if (labels.length > 1) throw wrongCall('this name has several meanings', `write ${visible(labels.join(' or '))}`)
+  if (labels.length > 1) throw wrongCall('the name is ambiguous', `specify ${visible(labels.join(' or '))}`)
 }
 
 /** @throws {CommandError | VaultError} */
@@ -102,18 +102,18 @@ export async function findSubject(
   requireUnambiguous(found.map(({ of }) => of))
   if (found[0] !== undefined) return found[0]
   // The name is not repeated: in a hurry it may be the leaked value itself.
-  const hint = `give an id of \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`
+  const hint = `specify an id from \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`
   const [, person] = /^person:([\w.-]+)$/.exec(name.toLowerCase()) ?? []
   if (person !== undefined && isConfined(session.target))
     await requireAdministrator(session, person, { kind: 'remove' })
   if (administrators === 'hidden' && !isConfined(session.target) && /^(?:person:)?[^:]*$/.test(name))
-    throw new CommandError('people-needs-administrator', notChecked('this'), {
+    throw new CommandError('people-needs-administrator', notChecked('this user'), {
       hint: `${AS_ADMINISTRATOR}; or ${hint}`,
     })
   throw new CommandError(
     'revocation-unknown',
-    `${session.environment} has no project, role, person or entry of this name`,
-    { hint: isConfined(session.target) ? `${hint}; for a person, write person:NAME` : hint },
+    `no project, role, person or entry with this name was found in ${session.environment}`,
+    { hint: isConfined(session.target) ? `${hint}; for a person, use person:NAME` : hint },
   )
 }
 

@@ -9,7 +9,7 @@ import { listSecrets } from '../../vault/index.ts'
 type Ruled = Pick<CatalogEntry, 'kind' | 'id' | 'rotate'>
 
 const SCHEDULE =
-  'run `plenum rotate --due` with `--schedule kubernetes` again and apply its manifests, or update the claim plenum-hub'
+  'run `plenum rotate --due` with `--schedule kubernetes` again and apply its manifests, or update the plenum-hub volume claim'
 
 /** Undefined if the rules are the same. @throws {VaultError} */
 export async function outdatedRules({ hub, client, mount, signal }: Session): Promise<Problem | undefined> {
@@ -17,8 +17,9 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
   if (names === 'hidden')
     return {
       code: 'job-outdated',
-      message: "cannot tell whether this job's rotation rules are current: its token may not read the hub's catalogs",
-      hint: `\`plenum revoke\` shows whether its role is revoked; if not, ${SCHEDULE}`,
+      message:
+        "cannot check whether this job's rotation rules are up to date: its token is not allowed to read the hub's catalogs",
+      hint: `run \`plenum revoke\` to see whether the job's role is revoked. If it is not, ${SCHEDULE}`,
     }
   const differing: string[] = []
   for (const name of names.filter((one) => !one.endsWith('/'))) {
@@ -29,8 +30,8 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
   if (differing.length === 0) return undefined
   return {
     code: 'job-outdated',
-    message: `this job's rotation rules differ from the applied ones for ${visible(differing.join(', '))}`,
-    hint: `${SCHEDULE}; if the job's rules are the newer ones, run \`plenum apply\``,
+    message: `this job's rotation rules differ from the applied rules for ${visible(differing.join(', '))}`,
+    hint: `${SCHEDULE}. If the job has the newer rules, run \`plenum apply\` instead`,
   }
 }
 

@@ -78,7 +78,8 @@ async function checkOne(
   { by }: RotationRule,
   { tested = false, isRoutine = false }: How,
 ): Promise<Result> {
-  if (by === 'generate') return { status: 'untested', cause: 'no-provider', reason: 'it has no provider', fix: null }
+  if (by === 'generate')
+    return { status: 'untested', cause: 'no-provider', reason: 'it has no provider to test against', fix: null }
   const subject = await readSubject(session, `${declared.kind}:${declared.id}`)
   const { entry } = subject
   const name = nameOf(session, entry)
@@ -109,7 +110,7 @@ async function checkOne(
   return result
 }
 
-const NOT_REPEATED = 'it failed its last test, which --due does not repeat because failed logins can lock the account'
+const NOT_REPEATED = 'it failed its last test, and --due does not retest it because failed logins can lock the account'
 /** How early the expiry of a password is reported if no rotation is planned. */
 const NOTICE_MS = 14 * 86_400_000
 
@@ -127,7 +128,7 @@ async function judgeExpiry(session: Session, { entry, rule }: Subject, { at, set
 }
 
 export function expiringFix(name: string): string {
-  return `extend or remove the limit in the database, then run \`plenum rotate --check ${name}\``
+  return `extend or remove the password expiry in the database, then run \`plenum rotate --check ${name}\``
 }
 
 /**
@@ -140,7 +141,7 @@ export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 
   if (by !== 'postgres' && by !== 'mysql') return `run \`plenum rotate ${name}\`, or ${store}, then ${check}`
   const fix =
     admin === undefined
-      ? `${store}; if nobody has it, set a new password in the database and store that`
+      ? `${store}. If no one knows the password, set a new one in the database and store it`
       : `run \`plenum rotate ${name}\`, or ${store}`
   const block = by === 'postgres' ? 'If VALID UNTIL has passed, extend it' : 'If the account is locked, unlock it'
   return `${fix}. ${block} first. Then ${check}`
@@ -148,18 +149,18 @@ export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 
 
 export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): string {
   return by === 'hand'
-    ? `test it at its provider, then run \`plenum rotate --check ${name} --tested\``
+    ? `test the value at its provider, then run \`plenum rotate --check ${name} --tested\``
     : `run \`plenum rotate --check ${name}\``
 }
 
 function byHand({ stored }: Entry, name: string): Result {
   const mark = readLoginMark(stored?.customMetadata ?? {})
   return mark === undefined || (mark.state === 'works' && mark.version === stored?.currentVersion)
-    ? { status: 'untested', cause: 'by-hand', reason: 'it is rotated by hand', fix: null }
+    ? { status: 'untested', cause: 'by-hand', reason: 'it is rotated manually', fix: null }
     : {
         status: 'untested',
         cause: 'unconfirmed',
-        reason: 'it is rotated by hand, and was changed or restored since',
+        reason: 'it is rotated manually, and was changed or restored after its last rotation or test',
         fix: untestedFix(name, { by: 'hand' }),
       }
 }

@@ -42,8 +42,8 @@ export class Journal {
     const journal = new Journal(session, entry)
     const read = await unlessDenied(() => readSecret(session.client, session.mount, journal.#path('records')))
     if (read === 'hidden')
-      throw new CommandError('entry-denied', 'this token may not read the records of rotation', {
-        hint: "rotation needs the rights of the hub's operator",
+      throw new CommandError('entry-denied', 'this token is not allowed to read the rotation records', {
+        hint: 'run this command with the `operator` role',
       })
     if ('version' in read) journal.#version = read.version
     if (read.kind === 'found') journal.#record = parseRecord(read.data.reveal()) ?? journal.#unreadable('records')
@@ -80,7 +80,7 @@ export class Journal {
   static async requireFinished(session: Session, entry: Named): Promise<void> {
     if ((await Journal.peek(session, entry))?.open)
       throw new CommandError('rotation-unfinished', `the rotation of ${titleOf(entry)} is unfinished`, {
-        hint: `finish it with \`plenum rotate ${nameOf(session, entry)}\`, or give it up with --abandon`,
+        hint: `finish it with \`plenum rotate ${nameOf(session, entry)}\`, or add --abandon to cancel it`,
       })
   }
 
@@ -145,7 +145,7 @@ export class Journal {
       await this.save({ holder: null })
     } catch (error) {
       if (!(error instanceof VaultError || error instanceof CommandError)) throw error
-      warn(this.#session.observer, `the rotation was not released: ${error.message}`)
+      warn(this.#session.observer, `could not release the rotation lock: ${error.message}`)
     }
   }
 
@@ -155,14 +155,18 @@ export class Journal {
 
   #busy(who: string): CommandError {
     return new CommandError('rotation-busy', `${who} is rotating ${titleOf(this.#entry)}`, {
-      hint: 'let it finish; if it has died on another machine, try again in ten minutes',
+      hint: 'wait for that process to finish; if it crashed on another machine, try again in ten minutes',
     })
   }
 
   #unreadable(part: 'records' | 'values'): never {
-    throw new CommandError('rotation-record', `${this.#path(part)} is damaged, or from a later Plenum`, {
-      hint: 'update Plenum, or bring back the version that it wrote there',
-    })
+    throw new CommandError(
+      'rotation-record',
+      `${this.#path(part)} is damaged or was written by a newer version of Plenum`,
+      {
+        hint: 'upgrade Plenum, or restore the last version that Plenum wrote to that path',
+      },
+    )
   }
 }
 

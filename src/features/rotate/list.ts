@@ -56,7 +56,7 @@ export async function orphansIn(session: Session): Promise<Rotation[]> {
 }
 
 export function orphanFix(name: string): string {
-  return `its rule is gone: declare it again and run \`plenum rotate ${name}\`, or end the old value yourself and run \`plenum rotate ${name} --abandon\``
+  return `the rotation rule was removed: declare it again and run \`plenum rotate ${name}\`, or revoke the old value yourself and run \`plenum rotate ${name} --abandon\``
 }
 
 /** A value that was never rotated counts as old as its entry, because later versions may have changed other fields. */

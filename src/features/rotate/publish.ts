@@ -51,7 +51,7 @@ export async function publishRotations(session: Session, entries: readonly Decla
   const ruled = entries.filter(({ rotate }) => rotate !== undefined)
   const byIndex = groupBy(ruled, ({ project }) => vaultNameOf(session.hub, project))
   if (byIndex.size === 0 || session.signal.aborted) return
-  await orWarn(session, 'the state of rotations', async () => {
+  await orWarn(session, 'the rotation status', async () => {
     for (const name of await mayPublish(session, [...byIndex.keys()]))
       await unlessDenied(async () =>
         updateIndex(

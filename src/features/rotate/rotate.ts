@@ -61,7 +61,7 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
     if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
     const stages = new Stages(session, subject, journal, options)
     if (isOpen) {
-      const halt = await patiently(await stages.goOn(), stages, options)
+      const halt = await patiently(await stages.resume(), stages, options)
       if (halt.status !== 'rotated' || begin !== 'anew') return halt
     }
     return patiently(await stages.begin(), stages, options)
@@ -82,9 +82,9 @@ export function rotateDue(hub: OpenHub, options: RotateOptions): Promise<Rotated
   return inSession(hub, options, 'change', (session) => rotateDueIn(session, options), 'rotate')
 }
 
-const OUTDATED_POLICY = "the operator's next `plenum apply` gives the rotation timer access to new rules"
+const OUTDATED_POLICY = 'run `plenum apply` as the operator to give the rotation timer access to entries with new rules'
 const REVOKED =
-  "the timer's role has lost its access, as after `plenum revoke rotate`: `plenum revoke` lists what is revoked, and --lift undoes it"
+  "the timer's role has lost its access, possibly through `plenum revoke rotate`: run `plenum revoke` to list the revocations, and undo one with --lift"
 
 /** The timer's policy always covers the records of rotations, whatever rules it was written for. */
 async function deniedTimerHint(session: Session, entry: Pick<Rotation, 'kind' | 'id'>): Promise<string> {
@@ -162,7 +162,7 @@ async function patiently(first: Halt, stages: Stages, { wait, signal, observer }
   let halt = first
   for (let pause = 500; halt.status === 'waiting'; pause = Math.min(pause * 1.3, 60_000)) {
     await sleep(pause, undefined, { signal }).finally(() => signal.throwIfAborted())
-    halt = await stages.goOn()
+    halt = await stages.resume()
   }
   return halt
 }
@@ -186,7 +186,7 @@ async function withRotation(
       if (stage !== undefined && stage !== stageBefore)
         warn(
           session.observer,
-          `the rotation of ${titleOf(entry)} stopped at the stage ${stage}, so its ${visible(rule.field)} may have changed already`,
+          `the rotation of ${titleOf(entry)} stopped at stage ${stage}, so its ${visible(rule.field)} may already have changed`,
           `fix the error, then continue with \`plenum rotate ${nameOf(session, entry)}\``,
         )
       throw error
@@ -194,8 +194,8 @@ async function withRotation(
     throw new CommandError('rotation-provider', `${titleOf(entry)}: ${error.message}`, {
       hint:
         stage === undefined
-          ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; ${error instanceof BlockedError ? error.fix : 'fix that'}, and try again`
-          : `Vault keeps both values: \`plenum rotate ${nameOf(session, entry)}\` continues at the stage ${stage}, and --abandon gives up`,
+          ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; ${error instanceof BlockedError ? error.fix : 'fix the error'}, and try again`
+          : `both values are stored in Vault: run \`plenum rotate ${nameOf(session, entry)}\` to resume at stage ${stage}, or add --abandon to cancel the rotation`,
     })
   }
 }

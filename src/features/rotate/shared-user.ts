@@ -41,7 +41,7 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
     found.flatMap(({ title, verdicts }) => (verdicts.includes(verdict) ? title : [])).join(', ')
   if (titles('same') !== '')
     throw new ProviderError(
-      `a new password would lock out what logs in with the same host and user: ${titles('same')}. Give each a database user of its own`,
+      `changing the password would also lock out ${titles('same')} (same host and user). Give each its own database user`,
     )
   return [
     ...(titles('maybe') === ''
@@ -50,7 +50,7 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
     ...(unread === 0
       ? []
       : [
-          `not searched for the same database user, because this login may not read them: ${plural(unread, 'other value')}`,
+          `${plural(unread, 'other value')} could not be checked for the same database user, because this login does not have read access`,
         ]),
   ]
 }
@@ -82,9 +82,9 @@ async function readOthers(
   if (needed !== undefined)
     throw new CommandError(
       'entry-denied',
-      `this token may not read ${titleOf(needed)}, which may use the same database user as ${titleOf(own)}`,
+      `this token is not allowed to read ${titleOf(needed)}, which may use the same database user as ${titleOf(own)}`,
       {
-        hint: "use the `operator` role; the operator's next `plenum apply` also updates the rotation timer's policy",
+        hint: "use the `operator` role; to update the rotation timer's policy, run `plenum apply` as the operator",
       },
     )
   return { others: others.flat(), unread: hidden.length }

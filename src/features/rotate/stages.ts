@@ -58,10 +58,13 @@ export class Stages {
     const rotator = await rotatorOf(this.#session, subject)
     const shared = await requireOwnUser(this.#session, subject, this.#options.revokedProject)
     const { login, notes = [], policy } = await this.#check(subject, rotator)
-    const value = await this.#make(policy)
-    if (value === undefined) return this.#askPerson('make a new value at its provider, and enter it with', '')
+    const value = await this.#newValue(policy)
+    if (value === undefined) return this.#needsManualStep('create a new value at the provider, then enter it with', '')
     if (value.reveal() === '' || isSame(value, old.value))
-      throw badValue('this is no new value', 'make another one at its provider')
+      throw badValue(
+        'the new value is empty or the same as the current value',
+        'create a different value at the provider',
+      )
     const next = { login, value }
     await this.#journal.holding(async () => {
       const values = await this.#journal.keepValues({ old, next })
@@ -71,7 +74,7 @@ export class Stages {
       await this.#work()
     })
     for (const note of [...notes, ...shared]) this.#caveats.add(note)
-    return this.goOn()
+    return this.resume()
   }
 
   /** Chooses the user who gets the new value. A leaked password is replaced even if the idle user cannot take over. */
@@ -89,13 +92,13 @@ export class Stages {
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
       const checked = await check(old.login)
-      const note = `${visible(old.login)} got the new password itself, because ${visible(idle)} cannot take over: ${error.message}`
+      const note = `the password of ${visible(old.login)} was changed in place, because ${visible(idle)} cannot take over: ${error.message}`
       return { ...checked, notes: [...(checked.notes ?? []), note] }
     }
   }
 
   /** Waiting changes nothing, so it keeps nobody else out. */
-  async goOn(): Promise<Halt> {
+  async resume(): Promise<Halt> {
     const journal = this.#journal
     for (let { open } = journal.record; open !== null; { open } = journal.record) {
       const halt = open.stage === 'wait' ? await this.#wait(open) : undefined
@@ -106,7 +109,7 @@ export class Stages {
         return { ...halt, notes: [...halt.notes, ...this.#caveats] }
       }
       await journal.holding(async () => {
-        if (open?.stage === 'wait') await this.#reach(open, 'retire')
+        if (open?.stage === 'wait') await this.#advanceTo(open, 'retire')
         await this.#work()
       })
     }
@@ -122,25 +125,25 @@ export class Stages {
         { open } = this.#journal.record
       ) {
         onProgress(STAGES.indexOf(open.stage), STAGES.length)
-        await this.#take(open, { ...this.#session, signal: new AbortController().signal })
+        await this.#runStage(open, { ...this.#session, signal: new AbortController().signal })
       }
     })
   }
 
-  async #take(open: OpenRotation, session: Session): Promise<void> {
-    const { subject, change } = await this.#look(open, session)
+  async #runStage(open: OpenRotation, session: Session): Promise<void> {
+    const { subject, change } = await this.#readState(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
       // The record stays behind if the entry is renamed before the rotation is finished, and this mark does not.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
-      return this.#reach(open, 'test')
+      return this.#advanceTo(open, 'test')
     }
     if (open.stage === 'write') {
       const written = await writeNew(session, subject, change)
       await recordLogin(session, subject.entry, 'works', written[0]?.version)
       const hasOld = (rotator.retire !== undefined && !isInPlace(change)) || subject.rule.by === 'hand'
-      return this.#reach({ ...open, written }, hasOld ? 'wait' : 'retire')
+      return this.#advanceTo({ ...open, written }, hasOld ? 'wait' : 'retire')
     }
     // Days may lie between the first test and the end of the old value.
     await rotator
@@ -148,7 +151,7 @@ export class Stages {
       .catch((error: unknown) =>
         open.stage === 'retire' ? this.#failStale(session, subject, error) : Promise.reject(error),
       )
-    if (open.stage === 'test') return this.#reach(open, 'write')
+    if (open.stage === 'test') return this.#advanceTo(open, 'write')
     await recordLogin(session, subject.entry, 'works')
     await rotator.retire?.(change)
     for (const note of (await rotator.confirmRetired?.(change)) ?? []) this.#caveats.add(note)
@@ -175,7 +178,7 @@ export class Stages {
   }
 
   async #wait(open: OpenRotation): Promise<Halt | undefined> {
-    const { subject, change } = await this.#look(open, this.#session)
+    const { subject, change } = await this.#readState(open, this.#session)
     const { by, graceMs } = subject.rule
     const confirmed = versionOf(subject.entry)
     if (confirmed !== (open.confirmed ?? open.written[0]?.version))
@@ -185,11 +188,13 @@ export class Stages {
     const oldSince = this.#journal.record.rotatedAt ?? 0
     const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions }, this.#options)
     if (notes.length > 0) return { status: 'waiting', notes }
-    return by === 'hand' ? this.#askPerson('end the old value at its provider, and then run', ' --retired') : undefined
+    return by === 'hand'
+      ? this.#needsManualStep('revoke the old value at the provider, then run', ' --retired')
+      : undefined
   }
 
   /** Refuses to go on over what somebody has changed since the last stage. */
-  async #look(open: OpenRotation, session: Session): Promise<{ subject: Subject; change: Change }> {
+  async #readState(open: OpenRotation, session: Session): Promise<{ subject: Subject; change: Change }> {
     const subject = await this.#readAgain(session)
     if (open.rule !== this.#ruleText()) throw changedMeanwhile(session, subject.entry, 'rule')
     const change = await this.#journal.values(open.values)
@@ -198,7 +203,7 @@ export class Stages {
     throw changedMeanwhile(session, subject.entry, 'value')
   }
 
-  async #make(policy: PasswordPolicy | undefined): Promise<Sensitive<string> | undefined> {
+  async #newValue(policy: PasswordPolicy | undefined): Promise<Sensitive<string> | undefined> {
     const { entry, rule, content } = this.#subject
     if (rule.by === 'hand') {
       const value = await this.#options.value?.(`new ${visible(rule.field)} of ${titleOf(entry)}`)
@@ -213,7 +218,7 @@ export class Stages {
     return fittingValue(policy, () => generateValue(isDefault ? widened(recipe, policy) : recipe, randomBytes))
   }
 
-  #reach(open: OpenRotation, stage: Stage): Promise<void> {
+  #advanceTo(open: OpenRotation, stage: Stage): Promise<void> {
     return this.#journal.save({ open: { ...open, stage, since: Date.now() } })
   }
 
@@ -225,7 +230,7 @@ export class Stages {
     return ruleText(this.#subject.entry.project, this.#subject.rule)
   }
 
-  #askPerson(what: string, flag: string): Halt {
+  #needsManualStep(what: string, flag: string): Halt {
     return {
       status: 'needs-person',
       notes: [`${what} \`plenum rotate ${nameOf(this.#session, this.#subject.entry)}${flag}\``],

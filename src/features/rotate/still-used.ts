@@ -26,7 +26,7 @@ export async function reasonsToWait(
   const waited = Math.max(0, Date.now() - open.since)
   if (waited >= afterMs) return []
   if (waited < graceMs)
-    return [`its time of grace lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
+    return [`the grace period lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
   const count = await sessions()
   if (count > 0) return [`the old user has ${plural(count, 'open session')}`]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
@@ -44,9 +44,10 @@ export async function reasonsToWait(
     losses.push(...lossesOf([log], (await readAuditLogs([log], see, { signal: session.signal })).damaged))
   }
   if (writers.isActiveOnly) losses.push(...timeline.gaps(writers, oldSince).map(({ text }) => text))
-  if (losses.length > 0) return losses.map((loss) => `its readers are not known: ${loss}`)
+  if (losses.length > 0) return losses.map((loss) => `cannot determine which clients still use the old value: ${loss}`)
   const behind = !writers.isActiveOnly && writers.missing > 0 ? undefined : readers.behind()
   return behind?.map((reader) => `${visible(reader)} has not read the new value`) ?? [NO_LOG]
 }
 
-const NO_LOG = 'its readers are not known without the present audit log of each node (--audit-log)'
+const NO_LOG =
+  'cannot determine which clients still use the old value without the current audit log of every node (--audit-log)'

@@ -46,16 +46,16 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
   const where = place && `${place.keys.join('.')} in ${shown(place.file)}`
   const action =
     where === undefined
-      ? `declare it in a project, under ${entry.kind}s:`
+      ? `declare the entry in a project, under ${entry.kind}s:`
       : isWhole
         ? `replace ${where} with:`
         : `set these keys of ${where}:`
   const hint = [
     action,
     ...lines.map((line) => `  ${line}`),
-    'then run `plenum apply`, and this command again; a `prompt` keeps the value that Vault has',
+    'then run `plenum apply` and repeat this command; `prompt` fields keep their current values in Vault',
     ...(session.hub.environments.size > 1
-      ? ['other environments may have other fields or ports: read `plenum plan -e NAME` before you apply there']
+      ? ['other environments may have different fields or ports: check `plenum plan -e NAME` before you apply to them']
       : []),
   ]
   throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rotation rule`, {
@@ -88,7 +88,7 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
   const adminEntry = admin === undefined ? undefined : await findEntry(session, `connection:${admin}`)
   // Any project could claim an entry that none declares.
   if (adminEntry !== undefined && adminEntry.declared === undefined)
-    throw new ProviderError('its admin is not declared')
+    throw new ProviderError('the admin connection is not declared in plenum.yaml')
   const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
   return databaseRotator({ kind: by, connection: textsOf(content), admin: adminFields, users })
 }
@@ -99,7 +99,7 @@ export function holds({ current }: Subject, { login, value }: Credential): boole
 
 export function changedMeanwhile(session: Session, entry: Entry, what: 'value' | 'rule'): CommandError {
   return new CommandError('rotation-changed', `the ${what} of ${titleOf(entry)} was changed during its rotation`, {
-    hint: `take that change back, or keep it with \`plenum rotate ${nameOf(session, entry)} --abandon\``,
+    hint: `undo that change, or keep it by running \`plenum rotate ${nameOf(session, entry)} --abandon\``,
   })
 }
 
@@ -116,7 +116,7 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
     if (changed.unfinished.length > 0) throw unfinished(changed.unfinished.join('; '))
   }
   const left = await syncCopies(authoredMount(session, client), hub.name, entry)
-  if (left.length > 0) throw unfinished(`somebody else wrote ${left.join(', ')}`)
+  if (left.length > 0) throw unfinished(`someone else wrote to ${left.join(', ')}`)
   return Promise.all(
     [entry.path, ...(entry.copies ?? [])].map(async (path) => {
       const newest = (await readSecretVersions(client, mount, path))?.versions.at(-1)
@@ -139,7 +139,7 @@ async function finishMark(session: Session, { entry, content }: Subject, rotated
 
 function unfinished(why: string): CommandError {
   return new CommandError('entry-unfinished', `the entry has the new value, but ${why}`, {
-    hint: '`plenum plan` shows what is left; then run this again',
+    hint: 'run `plenum plan` to see what remains, then run this command again',
   })
 }
 

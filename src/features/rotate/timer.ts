@@ -66,10 +66,13 @@ export async function warnOfSharedUsers(session: Session): Promise<void> {
         warn(
           session.observer,
           `${titleOf(entry)} must not be rotated: ${error.message}`,
-          'fix that before it is due: the timer may not read variables, service secrets or undeclared entries, and would rotate it anyway',
+          'fix this before the rotation is due: the timer cannot read variables, service secrets or undeclared entries, so it would rotate the password anyway',
         )
       else if (error instanceof CommandError || error instanceof VaultError)
-        warn(session.observer, `nothing was searched for the database user of ${titleOf(entry)}: ${error.message}`)
+        warn(
+          session.observer,
+          `could not check whether other entries share the database user of ${titleOf(entry)}: ${error.message}`,
+        )
       else throw error
     }
   }

@@ -99,7 +99,7 @@ function isUpMessage(message: unknown): message is UpMessage {
 }
 
 function failed({ run }: OpenHub, how: number | string | null): CommandError {
-  return new CommandError('up-detached-failed', `the server ended (${how ?? 'unknown'}) before it was ready`, {
-    hint: `see what it wrote to ${shown(run.serverLog)}`,
+  return new CommandError('up-detached-failed', `the server exited (${how ?? 'unknown'}) before it was ready`, {
+    hint: `check the log at ${shown(run.serverLog)}`,
   })
 }

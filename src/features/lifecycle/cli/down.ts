@@ -7,7 +7,9 @@ import type { Screen } from '../../../terminal/screen.ts'
 export async function down(options: GlobalOptions, screen: Screen): Promise<number> {
   const server = await bringDown(options)
   screen.say(
-    server === undefined ? 'not running' : `stopped (process ${server.pid}); the data stays in ${shown(server.data)}`,
+    server === undefined
+      ? 'not running'
+      : `stopped (process ${server.pid}); the data is still in ${shown(server.data)}`,
   )
   screen.document({ stopped: server !== undefined, pid: server?.pid })
   return 0

@@ -19,6 +19,6 @@ export async function offerKubectl(hub: OpenHub, screen: Screen, signal: AbortSi
     throw error
   })
   if (kubectl === undefined) return undefined
-  const question = `Use kubectl with context ${kubectl.context} to get tokens of Airflow's service accounts and read its workloads?`
+  const question = `Use kubectl with context ${kubectl.context} to get tokens for Airflow's service accounts and inspect its workloads?`
   return (await askYesNo(question, false, screen.io)) ? kubectl : undefined
 }

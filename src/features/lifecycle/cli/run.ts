@@ -25,7 +25,7 @@ export function run(options: RunFlags, screen: Screen, command: readonly string[
         onReady(ready) {
           interruption.release()
           if (options.project === undefined && ready.project !== undefined && hub.hub.projects.length > 1)
-            screen.say(`plenum: using project ${ready.project}, the only one that your login can read`)
+            screen.say(`plenum: using project ${ready.project}, the only project that your login can read`)
           tell(`${hub.hub.name} (${hub.environment})`, ready, screen)
         },
       })

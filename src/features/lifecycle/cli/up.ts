@@ -27,7 +27,7 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
   if (place.kind === 'there') {
     const { endpoint, running } = place
     if (running !== undefined)
-      screen.say(`  already running at ${running.address} (process ${running.pid}); applying to it`)
+      screen.say(`  already running at ${running.address} (process ${running.pid}); applying to that server`)
     return upOn(endpoint, hub, options, screen)
   }
   const here = { ...options, port: place.port }
@@ -61,7 +61,7 @@ async function upHere(
     started = await bringUpHere(hub, port, { overwrite, atOnce, observer, signal: interruption.signal })
     tell(started.report, screen)
     await ready(started.report)
-    screen.say(`\n${DEV_WARNING}\nCtrl-C stops it, the data stays.`)
+    screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)
     await interruption.arrived
     screen.say('stopping')
     return 0
@@ -85,7 +85,7 @@ async function upDetached(
   ])
   tell(report, screen)
   screen.say(
-    `\n${DEV_WARNING}\nIt runs in the background (process ${pid}); \`${callFor('down', hub)}\` stops it, the data stays.`,
+    `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with \`${callFor('down', hub)}\`. Its data will not be deleted.`,
   )
   return isAllWell(report) ? 0 : 1
 }

@@ -90,10 +90,10 @@ function chooseMethod(hub: Hub, flags: LoginFlags, previous: LoginMethod | undef
 async function askUser({ hub }: LoginTarget, { mount }: LoginFlags, screen: Screen): Promise<LoginMethod> {
   if (screen.io.stdin.isTTY !== true)
     throw wrongCall(
-      'no login method was chosen, and this is not a terminal',
+      'a login method is required when not running in a terminal',
       'add --user NAME, --admin NAME, --invite, --oidc or --token',
     )
-  screen.say('With an invite link, use --invite. For single sign-on, use --oidc.')
+  screen.say('If you have an invite link, use --invite. For single sign-on, use --oidc.')
   const name = await askText('Username', screen.io, (text) => (text.trim() === '' ? 'Enter a name' : undefined))
   return { kind: 'password', mount: mount ?? peopleMount(hub.hub), name: loginName(name.trim()) }
 }
@@ -107,8 +107,8 @@ async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, s
       return askNewPassword(`New password for ${at.endpoint.address} (12 characters or more)`, screen.io)
     if (rest.length > 0) return sensitive(rest.join('\n'))
     throw wrongCall(
-      'no new password was given, and this is not a terminal',
-      'add --password-file FILE, or give it on the line after the link; the link has not been used',
+      'a new password is required when not running in a terminal',
+      'pass --password-file FILE, or put the password on the line after the link; the link has not been used',
     )
   })
 }
@@ -126,7 +126,7 @@ async function readSecret(
     ? await askSecret(question, io, { hint: 'nothing was changed' })
     : await readValueFile(file, io, signal)
   if (secret.reveal().trim() !== '') return secret
-  throw wrongCall(`no ${noun} was given`, 'type it in a terminal, or give it on standard input')
+  throw wrongCall(`no ${noun} was provided`, 'enter it in a terminal, or pass it on standard input')
 }
 
 function trim(text: string): string {

@@ -25,7 +25,7 @@ export function rulesText(scope: Scope, runbook: string): string {
   })
   const rules = [
     rule(
-      { name: 'PlenumMonitorDown', severity: 'critical', minutes: 5, summary: 'nothing watches the hub' },
+      { name: 'PlenumMonitorDown', severity: 'critical', minutes: 5, summary: 'the hub is not being monitored' },
       `absent(plenum_check_ok${labelsText(scope)})`,
     ),
     ...ALERTS.map(({ when: [metric, is, limit, only], ...alert }) =>
@@ -88,7 +88,7 @@ export function routesText(scope: Scope, projects: readonly Project[], { mailTo,
 /** One panel shows the alerts that fire, and one each metric. */
 export function dashboardText(scope: Scope): string {
   const datasource = { type: 'prometheus', uid: '$datasource' }
-  const shown = [['ALERTS', 'Alerts that fire'] as const, ...Object.entries(METRICS)]
+  const shown = [['ALERTS', 'Firing alerts'] as const, ...Object.entries(METRICS)]
   const panels = shown.map(([metric, title], index) => {
     const series = metric + labelsText(metric === 'ALERTS' ? { ...scope, alertstate: 'firing' } : scope)
     const [isRate, isTime] = [metric.endsWith('_total'), metric.endsWith('_seconds')]

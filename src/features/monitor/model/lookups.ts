@@ -40,7 +40,7 @@ export function lookupJudge(hub: Hub, access: HubAccess): (record: AuditRecord) 
   return ({ who, path, operation, outcome, isProbe }) => {
     if (isProbe === true) return []
     if (logins.has(path) && outcome !== 'ok')
-      return [sample('plenum_recent_login_failures', 1, {}, [`the last came from ${who.address}`])]
+      return [sample('plenum_recent_login_failures', 1, {}, [`most recent attempt from ${who.address}`])]
     if (operation !== 'read') return []
     const folder = who.policies.flatMap((name) => folders.get(name) ?? []).find(({ start }) => path.startsWith(start))
     // After a miss in a team's folder Airflow asks the shared one.
@@ -56,7 +56,7 @@ export function lookupJudge(hub: Hub, access: HubAccess): (record: AuditRecord) 
     const reason = outcome !== 'empty' ? outcome : owner === undefined ? 'undeclared' : 'missing'
     const total = sample('plenum_lookups_total', 1, { project, outcome: reason })
     if (reason === 'ok') return [total]
-    const notes = [`the last was ${kind} ${id.slice(0, 250)}`]
+    const notes = [`most recent: ${kind} ${id.slice(0, 250)}`]
     const failed =
       reason === 'undeclared' ? [] : [sample('plenum_recent_lookup_failures', 1, { project, reason }, notes)]
     return [total, sample('plenum_recent_fallbacks', 1, { project, kind }, notes), ...failed]

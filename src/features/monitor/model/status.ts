@@ -47,24 +47,24 @@ const WORDING: Readonly<Record<string, Wording>> = {
   PlenumCredentialEnded: (role) => [`the secret ID of ${role} no longer works`, RENEW],
   PlenumCredentialEnding: (role, left) => [
     `the secret ID of ${role} expires soon (${left})`,
-    `${RENEW}; once its users have the new one, \`plenum credentials retire ${role}\``,
+    `${RENEW}; once all clients have the new ID, run \`plenum credentials retire ${role}\``,
   ],
   PlenumCertificateEnding: (name, left) => [
     `the certificate ${name} must be replaced (${left})`,
-    '`plenum cluster renew` replaces those that Plenum issued; `plenum credentials` lists all',
+    'run `plenum cluster renew` for certificates that Plenum issued; `plenum credentials` lists all certificates',
   ],
-  PlenumRotationOverdue: (entry, over) => [`${entry} is due (${over})`, `run \`plenum rotate ${entry}\``],
+  PlenumRotationOverdue: (entry, over) => [`${entry} is due for rotation (${over})`, `run \`plenum rotate ${entry}\``],
   PlenumRotationStopped: (entry, fix) => [`the rotation of ${entry} stopped halfway`, fix],
   PlenumRotationUnfinished: (entry, fix) => [`the old value of ${entry} may still work`, fix],
   PlenumLoginStale: (entry, fix) => [`the provider rejects the value of ${entry}`, fix],
   PlenumLoginExpiring: (entry, fix) => [`the password of ${entry} expires before its next rotation`, fix],
-  PlenumLoginUntested: (entry, fix) => [`${entry} was changed, and not tested since`, fix],
+  PlenumLoginUntested: (entry, fix) => [`${entry} has not been tested since it was changed`, fix],
   PlenumBackupOld: (_, detail) => [`no recent backup: ${detail}`, BACK_UP],
   PlenumBackupUnproven: (_, detail) => [`no recent restore test: ${detail}`, BACK_UP],
   PlenumBackupProofFailed: (_, detail) => [`the restore test failed: ${detail}`, BACK_UP],
   PlenumRestoreUnfinished: () => [
     'a restore is unfinished, so revoked access may work again',
-    'repeat the same `plenum backup restore` on the machine that began it',
+    'run the same `plenum backup restore` again on the machine that started it',
   ],
 }
 

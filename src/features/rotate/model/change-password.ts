@@ -58,13 +58,13 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
 }
 
 const POOLER =
-  'A pooler has to look passwords up in the database, as PgBouncer does with auth_query for users that are not in its auth_file'
+  'A connection pooler must look up passwords in the database, as PgBouncer does with auth_query for users that are not in its auth_file'
 
 function refusalIn(error: unknown): string | undefined {
   // MySQL's password history refuses what an interrupted run has set already.
   if (codeOf(error) === 'ER_CREDENTIALS_CONTRADICT_TO_HISTORY') return undefined
   if (codeOf(error) !== 'ER_INCORRECT_CURRENT_PASSWORD') throw error
-  return 'Vault has the secondary password of this account (RETAIN CURRENT PASSWORD): store the primary one with `plenum set`, and end the other with ALTER USER … DISCARD OLD PASSWORD'
+  return "Vault contains this account's secondary password (RETAIN CURRENT PASSWORD): store the primary password with `plenum set`, and remove the secondary one with ALTER USER … DISCARD OLD PASSWORD"
 }
 
 /** Gives the user a password that nobody keeps. */

@@ -89,8 +89,11 @@ export async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise
     if (cause.failure === 'expired')
       throw new BlockedError(cause.message, 'set a new password in the database, store it with `plenum set`', { cause })
     const isDenied = cause.failure === 'permission'
-    throw new ProviderError(isDenied ? 'the user or its admin lacks a privilege in the database' : cause.message, {
-      cause,
-    })
+    throw new ProviderError(
+      isDenied ? 'the database user or its admin is missing a required privilege' : cause.message,
+      {
+        cause,
+      },
+    )
   }
 }

@@ -65,7 +65,7 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
     const missing = await server.inOwnDatabase(old, (session) => dialect.missingPrivileges(session, users))
     if (missing.length > 0)
       throw new ProviderError(
-        `the idle user lacks what the current one has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
+        `the idle user is missing privileges or settings that the current user has: ${visible(abridged(missing, MAX_NAMED))}. ${dialect.advice}`,
       )
   }
   const notes = [...(found.notes ?? [])]
@@ -82,7 +82,7 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
 
 async function requirePasswordsChecked(server: DatabaseServer, old: Credential): Promise<void> {
   if ((await server.lockout(old.login, old)) === undefined && (await server.accepts(scrambled(old))))
-    throw new ProviderError('the database lets this machine in with any password')
+    throw new ProviderError('the database accepts logins from this machine with any password')
 }
 
 async function confirmRetired(server: DatabaseServer, { old, next }: Change): Promise<string[]> {
@@ -92,7 +92,7 @@ async function confirmRetired(server: DatabaseServer, { old, next }: Change): Pr
   if (!(await server.accepts(old))) return []
   const fix =
     server.dialect.pooling === undefined
-      ? 'it may be a secondary password, which an administrator ends with ALTER USER … DISCARD OLD PASSWORD'
+      ? 'it may be a secondary password, which an administrator can remove with ALTER USER … DISCARD OLD PASSWORD'
       : `if a pooler has ${visible(old.login)} in its auth_file, remove that line and reload the pooler`
   throw new ProviderError(`Vault has the new password, but THE OLD ONE STILL WORKS: ${fix}`)
 }
@@ -104,15 +104,17 @@ function scrambled({ login }: Credential): Credential {
 
 function requireInCharge(admin: ServerDsn, own: ServerDsn, users: readonly string[]): void {
   if (JSON.stringify(admin.endpoints) !== JSON.stringify(own.endpoints))
-    throw new ProviderError('the connection and its admin differ in host or port')
-  if (!users.includes(own.user ?? '')) throw new ProviderError('the login is not one of the users that the rule names')
-  if (users.includes(admin.user ?? '')) throw new ProviderError('the admin is itself one of the users')
+    throw new ProviderError('the connection and its admin connection must have the same host and port')
+  if (!users.includes(own.user ?? ''))
+    throw new ProviderError("the connection's login is not listed in `users` in the rotation rule")
+  if (users.includes(admin.user ?? ''))
+    throw new ProviderError('the admin must not be listed in `users` in the rotation rule')
 }
 
 function dsnOf(kind: ServerDsn['kind'], connection: Connection): ServerDsn {
   const field = (name: string): string => connection.get(name)?.reveal() ?? ''
   if (!/^[\w.:-]+$/.test(field('host')) || field('login') === '' || field('password') === '')
-    throw new ProviderError('a connection needs the name or address of a host, a login and a password')
+    throw new ProviderError('the connection must have a host name or address, a login and a password')
   const dsn = connectionDsn(kind, connection)
   return {
     ...dsn,

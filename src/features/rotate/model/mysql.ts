@@ -10,7 +10,7 @@ export const MYSQL: Dialect = {
   expiry: async (session, changedAt) =>
     expiryOf(await serverOf(session), [await definitionOf(session, OWN_ACCOUNT)], changedAt),
   lockout,
-  advice: 'Give both the same grants',
+  advice: 'Give both users the same grants',
   missingPrivileges,
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
@@ -38,7 +38,9 @@ async function serverOf(session: Session): Promise<Server> {
   const isMariadb = variables.get('version')?.includes('MariaDB') === true
   if (!isMariadb) {
     const refusal =
-      variables.get('log_raw') === 'OFF' ? undefined : 'log_raw is not known to be off, so MySQL could log the password'
+      variables.get('log_raw') === 'OFF'
+        ? undefined
+        : 'cannot confirm that log_raw is off, so MySQL could log the password'
     return { isMariadb, variables, needsPlaintext: true, refusal }
   }
   const plugins = await session.query(
@@ -124,7 +126,7 @@ function valueOf({ isMariadb, needsPlaintext, variables }: Server, { password, r
   return `${quoted(password, "'")}${hasReplace ? ` REPLACE ${quoted(replaces, "'")}` : ''}`
 }
 
-const NO_ACCOUNT = 'the database does not have the user that is to get the new password'
+const NO_ACCOUNT = 'the user to be rotated does not exist in the database'
 const PASSWORD_PLUGINS = ['', 'mysql_native_password', 'caching_sha2_password', 'sha256_password']
 const PASSWORDLESS_PLUGINS = ['unix_socket', 'auth_socket', 'mysql_no_login']
 
@@ -151,33 +153,35 @@ async function inspect(session: Session, { next, isAdmin }: Users): Promise<Insp
   const definitions = await definitionsOf(session, isAdmin ? next : undefined)
   const expiry = expiryOf(server, definitions, Date.now())
   if (definitions.some((text) => / ACCOUNT LOCK\b/.test(text)))
-    return { refusal: 'the user that is to get the new password has ACCOUNT LOCK' }
+    return { refusal: 'the user to be rotated is locked (ACCOUNT LOCK)' }
   const alternatives = server.isMariadb ? definitions.filter((text) => / IDENTIFIED VIA .* OR /.test(text)) : []
   if (alternatives.some((text) => !isAdmin || passwordsIn(text) < 2))
     return {
       refusal:
-        'the account has several ways to log in (IDENTIFIED VIA … OR …), and SET PASSWORD cannot replace them all: leave it one password with ALTER USER … IDENTIFIED BY',
+        'the account has several authentication methods (IDENTIFIED VIA … OR …), and SET PASSWORD cannot replace them all: switch it to a single password with ALTER USER … IDENTIFIED BY',
     }
   if (isAdmin) {
     const accounts = await accountsOf(session, next)
     if (accounts.length === 0) return { refusal: NO_ACCOUNT }
     if (accounts.some(({ plugin }) => !PASSWORD_PLUGINS.includes(plugin)))
-      return { refusal: 'an account of this user has an authentication plugin whose password Plenum cannot change' }
+      return {
+        refusal: "one of this user's accounts uses an authentication plugin whose password Plenum cannot change",
+      }
     return { policy, expiry }
   }
   const [row] = await session.query('SELECT CURRENT_USER() AS account')
   if (!String(row?.['account']).endsWith('@%'))
     return {
       refusal:
-        "this machine logs in with an account that is bound to a host (CURRENT_USER()), and workers may use another: add `admin` and `users` to the rule, so that all of the user's accounts change",
+        "this machine logs in with a host-specific account (CURRENT_USER()), and workers may use a different account: add `admin` and `users` to the rotation rule to change all of the user's accounts",
     }
   const notes = [
     ...(hasDualPasswords(server) && !(await mayDiscard(session, server))
       ? [
-          'a secondary password (RETAIN CURRENT PASSWORD), if there is one, stays valid: discarding it needs `admin` or APPLICATION_PASSWORD_ADMIN',
+          'any secondary password (RETAIN CURRENT PASSWORD) remains valid: discarding it requires `admin` in the rotation rule or the APPLICATION_PASSWORD_ADMIN privilege',
         ]
       : []),
-    "only CURRENT_USER(), the account for any host ('%'), was changed; accounts of this user for specific hosts need a rule with `admin`",
+    "only the user's account for any host ('%', CURRENT_USER()) was changed; to change host-specific accounts too, add `admin` to the rotation rule",
   ]
   return { policy, notes, expiry }
 }

@@ -26,7 +26,7 @@ export function fittingValue(policy: PasswordPolicy, draw: () => Sensitive<strin
   }
   const { length, eachCase, digits, special } = policy
   throw new ProviderError(
-    `the database's password policy needs ${length} characters (lowercase: ${eachCase}, uppercase: ${eachCase}, digits: ${digits}, special: ${special}): change \`length\` or \`alphabet\` in \`generate\``,
+    `the database's password policy requires at least ${length} characters (lowercase: ${eachCase}, uppercase: ${eachCase}, digits: ${digits}, special: ${special}): change \`length\` or \`alphabet\` in \`generate\``,
   )
 }
 

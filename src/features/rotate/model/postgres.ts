@@ -9,7 +9,7 @@ export const POSTGRES: Dialect = {
   inspect,
   expiry: async (session) => expiryOf(await roleOf(session, undefined)),
   advice:
-    'Give both the same, or let both act as one role that has the objects, policies and mappings: ALTER ROLE … SET role = …',
+    'Give both users the same privileges and settings, or make both act as one role that has the objects, policies and mappings: ALTER ROLE … SET role = …',
   missingPrivileges,
   change: async (_, user, { password }) => ({ sql: [alterRole(user, scramVerifier(password))] }),
   async undo(session, user, { login, password, salt }) {
@@ -65,12 +65,14 @@ function expiryOf(role: Role | undefined): Expiry | undefined {
 
 async function inspect(session: Session, { next, isAdmin }: Users): Promise<Inspection> {
   const role = await roleOf(session, isAdmin ? next : undefined)
-  if (role === undefined) return { refusal: 'the database does not have the user that is to get the new password' }
+  if (role === undefined) return { refusal: 'the user to be rotated does not exist in the database' }
   // Some hosted proxies take `user@server` or `user.tenant`.
   const name = String(role['rolname'])
   if (next !== name && !['@', '.'].some((mark) => next.startsWith(name + mark)))
-    return { refusal: "a pooler logs in to the database as another user, so this password is the pooler's own" }
-  if (role['rolcanlogin'] !== true) return { refusal: 'the user that is to get the new password has NOLOGIN' }
+    return {
+      refusal: 'this password belongs to a connection pooler, which logs in to the database as a different user',
+    }
+  if (role['rolcanlogin'] !== true) return { refusal: 'the user to be rotated has NOLOGIN' }
   return { expiry: expiryOf(role) }
 }
 
