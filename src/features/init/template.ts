@@ -1,9 +1,9 @@
-/** The plenum.yaml of a new hub. Pure. */
+/** Generates the plenum.yaml of a new hub. Pure. */
 import { quotedKey, quotedText } from '../../hub/index.ts'
 
 export interface FoundVersion {
   readonly version: string
-  /** Undefined if the version is assumed. */
+  /** Where the version was detected. Undefined if the version is assumed. */
   readonly source: string | undefined
 }
 

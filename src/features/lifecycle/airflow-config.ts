@@ -1,4 +1,6 @@
-/** Chooses and writes out the settings for one process of Airflow. They hold no secret, and no file is changed. */
+/**
+ * Selects and renders the settings for one Airflow process. The settings contain no secrets, and no file is changed.
+ */
 import { existsSync } from 'node:fs'
 import {
   type AirflowSetting,
@@ -46,16 +48,22 @@ import {
 
 export interface AirflowConfigOptions extends KubernetesConfigOptions {
   readonly format: SettingsFormat | 'compose' | 'pod' | KubernetesFormat
-  /** The team whose process it is. */
+  /** The team that the process belongs to. */
   readonly project?: string | undefined
-  /** Default: the workers of `project`; without one, the processes that serve all teams. */
+  /**
+   * The process to configure. Defaults to the workers of `project`, or to the processes shared by all teams if no
+   * project is set.
+   */
   readonly process?: ProcessKind | 'api-server' | undefined
 }
 
 export interface AirflowConfig {
   readonly text: string
   readonly settings: readonly AirflowSetting[]
-  /** Where teams have roles: how to start the process, and what it reads. Where Airflow runs elsewhere: what to copy. */
+  /**
+   * Instructions for the user: how to start the process and what it can read (if teams have their own roles), and which
+   * files to copy (if Airflow runs on other machines).
+   */
   readonly note: string | undefined
   /** For the Kubernetes formats: the roles that the pods log in with. */
   readonly roles?: readonly HubRole[]
@@ -74,7 +82,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
     warn(observer, LOOPBACK_ALONE, LISTEN_HINT)
   if (format === 'pod' && hub.target.kind === 'embedded') warn(observer, NO_POD, OTHER_VAULT)
-  // Pods get their agent as a sidecar, so nobody has to start one.
+  // Ignore the configured agent: pods run their agent as a sidecar, so the user does not need to start one.
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
   const common = airflowSettings(ofKubernetes === undefined ? hub : unaided, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)
@@ -176,8 +184,8 @@ const LISTEN_HINT =
   "to give the containers their own network, add `listen: 172.17.0.1:8200` (Docker's bridge address) next to `vault: embedded` in plenum.yaml"
 
 /**
- * The address of Vault for the settings. They can be shown before the embedded server runs: then this is the address
- * that it will have.
+ * Returns the Vault address to put in Airflow's settings. If the embedded server is not running yet, returns the
+ * address that it will have.
  */
 async function whereAirflowLooks(hub: OpenHub, observer: Observer): Promise<AirflowEndpoint> {
   if (hub.target.kind === 'remote') return locateVault(hub)

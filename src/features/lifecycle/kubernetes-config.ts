@@ -1,4 +1,6 @@
-/** The formats of `plenum airflow config` for Kubernetes: chart values, a patch for manifests, and a `pod_override`. */
+/**
+ * The Kubernetes formats of `plenum airflow config`: Helm chart values, a patch for manifests, and a `pod_override`.
+ */
 import type { AirflowSetting } from '../../airflow/index.ts'
 import { wrongCall } from '../../base/findings/failure.ts'
 import type { AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
@@ -22,7 +24,7 @@ export interface KubernetesConfigOptions extends ReleaseOptions {
   readonly project?: string | undefined
   /** For `helm`: the chart's `executor`. Default: CeleryExecutor. */
   readonly executor?: string | undefined
-  /** For `patch`. Default: one container, `airflow`. */
+  /** For `patch`: the containers that run Airflow. Defaults to one container named `airflow`. */
   readonly container?: readonly string[] | undefined
   readonly initContainer?: readonly string[] | undefined
   readonly observer: Observer
@@ -35,7 +37,10 @@ export interface KubernetesConfig {
   readonly roles?: readonly HubRole[]
 }
 
-/** `role` is the one that the flags chose, and `more` what its process needs besides the backend. */
+/**
+ * Renders the settings in a Kubernetes format. `role` is the role selected by the flags, and `more` lists the settings
+ * that its process needs in addition to the secrets backend.
+ */
 export function configureForKubernetes(
   hub: OpenHub,
   format: KubernetesFormat,
@@ -112,7 +117,8 @@ function patchOf(
     {
       containers: container.length === 0 ? ['airflow'] : container,
       initContainers: initContainer,
-      // The central processes differ in their accounts, and so in their rights in the cluster.
+      // Set the service account only for teams. The shared processes each have their own account, with different
+      // permissions in the cluster.
       account: purpose.kind === 'team' ? named[0]?.name : undefined,
     },
   )

@@ -1,7 +1,7 @@
 /**
- * The formats of `plenum airflow config` for Astro, Amazon MWAA and Cloud Composer.
+ * The `plenum airflow config` formats for Astro, Amazon MWAA and Cloud Composer.
  *
- * Invariant: the secret ID goes only into the private file. Neither the result nor a printed command holds it.
+ * Invariant: the secret ID is written only to the private file. It never appears in the result or in a printed command.
  */
 import { join } from 'node:path'
 import {
@@ -31,13 +31,13 @@ export interface ManagedConfigOptions {
 
 export interface LoadStep {
   readonly text: string
-  /** For a POSIX shell. The user fills in the words in capitals. */
+  /** POSIX shell commands. The user replaces the upper-case placeholders. */
   readonly commands: readonly string[]
 }
 
 export interface ManagedConfig {
   readonly service: ManagedService
-  /** The private file. */
+  /** The private file that contains the settings, including the secret ID. */
   readonly file: string
   readonly steps: readonly LoadStep[]
 }
@@ -138,7 +138,10 @@ function* warningsFor(
 
 const word = (path: string): string => shellQuote(shown(path))
 
-/** `input` fails if `get-environment` printed nothing. A hidden value must not be sent back in place of the real one. */
+/**
+ * A jq filter that merges the new options into the current ones. It fails if `get-environment` printed nothing, or if a
+ * value is masked, because the mask would overwrite the real value.
+ */
 const MERGE = `input as $current | $current + input | if any(.[]; . == "***") then error("an option is hidden: use the console") else . end`
 
 const STEPS: Readonly<Record<ManagedService, (files: ManagedFiles, pin: string, hasCa: boolean) => LoadStep[]>> = {

@@ -1,8 +1,8 @@
 /**
- * Turns the link of `plenum people add` into a password and a session.
+ * Redeems an invite link from `plenum people add`: sets the user's password and creates a session.
  *
- * Invariant: the link's own address is never contacted. Only its token is used, at the Vault of the chosen environment.
- * The link works once, so it is redeemed only when an acceptable password is at hand.
+ * Invariant: the address in the link is never contacted. Only the link's token is used, and only with the selected
+ * environment's Vault. The link is single-use, so it is redeemed only after the user has entered a valid password.
  */
 import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -17,12 +17,13 @@ import { withClient } from '../../vault/with-client.ts'
 import { lookupWrapped, unwrapData } from '../../vault/wrapping.ts'
 import { loginName } from '../../core/people/person.ts'
 
-/** Returns the link's token. No error quotes the link. @throws {CommandError} */
+/** Returns the token in an invite link. Error messages never include the link. @throws {CommandError} */
 export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<string> {
   const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
     throw wrongCall('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
-  // Somebody else's embedded server may be declared here under another name.
+  // Reject only a mismatch with a remote environment: another user's embedded server may have a different environment
+  // name in this plenum.yaml.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
     throw wrongCall(
       `this invite is for environment ${environment}, not ${hub.environment}`,
@@ -31,7 +32,11 @@ export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<st
   return sensitive(token)
 }
 
-/** `newPassword` is called once Vault has confirmed that the link still works. @throws {CommandError | VaultError} */
+/**
+ * Redeems the invite and sets the user's password. `newPassword` is called only after Vault has confirmed that the link
+ * is still valid.
+ * @throws {CommandError | VaultError}
+ */
 export async function acceptInvite(
   at: LoginTarget,
   invite: Sensitive<string>,
@@ -54,7 +59,7 @@ export async function acceptInvite(
   checkNewPassword(password)
   signal.throwIfAborted()
 
-  // Nothing below takes the signal: stopping halfway would use up the link and set no password.
+  // The steps below ignore the abort signal, because stopping halfway would use up the link without setting a password.
   const data = await withClient(openClient(endpoint, staticToken(invite)), unwrapData).catch(unusable)
   const user = { mount: peopleMount(hub.hub), name: loginName(data.at('username').string()) }
   const newLink = `ask the operator for a new link (\`plenum people link ${user.name}\`)`

@@ -1,7 +1,9 @@
 /**
- * Logs in through a browser: Vault names the provider's page, and the provider redirects to a listener on loopback.
+ * Logs in through a browser. Vault returns the provider's login URL, and the provider redirects to a listener on
+ * loopback.
  *
- * Invariant: only a redirect with this login's `state` counts, and Vault accepts its code only with this process's nonce.
+ * Invariant: only a redirect with this login's `state` is accepted, and Vault accepts the code only with this process's
+ * nonce.
  */
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
@@ -15,12 +17,15 @@ import { noToken, VaultError } from '../../vault/index.ts'
 import { CLI_CALLBACK, finishOidcLogin, startOidcLogin } from '../../vault/oidc.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** Vault forgets a login that is under way after ten minutes. */
+/** How long to wait for the browser. Vault itself discards a pending login after ten minutes. */
 const TIMEOUT_MINUTES = 5
 
 const CALLBACK = new URL(CLI_CALLBACK)
 
-/** `open` shows the provider's page to the person. @throws {CommandError | VaultError} */
+/**
+ * Logs in with OIDC. `open` is called to show the provider's login page to the user.
+ * @throws {CommandError | VaultError}
+ */
 export function oidcSession(
   at: LoginTarget,
   method: Extract<LoginMethod, { kind: 'oidc' }>,
@@ -41,7 +46,7 @@ export function oidcSession(
         },
       )
     })
-    // The browser's opener would also run other schemes.
+    // Accept only http(s) URLs, because the program that opens the browser would also launch other URL schemes.
     const state = /^https?:\/\//.test(url) ? URL.parse(url)?.searchParams.get('state') : undefined
     if (typeof state !== 'string')
       throw new CommandError('login-refused', `Vault has no OIDC role ${method.role} that allows ${CLI_CALLBACK}`, {
@@ -88,7 +93,8 @@ async function receiveRedirect(
       signal.throwIfAborted()
       signal.addEventListener('abort', () => reject(signal.reason))
     })
-    // A browser with a session can be back before its opener ends. What `open` prints belongs before the result.
+    // If the user is already signed in, the redirect can arrive before `open` returns. Wait for both, so that the
+    // output of `open` appears before the result.
     const [answer] = await Promise.all([redirect, signal.aborted || open()])
     return answer
   } finally {

@@ -1,4 +1,4 @@
-/** Asks Vault who the login is that commands use in an environment. */
+/** Queries Vault for the identity behind the login that commands use in an environment. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { connect, loginSource } from '../../core/runtime/connect.ts'

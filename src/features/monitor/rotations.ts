@@ -1,4 +1,7 @@
-/** The check of rotations: what is overdue, stopped halfway, stale or untested. It reads no secret. */
+/**
+ * Checks for rotations that are overdue or stopped halfway, and for rotated entries that are stale or untested. Reads
+ * no secrets.
+ */
 import { nameOf, type Session } from '../../core/entries/find.ts'
 import { expiringFix, orphanFix, type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'
 import { secondsUntil } from './inside.ts'

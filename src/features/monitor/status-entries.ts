@@ -1,4 +1,4 @@
-/** The sections `entries` and `drift` of `plenum status`. */
+/** The `entries` and `drift` sections of `plenum status`. */
 import { groupBy } from '../../base/collections/groups.ts'
 import { ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -27,7 +27,10 @@ const OVERWRITE = 'run `plenum plan` to see the difference, or `plenum apply --o
 
 const NONE_DECLARED = note('none declared')
 
-/** Every declared entry is missing. Only another Vault or a backup can have the values of external ones. */
+/**
+ * Returns the `entries` section when there is no store, so every declared entry is missing. The values of external
+ * entries can then exist only in another Vault or in a backup.
+ */
 export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSection {
   if (hub.entries.length === 0) return section('entries', null, [NONE_DECLARED])
   const from = otherEnvironment(hub, environment)
@@ -75,7 +78,10 @@ export async function entriesSection(
   ])
 }
 
-/** For somebody who may not apply, and whose `.env` is not the one that counts: only the versions of entries. */
+/**
+ * Returns the `drift` section for a user who cannot apply and whose `.env` may differ from the operator's. Compares
+ * only entry versions.
+ */
 export function driftOfVersions({ changed }: EntryStates): StatusSection {
   return section('drift', null, [
     ...versionFindings(changed, "ask the hub's operator to review this with `plenum plan`"),
@@ -83,14 +89,20 @@ export function driftOfVersions({ changed }: EntryStates): StatusSection {
   ])
 }
 
-/** The values were not compared and may be as declared, so `hint` must not advise overwriting them. */
+/**
+ * Lists the entries whose latest version was not written by Plenum. Their values were not compared and may match
+ * plenum.yaml, so `hint` must not advise overwriting them.
+ */
 function versionFindings(changed: readonly Entry[], hint: string): StatusFinding[] {
   const addresses = (isApplied: boolean) =>
     changed.filter(({ stored }) => wasApplied(stored?.customMetadata ?? {}) === isApplied).map(addressOfEntry)
   return [...listed(addresses(true), 'changed in Vault', hint), ...listed(addresses(false), 'not applied', hint)]
 }
 
-/** Makes the plan of `plenum plan`. Without the values that plenum.yaml refers to, it judges entries as the monitor does. */
+/**
+ * Returns the `drift` section, using the same plan as `plenum plan`. If the values that plenum.yaml refers to are
+ * unavailable, it compares only entry versions, as the monitor does.
+ */
 export async function driftSection(
   session: Session,
   states: EntryStates,
@@ -136,7 +148,10 @@ export async function driftSection(
   return section('drift', isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : null, findings)
 }
 
-/** Returns what is not checked, and why, if a value is not available here. */
+/**
+ * Reopens the hub with its values resolved. If a value is unavailable on this machine, returns a message that explains
+ * why values are not checked.
+ */
 function withValues(hub: OpenHub): OpenHub | string {
   try {
     return reopenHub(hub, 'required')

@@ -1,4 +1,7 @@
-/** Runs the steps of `core/people` for a hub on this machine, with what needs its files: the audit log and the backups. */
+/**
+ * Runs the steps of `core/people` for a hub on this machine, adding the steps that need local files (the audit log and
+ * the backups).
+ */
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { listHubSecretIds } from '../../core/credentials/secret-ids.ts'
 import type { Administrator } from '../../core/people/administrators.ts'
@@ -37,7 +40,7 @@ export interface PersonOptions extends AccessOptions {
 export interface PersonChanged extends AccessChanged, PersonOutcome {}
 
 export interface GroupOptions extends AccessOptions {
-  /** Below `auth/`. Default: the Vault's only method of type `oidc`. */
+  /** The mount path under `auth/`. Defaults to Vault's only auth method of type `oidc`. */
   readonly oidcMount?: string | undefined
 }
 
@@ -68,7 +71,10 @@ export async function changePerson(
   })
 }
 
-/** `name` is spelt as the provider reports it. @throws {CommandError | VaultError} */
+/**
+ * Changes the roles of an OIDC group. `name` must be spelled exactly as the identity provider reports it.
+ * @throws {CommandError | VaultError}
+ */
 export async function changeGroup(
   hub: OpenHub,
   name: string,
@@ -89,7 +95,7 @@ export async function changeGroup(
   })
 }
 
-/** The steps of `plenum people remove`. @throws {CommandError | VaultError} */
+/** Returns the steps of `plenum people remove`. @throws {CommandError | VaultError} */
 export function personRemoval(at: OpenHub & AtVault, name: string): Promise<AccessStep[]> {
   return planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom))
 }
@@ -103,7 +109,7 @@ function requireProjects({ hub }: OpenHub, change: PersonChange): void {
     for (const project of change.projects) requireProject(hub, project)
 }
 
-/** The user is deleted last, so that a second run still finds it. */
+/** Returns the steps that remove an administrator. The user is deleted last, so that a retry can still find it. */
 async function administratorSteps(
   at: OpenHub & AtVault,
   all: readonly Administrator[],

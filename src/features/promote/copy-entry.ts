@@ -1,7 +1,9 @@
 /**
- * Writes one entry of a promotion: the open record, the versions with check-and-set, the copies, and at last the marks.
+ * Writes one entry of a promotion, in this order: an open promotion record, the versions (with check-and-set), the
+ * copies, and the marks.
  *
- * Invariant: the record stays open until every version was read back, so a second run finishes whatever is cut off.
+ * Invariant: the record stays open until every version has been verified, so a second run can finish an interrupted
+ * promotion.
  */
 import { authoredMount } from '../../core/runtime/author.ts'
 import {
@@ -25,7 +27,11 @@ import type { PlannedEntry } from './plan-entry.ts'
 import { recordMark } from './record.ts'
 import { newestData, type Side } from './side.ts'
 
-/** It does not stop for an interruption, which would leave an old value as the newest. @throws {CommandError | VaultError} */
+/**
+ * Copies an entry to the target. Ignores interruptions, because stopping halfway would leave an old value as the latest
+ * version.
+ * @throws {CommandError | VaultError}
+ */
 export async function copyEntry(planned: PlannedEntry, from: string, to: Side): Promise<void> {
   const { source, target } = planned
   const { hub, client } = to
@@ -42,7 +48,10 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
   )
 }
 
-/** A new entry gets the settings of its source. One that exists keeps its own, and its newest version as the way back. */
+/**
+ * Writes the pending versions. A new entry inherits the source's settings. An existing entry keeps its settings and its
+ * latest version, so that the promotion can be undone.
+ */
 async function writeDue(
   kv: KvMount,
   { source, target, due }: PlannedEntry,
@@ -67,7 +76,8 @@ async function writeDue(
   const record =
     first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
   const kept = Math.min(1, seen.version)
-  // The loss is not used: `readBack` compares every version, and `onDenied` refuses to go on without the settings.
+  // The loss that `writeHistory` reports is ignored: `readBack` verifies every version, and `onDenied` aborts if a
+  // required setting cannot be written.
   const { written } = await writeHistory(kv, seen, {
     current: first && (await newestData(to, target)),
     versions: due.map(({ data }) => data),
@@ -87,7 +97,7 @@ async function writeDue(
   return written
 }
 
-/** Compares each version that was written with the plan. Returns the newest. */
+/** Reads back each written version and compares it with the plan. Returns the latest version. */
 async function readBack(kv: KvMount, { target, due }: PlannedEntry, to: Side): Promise<KvVersion> {
   const versions = []
   for (let count = 1; count < due.length; count += 1)

@@ -1,6 +1,6 @@
 /**
- * Repeats a revocation in a restored Vault. It rotates nothing: the providers have moved on since the backup, and a
- * restore into a test cluster must not change production's passwords.
+ * Reapplies a revocation in a restored Vault. It rotates nothing, because the credentials at the providers have changed
+ * since the backup, and a restore into a test cluster must not change production passwords.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -14,7 +14,11 @@ import { close, closingStepsOf, NOT_REMEMBERED } from './revoke.ts'
 import { readScope, type Scope } from './scope.ts'
 import { rememberValues } from './values.ts'
 
-/** Empty if Vault has nothing of this name. `of` is `kind:name`. @throws {CommandError | VaultError} */
+/**
+ * Returns the steps that reapply the revocation of `of`, given as `kind:name`. The list is empty if Vault has nothing
+ * with that name.
+ * @throws {CommandError | VaultError}
+ */
 export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {
   const scope = await scopeOf(session, of)
   const { observer } = session

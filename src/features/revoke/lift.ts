@@ -1,6 +1,6 @@
 /**
- * Lists the revocations in force, and lifts one. A policy counts at once for every token that has it, also for a stolen
- * one. So a denial stays until no such token can be alive.
+ * Lists and lifts revocations. A policy change immediately affects every token with that policy, including stolen ones,
+ * so a denial must stay until no stolen token can still be valid.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { isConfined, withoutDenials } from '../../hub/index.ts'
@@ -21,28 +21,31 @@ import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts
 import { fieldsWithRevokedValues } from './values.ts'
 import { readPending, removePending } from '../../core/credentials/pending-revocations.ts'
 
-/** Times are Unix ms, by Vault's clock. */
+/** An active revocation. Times are in Unix ms, by Vault's clock. */
 export interface Revocation {
   readonly of: string
   readonly at: number
-  /** From when it can be lifted. Undefined if it did not get to end all credentials. */
+  /**
+   * The earliest time at which the revocation can safely be lifted. Undefined if it stopped before revoking all
+   * credentials.
+   */
   readonly safeAt: number | undefined
   readonly policies: readonly string[]
-  /** In a confined hub: the administrator's script, or the `plenum revoke` after it, has yet to run. */
+  /** Set in a confined hub while the administrator's script, or the follow-up `plenum revoke`, has not run yet. */
   readonly isPending?: true
 }
 
 export interface LiftOptions extends Omit<AccessOptions, 'url'> {
-  /** Also while stolen tokens may be alive, which then work again. Default false. */
+  /** Lifts the revocation even if stolen tokens may still be valid, which makes them work again. Default false. */
   readonly atOnce?: boolean | undefined
 }
 
 export interface Lifted extends AccessChanged {
-  /** Nothing was denied yet, so only the pending revocation was removed. */
+  /** Set if no policy had a denial yet, so that only the pending revocation was removed. */
   readonly isWithdrawn?: true
   /** The commands that issue new credentials. */
   readonly next: readonly string[]
-  /** In a confined hub: the script that Vault's administrator has to run. Until then the revocation is in force. */
+  /** In a confined hub, the script that a Vault administrator must run. The revocation stays in force until then. */
   readonly commands?: string
 }
 
@@ -135,7 +138,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
           ({ name, mount }) =>
             `trust auth/${mount} again for ${name}: any stolen identity must already be revoked on that platform`,
         ),
-        // These roles could go on signing in.
+        // Revoke these roles' tokens, because the roles could still log in while the revocation was in force.
         take: async () =>
           void (await endTokens(
             session,
@@ -154,7 +157,10 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
   })
 }
 
-/** Lifting is still allowed, because an alarm can be false. */
+/**
+ * Warns about revoked values that are still in use. This does not block lifting, because the leak may have been a false
+ * alarm.
+ */
 async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
   if (of.startsWith('role:') || of.startsWith('person:')) return
   const left = await fieldsWithRevokedValues(session)

@@ -1,4 +1,4 @@
-/** Rotates the entries that were within reach, without grace. One that fails does not stop the others. */
+/** Rotates the exposed entries with no grace period. A failed rotation does not stop the others. */
 import type { Entry } from '../../core/entries/entry.ts'
 import { type EntryOptions, nameOf } from '../../core/entries/find.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
@@ -6,12 +6,12 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { sourcesToUpdate } from './values.ts'
 
 export interface Replacement {
-  /** `connection:broker` */
+  /** The entry as `kind:id`, such as `connection:broker`. */
   readonly entry: string
-  /** `has-rule` is what a drill says in place of rotating. */
+  /** The outcome. A drill reports `has-rule` for an entry that it would have rotated. */
   readonly state: 'rotated' | 'failed' | 'by-hand' | 'has-rule'
   readonly text: string
-  /** Where the old value stays after Vault has a new one. */
+  /** The variables and files that still contain the old value after Vault has a new one. */
   readonly sources: readonly string[]
 }
 
@@ -24,7 +24,7 @@ export function rotatesAlone({ declared }: Entry): boolean {
   return declared?.rotate !== undefined && declared.rotate.by !== 'hand'
 }
 
-/** One after the other, because one entry may be the administrator that rotates the next. */
+/** Rotates the entries sequentially, because one entry may be the admin connection used to rotate the next. */
 export async function replaceValues(
   hub: OpenHub,
   entries: readonly Entry[],

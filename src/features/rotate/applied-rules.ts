@@ -1,4 +1,7 @@
-/** A CronJob has its own copy of plenum.yaml. This compares its rotation rules with the catalogs that an apply wrote. */
+/**
+ * Compares a CronJob's rotation rules with the catalogs that the last apply wrote. They can differ because the CronJob
+ * has its own copy of plenum.yaml.
+ */
 import type { Problem } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readCatalog, unlessDenied } from '../../core/apply/index.ts'
@@ -11,7 +14,11 @@ type Ruled = Pick<CatalogEntry, 'kind' | 'id' | 'rotate'>
 const SCHEDULE =
   'run `plenum rotate --due` with `--schedule kubernetes` again and apply its manifests, or update the plenum-hub volume claim'
 
-/** Undefined if the rules are the same. @throws {VaultError} */
+/**
+ * Returns a problem if the job's rules differ from the applied rules or cannot be compared. Returns undefined if they
+ * match.
+ * @throws {VaultError}
+ */
 export async function outdatedRules({ hub, client, mount, signal }: Session): Promise<Problem | undefined> {
   const names = await unlessDenied(() => listSecrets(client, mount, catalogFolder(hub.name), signal))
   if (names === 'hidden')
@@ -35,7 +42,10 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
   }
 }
 
-/** Leaves a rule's command out, which may have a path of the machine that applied it. */
+/**
+ * Serializes each entry's rule for comparison. Omits the rule's command, which may contain a path specific to the
+ * machine that applied it.
+ */
 function rulesOf(entries: readonly Ruled[]): Map<string, string> {
   return new Map(
     entries.flatMap(({ kind, id, rotate: rule }) =>

@@ -1,4 +1,6 @@
-/** Tests the values that Vault holds now at their providers, and records the results. Changes nothing at a provider. */
+/**
+ * Tests the current values in Vault against their providers and records the results. Changes nothing at any provider.
+ */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { declaredEntry, type Entry, isLive } from '../../core/entries/entry.ts'
@@ -16,9 +18,9 @@ import { publishRotations } from './publish.ts'
 import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
 
 export interface CheckOptions extends EntryOptions {
-  /** Ids, or `kind:id`. Default: every entry with a rule. */
+  /** The entries to check, each as an id or as `kind:id`. Defaults to every entry with a rotation rule. */
   readonly names?: readonly string[] | undefined
-  /** By hand: the person has tested the value, and it works. */
+  /** For entries with `by: hand`: the user confirms that they tested the value and that it works. */
   readonly tested?: boolean | undefined
 }
 
@@ -28,11 +30,14 @@ export function checkRotations(hub: OpenHub, options: CheckOptions): Promise<Log
 }
 
 interface How extends Pick<CheckOptions, 'names' | 'tested'> {
-  /** The timer's run, which is repeated every hour and so avoids logins that fail. */
+  /** Set for the timer's hourly run, which avoids logins that are known to fail. */
   readonly isRoutine?: boolean
 }
 
-/** An entry that cannot be tested does not stop the others. @throws {CommandError} for a name without a rule */
+/**
+ * Tests the selected entries. An entry that cannot be tested does not stop the others.
+ * @throws {CommandError} if a named entry has no rotation rule
+ */
 export async function checkRotatedEntries(session: Session, how: How = {}): Promise<LoginCheck[]> {
   const checks: LoginCheck[] = []
   const entries = await chosen(session, how.names)
@@ -44,7 +49,7 @@ export async function checkRotatedEntries(session: Session, how: How = {}): Prom
     })
     checks.push({ kind, id, project, by: rule.by, ...result })
   }
-  // The timer's run publishes all entries at its end.
+  // Skip publishing in a timer run, which publishes all entries when it finishes.
   if (how.isRoutine !== true)
     await publishRotations(
       session,
@@ -63,7 +68,7 @@ export async function markUntested(session: Session, names?: readonly string[]):
   await publishRotations(session, entries)
 }
 
-/** Whether somebody has to act on this result. */
+/** Whether the result requires action from the user. */
 export function needsAction({ status, cause }: LoginCheck): boolean {
   return status !== 'works' && cause !== 'no-provider' && cause !== 'by-hand'
 }
@@ -103,7 +108,7 @@ async function checkOne(
     await recordLogin(session, entry, result.status)
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    // For a person's confirmation, the record is the only effect.
+    // For `by: hand`, recording the result is the only effect, so failing to record it is an error.
     if (by === 'hand' || !problem?.code.endsWith('-denied')) throw error
     warn(session.observer, `the result for ${name} was not recorded: ${problem.message}`)
   }
@@ -111,7 +116,7 @@ async function checkOne(
 }
 
 const NOT_REPEATED = 'it failed its last test, and --due does not retest it because failed logins can lock the account'
-/** How early the expiry of a password is reported if no rotation is planned. */
+/** How far in advance to report an expiring password when no rotation is scheduled. */
 const NOTICE_MS = 14 * 86_400_000
 
 async function judgeExpiry(session: Session, { entry, rule }: Subject, { at, setting }: Expiry): Promise<Result> {
@@ -132,8 +137,8 @@ export function expiringFix(name: string): string {
 }
 
 /**
- * How to get out of a stale login. A user cannot change its own password without the current one, and after a backup was
- * restored no version in Vault may have it.
+ * Returns instructions for fixing a stale login. A database user cannot change its own password without the current
+ * one, and after a restore from backup, no version in Vault may contain the current password.
  */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
   const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``

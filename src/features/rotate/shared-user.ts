@@ -1,4 +1,4 @@
-/** Refuses to change the password of a database user that something else in the hub logs in with. */
+/** Prevents changing the password of a database user that another entry or setting in the hub also uses. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
@@ -20,8 +20,9 @@ interface Other {
 }
 
 /**
- * Returns what the user should know. The entries of `revokedProject` do not count for another team's rotation: it could
- * otherwise keep a password that was shared with it alive, by storing it in an entry of its own.
+ * Fails if the database user is shared, and otherwise returns notes for the user. Entries of `revokedProject` are
+ * ignored when rotating another team's entry. Otherwise the revoked team could block the rotation of a password shared
+ * with it by storing that password in its own entry.
  * @throws {ProviderError | CommandError | VaultError}
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {
@@ -55,7 +56,7 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
   ]
 }
 
-/** Fails if an entry that probably holds a database login cannot be read. */
+/** Reads the hub's other entries. Fails if an entry that probably contains a database login cannot be read. */
 async function readOthers(
   session: Session,
   { entry: own }: Subject,
@@ -90,7 +91,7 @@ async function readOthers(
   return { others: others.flat(), unread: hidden.length }
 }
 
-/** Airflow's own database URLs, where they are in the environment or the hub's env files. */
+/** Returns Airflow's own database URLs, if they are set in the environment or in the hub's env files. */
 function airflowSettings({ hub, env, files }: Session): Other[] {
   const layers = readEnvLayers(hub.envFiles, env, files)
   return DATABASE_OPTIONS.flatMap((option) => {

@@ -1,8 +1,8 @@
 /**
- * Takes one rotation as far as it can go now: make > set > test > write > wait > retire.
+ * Advances one rotation as far as currently possible through its stages: make > set > test > write > wait > retire.
  *
- * Invariant: Vault has the new value before the provider sees it, and the old one is retired only while the entry holds
- * the new one.
+ * Invariant: the new value is stored in Vault before the provider sees it, and the old value is retired only while the
+ * entry contains the new one.
  */
 import { randomBytes } from 'node:crypto'
 import { generateValue } from '../../core/apply/index.ts'
@@ -34,7 +34,7 @@ import { requireOwnUser } from './shared-user.ts'
 
 export type Halt = Pick<Rotated, 'status' | 'notes'>
 
-/** The database user stays the same, so its old password ended when the new one was set. */
+/** Whether the database user stays the same, in which case setting the new password invalidates the old one. */
 const isInPlace = ({ old, next }: Change): boolean => old.login !== '' && old.login === next.login
 
 export class Stages {
@@ -42,7 +42,7 @@ export class Stages {
   readonly #subject: Subject
   readonly #journal: Journal
   readonly #options: RotateOptions
-  /** What this run's checks found, short of a refusal. */
+  /** Warnings from this run's checks that do not block the rotation. */
   readonly #caveats = new Set<string>()
 
   constructor(session: Session, subject: Subject, journal: Journal, options: RotateOptions) {
@@ -77,7 +77,10 @@ export class Stages {
     return this.resume()
   }
 
-  /** Chooses the user who gets the new value. A leaked password is replaced even if the idle user cannot take over. */
+  /**
+   * Chooses the user that gets the new value. In an emergency, a leaked password is changed in place if the idle user
+   * cannot take over.
+   */
   async #check(subject: Subject, rotator: Rotator): Promise<Partial<Preflight> & { login: string }> {
     const { current: old, rule } = subject
     const isEmergency = this.#options.begin === 'anew'
@@ -87,7 +90,7 @@ export class Stages {
     try {
       return await check(idle ?? old.login)
     } catch (error) {
-      // With an admin, the login that was rejected is the admin's.
+      // With an admin, the rejected login is the admin's, so the entry is marked stale only when there is no admin.
       if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
@@ -97,13 +100,13 @@ export class Stages {
     }
   }
 
-  /** Waiting changes nothing, so it keeps nobody else out. */
+  /** Resumes the rotation. The `wait` stage changes nothing, so it does not hold the lock. */
   async resume(): Promise<Halt> {
     const journal = this.#journal
     for (let { open } = journal.record; open !== null; { open } = journal.record) {
       const halt = open.stage === 'wait' ? await this.#wait(open) : undefined
       if (halt !== undefined) {
-        // Clears the name of a process that died just as the waiting began.
+        // Release the lock of a process that died just as the `wait` stage began.
         const { holder } = journal.record
         if (holder !== null && !isAtWork(holder)) await journal.holding(async () => undefined)
         return { ...halt, notes: [...halt.notes, ...this.#caveats] }
@@ -116,7 +119,10 @@ export class Stages {
     return { status: 'rotated', notes: [...this.#caveats] }
   }
 
-  /** Goes on to the end, or to the stage `wait`. Ctrl-C does not stop it, because one user's tasks fail until `write`. */
+  /**
+   * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored, because with a single database
+   * user, tasks fail until `write` completes.
+   */
   async #work(): Promise<void> {
     await withStep(this.#session.observer, 'rotate', async (onProgress) => {
       for (
@@ -134,7 +140,8 @@ export class Stages {
     const { subject, change } = await this.#readState(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
-      // The record stays behind if the entry is renamed before the rotation is finished, and this mark does not.
+      // Mark the entry itself as untested: if it is renamed before the rotation finishes, this mark moves with it, but
+      // the rotation record does not.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
       return this.#advanceTo(open, 'test')
@@ -145,7 +152,7 @@ export class Stages {
       const hasOld = (rotator.retire !== undefined && !isInPlace(change)) || subject.rule.by === 'hand'
       return this.#advanceTo({ ...open, written }, hasOld ? 'wait' : 'retire')
     }
-    // Days may lie between the first test and the end of the old value.
+    // The new value is tested again before `retire`, because days may have passed since the first test.
     await rotator
       .test?.(change.next)
       .catch((error: unknown) =>
@@ -158,7 +165,10 @@ export class Stages {
     return this.#journal.save({ open: null, rotatedAt: open.written[0]?.at ?? Date.now() })
   }
 
-  /** A refused value is dropped, because the provider may refuse it again on every later run. */
+  /**
+   * Sets the new value at the provider. A rejected value is discarded, because the provider might reject it again on
+   * every retry.
+   */
   async #set(session: Session, { entry }: Subject, rotator: Rotator, change: Change): Promise<void> {
     try {
       await rotator.set?.(change)
@@ -171,7 +181,10 @@ export class Stages {
     }
   }
 
-  /** Rethrows the error of a login with what the entry holds, and records a rejection. */
+  /**
+   * Rethrows an error from logging in with the entry's current value, first marking the entry stale if the provider
+   * rejected the value.
+   */
   async #failStale(session: Session, { entry }: Subject, error: unknown): Promise<never> {
     if (error instanceof RejectedError) await recordLogin(session, entry, 'stale')
     throw error
@@ -193,7 +206,9 @@ export class Stages {
       : undefined
   }
 
-  /** Refuses to go on over what somebody has changed since the last stage. */
+  /**
+   * Rereads the entry and the rotation's values. Fails if the rule or the value has been changed since the last stage.
+   */
   async #readState(open: OpenRotation, session: Session): Promise<{ subject: Subject; change: Change }> {
     const subject = await this.#readAgain(session)
     if (open.rule !== this.#ruleText()) throw changedMeanwhile(session, subject.entry, 'rule')

@@ -1,4 +1,4 @@
-/** Says why the old value cannot be retired yet. What is not known counts as a reason. */
+/** Reports why the old value cannot be retired yet. Missing information also counts as a reason. */
 import { type AuditRecord, lossesOf, readAuditLogs, Timeline } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -12,12 +12,15 @@ import type { OpenRotation } from './model/record.ts'
 interface Waiting {
   readonly open: OpenRotation
   readonly graceMs: number
-  /** When Vault got the old value, or 0. */
+  /** When the old value was written to Vault, or 0 if unknown. */
   readonly oldSince: number
   readonly sessions: () => Promise<number>
 }
 
-/** Empty when it can. The log comes last, because it may be long. */
+/**
+ * Returns the reasons to wait, or an empty list if the old value can be retired. The audit log is checked last, because
+ * it may be large.
+ */
 export async function reasonsToWait(
   session: Session,
   { open, graceMs, oldSince, sessions }: Waiting,

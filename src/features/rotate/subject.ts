@@ -1,4 +1,4 @@
-/** The entry that is rotated, as Vault has it now: its credential, its provider, and how it gets a new value. */
+/** Reads the entry being rotated from Vault, finds its credential and provider, and writes its new value. */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
@@ -63,7 +63,10 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
   })
 }
 
-/** Tests a credential without the admin, which the caller may not be allowed to read. @throws {ProviderError} */
+/**
+ * Tests the entry's credential without using the admin connection, which the caller may not be allowed to read.
+ * @throws {ProviderError}
+ */
 export async function testAtProvider(
   session: Session,
   subject: Subject,
@@ -86,7 +89,7 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
       PLENUM_ROTATE_ENV: session.environment,
     })
   const adminEntry = admin === undefined ? undefined : await findEntry(session, `connection:${admin}`)
-  // Any project could claim an entry that none declares.
+  // Require a declared admin connection, because any project could claim an undeclared entry.
   if (adminEntry !== undefined && adminEntry.declared === undefined)
     throw new ProviderError('the admin connection is not declared in plenum.yaml')
   const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
@@ -103,7 +106,10 @@ export function changedMeanwhile(session: Session, entry: Entry, what: 'value' |
   })
 }
 
-/** Gives the entry and its copies the new value, as far as they lack it. @throws {CommandError | VaultError} */
+/**
+ * Writes the new value to the entry and its copies, skipping any that already have it.
+ * @throws {CommandError | VaultError}
+ */
 export async function writeNew(session: Session, subject: Subject, { next }: Change): Promise<Written[]> {
   const { client, mount, hub } = session
   const { content, rule } = subject
@@ -126,7 +132,10 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
   )
 }
 
-/** A run that ended between its write and its mark has left a version that looks like somebody else's. */
+/**
+ * Adds the mark that an interrupted run did not get to write. Without it, the version that the run wrote would look
+ * like a change made outside Plenum.
+ */
 async function finishMark(session: Session, { entry, content }: Subject, rotated: readonly string[]): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}
   const version = versionOf(entry) - 1

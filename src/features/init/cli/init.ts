@@ -1,4 +1,6 @@
-/** `plenum init`: asks where a new hub may be a mistake, creates it, and prints the next steps. */
+/**
+ * `plenum init`: creates a hub and prints the next steps. Asks for confirmation first if a new hub may be a mistake.
+ */
 import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from '../../../base/findings/failure.ts'
@@ -65,7 +67,11 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
   return attached.outcome === 'declined' ? 1 : 0
 }
 
-/** --yes is not enough: a stranger's set-up script would have it. @throws {CommandError} */
+/**
+ * Asks whether this folder may use another folder's store. --yes does not count as consent, because an untrusted setup
+ * script would pass it.
+ * @throws {CommandError}
+ */
 async function mayShare(problem: string, { trust }: Options, screen: Screen): Promise<boolean> {
   if (trust === true) return true
   if (!screen.interactive)
@@ -76,7 +82,10 @@ async function mayShare(problem: string, { trust }: Options, screen: Screen): Pr
   return confirmed('Let this folder read and change the secrets in that store?', screen.io)
 }
 
-/** @throws {CommandError} if a confirmation is needed and there is no terminal */
+/**
+ * Returns whether to create the hub, asking for confirmation inside another hub or an existing Airflow project.
+ * @throws {CommandError} if confirmation is needed and there is no terminal
+ */
 async function isWanted({ outerHub, existing }: HubDraft, { yes }: Options, screen: Screen): Promise<boolean> {
   if (yes === true || (outerHub === undefined && existing !== 'configured')) return true
   const [problem, advice] =

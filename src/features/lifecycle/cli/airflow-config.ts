@@ -1,6 +1,6 @@
 /**
- * `plenum airflow config`: prints the [secrets] settings for this Airflow, provider and environment. They hold no
- * secret.
+ * `plenum airflow config`: prints the [secrets] settings for this Airflow version, provider and environment. The output
+ * contains no secrets.
  */
 import { type AirflowConfigOptions, configureAirflow } from '../airflow-config.ts'
 import { configureManagedService } from '../managed-config.ts'

@@ -1,4 +1,4 @@
-/** The part of `plenum airflow config helm` and `patch` that is about Vault's auth method. It prints only to stderr. */
+/** Checks or sets up Vault's auth methods for `plenum airflow config helm` and `patch`. Prints only to stderr. */
 import { CommandError, describeFailure, wrongCall } from '../../../base/findings/failure.ts'
 import { checkAuthMethods, type MethodState, setUpAuthMethod } from '../../../core/kubernetes/auth-setup.ts'
 import { type Kubectl, requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
@@ -10,7 +10,9 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { VaultError } from '../../../vault/index.ts'
 import type { AirflowConfigFlags } from './options.ts'
 
-/** False if `--setup` was given, and a method is still not set up. */
+/**
+ * Checks the auth methods that the roles use. Returns false if `--setup` was passed and a method is still not set up.
+ */
 export function prepareAuthMethods(
   hub: OpenHub,
   roles: readonly HubRole[],

@@ -1,4 +1,4 @@
-/** `plenum down`: stops the embedded server of an environment, and waits until its process has ended. */
+/** `plenum down`: stops an environment's embedded server and waits for its process to exit. */
 import { bringDown } from '../down.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'

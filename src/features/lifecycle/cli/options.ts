@@ -32,7 +32,7 @@ export const UP_OPTIONS = {
   ...YES,
   ...OVERWRITE,
   ...AT_ONCE,
-  // `--detach` starts this command again with this option, so that the result goes to the parent process.
+  // Internal: `--detach` passes this option to the child process, so that it sends its result to the parent.
   '--report-to-parent': { help: '', hidden: true },
 } as const
 export type UpFlags = Flags<typeof UP_OPTIONS>

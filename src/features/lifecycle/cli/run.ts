@@ -1,4 +1,6 @@
-/** `plenum run`: says where Airflow will read, and runs the command. Everything of its own goes to stderr. */
+/**
+ * `plenum run`: reports which Vault Airflow will read from, then runs the command. Plenum's own output goes to stderr.
+ */
 import { shortRoleName } from '../../../hub/index.ts'
 import { openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { describeIdentity } from '../../../core/runtime/identity.ts'

@@ -1,4 +1,4 @@
-/** Describes in words what `plenum up` did. Pure. */
+/** Formats the report of `plenum up`. Pure. */
 import { posix } from 'node:path'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { Paint } from '../../../core/plan/index.ts'
@@ -6,7 +6,7 @@ import { findingLines, verifyDocument, verifySums } from '../../../core/verify/i
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
 import { table } from '../../../base/text/table.ts'
 
-/** Only the problems, for `-q`. */
+/** Returns only the report's problem lines, for `-q`. */
 export function upProblems(report: UpReport, paint: Paint): string[] {
   return [...applyProblems(report, paint), ...findingLines(report.verify, paint)]
 }

@@ -1,6 +1,6 @@
 /**
- * `plenum up`: makes a hub ready to use. Starts the embedded server if the environment has one, and keeps it running.
- * On any Vault it applies plenum.yaml, issues credentials, writes Airflow's settings and verifies.
+ * `plenum up`: makes a hub ready to use. Starts the embedded server if the environment uses it, and keeps it running.
+ * With any Vault, it applies plenum.yaml, issues credentials, writes Airflow's settings and verifies the lookups.
  */
 import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
 import { callFor, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
@@ -20,7 +20,7 @@ import type { UpFlags } from './options.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'by-project')
-  // Done before anything is started, to find references that lead nowhere.
+  // Resolve references first, so that a broken reference fails before anything is started.
   resolveIncluded(hub)
   screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
   const place = await placeToBringUp(hub, { port: options.port, observer: screen })
@@ -52,7 +52,7 @@ async function upHere(
 ): Promise<number> {
   keepHeapModest()
   let started: StartedHub | undefined
-  // In a terminal, SIGHUP means that the terminal was closed. A detached server gets it after log rotation.
+  // In a terminal, SIGHUP means that the terminal was closed. For a detached server, it signals log rotation.
   const onHangup = options.reportToParent === true ? () => started?.reopenAudit() : undefined
   const interruption = watchInterruption(process, onHangup)
   const { overwrite, atOnce, port } = options
@@ -90,7 +90,7 @@ async function upDetached(
   return isAllWell(report) ? 0 : 1
 }
 
-/** On a Vault that runs elsewhere, in another process or on another machine. */
+/** Runs `up` against a Vault that is already running in another process or on another machine. */
 async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: Screen): Promise<number> {
   const { overwrite, atOnce } = options
   const report = await interruptible((signal) =>

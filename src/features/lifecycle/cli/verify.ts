@@ -1,5 +1,6 @@
 /**
- * `plenum verify`: makes every declared look-up as Airflow makes it, and checks that no role reads more than it may.
+ * `plenum verify`: looks up every declared entry the way Airflow does, and checks that no role can read more than it
+ * should.
  */
 import { versionWarnings } from '../../../airflow/index.ts'
 import { findingsOfVerification } from '../../../core/reconcile/report-findings.ts'
@@ -35,7 +36,7 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
     if (release !== undefined) screen.print(screen.calls(renderRelease(release, screen.paint)))
-    // Trying a refused login again could lock the role out.
+    // Skip this check after a failed login, because another attempt could lock the role out.
     const undeclared = report.isolation.some(({ expected }) => expected === 'login')
       ? undefined
       : await interruptible((signal) => verifyUndeclared(hub, { project, observer: screen, signal }))

@@ -1,4 +1,4 @@
-/** `plenum login`: chooses the method, asks for what it needs, and reports who is logged in. */
+/** `plenum login`: selects the login method, prompts for credentials and reports who is logged in. */
 import { wrongCall } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { describeHolder } from '../../../core/runtime/identity.ts'
@@ -19,7 +19,7 @@ import { oidcSession } from '../oidc.ts'
 import type { LoginFlags } from './options.ts'
 import { describeExpiry, describeRoles } from './whoami.ts'
 
-/** `defaultAdmin` logs in if the options choose no method. */
+/** Runs `plenum login`. If the options select no method and `defaultAdmin` is set, logs in as that administrator. */
 export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
   const hub = openHub(given, screen, 'unchecked')
   const isChosen = given.invite ?? given.user ?? given.admin ?? given.oidc ?? given.token ?? given.mount
@@ -76,7 +76,10 @@ async function authenticate(
   }
 }
 
-/** Undefined if a username has to be asked for. */
+/**
+ * Returns the login method from the flags or the previous login. Returns undefined if the user must be prompted for a
+ * username.
+ */
 function chooseMethod(hub: Hub, flags: LoginFlags, previous: LoginMethod | undefined): LoginMethod | undefined {
   const { user, admin, mount } = flags
   if (flags.token === true) return { kind: 'token' }
@@ -98,7 +101,10 @@ async function askUser({ hub }: LoginTarget, { mount }: LoginFlags, screen: Scre
   return { kind: 'password', mount: mount ?? peopleMount(hub.hub), name: loginName(name.trim()) }
 }
 
-/** A pipe has the link on its first line, and the password on the second unless a file has it. */
+/**
+ * Logs in with an invite link. Piped input has the link on the first line, and the password on the second unless
+ * --password-file is used.
+ */
 async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, screen: Screen): Promise<SavedSession> {
   const [link = '', ...rest] = (await readSecret('invite link', 'Invite link', at, screen)).reveal().split(/\r?\n/)
   return acceptInvite(at, parseInvite(at.hub, sensitive(link)), async () => {
@@ -113,7 +119,10 @@ async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, s
   })
 }
 
-/** An empty answer is not sent, because it would count towards the lockout. */
+/**
+ * Reads a secret from a prompt, a file or stdin. Rejects empty input, because sending it would count towards the
+ * lockout.
+ */
 async function readSecret(
   noun: string,
   question: string,

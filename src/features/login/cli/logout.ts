@@ -1,4 +1,4 @@
-/** `plenum logout`. */
+/** `plenum logout`: revokes the saved login and reports the result. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { listSessions } from '../../../core/runtime/saved-session.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'

@@ -1,4 +1,4 @@
-/** The options of `plenum login`. None of them takes a secret. */
+/** The options of `plenum login`. No option accepts a secret as its value. */
 import type { Flags } from '../../../terminal/globals.ts'
 
 export const LOGIN_OPTIONS = {

@@ -1,4 +1,4 @@
-/** `plenum monitor`: prints the alerts once, or serves the metrics and logs each alert's start and end. */
+/** `plenum monitor`: prints the alerts once, or serves metrics and logs when each alert fires and resolves. */
 import { TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
@@ -39,7 +39,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
     if (once) return report(await watch.once(), screen)
-    // A restart mends no fault of the hub, so /healthz says only that the process lives.
+    // Restarting the monitor would not fix a problem in the hub, so /healthz reports only that the process is alive.
     const status = { health: () => ({ status: 'ok' as const }), metrics: () => watch.metrics() }
     const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
     if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)
@@ -54,7 +54,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
 }
 
 function report(alerts: readonly Firing[], screen: Screen): number {
-  // Checks that failed for one reason have it once, below the last of them.
+  // If consecutive checks failed for the same reason, print the reason once, after the last of them.
   for (const [index, alert] of alerts.entries()) {
     const next = alerts[index + 1]
     const isSame = next?.name === alert.name && next.notes.join() === alert.notes.join()

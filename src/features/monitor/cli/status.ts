@@ -1,4 +1,4 @@
-/** `plenum status`. */
+/** `plenum status`: prints the status report, and exits with status 1 if there are problems. */
 import { plural } from '../../../base/text/plural.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'

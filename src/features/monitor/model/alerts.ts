@@ -1,4 +1,7 @@
-/** The alerts. Each compares one gauge with a limit, so Prometheus and `--once` judge by the same table. Pure. */
+/**
+ * The alert definitions. Each alert compares one gauge with a threshold, so Prometheus and `--once` can evaluate the
+ * same table. Pure.
+ */
 import type { Labels } from '../../../base/text/exposition.ts'
 import type { MetricName, Sample } from './metrics.ts'
 
@@ -6,7 +9,7 @@ export interface Alert {
   readonly name: string
   readonly severity: 'critical' | 'warning'
   readonly when: readonly [metric: MetricName, is: '<' | '>', limit: number, only?: Labels]
-  /** How long Prometheus waits before it fires. */
+  /** How long the condition must hold before Prometheus fires the alert. */
   readonly minutes: number
   readonly summary: string
 }

@@ -1,7 +1,7 @@
 /**
- * The metrics of a hub. Pure.
+ * The Prometheus metrics of a hub. Pure.
  *
- * Invariant: a label's value is a fixed word or comes from the hub's files. No request to Vault can add a series.
+ * Invariant: every label value is a constant or comes from the hub's files, so no request to Vault can add a series.
  */
 import { type Labels, metricText } from '../../../base/text/exposition.ts'
 
@@ -40,19 +40,21 @@ export interface Sample {
   readonly metric: MetricName
   readonly value: number
   readonly labels: Labels
-  /** The particulars, for people. They never reach /metrics. */
+  /** Human-readable details. They are never included in /metrics. */
   readonly notes: readonly string[]
 }
 
-/** The result of one check of the monitor. */
+/** The result of one monitor check. */
 export interface Checked {
-  /** Absent if nothing could be seen. The last ones stay then. */
+  /**
+   * The measured samples. Absent if the check could observe nothing, in which case the previous samples are retained.
+   */
   readonly samples?: readonly Sample[]
-  /** What could not be seen. With any of these the check has failed, and its samples still count. */
+  /** Describes what the check could not observe. Any gap marks the check as failed, but its samples are still used. */
   readonly gaps?: readonly string[]
 }
 
-/** The labels of every series. */
+/** The labels shared by every series. */
 export type Scope = { readonly hub: string; readonly environment: string }
 
 export function sample(

@@ -1,5 +1,5 @@
 /**
- * The report of `plenum status`, and the wording of the monitor's alerts in it. Pure.
+ * Builds the findings of `plenum status`, including its messages for the monitor's alerts. Pure.
  *
  * Invariant: a section is `ok` only if all of it was checked.
  */
@@ -24,7 +24,7 @@ export const problem = (message: string, hint?: string): StatusFinding => ({
 export const note = (message: string, hint?: string): StatusFinding => ({ state: 'note', message, hint: hint ?? null })
 export const notChecked = (message: string): StatusFinding => ({ state: 'not-checked', message, hint: null })
 
-/** Adds `-e` to the commands that the findings name, as the screen does for `plenum status`. */
+/** Adds `-e` to the commands mentioned in the findings, as the terminal output of `plenum status` does. */
 export function withEnvironment(sections: readonly StatusSection[], environment: string): StatusSection[] {
   const calls = callsOfHub({ environment })
   return sections.map((one) => ({
@@ -37,7 +37,10 @@ export function withEnvironment(sections: readonly StatusSection[], environment:
   }))
 }
 
-/** `subject` is the alert's entry, role or certificate as a command takes it. */
+/**
+ * Builds the message and hint for an alert. `subject` is the alert's entry, role or certificate, written as a command
+ * argument.
+ */
 type Wording = (subject: string, detail: string) => readonly [message: string, hint: string]
 
 const RENEW = 'run `plenum credentials renew`'
@@ -68,7 +71,7 @@ const WORDING: Readonly<Record<string, Wording>> = {
   ],
 }
 
-/** An expired secret ID also expires soon, which is not reported again. */
+/** Converts firing alerts to findings. Omits the "expires soon" alert for a secret ID that has already expired. */
 export function alertFindings(alerts: readonly Firing[], nameOfEntry: (address: string) => string): StatusFinding[] {
   const ended = new Set(
     alerts.flatMap(({ name, labels }) => (name === 'PlenumCredentialEnded' ? [labels['role']] : [])),
@@ -88,7 +91,7 @@ const UNITS = [
   ['minute', 60],
 ] as const
 
-/** `3 days`, rounded down. */
+/** Formats a duration in its largest unit, rounded down, such as `3 days`. */
 export function spanText(seconds: number): string {
   const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? []
   return unit === undefined ? 'less than a minute' : plural(Math.floor(seconds / size), unit)

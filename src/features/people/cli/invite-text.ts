@@ -1,8 +1,11 @@
-/** Tells the operator what a teammate has to do with an invite link. Pure. */
+/** Builds the instructions that the operator passes on to a teammate with an invite link. Pure. */
 import { isLoopback } from '../../../core/runtime/endpoint.ts'
 import { callFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
 
-/** `page` is the address of a web UI that serves others, which passes requests on to Vault. */
+/**
+ * Returns the steps for redeeming an invite. `page` is the address of a shared web UI, which forwards requests to
+ * Vault.
+ */
 export function inviteSteps(hub: OpenHub, name: string, vaultAddress: string, page: string | undefined): string[] {
   const intro = `Ask ${name} to run this in a clone of the hub and paste the link:`
   const login = `  ${callFor('login --invite', hub)}`

@@ -1,4 +1,4 @@
-/** `plenum people`: lists who has access; its subcommands show a change, ask, and make it. */
+/** `plenum people`: lists who has access. Its subcommands show a change, ask for confirmation and apply it. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { ADMINISTRATORS } from '../../../hub/index.ts'
 import { PERSON_ROLES } from '../../../hub/people-roles.ts'

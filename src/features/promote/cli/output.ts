@@ -1,4 +1,4 @@
-/** The plan of a promotion and a comparison of environments, as people read them. Pure. */
+/** Formats promotion plans and environment comparisons for the terminal. Pure. */
 import type { ComparedEntry, EnvironmentComparison, SecretPlace } from '../../../hub/comparison.ts'
 import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'

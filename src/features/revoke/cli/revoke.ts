@@ -1,4 +1,4 @@
-/** `plenum revoke`: revokes, drills, lifts or lists, and says what is left to do. */
+/** `plenum revoke`: performs, simulates (`--drill`), lifts or lists revocations, and reports the remaining steps. */
 import { shellQuote } from '../../../airflow/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { wrongCall } from '../../../base/findings/failure.ts'
@@ -79,7 +79,10 @@ function sayLifted(lifted: Lifted, screen: Screen): number {
   return 0
 }
 
-/** Only the script goes to stdout, so that it can be saved or piped. */
+/**
+ * Prints the administrator's script and reports that it must be run. Only the script goes to stdout, so that it can be
+ * saved or piped.
+ */
 function sayPending(commands: string, text: string, then: string, screen: Screen): number {
   screen.verbatim(commands)
   screen.fail(text, `ask a Vault administrator to run the printed commands${then}`, 'administrator-needed')

@@ -1,4 +1,4 @@
-/** What `plenum rotate` says. */
+/** Formats the output of `plenum rotate`. */
 import type { RotationRule } from '../../../hub/index.ts'
 import { titleOf } from '../../../core/entries/entry.ts'
 import type { LoginCheck, Rotated, Rotation } from '../outcome.ts'

@@ -1,4 +1,4 @@
-/** `plenum rotate`: the list, one entry, or all that are due. */
+/** `plenum rotate`: lists the rotation rules, rotates one entry, or rotates all entries that are due. */
 import { titleOf } from '../../../core/entries/entry.ts'
 import { nameOf } from '../../../core/entries/find.ts'
 import { type CommandError, wrongCall } from '../../../base/findings/failure.ts'

@@ -1,9 +1,9 @@
 /**
  * Rotates the password of a PostgreSQL or MySQL user.
  *
- * A team decides where its connection points, and the operator's machine connects. So nothing of that machine may vouch
- * for a login: no socket, client certificate, password file or trusted address. The administrator's password goes only
- * where its own connection points, and changes only the users that the rule names.
+ * A team controls where its connection points, but the operator's machine makes the connection. Logins must therefore
+ * never rely on that machine's identity: no socket, client certificate, password file or trusted address. The admin's
+ * password is sent only to the admin connection's own server, and is used to change only the users listed in the rule.
  */
 import { randomBytes } from 'node:crypto'
 import { connectionDsn, type ServerDsn } from '../../../airflow/db/index.ts'
@@ -15,7 +15,7 @@ import { MYSQL } from './mysql.ts'
 import { POSTGRES } from './postgres.ts'
 import { type Change, type Credential, type Intent, type Preflight, ProviderError, type Rotator } from './rotator.ts'
 
-/** The fields of a connection by their dotted names. */
+/** A connection's fields, keyed by their dotted names. */
 export type Connection = ReadonlyMap<string, Sensitive<string>>
 
 interface Database {
@@ -46,7 +46,8 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
     ...always,
     sessions: (old) => server.sessions(old),
     async retire({ old, next }) {
-      // An emergency may have changed the current user's own password.
+      // An emergency rotation may have changed the current user's password in place, which leaves no old user to
+      // disable.
       if (old.login !== next.login) await disablePassword(server, admin, scrambled(old))
     },
   }
@@ -97,7 +98,10 @@ async function confirmRetired(server: DatabaseServer, { old, next }: Change): Pr
   throw new ProviderError(`Vault has the new password, but THE OLD ONE STILL WORKS: ${fix}`)
 }
 
-/** A password that nobody keeps. Its end satisfies a policy that asks for several characters of every class. */
+/**
+ * Returns the login with a random password that is never stored. The fixed suffix satisfies policies that require
+ * several characters of each class.
+ */
 function scrambled({ login }: Credential): Credential {
   return { login, value: sensitive(`${randomBytes(24).toString('base64url')}${'aZ9-'.repeat(12)}`) }
 }

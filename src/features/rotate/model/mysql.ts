@@ -1,4 +1,7 @@
-/** Inspects and changes the password of a MySQL or MariaDB user, who has one account for each host it may come from. */
+/**
+ * Inspects and changes the password of a MySQL or MariaDB user. A user has one account for each host that it can
+ * connect from.
+ */
 import { createHash } from 'node:crypto'
 import type { Session } from '../../../airflow/db/index.ts'
 import { type Dialect, type Inspection, type PasswordChange, quoted, type Statements, type Users } from './dialect.ts'
@@ -15,7 +18,8 @@ export const MYSQL: Dialect = {
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
   async sessions(session, user) {
-    // Without the privilege PROCESS the list would look empty, whereas this table is refused.
+    // Query this table first because it fails without the PROCESS privilege, whereas the process list would just appear
+    // empty.
     await session.query('SELECT COUNT(*) FROM information_schema.innodb_trx')
     return (await session.query('SELECT 1 FROM information_schema.processlist WHERE user = ?', [user])).length
   },
@@ -24,9 +28,12 @@ export const MYSQL: Dialect = {
 interface Server {
   readonly isMariadb: boolean
   readonly variables: ReadonlyMap<string, string>
-  /** MariaDB refuses a hash while a plugin validates passwords. */
+  /**
+   * Whether the password must be sent in plaintext. MariaDB rejects a hash while a password validation plugin is
+   * active.
+   */
   readonly needsPlaintext: boolean
-  /** Why the password would reach a log. */
+  /** Set if the password would be written to a server log. Explains why. */
   readonly refusal: string | undefined
 }
 
@@ -79,7 +86,7 @@ async function change(session: Session, user: string | undefined, wanted: Passwo
 
 const OWN_ACCOUNT = 'CURRENT_USER()'
 
-/** They came with MySQL 8.0.14. */
+/** Whether the server supports dual passwords, which were added in MySQL 8.0.14. */
 function hasDualPasswords({ isMariadb, variables }: Server): boolean {
   return !isMariadb && !/^(?:5\.|8\.0\.(?:\d|1[0-3])\b)/.test(variables.get('version') ?? '')
 }
@@ -91,12 +98,12 @@ async function mayDiscard(session: Session, server: Server): Promise<boolean> {
   return grants.some((line) => /^GRANT [^`]*\b(?:APPLICATION_PASSWORD_ADMIN|CREATE USER)\b/.test(line))
 }
 
-/** It has password hashes, so no part of it may be shown. */
+/** Returns the output of SHOW CREATE USER. It contains password hashes, so no part of it may be shown. */
 async function definitionOf(session: Session, account: string): Promise<string> {
   return (await textsOf(session, `SHOW CREATE USER ${account}`)).join('\n')
 }
 
-/** MariaDB: `IDENTIFIED VIA a USING '…' OR b USING '…'`. */
+/** Counts the passwords in a MariaDB account definition, such as `IDENTIFIED VIA a USING '…' OR b USING '…'`. */
 function passwordsIn(definition: string): number {
   return definition.split(" USING '").length - 1
 }
@@ -121,7 +128,7 @@ function valueOf({ isMariadb, needsPlaintext, variables }: Server, { password, r
     return `'*${hash.digest('hex').toUpperCase()}'`
   }
   if (isMariadb) return `PASSWORD(${quoted(password, "'")})`
-  // REPLACE came with this variable, in 8.0.13.
+  // The `password_require_current` variable shows that REPLACE is supported: both were added in 8.0.13.
   const hasReplace = replaces !== undefined && variables.has('password_require_current')
   return `${quoted(password, "'")}${hasReplace ? ` REPLACE ${quoted(replaces, "'")}` : ''}`
 }
@@ -131,7 +138,7 @@ const PASSWORD_PLUGINS = ['', 'mysql_native_password', 'caching_sha2_password', 
 const PASSWORDLESS_PLUGINS = ['unix_socket', 'auth_socket', 'mysql_no_login']
 
 interface Account {
-  /** Quoted, for the mode NO_BACKSLASH_ESCAPES. */
+  /** The account as `'user'@'host'`, quoted for the NO_BACKSLASH_ESCAPES SQL mode. */
   readonly name: string
   readonly host: string
   readonly plugin: string
@@ -196,7 +203,10 @@ function expiryOf({ variables }: Server, definitions: readonly string[], changed
   return days === Infinity ? undefined : { at: changedAt + days * 86_400_000, setting: 'PASSWORD EXPIRE' }
 }
 
-/** The settings of MySQL's validate_password (component or plugin) and MariaDB's simple_password_check. */
+/**
+ * Reads the password policy from the settings of MySQL's validate_password (component or plugin) or MariaDB's
+ * simple_password_check.
+ */
 function policyOf(variables: Server['variables']): PasswordPolicy | undefined {
   const mysql = (name: string) =>
     variables.get(`validate_password.${name}`) ?? variables.get(`validate_password_${name}`)
