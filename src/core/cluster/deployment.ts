@@ -49,7 +49,7 @@ export function composeParts(node: ClusterNode, folder: string): ComposeParts {
   const port = portOf(node.address)
   const [data, logs] = [`${node.name}-data`, `${node.name}-logs`]
   const source = `${folder}/${node.name}`.replaceAll('$', () => '$$')
-  const asked = [`-address=https://127.0.0.1:${port}`, '-ca-cert=ca.pem', `-tls-server-name=${node.name}`]
+  const statusFlags = [`-address=https://127.0.0.1:${port}`, '-ca-cert=ca.pem', `-tls-server-name=${node.name}`]
   const service = {
     image: `openbao/openbao:${OPENBAO_VERSION}`,
     // The image's own entry point would try to take over the mounted files.
@@ -68,7 +68,7 @@ export function composeParts(node: ClusterNode, folder: string): ComposeParts {
       `${logs}:/openbao/logs`,
     ],
     logging: { driver: 'local' },
-    healthcheck: { test: ['CMD', 'bao', 'status', ...asked], interval: '5s', timeout: '5s', start_period: '60s' },
+    healthcheck: { test: ['CMD', 'bao', 'status', ...statusFlags], interval: '5s', timeout: '5s', start_period: '60s' },
   }
   return { services: { [node.name]: service }, volumes: { [data]: {}, [logs]: {} } }
 }

@@ -50,8 +50,8 @@ export interface ClusterDescription {
 const address = z
   .string()
   .regex(/^https:\/\/(?:[a-z\d](?:[a-z\d.-]*[a-z\d])?|\[[a-f\d:]+\]):[1-9]\d{0,4}$/, 'must be https://HOST:PORT')
-  .refine((text) => URL.canParse(text) && portOf(text) < 65_535, 'must name a host, and a port below 65535')
-const word = z.string().regex(/^\w[\w-]*$/, 'may have letters, digits, - and _')
+  .refine((text) => URL.canParse(text) && portOf(text) < 65_535, 'must have a valid host and a port below 65535')
+const word = z.string().regex(/^\w[\w-]*$/, 'must contain only letters, digits, - and _')
 
 const SEAL_KEY = { keyId: word, keyFile: z.string() }
 
@@ -96,17 +96,18 @@ export function namesOf({ balancer, platform }: ClusterDescription, node: Cluste
 
 /** Why these parts do not work together, or `undefined` if they do. */
 export function whyUnworkable({ server, platform, nodes, seal, balancer }: ClusterDescription): string | undefined {
-  if (nodes.length !== 1 && nodes.length !== 3) return `a cluster has one node or three, not ${nodes.length}`
+  if (nodes.length !== 1 && nodes.length !== 3) return `a cluster must have 1 or 3 nodes, not ${nodes.length}`
   if (new Set(nodes.map(({ name }) => name)).size < nodes.length) return 'two nodes have the same name'
   const places = nodes.flatMap((node) => [0, 1].map((up) => `${hostOf(node.address)}:${portOf(node.address) + up}`))
   if (balancer !== undefined) places.push(`${hostOf(balancer)}:${portOf(balancer)}`)
   const twice = places.find((place, index) => places.indexOf(place) < index)
-  if (twice !== undefined) return `${twice} is needed twice: each node takes its port and the next one`
-  if (nodes.some(isOnLoopback) && !nodes.every(isOnLoopback)) return 'other machines cannot reach a node on loopback'
-  if (server === 'vault' && seal.kind === 'static') return 'HashiCorp Vault has no static seal'
+  if (twice !== undefined) return `port conflict at ${twice}: each node uses its own port and the next higher port`
+  if (nodes.some(isOnLoopback) && !nodes.every(isOnLoopback))
+    return 'cannot mix loopback and non-loopback node addresses: other machines cannot reach a node on loopback'
+  if (server === 'vault' && seal.kind === 'static') return 'HashiCorp Vault does not support the static seal'
   if (seal.kind === 'transit' && places.includes(`${hostOf(seal.address)}:${portOf(seal.address)}`))
     return 'a cluster cannot be its own transit seal'
   if (platform === 'compose' && (nodes.length > 1 || seal.kind !== 'static'))
-    return 'the compose service is one OpenBao node with the static seal'
+    return 'a compose cluster must be a single OpenBao node with the static seal'
   return undefined
 }

@@ -26,7 +26,7 @@ export type ClusterFolder = ClusterDescription & { readonly path: string }
 export function clusterPath({ dir, hub, environment }: ClusterOptions): string {
   if (dir !== undefined) return resolve(dir)
   if (!/^\w[\w.-]*$/.test(environment))
-    throw new CommandError('environment-unknown', `${JSON.stringify(environment)} is no name of an environment`, {
+    throw new CommandError('environment-unknown', `invalid environment name ${JSON.stringify(environment)}`, {
       hint: 'use letters, digits, - and _',
       status: 2,
     })
@@ -52,8 +52,8 @@ export function readClusterFolder(options: ClusterOptions): ClusterFolder | unde
 export function requireClusterFolder(options: ClusterOptions): ClusterFolder {
   const folder = readClusterFolder(options)
   if (folder !== undefined) return folder
-  throw new CommandError('cluster-not-configured', `there is no cluster.json in ${shown(clusterPath(options))}`, {
-    hint: 'choose the environment with -e or the folder with --dir; `plenum cluster config` writes one',
+  throw new CommandError('cluster-not-configured', `cluster.json not found in ${shown(clusterPath(options))}`, {
+    hint: 'select the environment with -e or the folder with --dir, or run `plenum cluster config` to create the file',
   })
 }
 
@@ -69,12 +69,12 @@ export function readDescription(folder: string): ClusterDescription | undefined 
   if (!existsSync(file)) return undefined
   const refuse = (why: string) =>
     new CommandError('cluster-description-unreadable', `${shown(file)}: ${why}`, {
-      hint: 'take it from version control again; a version above 1 needs a newer Plenum',
+      hint: 'restore the file from version control, or upgrade Plenum if its "version" is greater than 1',
     })
   try {
     return workable(JSON.parse(readStoredText(file)), refuse)
   } catch (error) {
-    throw error instanceof SyntaxError ? refuse('it is no JSON') : error
+    throw error instanceof SyntaxError ? refuse('invalid JSON') : error
   }
 }
 

@@ -97,7 +97,7 @@ export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
     options.agentPort === undefined
       ? oneNodeWarnings(endpoint)
       : [
-          `Airflow reads at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each of its machines`,
+          `Airflow reads its secrets from the agent at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each Airflow machine`,
         ]
   const lost = lostOptionWarnings(Object.keys(hub.env.all()), hub.hub.airflow.options)
   return { settings, warnings: [...warnings, ...reach, ...lost] }
@@ -213,7 +213,7 @@ export function lostOptionWarnings(names: readonly string[], declared: ReadonlyM
     const indirect = indirectOption(`${section}.${key}`.toLowerCase())
     if (indirect?.from !== 'backend' || declared.has(indirect.option)) return []
     return [
-      `${name} is set, and with these settings Airflow finds nothing there: name the secret that has ${indirect.option} below airflow.options of plenum.yaml`,
+      `${name} is set, but Airflow will not find that secret with these settings: add ${indirect.option} and its secret under airflow.options in plenum.yaml`,
     ]
   })
 }
@@ -260,7 +260,7 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
   const hasOthers = (connection.otherAddresses ?? []).length > 0
   if (airflowAddress !== undefined || !(hasOthers || (nodes.length > 1 && nodes.includes(address)))) return []
   return [
-    `Airflow is given ${address}, the address of one node: when that node is down, no task gets its secrets. Put a name or a load balancer in front of all nodes, and write it as airflow_address in plenum.yaml`,
+    `Airflow connects to a single node, ${address}, so tasks cannot read secrets while that node is down. Put a DNS name or a load balancer in front of all nodes, and set it as airflow_address in plenum.yaml`,
   ]
 }
 

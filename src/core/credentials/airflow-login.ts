@@ -118,9 +118,9 @@ function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): Settin
     return { ...options, connectionsPath: connections, variablesPath: variables }
   throw new CommandError(
     'airflow-provider-old',
-    `provider ${providerVersion} cannot read the entries that are shared with all teams, which are stored for provider ${hub.airflow.provider}`,
+    `provider ${providerVersion} cannot read entries shared with all teams, because they are stored in the layout for provider ${hub.airflow.provider}`,
     {
-      hint: `use provider ${hub.airflow.provider} here, or have the operator set  airflow.provider: "${providerVersion}"  in plenum.yaml and apply it`,
+      hint: `use provider ${hub.airflow.provider} on this machine, or ask the hub's operator to set \`airflow.provider: "${providerVersion}"\` in plenum.yaml and apply it`,
     },
   )
 }

@@ -39,7 +39,7 @@ function read(owner: string, file: string | undefined, isOfNode = false): Certif
       return { owner, file, createdAt: Date.parse(validFrom), expiresAt: Date.parse(validTo), isOfNode }
     })
   } catch (cause) {
-    const message = `${shown(file)} has a certificate that cannot be read`
+    const message = `${shown(file)} contains an invalid certificate`
     throw new CommandError('cluster-certificate-unusable', message, { hint: 'replace the file', cause })
   }
 }

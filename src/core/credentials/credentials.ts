@@ -98,11 +98,11 @@ async function requireRole(role: HubRole, { client, signal }: IssueOptions): Pro
     if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
     throw error
   })
-  if (found === undefined) throw roleMissing(role, `\`plenum plan\` says what auth/${mount} lacks`)
+  if (found === undefined) throw roleMissing(role, `run \`plenum plan\` to see what is missing in auth/${mount}`)
 }
 
 function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandError {
-  return new CommandError('role-missing', `Vault has no role ${name}`, { hint })
+  return new CommandError('role-missing', `role ${name} not found in Vault`, { hint })
 }
 
 /** Returns true if a new secret-id was made. `unwanted` is the accessor of one to replace although it still serves. */
@@ -114,7 +114,7 @@ export async function issueOne(
 ): Promise<boolean> {
   const mount = AUTH_MOUNT
   const roleId = await readRoleId(client, mount, role.name, signal)
-  if (roleId === undefined) throw roleMissing(role, '`plenum apply` makes it')
+  if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
   writeCaCopy(files, endpoint.connection.caCert)
   const stored = readCredentials(files)
   // The lookup sends the secret ID. A server at an undeclared address gets it only if it knows the matching role ID.

@@ -26,8 +26,8 @@ export async function readLockout(
 /** For an administrator's shell. The command looks the role ID up: whoever reads it in a log could lock the role. */
 export function unlockCommand({ namespace }: Pick<Endpoint, 'namespace'>, { accessor }: Lockout, role: string): string {
   const scope = namespace === undefined ? '' : ` -namespace=${shellQuote(namespace)}`
-  const lookUp = (field: string, path: string): string => `$(vault read${scope} -field=${field} ${path})`
-  const method = accessor === undefined ? lookUp('accessor', `sys/auth/${AUTH_MOUNT}`) : shellQuote(accessor)
-  const alias = lookUp('role_id', `auth/${AUTH_MOUNT}/role/${role}/role-id`)
+  const lookup = (field: string, path: string): string => `$(vault read${scope} -field=${field} ${path})`
+  const method = accessor === undefined ? lookup('accessor', `sys/auth/${AUTH_MOUNT}`) : shellQuote(accessor)
+  const alias = lookup('role_id', `auth/${AUTH_MOUNT}/role/${role}/role-id`)
   return `vault write${scope} -f sys/locked-users/${method}/unlock/${alias}`
 }

@@ -96,7 +96,7 @@ export function managedChanges(hub: OpenHub): { readonly text: string; readonly 
   return servicesOf(files)
     .filter((service) => existsSync(managedFiles(files, service).mark))
     .map((service) => ({
-      text: `the settings for ${SERVICE_TITLES[service]} have changed. It keeps the old ones, with their secret ID, until you load the new file`,
+      text: `the settings for ${SERVICE_TITLES[service]} have changed. The service uses the old settings and secret ID until you load the new file`,
       hint: `run \`${callFor(`airflow config ${service}`, hub)}\` and the commands that it prints, before the old secret ID is retired or expires`,
     }))
 }

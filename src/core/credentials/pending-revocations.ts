@@ -66,13 +66,13 @@ export function pendingProblem({ of }: Pick<PendingRevocation, 'of'>): Problem &
   return {
     code: 'revocation-pending',
     message: `the revocation of ${of} is NOT finished: leaked tokens and values may still work`,
-    hint: `run \`${call}\`: it finishes, or prints the script that Vault's administrator has to run first; \`${call} --lift\` withdraws it`,
+    hint: `run \`${call}\` to finish it or to print the script that Vault's administrator must run first. To cancel the revocation, run \`${call} --lift\``,
   }
 }
 
 export function warnOfUnseenPending(observer: Observer): void {
-  const text = 'this login cannot see whether a revocation is waiting for the administrator'
-  warn(observer, text, "run `plenum revoke` with the operator's token", 'revocation-pending')
+  const text = 'this login may not check for revocations that are waiting for the Vault administrator'
+  warn(observer, text, 'run `plenum revoke` with a token of the `operator` role', 'revocation-pending')
 }
 
 export async function warnOfPending(at: At, observer: Observer): Promise<void> {

@@ -7,7 +7,7 @@ import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 
 export function liftHint(of: string): string {
-  return `when the emergency is over: \`plenum revoke ${shellQuote(of)} --lift\``
+  return `when the incident is over, run \`plenum revoke ${shellQuote(of)} --lift\``
 }
 
 /** Takes the policies that hold a denial out of a plan, and says so. */
@@ -18,7 +18,12 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
     if (typeof rules === 'string' && hasDenial(rules)) held.set(one.address, rules)
   }
   for (const of of new Set([...held.values()].flatMap(denialsIn).map((denial) => denial.of))) {
-    warn(observer, `${of} is revoked: the policies that deny it stay as they are`, liftHint(of), 'revocation-in-force')
+    warn(
+      observer,
+      `${of} is revoked, so the policies that deny access are not updated`,
+      liftHint(of),
+      'revocation-in-force',
+    )
     if (mayOpen(plan, of))
       warn(
         observer,

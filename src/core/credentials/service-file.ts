@@ -32,8 +32,7 @@ export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): Folde
 export function chooseProject(hub: Hub, given: string | undefined): string {
   const names = hub.projects.map(({ name }) => name)
   const project = given ?? (names.length === 1 ? names[0] : undefined)
-  if (project === undefined)
-    throw wrongCall('the project is not named', `choose one with --project: ${names.join(', ')}`)
+  if (project === undefined) throw wrongCall('no project specified', `pass --project with one of: ${names.join(', ')}`)
   requireProject(hub, project)
   return project
 }

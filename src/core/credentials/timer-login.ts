@@ -58,7 +58,7 @@ export async function setUpTimerAccount(
     if (present !== undefined && !replaceRole && !sameSettings(admissionSettings(login), present))
       throw new CommandError(
         'job-role-in-use',
-        `auth/${login.mount}/role/${role.name} admits ${admitted(present)}, and this job would have ${admitted(settings)}. Nothing was changed`,
+        `auth/${login.mount}/role/${role.name} is bound to ${admitted(present)}, but this job would use ${admitted(settings)}. Nothing was changed`,
       )
     await writeTimerRole(open, role, access)
     await writeRole(client, login.mount, role.name, settings, signal)
@@ -66,7 +66,7 @@ export async function setUpTimerAccount(
   if (written === 'hidden')
     throw new CommandError('administrator-needed', `this token may not write auth/${login.mount}/role/${role.name}`, {
       hint: isConfined(open.target)
-        ? "Vault's administrator runs this command, with their token in VAULT_TOKEN"
+        ? "ask Vault's administrator to run this command with their token in VAULT_TOKEN"
         : 'run this command with the `operator` role',
     })
 }
@@ -93,8 +93,8 @@ function admitted(settings: Readonly<Record<string, Json>>): string {
 async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }: Access): Promise<void> {
   const stored = await readPolicy(client, role.name, signal)
   if (hasDenial(stored))
-    throw new CommandError('revocation-in-force', `a revocation is in force in the policy ${role.name}`, {
-      hint: 'lift it first: see `plenum revoke --help`',
+    throw new CommandError('revocation-in-force', `policy ${role.name} contains an active revocation`, {
+      hint: 'lift the revocation first (see `plenum revoke --help`)',
     })
   const pending = await pendingOfRole({ hub: open.hub, target: open.target, client, signal }, role.name)
   if (pending !== undefined) throw new ProblemsError([pendingProblem(pending)])
@@ -105,9 +105,13 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }
     stored?.trim() !== role.policy.trim() ||
     !sameSettings(role.settings, (await readRole(client, AUTH_MOUNT, role.name, signal)) ?? {})
   )
-    throw new CommandError('administrator-needed', `the role ${role.name} is missing, or differs from plenum.yaml`, {
-      hint: `\`plenum admin --with-${role.short}\` prints the commands for Vault's administrator; then run this again`,
-    })
+    throw new CommandError(
+      'administrator-needed',
+      `role ${role.name} is missing in Vault or differs from plenum.yaml`,
+      {
+        hint: `ask Vault's administrator to run the commands from \`plenum admin --with-${role.short}\`, then try again`,
+      },
+    )
 }
 
 /** Updates a policy that exists and has no revocation. Returns false if that is needed and this token may not. */

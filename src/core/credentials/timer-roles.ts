@@ -174,10 +174,10 @@ export function rotateRole(hub: Hub): TimerRole {
 /** Whoever can issue a role's credentials has its rights. So the timer can do that only where they expire. */
 function renewalRules({ name, settings }: Pick<HubRole, 'name' | 'settings'>): PolicyRule[] {
   const at = (below: string) => ({ exact: `auth/${AUTH_MOUNT}/role/${name}/${below}` })
-  const look: PolicyRule = { path: at('secret-id/lookup'), capabilities: ['update'], why: 'when a secret-id ends' }
-  if (settings['secret_id_ttl'] === 0) return [look]
+  const lookup: PolicyRule = { path: at('secret-id/lookup'), capabilities: ['update'], why: 'when a secret-id ends' }
+  if (settings['secret_id_ttl'] === 0) return [lookup]
   return [
-    look,
+    lookup,
     { path: { exact: `sys/policies/acl/${name}` }, capabilities: ['read'], why: 'whether it is revoked' },
     { path: at('role-id'), capabilities: ['read'], why: 'the other half of its credentials' },
     { path: at('secret-id'), capabilities: ['update'], parameters: { metadata: 'any' }, why: 'the next secret-id' },

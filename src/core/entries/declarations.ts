@@ -52,9 +52,9 @@ export function requireNotLeftOut(open: OpenHub, entry: Pick<Entry, 'kind' | 'id
   if (open.hub.leftOut?.has(`${entry.kind}:${entry.id}`) === true)
     throw new CommandError(
       'entry-decided-elsewhere',
-      `the overrides of ${open.environment} leave ${titleOf(entry)} out`,
+      `${titleOf(entry)} is excluded by the overrides of environment ${open.environment}`,
       {
-        hint: `remove its null in ${shown(open.hub.overrides?.get(open.environment)?.file ?? open.hub.file)} first${otherWay}`,
+        hint: `first remove its null override from ${shown(open.hub.overrides?.get(open.environment)?.file ?? open.hub.file)}${otherWay}`,
       },
     )
 }

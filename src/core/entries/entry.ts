@@ -46,7 +46,7 @@ export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions):
 export function notMoved(hub: Hub, entry: Entry, sameId: readonly Entry[]): string | undefined {
   if (entry.declared === undefined || isLive(entry.stored)) return undefined
   const original = sameId.find(({ stored }) => isLive(stored) && isMarkedFor(stored?.customMetadata ?? {}, hub.name))
-  return original && `Vault has it at ${visible(original.path)}, not where this plenum.yaml says`
+  return original && `stored in Vault at ${visible(original.path)}, which is not the path that this plenum.yaml expects`
 }
 
 export const NOT_MOVED_HINT = 'update your checkout, or run `plenum apply` first'

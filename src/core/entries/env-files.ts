@@ -26,7 +26,7 @@ export function assignVariable(
   const file = fileFor(open, name, isSecret)
   const bytes = withVariable(edits.bytes(file), name, value.reveal())
   if (bytes === undefined)
-    throw notEditable(file, `${name} would not read back as it was entered; is a quote left open?`)
+    throw notEditable(file, `${name} would not be parsed back to the value you entered (check for an unclosed quote)`)
   edits.replace(file, bytes)
   return file
 }
@@ -53,9 +53,9 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
   if (env.get(name) !== undefined)
     throw new CommandError(
       'entry-decided-elsewhere',
-      `${name} is set in the environment of this process, which counts before every file`,
+      `${name} is set in the process environment, which takes precedence over all env files`,
       {
-        hint: `change it where it is set and run \`plenum apply\`, or \`unset ${name}\` and try again`,
+        hint: `change the variable where it is set and run \`plenum apply\`, or run \`unset ${name}\` and try again`,
       },
     )
   const at = readEnvLayers(hub.envFiles, env, files).files.findIndex(({ content }) => content?.values.has(name))
@@ -66,9 +66,9 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
   const why =
     first === undefined
       ? 'plenum.yaml has no env_files'
-      : `${shown(first)} is ${isSample(first) ? 'a sample' : 'tracked by git, or git cannot tell'}`
-  throw new CommandError('entry-no-env-file', `no file may take ${name}: ${why}`, {
-    hint: 'name a file that git ignores first in plenum.yaml:  env_files: [.env.local, …]',
+      : `${shown(first)} is ${isSample(first) ? 'a sample file' : 'tracked by git, or its git status is unknown'}`
+  throw new CommandError('entry-no-env-file', `cannot save ${name} to an env file: ${why}`, {
+    hint: 'list a git-ignored file first in plenum.yaml, for example `env_files: [.env.local, …]`',
   })
 }
 

@@ -69,9 +69,13 @@ export class FileEdits {
   write(): void {
     for (const [path, bytes] of this.#after) {
       if (!isEqual(onDisk(path), this.#before.get(path)))
-        throw new CommandError('entry-race', `${shown(path)} was edited at the same time, so nothing was saved`, {
-          hint: 'run it again',
-        })
+        throw new CommandError(
+          'entry-race',
+          `${shown(path)} changed on disk while this command was running, so nothing was saved`,
+          {
+            hint: 'run the command again',
+          },
+        )
       writePublicFile(path, bytes, 0o600)
       this.#written.push(path)
     }
@@ -112,15 +116,15 @@ export class FileEdits {
       loaded.errors.map(problemOf).map(({ code, message, hint }) => ({
         code,
         hint,
-        message: `nothing was saved, because it would give ${message}`,
+        message: `nothing was saved, because the change would cause this error: ${message}`,
       })),
     )
   }
 }
 
 export function notEditable(path: string, why: string): CommandError {
-  return new CommandError('entry-not-editable', `${shown(path)} cannot be changed in place: ${why}`, {
-    hint: 'edit the file, and run `plenum apply`',
+  return new CommandError('entry-not-editable', `cannot edit ${shown(path)} automatically: ${why}`, {
+    hint: 'edit the file manually, then run `plenum apply`',
   })
 }
 

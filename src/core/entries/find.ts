@@ -79,8 +79,8 @@ export async function findEntry(session: Session, name: string, wanted?: Wanted)
   const { id } = parseName(name)
   const ids = known.map((one) => one.id)
   const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
-  throw new CommandError('entry-unknown', `there is no entry ${visible(name)} in ${session.environment}`, {
-    hint: nearest === undefined ? '`plenum list` shows what there is' : `did you mean ${visible(nearest)}?`,
+  throw new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {
+    hint: nearest === undefined ? 'run `plenum list` to see all entries' : `did you mean ${visible(nearest)}?`,
   })
 }
 
@@ -106,9 +106,9 @@ export async function entryNamed(
     if (wanted === 'or-copy') return copy
     throw new CommandError(
       'entry-denied',
-      `${titleOf(declared)} belongs to project ${declared.project}, which shares it for reading`,
+      `${titleOf(declared)} belongs to project ${declared.project}, which shares it read-only`,
       {
-        hint: `\`plenum show ${nameOf(session, declared)}\` shows your team's copy; this command needs a role in ${declared.project}`,
+        hint: `this command requires a role in project ${declared.project}. To see your team's copy, run \`plenum show ${nameOf(session, declared)}\``,
       },
     )
   }
@@ -117,7 +117,7 @@ export async function entryNamed(
 
 async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: string): Promise<Entry | undefined> {
   const { hub, client, mount, signal } = session
-  const look = (path: string) => unlessDenied(() => readSecretVersions(client, mount, path, signal))
+  const readVersions = (path: string) => unlessDenied(() => readSecretVersions(client, mount, path, signal))
   if (id.split('/').some((part) => ['', '.', '..'].includes(part))) return undefined
   const teams = [undefined, ...teamFolders(hub)]
   const paths = kinds.flatMap((one) =>
@@ -126,7 +126,7 @@ async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: str
       : teams.map((team) => objectPath(hub.vault, one, id, team)),
   )
   const found = await mapBounded(paths, client.pace, async (path) => {
-    const stored = await look(path)
+    const stored = await readVersions(path)
     return stored === 'hidden' || stored === undefined
       ? []
       : undeclaredEntry(hub, path, stored).filter((one) => one.id === id)
@@ -144,11 +144,11 @@ export function missing(session: Session, entry: Entry): CommandError {
   const isDeleted = stored?.versions.at(-1)?.destroyed === false
   return new CommandError(
     'entry-missing',
-    `${titleOf(entry)} is ${isDeleted ? 'deleted' : 'not'} in the Vault of ${session.environment}`,
+    `${titleOf(entry)} ${isDeleted ? 'is deleted' : 'does not exist'} in Vault (environment ${session.environment})`,
     {
       hint: isDeleted
         ? restoreHint(session.hub.entries, entry, stored.currentVersion)
-        : `\`plenum ${writer}\` writes it`,
+        : `run \`plenum ${writer}\` to create it`,
     },
   )
 }
@@ -165,15 +165,19 @@ export async function requireFree(session: Session, kind: Kind, id: string): Pro
 
 export function taken(session: Session, entry: Entry): CommandError {
   const hint = isLive(entry.stored)
-    ? `\`plenum edit ${nameOf(session, entry)}\` changes it`
+    ? `run \`plenum edit ${nameOf(session, entry)}\` to change it`
     : missing(session, entry).hint
-  return new CommandError('entry-exists', `${titleOf(entry)} exists already`, { hint: `${hint}; or choose another id` })
+  return new CommandError('entry-exists', `${titleOf(entry)} already exists`, {
+    hint: `${hint}, or choose a different ID`,
+  })
 }
 
 function theOnly<One extends Pick<Entry, 'kind' | 'id'>>(found: readonly One[]): One | undefined {
   if (found.length < 2) return found[0]
   const names = [...new Set(found.map(({ kind, id }) => visible(`${kind}:${id}`)))]
   const hint =
-    names.length > 1 ? `write ${names.join(' or ')}` : 'several teams have it: declare one as external in its project'
-  throw wrongCall(`${found.length} entries have this id`, hint)
+    names.length > 1
+      ? `specify ${names.join(' or ')}`
+      : 'several teams use this ID: declare the entry you mean as external in its project'
+  throw wrongCall(`ambiguous ID: ${found.length} entries match`, hint)
 }

@@ -85,8 +85,8 @@ export async function surveyEntries(given: Reading, { project, known }: Narrowin
     if (stored !== 'hidden') seen.set(path, stored)
   const shown = new Map([...seen].flatMap(([path, stored]) => (stored === 'hidden' ? [] : [[path, stored] as const])))
   if (listed.length === 0 && shown.size === 0)
-    throw new CommandError('entry-denied', `this token may see nothing of hub ${hub.name}`, {
-      hint: "ask the hub's operator for access; if the token has ended, sign in again",
+    throw new CommandError('entry-denied', `this token may not see any entries of hub ${hub.name}`, {
+      hint: "ask the hub's operator for access, or log in again if the token has expired",
     })
   const entries = [
     ...hub.entries

@@ -29,7 +29,11 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   })
   const [other] = found.flat()
   if (other === undefined) return
-  throw new CommandError('entry-ambiguous', visible(`${titleOf(entry)} is at ${entry.path}, and another at ${other}`), {
-    hint: "use the web UI or the team's own login; or give the declared one another id with `plenum rename`",
-  })
+  throw new CommandError(
+    'entry-ambiguous',
+    visible(`${titleOf(entry)} is ambiguous: it exists at both ${entry.path} and ${other}`),
+    {
+      hint: "use the web UI or the team's own login, or change the declared entry's ID with `plenum rename`",
+    },
+  )
 }

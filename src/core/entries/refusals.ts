@@ -19,7 +19,7 @@ export interface Reading {
 type Action = 'see' | 'read' | 'write'
 
 const NEEDED: Readonly<Record<Action, { readonly roles: readonly Grant['right'][]; readonly text: string }>> = {
-  see: { roles: ['review', 'read', 'replace', 'edit'], text: 'the review role or any other' },
+  see: { roles: ['review', 'read', 'replace', 'edit'], text: 'any role (review is enough)' },
   read: { roles: ['read', 'edit'], text: 'the read or edit role' },
   write: { roles: ['replace', 'edit'], text: 'the edit or replace role' },
 }
@@ -32,9 +32,9 @@ const policiesOf = new WeakMap<VaultClient, Promise<readonly string[] | 'hidden'
 
 /** The roles that `plenum people` gave the login. None if it has expired. */
 export async function readGrants({ hub, client, signal }: Reading): Promise<Grant[]> {
-  const asked = policiesOf.get(client) ?? unlessDenied(async () => (await lookupSelf(client, signal)).policies)
-  policiesOf.set(client, asked)
-  const policies = await asked
+  const lookup = policiesOf.get(client) ?? unlessDenied(async () => (await lookupSelf(client, signal)).policies)
+  policiesOf.set(client, lookup)
+  const policies = await lookup
   return policies === 'hidden' ? [] : grantsOf(hub).filter((grant) => policies.includes(grantPolicy(hub, grant)))
 }
 
@@ -70,7 +70,7 @@ export async function requireCurrentCheckout(reading: Reading): Promise<void> {
   if (applied === undefined || (applied === 'apart') === (teams === 'apart')) return
   throw new CommandError(
     'checkout-outdated',
-    `your plenum.yaml is out of date or not applied: it has  teams: ${teams} , but Vault has  teams: ${applied}`,
+    `your plenum.yaml is out of date or not applied: it has \`teams: ${teams}\`, but Vault has \`teams: ${applied}\``,
     { hint: NOT_COVERED_HINT },
   )
 }
@@ -87,11 +87,11 @@ export async function denied(
   if (held !== undefined) {
     await requireCurrentCheckout(reading)
     return new CommandError('entry-denied', message, {
-      hint: `your ${held.right} role in ${where(held.project)} does not cover its path: ${NOT_COVERED_HINT}`,
+      hint: `your ${held.right} role in ${where(held.project)} does not cover this entry's path: ${NOT_COVERED_HINT}`,
     })
   }
   const owner = reading.hub.projects.find(({ name }) => name === entry.project)?.owner ?? "the hub's operator"
   return new CommandError('entry-denied', message, {
-    hint: `ask ${owner} for ${NEEDED[what].text} in ${where(entry.project)}; \`plenum whoami\` shows your roles, and whether your login has expired`,
+    hint: `ask ${owner} for ${NEEDED[what].text} in ${where(entry.project)}. Run \`plenum whoami\` to see your roles and whether your login has expired`,
   })
 }

@@ -72,7 +72,7 @@ interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'no
 /** @throws {CommandError | ProblemsError | VaultError} */
 export async function propose(
   session: Session,
-  { entry, newPath, edits, save, finish, ...said }: Proposal,
+  { entry, newPath, edits, save, finish, ...summary }: Proposal,
   { approve }: ChangeOptions,
 ): Promise<EntryChanged> {
   const { hub } = edits.result()
@@ -81,13 +81,13 @@ export async function propose(
     id: entry.id,
     environment: session.environment,
     follows: versionOf(entry),
-    ...said,
+    ...summary,
     files: edits.paths.map((path) => shown(path)),
-    notes: [...new Set([...said.notes, ...commonNotes(session, entry, edits)])],
+    notes: [...new Set([...summary.notes, ...commonNotes(session, entry, edits)])],
   }
   const untouched = { ...review, version: review.follows, undo: null, unfinished: [] }
   if (save === undefined) return { ...untouched, status: 'unchanged' }
-  requireRoomForMarks(entry, said.action)
+  requireRoomForMarks(entry, summary.action)
   if (!(await approve(review))) return { ...untouched, status: 'declined' }
   session.signal.throwIfAborted()
   await withStore(session, entry, requireUnchanged)
@@ -102,7 +102,7 @@ export async function propose(
       unfinished.push(error.message)
     }
   }
-  if (said.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
+  if (summary.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
   return { ...review, status: 'saved', version, unfinished }
 }
 
@@ -123,13 +123,17 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
   const marks = entry.stored?.customMetadata ?? {}
   if (isMarked(marks) && !isMarkedFor(marks, hub.name))
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
-      hint: 'change it there',
+      hint: 'change the entry from that hub',
     })
   // The next apply would overwrite the change with the original's value.
   if (isCopy(marks) && isLive(entry.stored))
-    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} is only a copy at ${visible(entry.path)}`, {
-      hint: 'this plenum.yaml and Vault disagree on where it belongs: update your checkout, or run `plenum apply` first',
-    })
+    throw new CommandError(
+      'entry-decided-elsewhere',
+      `${titleOf(entry)} at ${visible(entry.path)} is a copy, not the original`,
+      {
+        hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
+      },
+    )
   const path = `${mount}/data/${entry.path}`
   const may = await rightsOn(client, [path], signal)
   if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')
@@ -169,9 +173,10 @@ async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Pro
       edits.takeBack()
       throw error
     }
-    const files = edits.paths.length === 0 ? '' : '; the files have the change, and `plenum plan` shows what is left'
+    const files =
+      edits.paths.length === 0 ? '' : '. The files were changed, and `plenum plan` shows what remains to be applied'
     throw new CommandError(error.code, error.message, {
-      hint: `whether Vault has saved it is not known: look at its history${files}`,
+      hint: `Vault may or may not have saved the change: check the entry's history${files}`,
       cause: error,
     })
   }
@@ -181,7 +186,7 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
   const { hub, target, environment } = session
   const notes =
     stored?.customMetadata[SOURCE] === 'sync'
-      ? ["sync brought it from Airflow's database, whose row stays as it is"]
+      ? ["this entry was synced from Airflow's database, and its row in the database will not be changed"]
       : []
   // An adoption with a compose service leaves the embedded store behind, which Airflow does not read.
   if (
@@ -191,7 +196,7 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
     target.listen === undefined
   )
     notes.push(
-      `Airflow's containers read the environment compose, not ${environment}: add -e compose to change what they get`,
+      `Airflow's containers use the \`compose\` environment, not ${environment}: pass -e compose to change their values`,
     )
   return [...notes, ...policyNotes(session, edits)]
 }
@@ -200,5 +205,5 @@ export function policyNotes({ hub, target }: Session, edits: FileEdits): string[
   if (!edits.changesDeclarations) return []
   const before = accessOf(hub, target).policies
   const changed = [...accessOf(edits.result().hub, target).policies].filter(([name, text]) => before.get(name) !== text)
-  return changed.map(([name]) => `policy ${name} has to follow: run \`plenum apply\` afterwards`)
+  return changed.map(([name]) => `policy ${name} must also be updated: run \`plenum apply\` afterwards`)
 }

@@ -69,7 +69,7 @@ export function changeSources(change: SourceChange, changes: Changes): Map<strin
   if (wrong !== undefined || String(now?.sharedWith) !== String(declared.sharedWith))
     throw notEditable(
       edits.paths[0] ?? declared.at.file,
-      `${visible(wrong?.[0] ?? 'the entry')} would not read back as it was entered`,
+      `${visible(wrong?.[0] ?? 'the entry')} would not be parsed back to the value you entered`,
     )
   return places
 }
@@ -120,7 +120,7 @@ function changeUri(change: SourceChange, changes: Changes): string {
     mayPublish(declaredEntry(declared, undefined), type, name, value),
   )
   if (!isPublic && declared.fields.get(URI_FIELD)?.kind === 'literal')
-    throw notEditable(declared.at.file, 'its uri may not hold a secret, and has to become  uri: { env: NAME }')
+    throw notEditable(declared.at.file, 'a literal uri must not contain a secret, so change it to `uri: { env: NAME }`')
   const uri = formatConnectionUri(parseConnectionJson(declared.id, textOf(assembleData('connection', fields))))
   return changeSource(change, URI_FIELD, uri, isPublic)
 }
@@ -154,7 +154,7 @@ function changeSource(
       : setValue(text, outer, { prompt: `${field} of ${declared.id}` })
   })
   const place = isOverridden(declared, field) ? `${shown(file)} (overrides of ${open.environment})` : shown(file)
-  return isPublic ? place : `Vault alone; ${place} gets { prompt: … }`
+  return isPublic ? place : `Vault only (${place} gets { prompt: … })`
 }
 
 /** A variable that is written as a number or a mapping stays so, where that gives the same text. */

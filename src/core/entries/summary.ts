@@ -54,7 +54,7 @@ export function summaryOf(
     sources: [...new Set(fields.map((field) => sourceOf(hub, entry, field)))],
     version: newest?.version ?? null,
     ...(stored && newest ? authorshipOf(stored, newest, identify) : { writtenAt: null, ...identify({}) }),
-    problem: loss === undefined ? problemOf(hub, entry) : `Airflow does not get it: ${loss}`,
+    problem: loss === undefined ? problemOf(hub, entry) : `Airflow cannot read this entry: ${loss}`,
   }
 }
 
@@ -77,7 +77,7 @@ function problemOf(hub: Hub, entry: Entry): string | null {
   if (!isLive(stored)) return stored === undefined ? 'missing in Vault' : 'deleted in Vault'
   const expiry = expiresAt(stored)
   const problems = [
-    declared === undefined && needsDeclaration(hub, entry) && 'not declared: the next apply deletes it',
+    declared === undefined && needsDeclaration(hub, entry) && 'not declared: the next apply will delete it',
     declared?.external === false &&
       !isInSync(stored) &&
       (wasApplied(stored?.customMetadata ?? {}) ? 'changed in Vault since the last apply' : 'not applied yet'),

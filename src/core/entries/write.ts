@@ -83,10 +83,10 @@ export async function withStore<T>(
 
 export function raceLost(session: Session, now: Entry): CommandError {
   const what = isLive(now.stored)
-    ? `${visible(writerOf(traceOfNewest(now.stored)).writtenBy ?? 'somebody')} wrote version ${versionOf(now)} of`
-    : 'somebody deleted'
-  return new CommandError('entry-race', `${what} ${titleOf(now)} meanwhile, so nothing was saved`, {
-    hint: `\`plenum show ${nameOf(session, now)}\` shows it; another try puts your change on top`,
+    ? `${visible(writerOf(traceOfNewest(now.stored)).writtenBy ?? 'another user')} wrote version ${versionOf(now)} of`
+    : 'another user deleted'
+  return new CommandError('entry-race', `${what} ${titleOf(now)} in the meantime, so your change was not saved`, {
+    hint: `run \`plenum show ${nameOf(session, now)}\` to see the current state, then try again to apply your change on top of it`,
   })
 }
 
@@ -123,7 +123,7 @@ export function copySteps(session: Session, entry: Entry, how: Write): (() => Pr
   const original = { hub: session.hub.name, path: entry.path }
   return (entry.copies ?? []).map((path) => async () => {
     if (!(await withStore(session, { ...entry, path }, (kv) => copyUpdate(kv, original, path, how)())))
-      throw new CommandError('entry-unfinished', `the copy at ${path} is missing, or somebody else wrote it`)
+      throw new CommandError('entry-unfinished', `the copy at ${path} is missing or was changed by another user`)
   })
 }
 
@@ -142,5 +142,5 @@ export async function outdatedCopies(session: Session, entry: Entry, data: Secre
 export async function finishCopies(session: Session, entry: Entry): Promise<void> {
   const [left] = await withStore(session, entry, (kv) => syncCopies(kv, session.hub.name, entry))
   if (left !== undefined)
-    throw new CommandError('entry-unfinished', `${visible(left)} was changed by somebody else, or has moved`)
+    throw new CommandError('entry-unfinished', `${visible(left)} was changed by another user or has moved`)
 }

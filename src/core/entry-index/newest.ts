@@ -63,5 +63,5 @@ function withoutFields<T extends ChangeRecord>(record: T): Omit<T, 'fields' | 'm
 
 /** A value that was pasted in the wrong place may have become a key. */
 function withoutKeyNames(loss: string): string {
-  return loss.startsWith('it has the key ') ? 'it has a key that no connection has' : loss
+  return loss.startsWith('it has the key ') ? 'it has a key that is not a valid connection field' : loss
 }

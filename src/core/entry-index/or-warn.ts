@@ -2,7 +2,7 @@
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 
-const HINT = 'the web UI shows older data until `plenum apply` publishes it'
+const HINT = 'the web UI will show outdated data until you run `plenum apply`'
 
 /** Undefined after a failure, which is reported unless the command was interrupted. */
 export async function orWarn<T>(

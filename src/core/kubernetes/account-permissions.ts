@@ -42,7 +42,7 @@ export async function riskyPermissions(
   )
   const answers = printed.reveal().match(/^(?:true|false)$/gm) ?? []
   if (answers.length !== items.length)
-    throw new CommandError('kubectl-failed', 'kubectl did not answer every access review')
+    throw new CommandError('kubectl-failed', 'kubectl did not return a result for every access review')
   return accounts.map((_, index) => {
     const allowed = PERMISSIONS.filter((_one, at) => answers[index * PERMISSIONS.length + at] === 'true')
     return [...new Set(allowed.map(({ name }) => name))]

@@ -46,7 +46,7 @@ export async function requestToken(
   audience: string | undefined,
 ): Promise<AccountToken> {
   // kubectl would take such a name for a flag.
-  if (account.name.startsWith('-')) return { reason: `${account.name} is not the name of a service account` }
+  if (account.name.startsWith('-')) return { reason: `${account.name} is not a valid service account name` }
   const flags = [`--namespace=${account.namespace}`, '--duration=10m', ...(audience ? [`--audience=${audience}`] : [])]
   return kubectl
     .run(['create', 'token', account.name, ...flags])
@@ -71,7 +71,11 @@ async function firstToken(kubectl: Kubectl, login: PlatformLogin, usual: string)
       refused ??= token
     }
   }
-  return refused ?? { reason: `context ${kubectl.context} has no account ${named.map(accountName).join(' or ')}` }
+  return (
+    refused ?? {
+      reason: `service account ${named.map(accountName).join(' or ')} not found in context ${kubectl.context}`,
+    }
+  )
 }
 
 function asReason(error: unknown): AccountToken {

@@ -31,7 +31,7 @@ export function whyNoSidecar(
   roles: readonly HubRole[],
 ): { text: string; hint: string } | undefined {
   if (target.agent === undefined) return undefined
-  const text = 'the pods get no agent, and read from Vault directly'
+  const text = 'no agent sidecar was added, so the pods read from Vault directly'
   if (roles.some(({ login }) => login === undefined || serviceAccountsOf(login).length === 0))
     return {
       text,

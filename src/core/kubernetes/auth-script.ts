@@ -62,7 +62,7 @@ export const REVIEWER_SECRET: readonly string[] = [`--namespace=${REVIEWER.names
 export const WAIT_FOR_TOKEN: readonly string[] = ['wait', '--for=jsonpath={.data.token}', ...REVIEWER_SECRET]
 
 export const PINNED_KEYS =
-  "Vault cannot fetch the issuer's keys, so it has a copy of them. Logins fail once the cluster rotates its keys, until you run the setup with --reconfigure"
+  "Vault cannot fetch the issuer's keys, so it was configured with a static copy. When the cluster rotates its keys, logins will fail until you run the setup again with --reconfigure"
 
 export function manifestOf(objects: readonly Json[]): string {
   return objects.map(kubernetesYaml).join('---\n')
@@ -93,7 +93,7 @@ export function setupScript(
     if (options.reconfigure === true)
       return [
         enable,
-        '# This REPLACES the configuration of the method. If it serves another cluster, logins from there will fail.',
+        "# This REPLACES the auth method's configuration. If another cluster uses the method, its logins will fail.",
         '{',
         ...steps,
         '}',
@@ -104,7 +104,7 @@ export function setupScript(
       ...steps,
       'else',
       `  ${command('read', config)} >/dev/null`,
-      `  echo ${shellQuote(`auth/${mount} is configured already, and was left as it is`)}`,
+      `  echo ${shellQuote(`auth/${mount} is already configured and was not changed`)}`,
       'fi',
     ].join('\n')
   })
@@ -124,7 +124,7 @@ function outsideSteps(write: string, kubectl: KubectlLine, { kubernetesHost }: A
   const field = (key: string): string =>
     kubectl('get', ...REVIEWER_SECRET, `--output=go-template={{index .data "${key}" | base64decode}}`)
   return [
-    '  # Vault runs outside the cluster. It must reach this address, and reviews tokens with an account of its own.',
+    '  # Vault runs outside the cluster. It must be able to reach this address, and reviews tokens with a dedicated account.',
     `  host=${kubernetesHost === undefined ? `$(${kubectl(...SERVER_OF_CONTEXT)})` : shellQuote(kubernetesHost)}`,
     hereDocument(`  ${kubectl('apply', '--filename=-')} <<`, manifestOf(REVIEWER_OBJECTS)),
     `  ${kubectl(...WAIT_FOR_TOKEN)}`,
@@ -140,7 +140,7 @@ const TO_PEM =
 function jwtSteps(write: string, kubectl: KubectlLine): string[] {
   return [
     String.raw`  issuer=$(${kubectl('get', '--raw=/.well-known/openid-configuration')} | sed -n 's/.*"issuer": *"\([^"]*\)".*/\1/p')`,
-    `  [ -n "$issuer" ] || stop 'the cluster names no issuer'`,
+    `  [ -n "$issuer" ] || stop 'the cluster does not publish an OIDC issuer'`,
     `  if ! ${write} oidc_discovery_url="$issuer" bound_issuer="$issuer"; then`,
     `    keys=$(${kubectl('get', '--raw=/openid/v1/jwks')})`,
     `    config=$(printf '["%s", %s]' "$issuer" "$keys" | node -p ${shellQuote(TO_PEM)})`,

@@ -75,7 +75,7 @@ export async function checkAuthMethods(hub: OpenHub, options: CheckAuthOptions):
       methods.push({
         ...method,
         state: 'unknown',
-        text: `cannot tell whether auth/${method.mount} is set up: ${error.message}`,
+        text: `could not check whether auth/${method.mount} is set up: ${error.message}`,
       })
     }
   }
@@ -102,13 +102,13 @@ async function stateOf(client: VaultClient, method: AuthMethod, signal: AbortSig
   const found = await authAt(client, mount, signal)
   if (found === undefined) return is('not-enabled', 'is not enabled')
   if ((found.type === 'oidc' ? 'jwt' : found.type) !== kind)
-    return is('other-type', `is of type ${found.type} instead of ${kind}`)
+    return is('other-type', `has type ${found.type}, expected ${kind}`)
   const config = await readAuthConfig(client, mount, signal)
   if (config === undefined) return is('not-configured', 'is not configured')
   const cluster = ['kubernetes_host', 'bound_issuer', 'oidc_discovery_url', 'jwks_url']
     .map((key) => config[key])
     .find(Boolean)
-  return is('ready', `is configured already${typeof cluster === 'string' ? ` for ${visible(cluster)}` : ''}`)
+  return is('ready', `is already configured${typeof cluster === 'string' ? ` for ${visible(cluster)}` : ''}`)
 }
 
 interface SetUpOptions extends AuthSetupOptions, OperationOptions {
@@ -134,14 +134,14 @@ export async function setUpAuthMethod(hub: OpenHub, method: MethodState, options
     if (state === 'not-enabled') await enableAuth(client, mount, { type: kind }, signal)
     // Vault has no check-and-set for this, so the check is repeated as late as possible.
     if (!replaces && (await isAuthConfigured(client, mount, signal)))
-      throw refused(`auth/${mount} was configured meanwhile, and is left as it is`)
+      throw refused(`auth/${mount} was configured by another user in the meantime and was not changed`)
     try {
       await writeAuthConfig(client, mount, config, signal)
     } catch (error) {
       if (!(error instanceof VaultError) || error.code !== 'vault-bad-request') throw error
       if (fallback === undefined)
         throw refused(
-          `Vault refused the configuration for ${about}`,
+          `Vault rejected the configuration for ${about}`,
           runsInside(hub, options)
             ? 'if Vault does not run in a pod of this cluster, add --vault-runs outside'
             : undefined,
@@ -194,8 +194,8 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   const host = options.kubernetesHost ?? (await kubectl.run(SERVER_OF_CONTEXT)).reveal().trim()
   if (!URL.canParse(host) || (options.kubernetesHost === undefined && isLoopback(host) && !isLoopback(address)))
     throw refused(
-      `Vault cannot reach the address of context ${kubectl.context}`,
-      'name the address of its API with --kubernetes-host',
+      `Vault cannot reach the Kubernetes API address of context ${kubectl.context}`,
+      'pass an API address that Vault can reach with --kubernetes-host',
     )
   // Whoever may bind a cluster role can usually do the rest, which a dry run cannot try without the namespace.
   await kubectl.run(['apply', '--filename=-', '--dry-run=server'], { public: manifestOf(REVIEWER_CLUSTER_OBJECTS) })
@@ -205,7 +205,8 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   return {
     about: `${host}, with the account ${REVIEWER.namespace}/${REVIEWER.name} of context ${kubectl.context}`,
     config: data.map(({ token, 'ca.crt': ca }) => {
-      if (!token || !ca) throw refused(`the Secret ${REVIEWER.namespace}/${REVIEWER.name} lacks the token or the CA`)
+      if (!token || !ca)
+        throw refused(`the token or the CA is missing from the Secret ${REVIEWER.namespace}/${REVIEWER.name}`)
       return {
         kubernetes_host: host,
         kubernetes_ca_cert: ca.trimEnd(),
@@ -224,7 +225,8 @@ async function jwtConfig(kubectl: Kubectl): Promise<MethodConfig> {
   const get = async (path: string) => parseRecord((await kubectl.run(['get', `--raw=${path}`])).reveal())
   const issuer = DISCOVERY.safeParse(await get('/.well-known/openid-configuration')).data?.issuer
   const keys = KEYS.safeParse(await get('/openid/v1/jwks')).data?.keys
-  if (issuer === undefined || keys === undefined) throw refused(`context ${kubectl.context} names no issuer or no keys`)
+  if (issuer === undefined || keys === undefined)
+    throw refused(`the cluster of context ${kubectl.context} does not publish an OIDC issuer and signing keys`)
   const pems = keys.map((key) =>
     createPublicKey({ key, format: 'jwk' }).export({ type: 'spki', format: 'pem' }).toString(),
   )

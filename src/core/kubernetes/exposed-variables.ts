@@ -31,20 +31,20 @@ export function exposedVariables(
     text: string,
     hint: string,
   ): ReleaseProblem[] =>
-    all.length === 0 ? [] : [{ severity, text: `gets ${abridged(all, 6)} from its environment, ${text}`, hint }]
+    all.length === 0 ? [] : [{ severity, text: `the container's environment sets ${abridged(all, 6)}, ${text}`, hint }]
   const refused = own.filter((name) => [byName.get(name)].some((entry) => entry !== undefined && !mayRead(entry)))
   return [
     ...problem(
       'error',
       refused,
-      'although its role may not read that',
+      'which its Vault role is not allowed to read',
       'remove the variable from the workload, or share the entry',
     ),
     ...problem(
       'warning',
       purpose.kind === 'team' ? own.filter((name) => !byName.has(name)) : [],
-      'and no project declares that',
-      'if every worker has the variable, every team can read it. Remove it, after importing it if it is still needed',
+      'which no project declares',
+      'remove the variable, importing it first if it is still needed. If it is set on every worker, every team can read it',
     ),
   ]
 }

@@ -34,7 +34,7 @@ const TIMEOUT_MS = 120_000
 /** Reads the kubeconfig, and contacts no cluster. @throws {CommandError} */
 export async function openKubectl({ folder, env, context, signal }: KubectlOptions): Promise<Kubectl> {
   const program = installed('kubectl', realpathSync(folder), env)
-  if (program === undefined) throw new CommandError('kubectl-missing', 'kubectl is not on PATH')
+  if (program === undefined) throw new CommandError('kubectl-missing', 'kubectl not found on PATH')
   const call = async (args: readonly string[], more: readonly string[], given?: Input): Promise<string> => {
     const input = typeof given === 'object' ? given.public : given
     const options = {
@@ -47,7 +47,7 @@ export async function openKubectl({ folder, env, context, signal }: KubectlOptio
     const { failure, stdout, stderr } = await run(program, [...more, ...args], options)
     if (failure === undefined) return stdout
     // Earlier lines are its log. With an input, the error may quote that.
-    const said =
+    const errorLine =
       typeof given !== 'string'
         ? stderr
             .trim()
@@ -55,7 +55,7 @@ export async function openKubectl({ folder, env, context, signal }: KubectlOptio
             .at(-1)
             ?.replace(/^error: /, '')
         : undefined
-    throw new CommandError('kubectl-failed', `kubectl ${args.slice(0, 2).join(' ')}: ${said || failure}`)
+    throw new CommandError('kubectl-failed', `kubectl ${args.slice(0, 2).join(' ')}: ${errorLine || failure}`)
   }
   const name = context ?? (await call(['config', 'current-context'], [])).trim()
   const common = [`--context=${name}`, '--request-timeout=10s']

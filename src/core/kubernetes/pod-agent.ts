@@ -20,20 +20,24 @@ export function isAgentContainer({ name, image = '', command, args = [] }: Conta
 /** `url` is the one in the container's keyword arguments. */
 export function findAgent(view: ContainerView, url: Json | undefined): PodAgent | ReleaseProblem {
   const port = typeof url === 'string' ? /^http:\/\/(?:127\.0\.0\.1|localhost):(\d+)\/?$/.exec(url)?.[1] : undefined
-  if (port === undefined) return error('has outdated settings: url')
+  if (port === undefined) return error('outdated settings: url')
   const { containers, initContainers: inits = [] } = view.pod.spec
   // An init container can use only the sidecars that start before it.
   const position = inits.indexOf(view.container)
   const started = position === -1 ? [...inits, ...containers] : inits.slice(0, position)
-  let problem = error(`reads from 127.0.0.1:${port}, but no agent of its pod listens there`)
+  let problem = error(`Airflow reads from 127.0.0.1:${port}, but no agent in the pod listens on that port`)
   for (const agent of started.filter(isAgentContainer)) {
     if (inits.includes(agent) && agent.restartPolicy !== 'Always')
-      return error(`its init container ${agent.name} lacks restartPolicy: Always, so Airflow never starts`)
+      return error(`init container ${agent.name} does not have \`restartPolicy: Always\`, so Airflow never starts`)
     const config = flagOf(agent, '--config')
     const file = config === undefined ? undefined : parseAgentFile(config)
     if (config === undefined)
-      problem = { severity: 'unchecked', text: 'its agent has no --config, so it was not checked', hint: UPGRADE }
-    else if (file === undefined) return error('its agent has an invalid --config')
+      problem = {
+        severity: 'unchecked',
+        text: 'the agent sidecar was not checked, because it has no --config argument',
+        hint: UPGRADE,
+      }
+    else if (file === undefined) return error('the agent sidecar has an invalid --config argument')
     else if ((flagOf(agent, '--port') ?? String(file.port)) === port)
       return { view: view.of(agent), file, folder: flagOf(agent, '--credentials') ?? '' }
   }

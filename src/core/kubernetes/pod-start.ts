@@ -50,8 +50,8 @@ export async function missingObjects({ spec }: Pod, readData: ReadData): Promise
   }
   return [...missing].map((text) => ({
     severity: 'error',
-    text: `its pods cannot start: ${text}`,
-    hint: 'create it, or remove the reference to it',
+    text: `the pods cannot start: ${text}`,
+    hint: 'create the missing object or key, or remove the reference to it',
   }))
 }
 
@@ -59,9 +59,9 @@ export async function missingObjects({ spec }: Pod, readData: ReadData): Promise
 export function readinessProblems({ spec, status = {} }: Workload): ReleaseProblem[] {
   const { observedGeneration, replicas = 0, readyReplicas = 0, conditions = [] } = status
   if (spec.replicas === 0 || readyReplicas > 0) return []
-  const hint = '`kubectl describe pods` and `kubectl logs` show why'
+  const hint = 'run `kubectl describe pods` and `kubectl logs` to find the cause'
   if (conditions.some(({ reason }) => reason === 'ProgressDeadlineExceeded'))
-    return [{ severity: 'error', text: 'has no ready pod, and its rollout has timed out', hint }]
+    return [{ severity: 'error', text: 'no pods are ready, and the rollout has timed out', hint }]
   if (observedGeneration === undefined && replicas === 0) return []
-  return [{ severity: 'unchecked', text: 'has no ready pod', hint: `wait for it to start; otherwise ${hint}` }]
+  return [{ severity: 'unchecked', text: 'no pods are ready', hint: `wait for the pods to start, or ${hint}` }]
 }

@@ -110,7 +110,7 @@ export async function readRelease(
 
 const NO_TEMPLATE: ReleaseProblem = {
   severity: 'unchecked',
-  text: 'cannot read its pod_template_file, so the pods of tasks were not checked',
+  text: "could not read the scheduler's pod_template_file, so task pods were not checked",
   hint: 'mount the template from a ConfigMap, as the official chart does',
 }
 
@@ -135,7 +135,7 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
     if (one === NO_SETTINGS && workload.component === UNKNOWN)
       return {
         severity: 'unchecked',
-        text: "has Airflow's image or variables and an unknown command, but none of Plenum's settings",
+        text: "the container has Airflow's image or variables, but runs an unrecognised command and has none of Plenum's settings",
         hint: ifNotAirflow(update, workload.main),
       }
     return one.hint === UPGRADE ? { ...one, hint: update } : one
@@ -148,15 +148,18 @@ async function checkInit(
   { view, isKnown }: AirflowWorkload['inits'][number],
   { wanted, all, hidden }: { wanted: RoleSettings; all: readonly RoleSettings[]; hidden: Hidden },
 ): Promise<ReleaseProblem[]> {
-  const its = `its init container ${view.container.name}`
+  const its = `init container ${view.container.name}`
   const named = await namedRole(view, all)
   const login = named?.role.login
   if (named !== undefined && (login === undefined || named === wanted || admitsAccount(login, workload.account)))
     return (await initProblems(view, named, all, hidden)).map((one) => ({ ...one, text: `${its}: ${one.text}` }))
-  const [text, hint] = [`${its} cannot log in to read Airflow's options`, initHint(workload, view, wanted.role)]
+  const [text, hint] = [
+    `${its} cannot log in to Vault to read Airflow's options`,
+    initHint(workload, view, wanted.role),
+  ]
   return isKnown
     ? [{ severity: 'error', text, hint }]
-    : [{ severity: 'warning', text: `${text}, and may run Airflow`, hint: ifNotAirflow(hint, view) }]
+    : [{ severity: 'warning', text: `${text}, and it might be running Airflow`, hint: ifNotAirflow(hint, view) }]
 }
 
 /** A team's by its queue, else by its settings, else by its account. */
@@ -176,7 +179,7 @@ function wantedRole(
   if (named?.role.purpose.kind === 'airflow') return named
   if (team !== undefined && !CENTRAL.has(workload.component)) return team
   const central = all.find(({ role }) => role.name === centralPodRole(hub).name)
-  if (central === undefined) throw new Error('the central role is no reader')
+  if (central === undefined) throw new Error('the central role is not among the reader roles')
   return central
 }
 
@@ -205,7 +208,7 @@ function unchecked(error: unknown): ReleaseProblem {
     throw error
   const hint =
     error instanceof CommandError
-      ? 'you need permission to read the ConfigMaps and Secrets that its pods refer to'
+      ? 'you need permission to read the ConfigMaps and Secrets that the pods refer to'
       : undefined
-  return { severity: 'unchecked', text: `its settings were not checked: ${error.message}`, hint }
+  return { severity: 'unchecked', text: `could not check the workload's settings: ${error.message}`, hint }
 }

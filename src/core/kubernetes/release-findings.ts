@@ -24,7 +24,7 @@ export interface ReleaseReport {
 }
 
 export const UPGRADE =
-  'run `plenum adopt`, or merge the output of `plenum airflow config helm` into your values; then upgrade the release'
+  'run `plenum adopt` or merge the output of `plenum airflow config helm` into your values, then upgrade the release'
 
 /** Without repetitions, the worst first, and those with the same hint together. */
 export function inOrder(findings: readonly ReleaseFinding[]): ReleaseFinding[] {

@@ -29,7 +29,7 @@ export function placeOfRelease(
   const namespace = options.namespace ?? accounts.find((one) => !one.namespace.includes('*'))?.namespace ?? USUAL
   for (const [flag, given] of Object.entries({ release: name, namespace }))
     if (!/^[a-z\d](?:[a-z\d.-]{0,61}[a-z\d])?$/.test(given))
-      throw wrongCall(`--${flag} takes a name of lower-case letters, digits and hyphens`)
+      throw wrongCall(`invalid --${flag}: use only lower-case letters, digits and hyphens`)
   return { name, namespace }
 }
 

@@ -8,7 +8,7 @@ import type { Json } from '../../base/sensitive/index.ts'
 import { type TeamPods, teamFolder } from './pod-setup.ts'
 
 export const SHARED_ONLY =
-  'the chart has one triggerer and one DAG processor for all teams, so they read shared entries only, as do the default workers. Share what deferred tasks, DAG callbacks and top-level DAG code need'
+  'the chart runs one triggerer and one DAG processor for all teams. Like the default workers, they can read only shared entries. Share the entries that deferred tasks, DAG callbacks and top-level DAG code need'
 
 const BEGIN = '# BEGIN plenum'
 const END = '# END plenum'

@@ -16,12 +16,12 @@ export function updateHint(workload: AirflowWorkload, role: HubRole): string {
 
 export function initHint(workload: AirflowWorkload, init: ContainerView, role: HubRole): string {
   return workload.isOfChart
-    ? 'give it the same settings as the main container; for a worker set, repeat its env in waitForMigrations.env'
+    ? "give the init container the same settings as the main container. For a worker set, repeat the set's env in waitForMigrations.env"
     : patchHint(workload, [init], role)
 }
 
 export function ifNotAirflow(hint: string, { container }: ContainerView): string {
-  return `${hint}. If it does not run Airflow, give its pod template the annotation ${NOT_AIRFLOW}: ${container.name}`
+  return `${hint}. If the container does not run Airflow, annotate its pod template with \`${NOT_AIRFLOW}: ${container.name}\``
 }
 
 function patchHint(
@@ -37,7 +37,7 @@ function patchHint(
     ...inits.map(({ container }) => `--init-container ${container.name}`),
   ].join(' ')
   return component === 'task'
-    ? `merge spec.template of \`${call}\` into the pod template`
+    ? `merge spec.template from the output of \`${call}\` into the pod template`
     : `patch the workload with the output of \`${call}\``
 }
 
@@ -52,7 +52,7 @@ export async function hiddenOption(
   const remove = hasSwitch ? `set ${SWITCHES}.${given.from}: false` : 'remove that setting'
   const problem = (result: string, hint: string): ReleaseProblem => ({
     severity: 'error',
-    text: `${given.from} hides the option ${option} in Vault; ${result}`,
+    text: `${given.from} overrides the option ${option} in Vault (${result})`,
     hint,
   })
   const inCluster = given.form === '' ? await given.read() : undefined
@@ -61,5 +61,5 @@ export async function hiddenOption(
     return problem('the values could not be compared', `make sure that Vault has the cluster's value, then ${remove}`)
   return inVault.reveal() === inCluster
     ? problem('the values are equal', remove)
-    : problem('the values differ', `store the cluster's value in Vault and verify again. Only then ${remove}`)
+    : problem('the values differ', `store the cluster's value in Vault and verify again. After that, ${remove}`)
 }

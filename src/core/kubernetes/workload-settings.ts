@@ -68,7 +68,9 @@ function roleOfKwargs(kwargs: Kwargs, all: readonly RoleSettings[]): RoleSetting
     : all.find(({ role }) => role.name === name)
 }
 
-export const NO_SETTINGS: ReleaseProblem = error("has none of Plenum's settings, so it does not read Vault")
+export const NO_SETTINGS: ReleaseProblem = error(
+  "the container has none of Plenum's settings, so it does not read from Vault",
+)
 
 /** The problem of a setting that Airflow prefers to the option in Vault. */
 export type Hidden = (option: string, given: GivenOption) => Promise<ReleaseProblem>
@@ -85,9 +87,9 @@ export async function settingsProblems(
   // The tasks of Airflow 3 prefer this backend.
   const ofTasks = await (await view.option('workers.secrets_backend'))?.read()
   if (ofTasks === backend) problems.push(...(await kwargsProblems(view, 'workers.secrets_backend_kwargs', wanted, all)))
-  else if (ofTasks) problems.push(error('gives its tasks another backend than Vault, in [workers] secrets_backend'))
+  else if (ofTasks) problems.push(error('[workers] secrets_backend sets a backend other than Vault for tasks'))
   else if (problems.length === 0 && wanted.settings.some(({ section }) => section === 'workers'))
-    problems.push(error('lacks [workers] secrets_backend, which its tasks need'))
+    problems.push(error('[workers] secrets_backend is not set, but tasks need it'))
   return [...problems, ...(await optionProblems(view, wanted, hidden))]
 }
 
@@ -111,7 +113,7 @@ async function optionProblems(
     const option = `${section}.${key.replace(/_secret$/, '')}`
     const given = await view.option(option)
     if (given !== undefined && given.form !== '_secret') problems.push(await hidden(option, given))
-    else if ((await given?.read()) !== value) problems.push(error(`does not read the option ${option} from Vault`))
+    else if ((await given?.read()) !== value) problems.push(error(`the option ${option} is not read from Vault`))
   }
   return problems
 }
@@ -163,7 +165,7 @@ async function agentProblems(view: ContainerView, kwargs: Kwargs, wanted: RoleSe
   const agent = findAgent(view, kwargs['url'])
   if (!('file' in agent)) return [agent]
   const problems = await agentFileProblems(agent.view, agent.file, agent.folder, wanted)
-  return problems.map((one) => ({ ...one, text: `its agent: ${one.text}` }))
+  return problems.map((one) => ({ ...one, text: `agent sidecar: ${one.text}` }))
 }
 
 async function agentFileProblems(
@@ -186,7 +188,7 @@ async function agentFileProblems(
   }).flatMap(([key, isRight]) => (isRight ? [] : key))
   if (differing.length > 0) return [outdated(differing)]
   if (platform === undefined)
-    return [{ severity: 'unchecked', text: 'its AppRole credentials were not checked', hint: IN_POD }]
+    return [{ severity: 'unchecked', text: 'the AppRole credentials were not checked', hint: IN_POD }]
   const at = (name: string | undefined): string | undefined => name && posix.join(folder, name)
   return fileProblems(
     view,
@@ -196,11 +198,11 @@ async function agentFileProblems(
 }
 
 function otherRole(name: string, { role }: RoleSettings): ReleaseProblem {
-  return error(`has the settings of role ${visible(name)} instead of ${role.name}`)
+  return error(`the settings are for role ${visible(name)}, expected ${role.name}`)
 }
 
 function outdated(keys: readonly string[]): ReleaseProblem {
-  return error(`has outdated settings: ${keys.join(', ')}`)
+  return error(`outdated settings: ${keys.join(', ')}`)
 }
 
 async function readKwargs(
@@ -208,11 +210,11 @@ async function readKwargs(
   given: GivenOption | undefined,
 ): Promise<{ kwargs: Kwargs } | ReleaseProblem> {
   let text = await given?.read()
-  if (given === undefined || !text) return error("has no keyword arguments for Vault's backend")
+  if (given === undefined || !text) return error('no keyword arguments are set for the Vault secrets backend')
   if (given.form !== '') {
     const path = /^cat '?(\/[^\s']+)'?$/.exec(text)?.[1]
     const file = path === undefined ? undefined : await view.file(path)
-    if (file?.kind === 'missing') return error(`has no file ${path}`, CREATE_SECRETS)
+    if (file?.kind === 'missing') return error(`file ${path} not found in the container`, CREATE_SECRETS)
     if (file?.kind !== 'text')
       return {
         severity: 'unchecked',
@@ -239,11 +241,11 @@ async function fileProblems(
     const isToken = key.endsWith('_path')
     const needsMount = isToken || path.startsWith(`${POD_FILES.folder}/`)
     if (file.kind === 'missing' || (file.kind === 'unmounted' && needsMount))
-      problems.push(error(`has no file ${visible(path)}`))
+      problems.push(error(`file ${visible(path)} not found in the container`))
     else if (file.kind === 'unknown' || file.kind === 'unmounted')
       problems.push({
         severity: isToken ? 'unchecked' : 'warning',
-        text: `cannot check ${visible(path)}: it comes from the image or from another kind of volume`,
+        text: `cannot check ${visible(path)}: the file comes from the image or from a volume that Plenum cannot inspect`,
         hint: IN_POD,
       })
     else if (isToken && login !== undefined && serviceAccountsOf(login).length > 0) {
@@ -262,11 +264,11 @@ function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
   const lacking = ours.filter((one) => !theirs.includes(one)).length
   if (lacking === 0) return []
   return lacking === ours.length
-    ? [error(`${visible(path)} lacks Vault's CA`)]
+    ? [error(`${visible(path)} does not contain Vault's CA certificate`)]
     : [
         {
           severity: 'warning',
-          text: `${visible(path)} lacks ${lacking} of Vault's ${ours.length} CA certificates`,
+          text: `${visible(path)} is missing ${lacking} of Vault's ${ours.length} CA certificates`,
           hint: UPGRADE,
         },
       ]
@@ -276,19 +278,20 @@ function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
 function credentialProblems(kwargs: Kwargs, { role, credentials }: RoleSettings): ReleaseProblem[] {
   if (kwargs['auth_type'] !== 'approle') return []
   if (credentials !== undefined && kwargs['role_id'] !== credentials.roleId)
-    return [error(`has another role ID than ${role.name}`, CREATE_SECRETS)]
+    return [error(`the role ID does not belong to role ${role.name}`, CREATE_SECRETS)]
   if (kwargs['secret_id'] === credentials?.secretId.reveal()) return []
   return [
     {
       severity: 'unchecked',
-      text: "has another secret ID than this machine's, and it was not tried",
+      text: "the pod's secret ID differs from this machine's and was not tested",
       hint: CREATE_SECRETS,
     },
   ]
 }
 
-const CREATE_SECRETS = '`plenum airflow config helm` or `patch` prints the commands that create or update the Secrets'
-const IN_POD = 'check it in the pod, with `airflow connections get`'
+const CREATE_SECRETS =
+  'run `plenum airflow config helm` (or `patch`) to print the commands that create or update the Secrets'
+const IN_POD = 'run `airflow connections get` in the pod to check manually'
 
 function error(text: string, hint = UPGRADE): ReleaseProblem {
   return { severity: 'error', text, hint }

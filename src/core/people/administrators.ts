@@ -12,7 +12,7 @@ export interface Administrator {
   readonly canSignIn: boolean
 }
 
-export const AS_ADMINISTRATOR = 'run it as an administrator, after `plenum login --admin`'
+export const AS_ADMINISTRATOR = 'run `plenum login --admin`, then run this command again as an administrator'
 
 /** `hidden` if there may be some that this token cannot see. */
 export async function readAdministrators({ hub, client, signal }: PeopleVault): Promise<Administrator[] | 'hidden'> {

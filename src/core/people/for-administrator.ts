@@ -25,12 +25,17 @@ export async function requireAdministrator(
     command('policy', 'delete', personPolicy(hub, person).name),
   ]
   const hint = [
-    "Vault's administrator runs the same command, with their token in VAULT_TOKEN",
+    "ask Vault's administrator to run the same command with their token in VAULT_TOKEN",
     ...(policies.length === 0
       ? []
-      : [`or attaches to their existing login: ${policies.join(', ')} (\`plenum admin --with-people\` prints them)`]),
+      : [
+          `or to attach these policies to the existing login: ${policies.join(', ')} (\`plenum admin --with-people\` prints them)`,
+        ]),
     ...(change.kind === 'remove' && name !== undefined
-      ? ["or runs these, which also sign out the hub's other people:", ...removal(name).map((line) => `  ${line}`)]
+      ? [
+          "or to run these commands, which also log out the hub's other users:",
+          ...removal(name).map((line) => `  ${line}`),
+        ]
       : []),
   ]
   throw new CommandError(

@@ -60,8 +60,8 @@ interface GroupState extends PeopleVault {
 /** @throws {CommandError} */
 export function checkGroupName(name: string): void {
   if (/^[^\p{C}*]{1,256}$/u.test(name) && name.trim() === name) return
-  const hint = 'write it as your OIDC provider reports it, without *'
-  throw wrongCall(`${JSON.stringify(name)} cannot be the name of a group`, hint)
+  const hint = 'use the name exactly as your OIDC provider reports it, without * wildcards'
+  throw wrongCall(`invalid group name ${JSON.stringify(name)}`, hint)
 }
 
 /** Only reads. `name` has passed `checkGroupName`. @throws {CommandError | VaultError} */
@@ -83,7 +83,7 @@ export async function planGroup(
 function explainDenial(cause: unknown): never {
   if (!(cause instanceof VaultError) || cause.code !== 'vault-denied') throw cause
   throw new CommandError('people-needs-administrator', `this token may not ${cause.method} ${cause.path}`, {
-    hint: "groups belong to the whole Vault: run it with an administrator's token in VAULT_TOKEN",
+    hint: "groups affect all of Vault, so run this command with an administrator's token in VAULT_TOKEN",
     cause,
   })
 }
@@ -101,7 +101,7 @@ async function findMethod({ client, signal }: PeopleVault, named: string | undef
   const [method] = methods
   if (method === undefined) throw noOidc(`has no OIDC method${named === undefined ? '' : ` at auth/${named}`}`)
   if (methods.length === 1) return method
-  const hint = `choose one with --oidc-mount: ${methods.map(({ mount }) => mount).join(', ')}`
+  const hint = `pass --oidc-mount with one of: ${methods.map(({ mount }) => mount).join(', ')}`
   throw wrongCall('this Vault has several OIDC methods', hint)
 }
 
@@ -135,11 +135,11 @@ async function admissionStep(
   const base = role ?? newRole(model === undefined ? undefined : await readRole(client, mount, model, signal))
   return {
     says: [
-      ...(role === undefined ? [`make role ${name} at auth/${mount}, which knows ${describeClaims(base)}`] : []),
-      ...(groupsOf(base).includes(alias.name) ? [] : [`let members of ${who} sign in with role ${name}`]),
+      ...(role === undefined ? [`create role ${name} at auth/${mount}, which identifies ${describeClaims(base)}`] : []),
+      ...(groupsOf(base).includes(alias.name) ? [] : [`allow members of ${who} to sign in with role ${name}`]),
       ...(callbacksOf(base).includes(callback)
         ? []
-        : [`let sign-ins return to ${callback} (allow it at your provider too)`]),
+        : [`allow the redirect URI ${callback} (also allow it at your OIDC provider)`]),
     ],
     async take() {
       const now = (await readRole(client, mount, name, signal)) ?? admitting(base, [])
@@ -170,7 +170,7 @@ async function creationStep({ hub, client, signal, mount, alias }: GroupState): 
   if (begun !== undefined && (begun.hasAlias || !isMarkedFor(begun.metadata, hub.name)))
     throw notPlenums(`identity group ${JSON.stringify(name)}`)
   return {
-    says: [`make identity group ${JSON.stringify(name)}`],
+    says: [`create identity group ${JSON.stringify(name)}`],
     async take() {
       const metadata = { [MANAGED_BY]: 'plenum', [HUB]: hub.name }
       const id = begun?.id ?? (await createGroup(client, { name, metadata }, signal))
@@ -197,6 +197,6 @@ function policyStep({ hub, client, signal, alias, who, group }: GroupState, chan
 
 function noOidc(what: string): CommandError {
   return new CommandError('people-no-oidc', `this Vault ${what}`, {
-    hint: 'its administrator sets OIDC up; the embedded server has none. Without --group a person gets a password',
+    hint: "ask Vault's administrator to set up OIDC (the embedded server does not support it), or omit --group to add a user with a password",
   })
 }

@@ -46,7 +46,7 @@ export function callbacksOf(role: JsonRecord): string[] {
 }
 
 export function describeClaims(role: JsonRecord): string {
-  return `people by the claim ${JSON.stringify(role['user_claim'])}, groups by ${JSON.stringify(groupsClaim(role))}`
+  return `users by the claim ${JSON.stringify(role['user_claim'])} and groups by the claim ${JSON.stringify(groupsClaim(role))}`
 }
 
 function groupsClaim({ groups_claim: claim }: JsonRecord): string {

@@ -134,15 +134,15 @@ function randomPassword(): string {
 export function loginName(name: string): string {
   if (/^[A-Za-z0-9](?:[\w.-]{0,62}[A-Za-z0-9])?$/.test(name)) return name.toLowerCase()
   throw wrongCall(
-    `${JSON.stringify(name)} cannot be the name of a person in Vault`,
-    'use up to 64 letters and digits, with . _ - between them; of an e-mail address take the part before the @',
+    `invalid user name ${JSON.stringify(name)}`,
+    'use up to 64 letters and digits, optionally separated by ".", "_" or "-". For an e-mail address, use the part before the @',
   )
 }
 
 export function passwordSignInStep({ hub, client, signal }: PeopleVault): AccessStep {
   const mount = peopleMount(hub)
   return {
-    says: [`enable sign-in by password at auth/${mount}`],
+    says: [`enable password login at auth/${mount}`],
     take: () => enableAuth(client, mount, { type: 'userpass', description: `people of hub ${hub.name}` }, signal),
   }
 }
@@ -176,7 +176,7 @@ class PersonSteps {
     const isKnown = present !== undefined || (hasOwn && change.kind === 'remove')
     if (administrators === 'hidden' && !isKnown && change.kind !== 'add')
       throw new CommandError('people-needs-administrator', notChecked(name), {
-        hint: `the hub has no person of this name; ${AS_ADMINISTRATOR}`,
+        hint: `the hub has no user with this name. To check the administrators too, ${AS_ADMINISTRATOR}`,
       })
     if (administrators === 'hidden' && (change.kind === 'remove' || change.kind === 'change'))
       warn(observer, notChecked(name), AS_ADMINISTRATOR, 'people-needs-administrator')
@@ -196,8 +196,8 @@ class PersonSteps {
     if (present === undefined && change.kind !== 'add')
       throw isAdministrator
         ? wrongCall(
-            `${name} is an administrator, and has no user among the hub's people`,
-            `\`plenum people remove ${name}\` removes an administrator, and \`plenum cluster harden --admin ${name}\` adds one`,
+            `${name} is a cluster administrator, not a user of this hub`,
+            `run \`plenum people remove ${name}\` to remove an administrator, or \`plenum cluster harden --admin ${name}\` to add one`,
           )
         : nobodyNamed(name)
     if (isAdministrator && administrators.some((one) => one.name === name && one.canSignIn))
@@ -227,9 +227,13 @@ class PersonSteps {
     }
     const invite = async (): Promise<void> => this.#invite(await settings())
     this.invites = present === undefined || change.kind === 'link'
-    if (present === undefined) return { says: [`add the user ${name}, with a one-time link`, ...rights], take: invite }
+    if (present === undefined)
+      return { says: [`add the user ${name} and create a single-use invite link`, ...rights], take: invite }
     if (change.kind === 'link')
-      return this.#endingSessions([`replace the password of ${name}, and any earlier link, by a one-time link`], invite)
+      return this.#endingSessions(
+        [`replace the password of ${name} and any earlier link with a new single-use link`],
+        invite,
+      )
     return this.#endingSessions(rights, async () => writeUser(client, this.#user, sensitive(await settings()), signal))
   }
 
@@ -251,12 +255,16 @@ class PersonSteps {
     const { client, observer, signal } = this.#at
     const { mount, name } = this.#user
     if (says.length > 0 && (await readOwnName(this.#at))(name))
-      throw new CommandError('revocation-of-self', `you are signed in as ${name}, and would be locked out halfway`, {
-        hint: 'ask another administrator, or sign in with the `operator` role',
-      })
+      throw new CommandError(
+        'revocation-of-self',
+        `you are logged in as ${name}, so this change would lock you out before it completes`,
+        {
+          hint: 'ask another administrator, or log in with the `operator` role',
+        },
+      )
     const end = () => unlessDenied(() => revokeLogins(client, this.#user, signal))
     return {
-      says: says.length === 0 ? [] : [...says, `end the sessions of ${name}`],
+      says: says.length === 0 ? [] : [...says, `revoke the sessions of ${name}`],
       take: async () => {
         await end()
         await write()
@@ -264,8 +272,8 @@ class PersonSteps {
         if (this.sessions === 'ended') return
         warn(
           observer,
-          `this token may not end the sessions of ${name}: each keeps its roles until ${SESSION.token_max_ttl / 3600} hours after its sign-in at most`,
-          `an administrator ends them with \`vault lease revoke -prefix auth/${mount}/login\`, which signs out all of the hub's people`,
+          `this token may not revoke the sessions of ${name}: existing sessions keep their roles for up to ${SESSION.token_max_ttl / 3600} hours after login`,
+          `ask an administrator to run \`vault lease revoke -prefix auth/${mount}/login\`, which logs out all of the hub's users`,
           'people-sessions-left',
         )
       },

@@ -84,11 +84,11 @@ function lost(entry: DesiredEntry, name: string, field: DesiredField, because: '
   const target = field.kind === 'same' ? `field ${field.field} of ${field.path}` : name
   const text =
     because === 'circle'
-      ? `${name} is copied from ${target}, which in turn depends on this value`
-      : `${name} is copied from ${target}, but Vault has no such field`
+      ? `circular reference: ${name} is copied from ${target}, which in turn depends on this value`
+      : `${name} is copied from ${target}, which does not exist in Vault`
   const hint =
     because === 'circle'
-      ? 'let one of them say where the value really comes from: env, file, generate or prompt'
-      : 'write it there first, or correct the `vault` reference in plenum.yaml'
+      ? 'break the cycle by giving one of the fields a direct source: env, file, generate or prompt'
+      : 'write the source field to Vault first, or correct the `vault` reference in plenum.yaml'
   return { kind: 'blocked', blocked: { kind, address, text, hint } }
 }

@@ -50,7 +50,7 @@ function compareEntry(
   const isImport = desired.metadata[SOURCE] === 'import'
   const interrupted = actual?.deleted === false ? interruptedHistory(actual.metadata, actual.version) : undefined
   if (interrupted !== undefined && !isImport)
-    return { kind: 'blocked', blocked: { kind, address, text: interrupted, hint: 'run that command again' } }
+    return { kind: 'blocked', blocked: { kind, address, text: interrupted, hint: 'run the interrupted command again' } }
   if (desired.external) return actual === undefined || actual.deleted ? { kind: 'missing' } : { kind: 'unchanged' }
   if (actual === undefined || actual.deleted) {
     return { kind: 'change', change: { action: 'create', kind, address, cas: actual?.version ?? 0, fields: [] } }

@@ -31,14 +31,14 @@ export function heldDeletions(deletions: readonly Change[], drifted: readonly Dr
   return deletions.flatMap(({ kind, address }) => {
     const successor = successors.get(address)
     if (successor === undefined) return []
-    const text = `no longer declared, and not deleted while ${idOf(successor)} is held back`
-    return { kind, address, text, hint: '`plenum rename` gives an entry a new id, and keeps its value' }
+    const text = `no longer declared, but not deleted because the change to ${idOf(successor)}, which replaces it, is on hold`
+    return { kind, address, text, hint: "run `plenum rename` to change an entry's ID and keep its value" }
   })
 }
 
 export function samplesText(samples: Hold['samples']): string {
   const from = samples.map(({ field, source }) => `${field} comes from ${source}`).join('; ')
-  return `${from}: a sample file never replaces a secret`
+  return `${from}: Plenum never overwrites a secret with a value from a sample file`
 }
 
 /** `password goes back to the value of version 3, from BROKER_PASSWORD in .env` */
@@ -47,15 +47,15 @@ export function returnsText(returns: readonly Return[]): string {
     .map(({ field, reason, version, of, source }) => {
       const revoked = reason === 'revoked' ? 'revoked ' : ''
       const value = version === null ? `a ${reason} value` : `the ${revoked}value of version ${version}`
-      return `${field} goes back to ${value}${of === undefined ? '' : ` of ${idOf(of)}`}${source === undefined ? '' : `, from ${source}`}`
+      return `${field} would revert to ${value}${of === undefined ? '' : ` of ${idOf(of)}`}${source === undefined ? '' : `, from ${source}`}`
     })
     .join('; ')
 }
 
 export function returnsHint(returns: readonly Return[]): string {
   if (returns.some(({ isAfterDeletion }) => isAfterDeletion))
-    return 'the newest version is deleted, and may have another value: `plenum restore` brings it back, --overwrite writes this one'
+    return 'the newest version is deleted and may have a different value: run `plenum restore` to recover it, or pass --overwrite to write the declared value'
   return returns.every(({ reason }) => reason === 'set')
-    ? 'these files lack a change that `plenum set` made: commit or pull it, or undo it with --overwrite'
-    : 'update that source, or go back on purpose with `plenum restore` or --overwrite'
+    ? 'your files are missing a change made with `plenum set`: commit or pull that change, or pass --overwrite to undo it'
+    : "update the value's source, or revert deliberately with `plenum restore` or --overwrite"
 }

@@ -26,8 +26,8 @@ export function interruptionOf(hub: Hub, { changes }: Plan): Interruption | unde
   const ended = layoutPolicies(hub).find((name) => deleted.includes(name))
   if (ended !== undefined && layoutPolicies(hub).some((name) => made.includes(name))) {
     return {
-      text: `this ends role ${ended} before Airflow has its new settings`,
-      hint: `write  teams: moving , run \`plenum up\`, give Airflow the new settings, and only then write  teams: ${hub.teams ?? 'together'}`,
+      text: `this change would delete role ${ended} before Airflow has its new settings`,
+      hint: `first set \`teams: moving\`, run \`plenum up\` and give Airflow the new settings. Then set \`teams: ${hub.teams ?? 'together'}\``,
     }
   }
   if (hub.teams === undefined) return undefined
@@ -50,8 +50,8 @@ function renamed(
   const heir = hub.entries.find(({ id, project }) => fresh.includes(project) && left.has(id))?.project
   if (heir === undefined) return undefined
   return {
-    text: `project ${gone} seems to be ${heir} now: its roles and credentials would end, and its secrets start anew`,
-    hint: `give project ${heir}  vault_name: ${gone}  in plenum.yaml, and it keeps them`,
+    text: `project ${gone} appears to have been renamed to ${heir}: its roles and credentials would be deleted, and its secrets created from scratch`,
+    hint: `to keep them, set \`vault_name: ${gone}\` for project ${heir} in plenum.yaml`,
   }
 }
 
@@ -62,8 +62,8 @@ function ownerRemoved(hub: Hub, changes: readonly Change[], gone: string): Inter
   )
   if (lost.length === 0) return undefined
   return {
-    text: `project ${gone} is removed, and other teams would lose what is shared with them: ${idsOf(lost)}`,
-    hint: 'declare each in another project, which takes its value and history over; or first stop sharing it',
+    text: `removing project ${gone} would delete entries that it shares with other teams: ${idsOf(lost)}`,
+    hint: 'declare each entry in another project, which keeps its value and history, or stop sharing it first',
   }
 }
 
@@ -92,8 +92,8 @@ function listNeeded(
   )
   if (lost.length === 0) return undefined
   return {
-    text: `workers with the settings for a provider before 4.8 would lose what is shared with all: ${idsOf(lost)}`,
-    hint: 'choose a time at which you can restart the workers with the settings that `plenum up` then writes',
+    text: `workers that still use the settings for a provider before 4.8 would lose access to entries shared with all teams: ${idsOf(lost)}`,
+    hint: 'apply this change when you can restart the workers with the new settings from `plenum up`',
   }
 }
 

@@ -205,8 +205,8 @@ function userOf(one: ActualEntry | ActualSettings, users: ReadonlyMap<string, Ad
 
 function stillUsed({ kind, address }: ActualEntry | ActualSettings, user: Address | undefined): Blocked | undefined {
   if (user === undefined) return undefined
-  const text = `no longer declared, and not deleted: ${user} copies a value from it`
-  return { kind, address, text, hint: 'declare it again, or first copy the value from elsewhere' }
+  const text = `no longer declared, but not deleted because ${user} copies a value from it`
+  return { kind, address, text, hint: 'declare the entry again, or first change the reference to another source' }
 }
 
 /** An entry whose newest version is deleted counts as gone. Its metadata stays, so that it can be undeleted. */

@@ -32,8 +32,9 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
         leftAlone.add(address)
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {
       leftAlone.add(address).add(renamed)
-      const text = `it was renamed to ${visible(idOf(renamed))}, and this plenum.yaml still has the old id`
-      const hint = 'update your checkout, or undo it with `plenum rename`; --overwrite deletes the renamed entry'
+      const text = `the entry was renamed to ${visible(idOf(renamed))}, but this plenum.yaml still has the old ID`
+      const hint =
+        'update your checkout, or undo the rename with `plenum rename`. Passing --overwrite would delete the renamed entry'
       blocked.push({ kind, address, text, hint })
     }
   }

@@ -96,7 +96,7 @@ function cellsOf(row: Row, paint: Paint, hasHint: boolean): string[][] {
 }
 
 function nothingToDo(plan: Plan, paint: Paint): string {
-  return `${paint.good('no changes:')} Vault is what plenum.yaml says (${plural(plan.unchanged, 'object')})`
+  return `${paint.good('no changes:')} Vault matches plenum.yaml (${plural(plan.unchanged, 'resource')})`
 }
 
 /** `1 to add, 1 to change, 1 to delete, 1 drifted, 24 unchanged`; what there is none of is left out. */

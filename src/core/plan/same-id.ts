@@ -116,8 +116,10 @@ function borrowersOf(declared: ReadonlyMap<Address, DesiredEntry>, shared: Desir
     .map(({ kind, address }) => ({
       kind,
       address,
-      text: visible(`it copies a value from ${idOf(shared.address)}, which is both ${own.path} and ${shared.path}`),
-      hint: 'give one of the two another id',
+      text: visible(
+        `ambiguous reference: this entry copies a value from ${idOf(shared.address)}, which exists at both ${own.path} and ${shared.path}`,
+      ),
+      hint: 'give one of the two entries a different ID',
     }))
 }
 
@@ -125,29 +127,34 @@ function notGivenUp(one: ActualEntry): Blocked {
   const { kind, address, path } = one
   if (isOutsider(one)) {
     const text = visible(
-      `not moved from ${path}: this hub never wrote or declared it there, and somebody else may be using it`,
+      `not moved from ${path}: this hub never wrote or declared the entry at that path, and it may be in use elsewhere`,
     )
-    const hint = `choose another id; or, if nobody else needs it at that path, the operator moves it with ${handOver(address)}`
+    const hint = `choose a different ID. If nothing else needs the entry at that path, ask the hub's operator to move it with ${handOver(address)}`
     return { kind, address, text, hint }
   }
-  const text = visible(`another team has an entry with this id at ${path}, and has not given it up`)
-  return { kind, address, text, hint: `choose another id, or ask the operator to move it: ${handOver(address)}` }
-}
-
-function notMoved({ kind, address, path }: ActualEntry, entry: DesiredEntry): Blocked {
-  const text = visible(`not moved from ${path}, because ${entry.path} exists already with another value`)
-  const hint = `the operator keeps the old value with ${handOver(address, true)}, or the new one with --overwrite alone`
-  return { kind, address, text, hint }
-}
-
-function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
-  const what = deleted ? 'older versions of an entry' : 'an entry'
-  const text = visible(`not shared at ${path}, where another team has ${what} of its own`)
+  const text = visible(`another team still owns an entry with this ID at ${path}`)
   return {
     kind,
     address,
     text,
-    hint: `choose another id, or ask the operator to hand that entry over: ${handOver(address, true)}`,
+    hint: `choose a different ID, or ask the hub's operator to move the entry with ${handOver(address)}`,
+  }
+}
+
+function notMoved({ kind, address, path }: ActualEntry, entry: DesiredEntry): Blocked {
+  const text = visible(`not moved from ${path}, because ${entry.path} already exists with a different value`)
+  const hint = `ask the hub's operator to run ${handOver(address, true)} to keep the old value, or to pass only --overwrite to keep the new value`
+  return { kind, address, text, hint }
+}
+
+function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
+  const what = deleted ? 'older versions of its own entry' : 'its own entry'
+  const text = visible(`cannot share at ${path}: another team has ${what} at that path`)
+  return {
+    kind,
+    address,
+    text,
+    hint: `choose a different ID, or ask the hub's operator to transfer that entry with ${handOver(address, true)}`,
   }
 }
 

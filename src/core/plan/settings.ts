@@ -56,12 +56,13 @@ function wrongMount(kind: 'mount' | 'auth', desired: DesiredSettings, actual: Ac
   const path = idOf(address)
   const found = mountText(actual.settings)
   if (kind === 'auth') {
-    const text = `auth/${path} is of type ${found} and should be ${mountText(desired.settings)}; no role can be planned`
-    return { kind, address, text, hint: `free the path auth/${path}, then plan again` }
+    const text = `auth/${path} has type ${found} instead of ${mountText(desired.settings)}, so roles cannot be planned`
+    return { kind, address, text, hint: `move or disable the auth method at auth/${path}, then plan again` }
   }
-  const text = `${path} is of type ${found} and should be ${mountText(desired.settings)}; nothing below it can be planned`
-  const upgrade = actual.settings['type'] === 'kv' ? `\`vault kv enable-versioning ${path}\` upgrades it; or ` : ''
-  return { kind, address, text, hint: `${upgrade}name another mount in plenum.yaml under vault.mount` }
+  const text = `mount ${path} has type ${found} instead of ${mountText(desired.settings)}, so its entries cannot be planned`
+  const upgrade =
+    actual.settings['type'] === 'kv' ? `upgrade the mount with \`vault kv enable-versioning ${path}\`, or ` : ''
+  return { kind, address, text, hint: `${upgrade}set vault.mount in plenum.yaml to a different mount` }
 }
 
 function mountText({ type, version }: Settings): string {

@@ -64,6 +64,6 @@ export function withPlaces(plan: Plan, groups: readonly Group[], overwrite: bool
 }
 
 function leftBehind({ kind, address, path }: ActualEntry): Blocked {
-  const text = `${path} belongs to no project, so tasks lose it when their settings change`
-  return { kind, address, text, hint: 'declare it in its project with  external: true , or delete it in Vault' }
+  const text = `${path} does not belong to any project, so tasks will lose access to it when they get their new settings`
+  return { kind, address, text, hint: 'declare the entry in a project with `external: true`, or delete it in Vault' }
 }

@@ -83,8 +83,8 @@ export function driftRow(drift: Drift, now: number, all: boolean): Row {
 
 const DRIFT_TEXT: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
-  foreign: 'not made by Plenum, and differs',
-  'other-hub': 'made by Plenum for another hub',
+  foreign: 'not created by Plenum, and differs from plenum.yaml',
+  'other-hub': 'created by Plenum for another hub',
 }
 
 export function blockedRow({ address, text, hint }: Blocked): Row {
@@ -92,7 +92,7 @@ export function blockedRow({ address, text, hint }: Blocked): Row {
 }
 
 export function missingRow(address: Address, { restoreHints }: Pick<Plan, 'restoreHints'>): Row {
-  const text = 'declared as external, and not in Vault'
+  const text = 'declared as external, but not found in Vault'
   return { ...named(address), sign: 'x', tone: 'bad', text, note: '', hint: restoreHints?.[address] ?? EXTERNAL_HINT }
 }
 
@@ -102,7 +102,7 @@ export function shadowRow({ address, variable, where }: Shadow): Row {
 }
 
 export function unmanagedRow(address: Address): Row {
-  const text = 'plenum.yaml does not declare it: left alone'
+  const text = 'not declared in plenum.yaml, left unchanged'
   return { ...named(address), sign: '?', tone: 'dim', text, note: '', hint: '' }
 }
 
@@ -112,8 +112,8 @@ export function fromUiRow(address: Address): Row {
 
 export function hiddenRow(address: ActualHidden['address']): Row {
   const text = address.startsWith('folder:')
-    ? 'this token may not list it: only what is declared was looked at'
-    : 'this token may not read it: left out'
+    ? 'this token may not list the folder, so only declared entries were checked'
+    : 'skipped: this token may not read it'
   return { ...named(address), sign: '?', tone: 'warn', text, note: '', hint: '' }
 }
 
@@ -131,9 +131,10 @@ function fieldsText(fields: readonly FieldChange[], all: boolean): string {
 }
 
 function markText(fields: readonly FieldChange[]): string {
-  if (fields.some(({ field }) => field === MANAGED_BY)) return "already as declared: marked as Plenum's"
+  if (fields.some(({ field }) => field === MANAGED_BY))
+    return 'already matches plenum.yaml: marked as managed by Plenum'
   if (fields.some(({ field, change }) => field === SOURCE && change === 'removed'))
-    return 'already as declared: now managed by plenum.yaml'
+    return 'already matches plenum.yaml: now managed by that file'
   if (fields.every(({ field }) => field === WRITTEN_VERSION)) return 'completes an interrupted apply'
   return fieldsText(
     fields.filter(({ field }) => field !== WRITTEN_VERSION),
