@@ -1,20 +1,22 @@
 /**
- * What a cluster is made of, as `cluster.json` stores it. Every other file of the cluster's folder, keys aside, follows
- * from this, so whatever is refused here cannot be written. Files are named relative to that folder.
+ * The description of a cluster, as stored in `cluster.json`. All other files in the cluster's folder, except keys, are
+ * generated from it, so validating the description also validates them. File paths are relative to that folder.
  */
 import { z } from 'zod'
 import { isLoopbackHost } from '../../base/text/index.ts'
 
-/** The release that the files are written for, and that is fetched where none is installed. */
+/** The OpenBao release that the generated files target. Plenum downloads this release if none is installed. */
 export const OPENBAO_VERSION = '2.7.2'
 
 export interface ClusterNode {
   readonly name: string
-  /** For clients. Nodes talk to each other on the next port. */
+  /** The address for clients. Nodes talk to each other on this port plus one. */
   readonly address: string
 }
 
-/** A key of the static seal. A node re-encrypts with the current one what the `previous` one has encrypted. */
+/**
+ * A key of the static seal. Nodes use the current key to re-encrypt data that was encrypted with the `previous` key.
+ */
 interface SealKey {
   readonly keyId: string
   readonly keyFile: string
@@ -36,7 +38,7 @@ export interface ClusterDescription {
         readonly key: string
         readonly hasCa: boolean
       }
-  /** Whether Plenum's own authority signs the nodes' certificates. */
+  /** `own` if Plenum's CA signs the nodes' certificates, `given` if the user supplies them. */
   readonly tls: 'own' | 'given'
   readonly caFile: string
   readonly audit: readonly {
@@ -46,7 +48,10 @@ export interface ClusterDescription {
   }[]
 }
 
-/** Narrow on purpose: these texts go into HCL, units and HAProxy's file as they are. */
+/**
+ * These patterns are deliberately strict, because the values are written unescaped into HCL, systemd units and
+ * haproxy.cfg.
+ */
 const address = z
   .string()
   .regex(/^https:\/\/(?:[a-z\d](?:[a-z\d.-]*[a-z\d])?|\[[a-f\d:]+\]):[1-9]\d{0,4}$/, 'must be https://HOST:PORT')
@@ -75,7 +80,7 @@ export function sealKeyFile(keyId: string): string {
   return keyId === '1' ? 'seal.key' : `seal-${keyId}.key`
 }
 
-/** Without the brackets of an IPv6 address. */
+/** Returns the URL's host name, without the brackets of an IPv6 address. */
 export function hostOf(url: string): string {
   return new URL(url).hostname.replaceAll(/^\[|\]$/g, '')
 }
@@ -88,13 +93,16 @@ export function isOnLoopback(node: Pick<ClusterNode, 'address'>): boolean {
   return isLoopbackHost(hostOf(node.address))
 }
 
-/** The names under which clients reach a node. TLS passes through the balancer, so its name is among them. */
+/**
+ * Returns the host names that clients use to reach a node. They include the load balancer's name, because TLS passes
+ * through it.
+ */
 export function namesOf({ balancer, platform }: ClusterDescription, node: ClusterNode): string[] {
   const hosts = [node.address, ...(balancer === undefined ? [] : [balancer])].map(hostOf)
   return [...new Set(platform === 'compose' ? [...hosts, node.name] : hosts)]
 }
 
-/** Why these parts do not work together, or `undefined` if they do. */
+/** Returns the reason why the description is invalid, or `undefined` if it is valid. */
 export function whyUnworkable({ server, platform, nodes, seal, balancer }: ClusterDescription): string | undefined {
   if (nodes.length !== 1 && nodes.length !== 3) return `a cluster must have 1 or 3 nodes, not ${nodes.length}`
   if (new Set(nodes.map(({ name }) => name)).size < nodes.length) return 'two nodes have the same name'

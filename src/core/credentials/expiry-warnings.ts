@@ -1,6 +1,6 @@
 /**
- * Warns of what ends within two weeks, for `plan`, `up` and `verify`. It reads files alone: it needs no token, asks
- * Vault nothing, and never fails the command.
+ * Warns about credentials and certificates that expire within two weeks. Used by `plan`, `up` and `verify`. It only
+ * reads files, so it needs no token and sends no requests. It never fails the command.
  */
 import { type HubAccess, shortRoleName, TIMER } from '../../hub/index.ts'
 import { SOON_MS } from './credentials.ts'
@@ -27,14 +27,14 @@ export async function warnOfEndings(
   try {
     if (storeId !== undefined)
       check('the secret ID of the `operator` role', readRecord(hub.config.operator(storeId)).expiresAt, renew)
-    // No other role's secret-ids expire.
+    // Apart from the `renew` timer, only pipelines have secret IDs that expire.
     const pipelines = access.roles
       .filter(({ purpose, login }) => login === undefined && ['ci', 'team-ci'].includes(purpose.kind))
       .map(shortRoleName)
     for (const role of [...pipelines, TIMER.renew]) {
       const { expiresAt, replaced } = readRecord(hub.run.credentials(hub.environment, role))
       check(`the secret ID of role ${role}`, expiresAt, renew)
-      // The timer takes its new one by itself.
+      // The timer picks up its new secret ID automatically.
       if (role === TIMER.renew) continue
       const hint = `update the pipeline with the new secret ID, then run \`plenum credentials retire ${role}\``
       for (const { expiresAt: end = 0 } of replaced)

@@ -1,4 +1,4 @@
-/** Writes the role of a timer to Vault, and keeps the rotation timer's policy equal to the hub's rules. */
+/** Writes a timer's role to Vault, and keeps the rotation timer's policy in sync with the hub's rotation rules. */
 import { AUTH_MOUNT, hasDenial, isConfined, type PlatformLogin } from '../../hub/index.ts'
 import { admissionSettings } from '../../hub/platform-login.ts'
 import { tokenSettings } from '../../hub/role-settings.ts'
@@ -19,7 +19,11 @@ interface Access {
   readonly signal: AbortSignal
 }
 
-/** Needs an operator's token, and keeps a secret ID that works. Returns its folder. @throws {CommandError | VaultError} */
+/**
+ * Writes the timer's role, issues a secret ID unless it has a valid one, and returns its credential folder. Requires a
+ * token of the `operator` role.
+ * @throws {CommandError | VaultError}
+ */
 export async function setUpTimerLogin(
   open: OpenHub,
   role: TimerRole,
@@ -34,13 +38,17 @@ export async function setUpTimerLogin(
 }
 
 export interface AccountOptions {
-  /** Also change whom an existing role admits, which locks the installed job out. Default: refuse that. */
+  /**
+   * Allows changing which account an existing role accepts, which locks out the installed job. Default: such a change
+   * is an error.
+   */
   readonly replaceRole?: boolean | undefined
 }
 
 /**
- * Lets a CronJob's service account log in with the timer's policy, and issues no credential. The AppRole role is written
- * too: a backup makes its restore test's login from it, and a confined plan expects it beside the policy.
+ * Lets a CronJob's service account log in with the timer's policy, without issuing credentials. Also writes the AppRole
+ * role, because backups derive the restore test's login from it and the plan of a confined hub expects it to exist with
+ * the policy.
  * @throws {CommandError | VaultError}
  */
 export async function setUpTimerAccount(
@@ -71,7 +79,7 @@ export async function setUpTimerAccount(
     })
 }
 
-/** Describes the settings of a role of the Kubernetes or the JWT method. */
+/** Describes the claims or service account, and the audience, that a Kubernetes or JWT role is bound to. */
 function admitted(settings: Readonly<Record<string, Json>>): string {
   const text = (value: Json | undefined): string =>
     visible(
@@ -114,7 +122,10 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, { client, signal }
     )
 }
 
-/** Updates a policy that exists and has no revocation. Returns false if that is needed and this token may not. */
+/**
+ * Updates the timer's policy if it exists and contains no revocation. Returns false if an update is needed but this
+ * token may not write it.
+ */
 export async function refreshTimerPolicy({ name, policy }: TimerRole, { client, signal }: Access): Promise<boolean> {
   const present = await unlessDenied(() => readPolicy(client, name, signal))
   if (present === 'hidden' || present === undefined || hasDenial(present) || present.trim() === policy.trim())

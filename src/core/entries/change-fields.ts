@@ -1,4 +1,6 @@
-/** Changes some fields of one entry, where they are decided and in Vault. `set`, `edit` and `restore` all end here. */
+/**
+ * Changes fields of one entry, both in the files that define them and in Vault. Used by `set`, `edit` and `restore`.
+ */
 import { randomBytes } from 'node:crypto'
 import { normalizeConnType } from '../../airflow/index.ts'
 import { entryData, placesOf, withReadableSources } from '../apply/index.ts'
@@ -57,11 +59,11 @@ interface FieldChanges {
   readonly entry: Entry
   readonly content: Content | undefined
   readonly changes: Changes
-  /** The older version that the changes come from. Unless plenum.yaml decides, it is written as it was. */
+  /** The data of the version being restored. It is written unchanged, unless plenum.yaml defines the entry's values. */
   readonly restored?: SecretData
 }
 
-/** @throws {CommandError | ProblemsError | VaultError} */
+/** Proposes the change and saves it if it is approved. @throws {CommandError | ProblemsError | VaultError} */
 export async function changeFields(
   session: Session,
   request: FieldChanges,
@@ -94,8 +96,9 @@ export async function changeFields(
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
 
-  // A mark on top of somebody else's change would let the next apply overwrite that without a word. On an entry that
-  // plenum.yaml does not decide, it would let the next import or sync bring the old value back.
+  // Do not mark a version as Plenum's if it includes a change made outside Plenum, or the next apply would silently
+  // overwrite that change. Do not mark entries whose values plenum.yaml does not define either, or the next import or
+  // sync could restore the old value.
   const isOurs =
     content === undefined ||
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))
@@ -163,7 +166,11 @@ export function badValue(message: string, hint: string): CommandError {
   return new CommandError('entry-value', message, { hint })
 }
 
-/** A port is a number, a type has its usual name, and an empty field of a connection is none. @throws {CommandError} */
+/**
+ * Normalizes changes for storage: a port becomes a number, a connection type gets its canonical name, and an empty
+ * connection field is removed.
+ * @throws {CommandError}
+ */
 export function inStoredForm({ kind, declared }: Entry, changes: Changes): Changes {
   const stored = (field: string, value: Value): Value | undefined => {
     const text = textOf(value)
@@ -202,7 +209,7 @@ function requireUsable({ hub }: Session, entry: Entry, content: Content | undefi
       'conn_type is required: Airflow uses it to find the hook',
       'set conn_type to generic if no other type fits',
     )
-  // What is broken already may be mended one field at a time.
+  // If the entry is already invalid, check only the changed fields, so that it can be fixed one field at a time.
   const wasLost = content !== undefined && lossOf(hub, entry, content) !== undefined
   const loss =
     wasLost && changed.length === 0
@@ -228,12 +235,15 @@ function writeOf({ entry, content, restored }: FieldChanges, after: Values): Wri
     (isDecided && !entry.declared.fields.has(URI_FIELD))
   )
     return { kind: 'put', data }
-  // An extra is stored as text so that its numbers keep their form.
+  // Store `extra` as a string to preserve the exact formatting of its numbers.
   const extra = changed.some((name) => name.startsWith('extra')) ? exactJsonText(now) : old
   return { kind: 'put', data: data.map((clear) => ({ ...clear, extra })) }
 }
 
-/** The fields that an apply would give a new entry. Without a terminal, other `prompt` fields are left to a later `set`. */
+/**
+ * Returns the fields that an apply would write for a new entry. When not running in a terminal, `prompt` fields without
+ * a value are omitted, to be set later with `set`.
+ */
 async function completed(
   { client, mount, observer, signal }: Session,
   open: OpenHub,
@@ -272,7 +282,10 @@ async function revokedAgain(
   return notes
 }
 
-/** An apply that takes the old value from one of these places skips the entry, and fails. */
+/**
+ * Returns notes that list where else the changed environment variables must be updated. An apply that still reads the
+ * old value skips the entry and fails.
+ */
 function otherPlaces(session: Session, edits: FileEdits, entry: Entry, fields: readonly string[]): string[] {
   const { declared } = entry
   return fields.flatMap((field) => {
@@ -282,7 +295,10 @@ function otherPlaces(session: Session, edits: FileEdits, entry: Entry, fields: r
   })
 }
 
-/** Names the values in files that the way back does not bring back, because Vault never had them. */
+/**
+ * Returns notes about values in files that will be overwritten and were never in Vault, so `plenum restore` cannot
+ * recover them.
+ */
 function overwritten(session: Session, { declared }: Entry, before: Values, fields: readonly string[]): string[] {
   return fields.flatMap((field) => {
     const was = declared && resolveOne(session, declared, field)?.get(field)
@@ -291,7 +307,10 @@ function overwritten(session: Session, { declared }: Entry, before: Values, fiel
   })
 }
 
-/** Names the other fields that take the same values: through a variable, `${NAME}` or a `vault` reference. */
+/**
+ * Returns notes about other fields that get the same values through an environment variable, `${NAME}` or a `vault`
+ * reference.
+ */
 function followers(before: OpenHub, after: OpenHub, entry: Entry, changed: readonly string[]): string[] {
   const layers = [before, after].map(({ hub, env, files }) => readEnvLayers(hub.envFiles, env, files))
   const differs = (name: string): boolean => {

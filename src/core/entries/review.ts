@@ -1,8 +1,9 @@
 /**
- * The way of every change to one entry: say what changes without a value, ask, write the files, then Vault.
+ * The steps of every change to a single entry: describe the change without showing values, ask for confirmation, write
+ * the files, then write to Vault.
  *
- * Invariant: files and Vault change together. If Vault refuses, the files are put back. If its answer is lost they stay,
- * so that the next apply finishes the change.
+ * Invariant: the files and Vault change together. If Vault rejects the write, the files are restored. If Vault's
+ * response is lost, the files keep the change, so that the next apply completes it.
  */
 import { rightsOn } from '../apply/index.ts'
 import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
@@ -30,46 +31,49 @@ export interface EntryReview {
   readonly id: string
   readonly newId?: string
   readonly environment: string
-  /** The version that the change follows, or 0. */
+  /** The entry's current version, which the change is based on. 0 if it has none. */
   readonly follows: number
-  /** `place` says where else than in Vault the field changes. */
+  /** The changed fields. `place` describes where a field is changed in addition to Vault, such as a file. */
   readonly fields: readonly {
     readonly name: string
     readonly change: 'added' | 'changed' | 'removed'
     readonly place: string | null
   }[]
   readonly files: readonly string[]
-  /** What else follows from it. */
+  /** Warnings and side effects of the change. */
   readonly notes: readonly string[]
-  /** The command that takes it back. */
+  /** The command that undoes the change. */
   readonly undo: string | null
 }
 
 export interface ChangeOptions extends EntryOptions {
-  /** Only called if something would change. */
+  /** Asks for confirmation. Called only if something would change. */
   readonly approve: (review: EntryReview) => Promise<boolean>
 }
 
 export interface EntryChanged extends EntryReview {
   readonly status: 'saved' | 'unchanged' | 'declined'
-  /** The newest version afterwards. */
+  /** The entry's newest version after the change. */
   readonly version: number
-  /** What failed after the change was saved, and is left to an apply. */
+  /** Errors from steps that ran after the change was saved. The next apply completes those steps. */
   readonly unfinished: readonly string[]
 }
 
 interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'notes' | 'undo'> {
   readonly entry: Entry
-  /** Where a rename puts it. */
+  /** The entry's new path, for a rename. */
   readonly newPath?: string
   readonly edits: FileEdits
-  /** Makes the change in Vault, and returns the newest version. Undefined when all is as it was asked for. */
+  /** Makes the change in Vault and returns the newest version. Undefined if there is nothing to change. */
   readonly save: (() => Promise<number>) | undefined
-  /** The steps that follow: marks and copies. */
+  /** Returns the steps to run after saving: updating the marks and the copies. */
   readonly finish: (version: number) => readonly (() => Promise<void>)[]
 }
 
-/** @throws {CommandError | ProblemsError | VaultError} */
+/**
+ * Asks for approval of a change, then saves it to the files and to Vault.
+ * @throws {CommandError | ProblemsError | VaultError}
+ */
 export async function propose(
   session: Session,
   { entry, newPath, edits, save, finish, ...summary }: Proposal,
@@ -106,7 +110,10 @@ export async function propose(
   return { ...review, status: 'saved', version, unfinished }
 }
 
-/** Marks are written after the value, where a refusal would leave the change unfinished. */
+/**
+ * Throws if Vault would reject the entry's marks. Marks are written after the value, so a rejection at that point would
+ * leave the change incomplete.
+ */
 function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void {
   if (action === 'remove') return
   const present = entry.stored?.customMetadata ?? {}
@@ -118,7 +125,10 @@ function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void 
     throw new CommandError('vault-too-large', visible(`${titleOf(entry)}: ${problem}`), { hint: METADATA_HINT })
 }
 
-/** Refuses before anybody has typed a value. @throws {CommandError | VaultError} */
+/**
+ * Throws if the entry cannot be changed. Called before prompting, so that the user does not type a value in vain.
+ * @throws {CommandError | VaultError}
+ */
 export async function requireChangeable({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const marks = entry.stored?.customMetadata ?? {}
   if (isMarked(marks) && !isMarkedFor(marks, hub.name))
@@ -147,7 +157,7 @@ export async function requireChangeable({ hub, client, mount, signal }: Session,
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)}: ${misplaced}`, { hint: NOT_MOVED_HINT })
 }
 
-/** One note for each other environment that the edits reach. */
+/** Returns a note for each other environment that the edits affect. */
 export function forOtherEnvironments(session: Session, edits: FileEdits, note: (other: string) => string): string[] {
   const { hub, environment } = session
   if (edits.paths.length === 0) return []
@@ -188,7 +198,7 @@ function commonNotes(session: Session, { stored }: Entry, edits: FileEdits): str
     stored?.customMetadata[SOURCE] === 'sync'
       ? ["this entry was synced from Airflow's database, and its row in the database will not be changed"]
       : []
-  // An adoption with a compose service leaves the embedded store behind, which Airflow does not read.
+  // After `plenum adopt` adds a compose service, the embedded store still exists, but Airflow does not read from it.
   if (
     hub.environments.get('compose')?.kind === 'remote' &&
     target.kind === 'embedded' &&

@@ -1,8 +1,9 @@
 /**
- * Writes the one-time setup of Vault's Kubernetes or JWT method as a shell script. `auth-setup.ts` takes the same steps. Pure.
+ * Generates a shell script for the one-time setup of Vault's Kubernetes or JWT auth method. `auth-setup.ts` performs
+ * the same steps directly. Pure.
  *
- * Invariant: without `reconfigure`, the script leaves a method alone unless Vault says that it has no configuration. The
- * reviewer's token is neither printed nor an argument of a program.
+ * Invariant: without `reconfigure`, the script changes a method only if Vault reports that it is not configured. The
+ * reviewer's token is never printed or passed as a command-line argument.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -14,13 +15,18 @@ import { kubernetesYaml } from './render.ts'
 export type AuthMethod = Pick<PlatformLogin, 'kind' | 'mount'>
 
 export interface AuthSetupOptions {
-  /** Default: inside if Airflow reaches Vault by the name of a Service. */
+  /**
+   * Whether Vault runs inside or outside the cluster. Default: inside if Airflow connects to Vault by a Service name.
+   */
   readonly vaultRuns?: 'inside' | 'outside' | undefined
-  /** The cluster's API as Vault reaches it. Default: that of the kubeconfig, or inside the cluster its Service. */
+  /**
+   * The address at which Vault reaches the Kubernetes API. Default: the address in the kubeconfig, or the API's Service
+   * if Vault runs inside the cluster.
+   */
   readonly kubernetesHost?: string | undefined
-  /** Default: the current one. */
+  /** Default: the current kubectl context. */
   readonly kubeContext?: string | undefined
-  /** Replace a configuration that exists. Default: it is left alone. */
+  /** Whether to replace an existing configuration. Default: false. */
   readonly reconfigure?: boolean | undefined
 }
 
@@ -32,7 +38,10 @@ export const SERVER_OF_CONTEXT: readonly string[] = [
   '--output=jsonpath={.clusters[0].cluster.server}',
 ]
 
-/** A namespace of its own keeps the token away from accounts that may read Airflow's Secrets. */
+/**
+ * The account that Vault uses to review tokens. It has its own namespace, so accounts that may read Airflow's Secrets
+ * cannot read its token.
+ */
 export const REVIEWER = { namespace: 'plenum-vault-auth', name: 'reviewer' } as const
 
 export const REVIEWER_CLUSTER_OBJECTS: readonly Json[] = [
@@ -46,7 +55,10 @@ export const REVIEWER_CLUSTER_OBJECTS: readonly Json[] = [
   },
 ]
 
-/** The token comes from a Secret, because one from `kubectl create token` expires, and all logins would fail then. */
+/**
+ * The reviewer's token is stored in a Secret, because a token from `kubectl create token` expires, after which all
+ * logins would fail.
+ */
 export const REVIEWER_OBJECTS: readonly Json[] = [
   ...REVIEWER_CLUSTER_OBJECTS,
   { apiVersion: 'v1', kind: 'ServiceAccount', metadata: REVIEWER },

@@ -1,13 +1,19 @@
-/** Finds connections and variables that a container gets from its environment, past the teams' roles. Pure. */
+/**
+ * Finds connections and variables that a container gets from environment variables, which bypass the teams' roles.
+ * Pure.
+ */
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import type { DeclaredEntry, Hub, HubRole } from '../../hub/index.ts'
 import type { ReleaseProblem } from './release-findings.ts'
 
-/** The chart gives it to every container. */
+/** This variable is ignored, because the chart sets it in every container. */
 const METADATA = 'AIRFLOW_CONN_AIRFLOW_DB'
 
-/** `names` are those of the container's variables. */
+/**
+ * Returns problems for `AIRFLOW_CONN_*` and `AIRFLOW_VAR_*` variables that bypass team isolation. `names` lists the
+ * container's environment variables.
+ */
 export function exposedVariables(
   { teams, entries }: Pick<Hub, 'teams' | 'entries'>,
   { purpose }: Pick<HubRole, 'purpose'>,

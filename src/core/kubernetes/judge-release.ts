@@ -12,15 +12,18 @@ export interface ReleaseFacts {
   readonly release: DeployedRelease
   /** The roles to check. */
   readonly roles: readonly HubRole[]
-  /** The projects that need workers of their own. */
+  /** The projects that need their own workers. */
   readonly teams: readonly string[]
-  /** What the task policy gives their pods. Only for KubernetesExecutor. */
+  /** The settings that the task policy gives each team's pods. Used only with KubernetesExecutor. */
   readonly podTeams: readonly TeamPods[]
-  /** The accounts that exist in the namespaces that `namespacesOf` returns. */
+  /** The service accounts that exist in the namespaces returned by `namespacesOf`. */
   readonly accounts: readonly ServiceAccount[]
 }
 
-/** A service account, and a role that it must be able to log in with, or must not. */
+/**
+ * A login to test. If `isWanted` is true, the service account must be able to log in with the role. Otherwise it must
+ * be denied.
+ */
 export interface Admission {
   readonly account: ServiceAccount
   readonly role: HubRole
@@ -109,7 +112,7 @@ function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
         hint: 'remove the accounts from plenum.yaml, or upgrade the release if it should create them',
       }
   }
-  // The chart's jobs exist only during an upgrade, but their accounts stay.
+  // The chart's jobs exist only during an upgrade, but their service accounts remain and can be checked.
   const scheduler = checkedWorkloads(facts).find(({ component }) => component === 'scheduler')
   if (scheduler === undefined || hub.airflow.options.size === 0 || accountsNamedBy(scheduler.role).length === 0) return
   const prefix = scheduler.account.name.replace(/scheduler$/, '')
@@ -201,14 +204,14 @@ function missingWorkers(
   }
 }
 
-/** The logins to try. Only Vault can tell what a role admits, because it may have been changed there. */
+/** Returns the logins to test. They must be tested against Vault, because a role may have been changed there. */
 export function admissionsToTry(facts: ReleaseFacts): Admission[] {
   const users = new Map<string, { account: ServiceAccount; roles: HubRole[] }>()
   for (const { account, role } of facts.release.workloads.filter((one) => exists(one.account, facts))) {
     const { roles = [] } = users.get(accountName(account)) ?? {}
     users.set(accountName(account), { account, roles: [...roles, role] })
   }
-  // Such as the accounts of a team's task pods, which belong to no workload.
+  // Include the teams' accounts that no workload uses, such as those of task pods.
   for (const role of facts.roles.filter(({ purpose }) => purpose.kind === 'team'))
     for (const account of accountsNamedBy(role).filter((one) => exists(one, facts) && !users.has(accountName(one))))
       users.set(accountName(account), { account, roles: [role] })
@@ -226,7 +229,7 @@ export function admissionsToTry(facts: ReleaseFacts): Admission[] {
   )
 }
 
-/** The accounts under which DAG code runs. */
+/** Returns the service accounts that DAG code runs under. */
 export function accountsOfDagCode(facts: ReleaseFacts): ServiceAccount[] {
   const { workloads, executor } = facts.release
   const schedulerRunsDags =

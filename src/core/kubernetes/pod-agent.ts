@@ -1,4 +1,4 @@
-/** Finds the `plenum agent` from which a container reads, among the other containers of its pod. Pure. */
+/** Finds the `plenum agent` sidecar that a container reads its secrets from. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
 import { type AgentFile, parseAgentFile } from '../credentials/agent-file.ts'
 import type { ContainerView } from './container-view.ts'
@@ -8,7 +8,7 @@ import type { Container } from './workloads.ts'
 interface PodAgent {
   readonly view: ContainerView
   readonly file: AgentFile
-  /** Where its certificates are. */
+  /** The folder that contains the agent's certificates. */
   readonly folder: string
 }
 
@@ -17,7 +17,10 @@ export function isAgentContainer({ name, image = '', command, args = [] }: Conta
   return first === 'agent' && `${name} ${program}`.includes('plenum')
 }
 
-/** `url` is the one in the container's keyword arguments. */
+/**
+ * Returns the pod's agent that listens at `url`, which comes from the container's keyword arguments, or the problem if
+ * there is none.
+ */
 export function findAgent(view: ContainerView, url: Json | undefined): PodAgent | ReleaseProblem {
   const port = typeof url === 'string' ? /^http:\/\/(?:127\.0\.0\.1|localhost):(\d+)\/?$/.exec(url)?.[1] : undefined
   if (port === undefined) return error('outdated settings: url')
@@ -44,7 +47,7 @@ export function findAgent(view: ContainerView, url: Json | undefined): PodAgent 
   return problem
 }
 
-/** Kubernetes turns `$$` in an argument into `$`. */
+/** Returns the value of a flag in the container's command line, with `$$` replaced by `$` as Kubernetes does. */
 function flagOf({ command = [], args = [] }: Container, flag: string): string | undefined {
   const words = [...command, ...args].flatMap((word) =>
     word.startsWith(`${flag}=`) ? [flag, word.slice(flag.length + 1)] : word,

@@ -1,4 +1,6 @@
-/** Says how to fix a workload: through the values if the official chart made it, else with a patch. */
+/**
+ * Builds hints for fixing a workload: through the values if the official chart created it, and otherwise with a patch.
+ */
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import type { HubRole } from '../../hub/index.ts'
 import { type AirflowWorkload, NOT_AIRFLOW } from './airflow-processes.ts'
@@ -6,7 +8,10 @@ import { BUILT_IN_OPTIONS, SWITCHES, variableOfOption } from './chart.ts'
 import type { ContainerView, GivenOption } from './container-view.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 
-/** An option's value in Vault. The result itself is undefined if Vault could not be asked. */
+/**
+ * Reads an option's value from Vault. Resolves to `undefined` itself, rather than a wrapped `undefined`, if Vault could
+ * not be queried.
+ */
 export type StoredOption = (option: string) => Promise<Sensitive<Json | undefined> | undefined>
 
 export function updateHint(workload: AirflowWorkload, role: HubRole): string {
@@ -41,7 +46,10 @@ function patchHint(
     : `patch the workload with the output of \`${call}\``
 }
 
-/** Compares the two values, because removing a Fernet key that Vault does not have makes stored secrets unreadable. */
+/**
+ * Returns the problem for a setting that overrides an option in Vault. It compares the two values first, because
+ * removing a Fernet key that Vault does not have makes stored secrets unreadable.
+ */
 export async function hiddenOption(
   { isOfChart }: Pick<AirflowWorkload, 'isOfChart'>,
   option: string,

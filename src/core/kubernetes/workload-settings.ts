@@ -1,6 +1,6 @@
 /**
- * Compares the settings of a container with those that Plenum writes for a role. Files may be at any path, as long as the
- * pod has them there.
+ * Compares a container's settings with the settings that Plenum writes for a role. File paths may differ, as long as
+ * the files exist at those paths in the pod.
  */
 import { posix } from 'node:path'
 import { AGENT_TOKEN, type AirflowSetting, backendKwargs, POD_FILES, secretsSettings } from '../../airflow/index.ts'
@@ -21,14 +21,14 @@ type Kwargs = Readonly<Record<string, Json | undefined>>
 export interface RoleSettings {
   readonly role: HubRole
   readonly settings: readonly AirflowSetting[]
-  /** For a container that reads from Vault directly. */
+  /** The expected keyword arguments of a container that reads from Vault directly. */
   readonly kwargs: Kwargs
-  /** All that lead to this Vault. */
+  /** The valid addresses of this Vault. */
   readonly addresses: readonly (Json | undefined)[]
-  /** Those that only an agent is given. */
+  /** The addresses of the other nodes, which only an agent uses. */
   readonly otherNodes: readonly string[]
   readonly ca: string | undefined
-  /** This machine's, for AppRole. */
+  /** This machine's AppRole credentials for the role. */
   readonly credentials: Credentials | undefined
 }
 
@@ -39,7 +39,7 @@ export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     settings.find(({ key }) => key === 'backend_kwargs')?.value ??
     backendKwargs({ ...options, roleId: '-', secretId: sensitive('-') }).reveal()
   const kwargs = JSON.parse(text) as Kwargs
-  // VAULT_ADDR may be a forwarded port, which pods do not use.
+  // Also accept the address in plenum.yaml, because VAULT_ADDR may be a forwarded port that pods do not use.
   const declared = hub.target.kind === 'remote' ? [hub.target.airflowAddress ?? hub.target.address] : []
   return {
     role,
@@ -54,13 +54,16 @@ export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
 
 const KWARGS = 'secrets.backend_kwargs'
 
-/** The role that the container's settings are for, if it is one of `all`. */
+/** Returns the role in `all` that the container is configured to use, if any. */
 export async function namedRole(view: ContainerView, all: readonly RoleSettings[]): Promise<RoleSettings | undefined> {
   const found = await readKwargs(view, await view.option(KWARGS))
   return 'kwargs' in found ? roleOfKwargs(found.kwargs, all) : undefined
 }
 
-/** AppRole's kwargs have no name of a role, but each role reads other folders. */
+/**
+ * Identifies the role from keyword arguments. With AppRole they contain no role name, so the role is identified by its
+ * `connections_path`.
+ */
 function roleOfKwargs(kwargs: Kwargs, all: readonly RoleSettings[]): RoleSettings | undefined {
   const name = kwargs['kubernetes_role'] ?? kwargs['jwt_role']
   return name === undefined
@@ -72,7 +75,7 @@ export const NO_SETTINGS: ReleaseProblem = error(
   "the container has none of Plenum's settings, so it does not read from Vault",
 )
 
-/** The problem of a setting that Airflow prefers to the option in Vault. */
+/** Builds the problem for a setting that takes precedence over an option in Vault. */
 export type Hidden = (option: string, given: GivenOption) => Promise<ReleaseProblem>
 
 export async function settingsProblems(
@@ -84,7 +87,7 @@ export async function settingsProblems(
   const backend = wanted.settings.find(({ key }) => key === 'backend')?.value
   if ((await (await view.option('secrets.backend'))?.read()) !== backend) return [NO_SETTINGS]
   const problems = await kwargsProblems(view, KWARGS, wanted, all)
-  // The tasks of Airflow 3 prefer this backend.
+  // In Airflow 3, tasks use the `[workers]` backend in preference to the `[secrets]` backend.
   const ofTasks = await (await view.option('workers.secrets_backend'))?.read()
   if (ofTasks === backend) problems.push(...(await kwargsProblems(view, 'workers.secrets_backend_kwargs', wanted, all)))
   else if (ofTasks) problems.push(error('[workers] secrets_backend sets a backend other than Vault for tasks'))
@@ -93,7 +96,9 @@ export async function settingsProblems(
   return [...problems, ...(await optionProblems(view, wanted, hidden))]
 }
 
-/** An init container uses the backend only for Airflow's own options, which every role reads. */
+/**
+ * Checks an init container's settings. It uses the backend only for Airflow's own options, which every role may read.
+ */
 export async function initProblems(
   view: ContainerView,
   named: RoleSettings,
@@ -118,7 +123,7 @@ async function optionProblems(
   return problems
 }
 
-/** Their values differ between machines, and are checked on their own. */
+/** Keyword arguments whose values differ between machines. They are checked separately. */
 const LOCAL: ReadonlySet<string> = new Set([
   'kubernetes_jwt_path',
   'jwt_token_path',
@@ -149,13 +154,16 @@ function differingKeys(wanted: Kwargs, kwargs: Kwargs, isAddress: (url: Json | u
   return Object.keys({ ...wanted, ...kwargs }).filter((key) => {
     const [ours, theirs] = [wanted[key], kwargs[key]]
     if (key === 'url') return !isAddress(theirs)
-    // A user's own additions, such as `timeout`, do not change what is read.
+    // Ignore arguments that the user added, such as `timeout`, unless they affect what is read.
     if (ours === undefined && !/^(?:namespace|auth_mount_point|global_secrets_path)$/.test(key)) return false
     return LOCAL.has(key) ? typeof ours !== typeof theirs : !isSameJson(ours, theirs)
   })
 }
 
-/** With an agent, the keyword arguments say only what to read. How to reach Vault and log in is up to the agent. */
+/**
+ * The keyword arguments that select what to read. With an agent only these matter, because the agent handles the
+ * connection and the login.
+ */
 const WHAT_TO_READ = /^(?:mount_point|kv_engine_version|(?:connections|variables|config|use_team_secrets)_path)$/
 
 async function agentProblems(view: ContainerView, kwargs: Kwargs, wanted: RoleSettings): Promise<ReleaseProblem[]> {
@@ -274,7 +282,10 @@ function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
       ]
 }
 
-/** No login is made with the pod's secret ID, because it may have few uses, and failures lock the role. */
+/**
+ * Compares the pod's AppRole credentials with this machine's. It does not log in with the pod's secret ID, because that
+ * may have a limited number of uses, and failed logins can lock the role.
+ */
 function credentialProblems(kwargs: Kwargs, { role, credentials }: RoleSettings): ReleaseProblem[] {
   if (kwargs['auth_type'] !== 'approle') return []
   if (credentials !== undefined && kwargs['role_id'] !== credentials.roleId)

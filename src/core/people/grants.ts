@@ -1,7 +1,8 @@
 /**
  * Decides which policies a person or a group has after a change.
  *
- * Invariant: only policies for people that Plenum wrote for this hub are given or taken. All others stay.
+ * Invariant: only the access policies that Plenum wrote for this hub are granted or revoked. Other policies are not
+ * changed.
  */
 import { isMarkedPolicy } from '../apply/index.ts'
 import {
@@ -19,7 +20,9 @@ import { CommandError, wrongCall } from '../../base/findings/failure.ts'
 import { warn } from '../runtime/observer.ts'
 import type { PeopleVault } from './context.ts'
 
-/** `add` sets the role for the named projects and leaves the others; `change` takes every other role away. */
+/**
+ * `add` sets the role in the listed projects and keeps roles in other projects. `change` also revokes all other roles.
+ */
 export type AccessChange =
   | { readonly kind: 'add' | 'change'; readonly right: PersonRole; readonly projects: readonly string[] | 'all' }
   | { readonly kind: 'remove' }
@@ -29,7 +32,7 @@ export interface PolicyChange {
   readonly taken: readonly string[]
 }
 
-/** @throws {CommandError} for a policy that cannot be given */
+/** Returns the policies to grant and to revoke. @throws {CommandError} if a policy cannot be granted */
 export async function decidePolicies(
   at: PeopleVault,
   present: readonly string[],
@@ -44,7 +47,7 @@ export async function decidePolicies(
     if (wanted.includes(name) || !isGrantPolicy(hub, name)) continue
     const held = grantNamed(hub, name)
     if (change.kind === 'add' && !grants.some(({ project }) => held !== undefined && held.project === project)) continue
-    // The name alone may also be that of a hub whose name begins like this one's.
+    // Check the policy's text too, because the name could belong to another hub whose name starts with this hub's name.
     const text = await readPolicy(client, name, signal)
     if (text === undefined || isMarkedPolicy(hub, text)) taken.push(name)
   }
@@ -55,7 +58,7 @@ export function policiesAfter(present: readonly string[], { given, taken }: Poli
   return [...new Set([...present.filter((name) => !taken.includes(name)), ...given])]
 }
 
-/** One line for each role that is given or taken. */
+/** Returns one line for each role that is granted or revoked. */
 export function describePolicies(hub: PeopleHub, who: string, { given, taken }: PolicyChange): string[] {
   const words = (name: string): string => {
     const grant = grantNamed(hub, name)

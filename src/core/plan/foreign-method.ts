@@ -1,11 +1,14 @@
 /**
- * Judges an auth method that Plenum uses and does not make. A person has to enable and configure it, so everything that
- * is missing gives the command for it.
+ * Checks an auth method that Plenum uses but does not create. An administrator must enable and configure it, so each
+ * problem's hint includes the command to run.
  */
 import { idOf } from './address.ts'
 import type { ActualSettings, DesiredSettings, Settings, Verdict } from './plan.ts'
 
-/** `actual.settings.configured` is false when Vault has no configuration for the method. */
+/**
+ * Checks that the method is enabled, has the right type and is configured. `actual.settings.configured` is false if it
+ * has no configuration.
+ */
 export function judgeForeignMethod(desired: DesiredSettings, actual: ActualSettings | undefined): Verdict {
   const { kind, address, settings } = desired
   const mount = idOf(address)

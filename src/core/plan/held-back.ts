@@ -1,4 +1,7 @@
-/** Turns a write that would take a value back into drift, and blocks one that takes a secret from a sample file. Pure. */
+/**
+ * Reports a write that would revert a field to an earlier value as drift, and blocks a write that takes a secret from a
+ * sample file. Pure.
+ */
 import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, Return, Verdict } from './plan.ts'
 
@@ -23,7 +26,7 @@ export function heldBack(
   return { kind: 'drift', drift: { kind, address, reason: 'goes-back', version: cas, changedAt, fields, returns } }
 }
 
-/** An entry stays while the one that takes its place is held back. */
+/** Blocks the deletion of an entry while the write of the entry that replaces it is held back. */
 export function heldDeletions(deletions: readonly Change[], drifted: readonly Drift[]): Blocked[] {
   const successors = new Map(
     drifted.flatMap(({ address, returns = [] }) => returns.map(({ of }) => [of, address] as const)),
@@ -41,7 +44,10 @@ export function samplesText(samples: Hold['samples']): string {
   return `${from}: Plenum never overwrites a secret with a value from a sample file`
 }
 
-/** `password goes back to the value of version 3, from BROKER_PASSWORD in .env` */
+/**
+ * Describes the reverted fields, for example `password would revert to the value of version 3, from BROKER_PASSWORD in
+ * .env`.
+ */
 export function returnsText(returns: readonly Return[]): string {
   return returns
     .map(({ field, reason, version, of, source }) => {

@@ -1,6 +1,6 @@
 /**
- * Finds out whether a plan takes secrets from tasks that still need them, where the author of the change may not expect
- * it: the tasks belong to other teams, or their settings have not been changed yet. Pure.
+ * Detects plans that would unexpectedly remove secrets from tasks that still need them, because the tasks belong to
+ * other teams or still use old settings. Pure.
  */
 import {
   folderOfPolicy,
@@ -67,14 +67,18 @@ function ownerRemoved(hub: Hub, changes: readonly Change[], gone: string): Inter
   }
 }
 
-/** After an upgrade of the provider, the copies in each team's folder give way to the one in `shared`. */
+/**
+ * Detects a plan that replaces the copies in each team's folder with one copy in `shared`, which happens after a
+ * provider upgrade.
+ */
 function listNeeded(
   hub: Hub,
   changes: readonly Change[],
   gone: readonly string[],
   updatedPolicies: readonly string[],
 ): Interruption | undefined {
-  // The owner's policy names its copies. If that stays as it is, a team has only marked something of its own as a copy.
+  // The owner's policy lists its copies. If that policy is unchanged, the entry is not a real copy, and a team only
+  // marked its own entry as one.
   const hadCopies = (project: string): boolean =>
     hub.teams !== 'apart' || updatedPolicies.includes(teamCiName(hub, vaultNameOf(hub, project)))
   const forAll = new Set(

@@ -1,8 +1,9 @@
 /**
- * Keeps apart the entries of different teams that have the same id. Pure.
+ * Separates entries of different teams that have the same ID. Pure.
  *
- * The rest of the plan takes everything under one address for one entry with its copies, and moves, overwrites or
- * deletes accordingly. So what another team keeps is taken out first, and planned like any undeclared entry of that team.
+ * The rest of the plan treats everything with one address as a single entry and its copies, and moves, overwrites or
+ * deletes accordingly. Another team's entries are therefore removed from the input first, and planned as undeclared
+ * entries of that team.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { append } from '../../base/collections/groups.ts'
@@ -14,12 +15,12 @@ import type { Actual, ActualEntry, Address, Blocked, Desired, DesiredEntry } fro
 export interface Separation {
   readonly desired: readonly Desired[]
   readonly actual: readonly Actual[]
-  /** What was taken out of `actual`, in one list for each team. */
+  /** The entries that were removed from `actual`, in one list per team. */
   readonly separate: readonly (readonly ActualEntry[])[]
   readonly blocked: readonly Blocked[]
-  /** The paths at which a declared copy cannot be made, because a team has an entry of its own there. */
+  /** The paths where a declared copy cannot be created, because a team has its own entry there. */
   readonly occupied: readonly string[]
-  /** The teams that have given up an entry which cannot move yet. */
+  /** The teams that have stopped declaring an entry that cannot be moved yet. */
   readonly handingOver: readonly string[]
 }
 
@@ -49,7 +50,7 @@ export function separateTeams(desired: readonly Desired[], actual: readonly Actu
     const hasOwn = all.some((one) => !one.deleted && !isCopy(one.metadata) && !theirs.includes(one))
     const wanted = hasOwn ? undefined : theirs.find((one) => !one.deleted && wantsValueOf(entry, one))
     const borrowers = inTheWay.flatMap((one) => borrowersOf(declared, entry, one))
-    // A team's own folder comes before the shared one in its settings.
+    // Airflow searches a team's own folder before the shared folder, so the team's entry would hide the shared one.
     const isForAll = entry.copies?.some((path) => path.endsWith(`/${SHARED}/${idOf(address)}`)) === true
     const without = isForAll
       ? theirs.filter((one) => !(one.deleted || isOutsider(one)) || inTheWay.includes(one))
@@ -76,14 +77,20 @@ function isOutsider({ keptBy }: ActualEntry): boolean {
   return keptBy?.isOutsider === true
 }
 
-/** A person's token writes a copy before it can mark it. Such a copy is recognised by its value. */
+/**
+ * Checks whether an entry belongs to another team. An unmarked entry with the original's value counts as a copy,
+ * because a user's token writes a copy before marking it.
+ */
 function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly ActualEntry[]): boolean {
   if (one.keptBy === undefined) return false
   const original = all.find((other) => other.path === path && !other.deleted)
   return !(one.keptBy.mayBeCopy && original !== undefined && original.digest === one.digest)
 }
 
-/** What a team has given up, if the new owner's own pipeline ran first and created another value. */
+/**
+ * Returns the entry that its former team stopped declaring, if the new owner's pipeline ran before the move and created
+ * a different value.
+ */
 function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly ActualEntry[]): ActualEntry | undefined {
   const originals = all.filter(({ deleted, metadata, keptBy }) => !deleted && !isCopy(metadata) && keptBy === undefined)
   const own = originals.find((one) => one.path === path)
@@ -97,18 +104,24 @@ function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly Actu
   )
 }
 
-/** Of the originals under an id that nobody declares, those of all teams but the first. */
+/** For an undeclared ID, returns the originals of all teams except the first. */
 function ofFurtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
   const originals = all.filter(({ deleted, metadata }) => !deleted && !isCopy(metadata))
   return originals.filter(({ team }) => team !== originals[0]?.team)
 }
 
-/** Whether the declaration may be meant to take that entry over, so that a new entry would be a surprise. */
+/**
+ * Checks whether the declaration may be intended to take over the other team's entry, in which case creating a new
+ * value would be unexpected.
+ */
 function wantsValueOf({ external, fields }: DesiredEntry, { keptBy }: ActualEntry): boolean {
   return external || (keptBy?.mayBeGivenUp === true && [...fields.values()].some(({ kind }) => kind === 'keep'))
 }
 
-/** A `vault` reference to a copy is read from the original, and that team may have meant its own entry. */
+/**
+ * Blocks the team's entries that reference the shared entry. A `vault` reference to a copy is resolved to the original,
+ * but the team may have meant its own entry.
+ */
 function borrowersOf(declared: ReadonlyMap<Address, DesiredEntry>, shared: DesiredEntry, own: ActualEntry): Blocked[] {
   return [...declared.values()]
     .filter(({ team }) => team === own.keptBy?.team)

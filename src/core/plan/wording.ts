@@ -1,4 +1,4 @@
-/** The words of each line of a plan. `render.ts` aligns and colours the rows. */
+/** Builds the text of each row of a plan. `render.ts` aligns and colours the rows. */
 import { EXTERNAL_HINT, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
 import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -12,13 +12,13 @@ export interface Row {
   readonly kind: string
   readonly id: string
   readonly text: string
-  /** A remark in brackets after the text. */
+  /** A note in parentheses after the text. */
   readonly note: string
-  /** What to do, on lines of its own. */
+  /** A hint that is printed below the row. */
   readonly hint: string
 }
 
-/** Fields named on one line. */
+/** The maximum number of fields listed on one line. */
 const MAX_FIELDS = 6
 
 export function changeRow(change: Change, all: boolean): Row {
@@ -36,7 +36,10 @@ function sourcesText(change: Change): string {
   return [originsText(change), back, change.caution ?? ''].filter((line) => line !== '').join('\n')
 }
 
-/** A line for each place: `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD in .env)`. */
+/**
+ * Returns one line per origin, such as `from the overrides of prod, plenum.yaml:12:7: host, password ($DB_PASSWORD in
+ * .env)`.
+ */
 function originsText({ origins = [] }: Change): string {
   const lines = new Map<string, string[]>()
   for (const { field, at, overrides, reference, source } of origins) {
@@ -122,7 +125,7 @@ function named(address: ActualHidden['address']): { readonly kind: string; reado
   return { kind: address.slice(0, colon), id: address.slice(colon + 1) }
 }
 
-/** `password changed; extra.read_only added` */
+/** Lists the changed fields, for example `password changed; extra.read_only added`. */
 function fieldsText(fields: readonly FieldChange[], all: boolean): string {
   const named = all ? fields : fields.slice(0, MAX_FIELDS)
   const rest = fields.length - named.length
