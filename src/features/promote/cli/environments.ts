@@ -19,7 +19,7 @@ export async function promoteCommand(ids: readonly string[], options: PromoteFla
   const approve = async (plan: PromotionPlan): Promise<boolean> => {
     show(plan)
     const question = `Write these changes to environment ${plan.to} at ${plan.address}?`
-    return confirmOrFail({ question, refusal: `writing to ${plan.to} needs` }, options, screen)
+    return confirmOrFail({ question }, options, screen)
   }
   const promotion = await interruptible((signal) =>
     promote(from, to, { ...options, ids, approve, observer: screen, signal }),
