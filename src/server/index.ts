@@ -186,10 +186,10 @@ function configStateOf(options: ServerOptions): JsonObject {
 
 /** Only where the configuration says something; durations in nanoseconds, as Vault shows these. */
 function userLockoutState(settings: UserLockoutSettings): JsonObject {
-  const said = LOCKOUT_SCOPES.filter((scope) => settings[scope] !== undefined)
-  if (said.length === 0) return {}
+  const configured = LOCKOUT_SCOPES.filter((scope) => settings[scope] !== undefined)
+  if (configured.length === 0) return {}
   return {
-    user_lockout_configs: [...new Set(['all', ...said])].map((type) => {
+    user_lockout_configs: [...new Set(['all', ...configured])].map((type) => {
       const { threshold, duration, counterReset, disabled } = userLockoutOfType(type, settings)
       return {
         type,

@@ -59,7 +59,7 @@ class HclParser {
     }
     const first = keys[0]
     if (first === undefined) throw malformed(`expected a key, found ${describe(this.#token)}`, this.#token.at)
-    if (this.#is('=') && keys.length > 1) throw malformed('a labelled block takes no =', this.#token.at)
+    if (this.#is('=') && keys.length > 1) throw malformed('unexpected = after a block label', this.#token.at)
     if (this.#accept('=')) return { key: first.text, at: first.at, value: this.#value() }
     if (!this.#is('{')) throw malformed(`expected = or {, found ${describe(this.#token)}`, this.#token.at)
     const block = keys.slice(1).reduceRight<SyntaxNode>(nest, this.#object())
@@ -75,7 +75,7 @@ class HclParser {
     if (kind === 'identifier' && (text === 'true' || text === 'false')) {
       return this.#literal({ kind: 'boolean', value: text === 'true', at })
     }
-    throw malformed(`expected a value, found ${describe(this.#token)}; text needs quotes`, at)
+    throw malformed(`expected a value, found ${describe(this.#token)} (strings must be quoted)`, at)
   }
 
   #literal(node: SyntaxNode): SyntaxNode {
@@ -88,7 +88,7 @@ class HclParser {
     this.#enter()
     const entries: SyntaxEntry[] = []
     while (!this.#accept('}')) {
-      if (this.#token.kind === 'end') throw malformed('this { is not closed: add }', at)
+      if (this.#token.kind === 'end') throw malformed('unclosed {: add a matching }', at)
       entries.push(this.#entry())
       this.#accept(',')
     }
@@ -101,7 +101,7 @@ class HclParser {
     this.#enter()
     const items: SyntaxNode[] = []
     while (!this.#accept(']')) {
-      if (this.#token.kind === 'end') throw malformed('this [ is not closed: add ]', at)
+      if (this.#token.kind === 'end') throw malformed('unclosed [: add a matching ]', at)
       items.push(this.#value())
       if (!this.#accept(',') && !this.#is(']')) {
         throw malformed(`expected a comma or ], found ${describe(this.#token)}`, this.#token.at)
@@ -113,7 +113,7 @@ class HclParser {
 
   #enter(): void {
     this.#depth += 1
-    if (this.#depth > MAX_DEPTH) throw malformed('nested too deep', this.#token.at)
+    if (this.#depth > MAX_DEPTH) throw malformed('nested too deeply', this.#token.at)
     this.#advance()
   }
 }
@@ -123,6 +123,6 @@ function nest(value: SyntaxNode, label: Token): SyntaxNode {
 }
 
 function describe(token: Token): string {
-  if (token.kind === 'end') return 'the end of the text'
+  if (token.kind === 'end') return 'the end of the input'
   return token.kind === 'punctuation' ? token.text : `a${token.kind === 'identifier' ? 'n' : ''} ${token.kind}`
 }

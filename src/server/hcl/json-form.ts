@@ -36,7 +36,7 @@ class JsonFormParser {
     this.#skipBlank()
     const root = this.#object()
     this.#skipBlank()
-    if (this.#offset < this.#source.length) throw malformed('expected the end of the text', this.#position())
+    if (this.#offset < this.#source.length) throw malformed('expected the end of the input', this.#position())
     return root
   }
 
@@ -119,7 +119,7 @@ class JsonFormParser {
     const at = this.#position()
     if (!this.#accept(bracket)) throw malformed(`expected ${bracket}`, at)
     this.#depth += 1
-    if (this.#depth > MAX_DEPTH) throw malformed('nested too deep', at)
+    if (this.#depth > MAX_DEPTH) throw malformed('nested too deeply', at)
     return at
   }
 
@@ -134,7 +134,7 @@ class JsonFormParser {
     let end = from + 1
     for (; ; end += 1) {
       const char = this.#source[end]
-      if (char === undefined || char < ' ') throw malformed('this string is not closed', at)
+      if (char === undefined || char < ' ') throw malformed('unterminated string', at)
       if (char === '"') break
       if (char === '\\') end += 1
     }
@@ -147,6 +147,6 @@ function decodeString(literal: string, at: Position): string {
   try {
     return String(JSON.parse(literal))
   } catch {
-    throw malformed('no such escape in a JSON string', at)
+    throw malformed('invalid escape sequence in JSON string', at)
   }
 }

@@ -51,7 +51,7 @@ export class Scanner {
     const identifier = this.#take(IDENTIFIER)
     if (identifier !== undefined) return { kind: 'identifier', text: identifier[0], at }
     const number = this.#take(NUMBER)
-    if (number === undefined) throw malformed('a character that has no meaning here', at)
+    if (number === undefined) throw malformed('unexpected character', at)
     this.#checkNumber(number[0], at)
     return { kind: 'number', text: number[0], at }
   }
@@ -94,7 +94,7 @@ export class Scanner {
 
   #blockComment(): void {
     const end = this.#source.indexOf('*/', this.#offset + 2)
-    if (end === -1) throw malformed('this comment is not closed: add */', this.#position())
+    if (end === -1) throw malformed('unterminated comment: add */', this.#position())
     for (let at = this.#source.indexOf('\n', this.#offset); at !== -1 && at < end; ) {
       this.#newLine(at + 1)
       at = this.#source.indexOf('\n', at + 1)
@@ -108,7 +108,8 @@ export class Scanner {
     let from = this.#offset + 1
     for (let index = from; ; index += 1) {
       const char = source[index]
-      if (char === undefined || char === '\n') throw malformed('this string is not closed on its line: add a quote', at)
+      if (char === undefined || char === '\n')
+        throw malformed('unterminated string: add a closing quote on the same line', at)
       if (char === '"') {
         pieces.push(source.slice(from, index))
         this.#offset = index + 1
@@ -134,14 +135,14 @@ export class Scanner {
     const hex = coded?.[1] ?? coded?.[2] ?? coded?.[3]
     const octal = coded?.[4]
     const point = hex === undefined ? Number.parseInt(octal ?? '', 8) : Number.parseInt(hex, 16)
-    if (!(point <= 0x10ffff)) throw malformed('no such escape in a string; write \\\\ for a backslash', at)
+    if (!(point <= 0x10ffff)) throw malformed('invalid escape sequence in string: write \\\\ for a backslash', at)
     return String.fromCodePoint(point)
   }
 
   /** `<<EOF` to a line that holds only `EOF`; `<<-EOF` also takes the end marker's indentation off every line. */
   #heredoc(at: Position): string {
     const opening = this.#take(HEREDOC)
-    if (opening === undefined) throw malformed('a heredoc opens with << and a marker at the end of the line', at)
+    if (opening === undefined) throw malformed('invalid heredoc: expected << followed by a marker and a line break', at)
     const indented = opening[1] === '-'
     this.#newLine(this.#offset)
     const lines: string[] = []
@@ -153,7 +154,7 @@ export class Scanner {
         this.#offset = end
         return joinHeredoc(lines, indented ? line.slice(0, line.indexOf(opening[2] ?? '')) : '')
       }
-      if (found === -1) throw malformed('this heredoc is not closed: its marker must stand alone on a line', at)
+      if (found === -1) throw malformed('unterminated heredoc: the end marker must be on a line of its own', at)
       lines.push(line)
       this.#offset = found + 1
       this.#newLine(this.#offset)
@@ -161,8 +162,8 @@ export class Scanner {
   }
 
   #checkNumber(text: string, at: Position): void {
-    if (/^-?0\d/.test(text)) throw malformed('a number may not start with 0', at)
-    if (/[\p{L}\p{Nd}_.]/u.test(this.#source[this.#offset] ?? '')) throw malformed('this is not a number', at)
+    if (/^-?0\d/.test(text)) throw malformed('a number must not have a leading zero', at)
+    if (/[\p{L}\p{Nd}_.]/u.test(this.#source[this.#offset] ?? '')) throw malformed('invalid number', at)
   }
 }
 

@@ -102,8 +102,8 @@ export async function answerTo(core: Core, incoming: Incoming, rules: ListenerRu
     incoming.body.resume()
     return answerOf(reply, listener, extra)
   }
-  const most = listener.maxBodyBytes ?? MAX_BODY_BYTES
-  const bytes = await readBody(incoming.body, headers['content-length'], most, incoming.budget)
+  const maxBytes = listener.maxBodyBytes ?? MAX_BODY_BYTES
+  const bytes = await readBody(incoming.body, headers['content-length'], maxBytes, incoming.budget)
   const body = decodeBody(bytes, request.contentType)
   if (body.kind === 'refused') {
     note('body', body.status, incoming, rules)
@@ -157,10 +157,7 @@ async function inTime(
 ): Promise<CoreReply> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<CoreReply>((resolve) => {
-    timer = setTimeout(
-      () => resolve(refusal(504, 'the request timed out; it may still be carried out')),
-      requestTimeoutMs,
-    )
+    timer = setTimeout(() => resolve(refusal(504, 'the request timed out but may still complete')), requestTimeoutMs)
   })
   try {
     return await Promise.race([answer, late])

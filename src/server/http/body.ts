@@ -10,7 +10,7 @@ export type Body =
 
 const TOO_LARGE: Body = { kind: 'refused', status: 413, text: 'http: request body too large' }
 
-const CROWDED: Body = { kind: 'refused', status: 429, text: 'too many bodies at once on this connection' }
+const CROWDED: Body = { kind: 'refused', status: 429, text: 'too many concurrent request bodies on this connection' }
 
 /** What a connection may hold of bodies that are arriving, in bytes. */
 export interface BodyBudget {

@@ -59,6 +59,7 @@ const SELF = { remoteAddress: '127.0.0.1', remotePort: 0, openMetrics: false } a
 
 function inText(reply: CoreReply): DirectAnswer {
   // Nothing has been asked of the stream, so it holds nothing.
-  const { status, body } = reply.stream === undefined ? reply : refusal(400, 'this is answered over HTTP alone')
+  const { status, body } =
+    reply.stream === undefined ? reply : refusal(400, 'this endpoint is only available over HTTP')
   return { status, text: body ?? '' }
 }

@@ -150,7 +150,7 @@ export function acceptForeignVerbs(
   event: 'connection' | 'secureConnection',
   refuse: (error: Error, socket: Duplex) => void,
 ): void {
-  const underWay = new WeakMap<object, Set<IncomingMessage>>()
+  const inProgress = new WeakMap<object, Set<IncomingMessage>>()
   /** What goes on, each time a request is answered, with a connection whose parser stopped. */
   const waiting = new WeakMap<object, () => void>()
   /** What somebody listened to before the server did: TLS to its own socket. */
@@ -160,8 +160,8 @@ export function acceptForeignVerbs(
   })
   server.on('request', (request, response) => {
     const { socket } = request
-    const others = underWay.get(socket) ?? new Set()
-    underWay.set(socket, others.add(request))
+    const others = inProgress.get(socket) ?? new Set()
+    inProgress.set(socket, others.add(request))
     response.once('close', () => {
       others.delete(request)
       waiting.get(socket)?.()
@@ -169,7 +169,7 @@ export function acceptForeignVerbs(
   })
   /** Once all that came whole is answered. One that broke off in its body gets this answer itself. */
   const refuseInTurn = (error: Error, socket: Duplex): void => {
-    if ([...(underWay.get(socket) ?? [])].some(({ complete }) => complete)) return
+    if ([...(inProgress.get(socket) ?? [])].some(({ complete }) => complete)) return
     waiting.delete(socket)
     refuse(error, socket)
   }
@@ -191,14 +191,14 @@ export function acceptForeignVerbs(
       )
     const wire = socket instanceof TakenConnection ? socket.wire : (socket as Socket)
     const connection = new TakenConnection(wire, found.verb, found.first)
-    const goOn = (): void => {
-      if ((underWay.get(socket)?.size ?? 0) > 0) return
+    const resumeWhenIdle = (): void => {
+      if ((inProgress.get(socket)?.size ?? 0) > 0) return
       waiting.set(socket, NOTHING)
       // Never inside of the parser's own call.
       setImmediate(() => handOver(socket, theirs, connection, () => server.emit(event, connection)))
     }
-    waiting.set(socket, goOn)
-    goOn()
+    waiting.set(socket, resumeWhenIdle)
+    resumeWhenIdle()
   })
 }
 

@@ -40,7 +40,7 @@ export function sourceOf(rule: ForwardedFor, peer: string, header: string): Sour
       `malformed x-forwarded-for configuration or request, hops to skip (${rule.skipHops}) would skip before earliest chain link (chain length ${chain.length})`,
     )
   }
-  if (isIP(address) === 0) return refused('x-forwarded-for does not hold an address')
+  if (isIP(address) === 0) return refused('x-forwarded-for does not contain a valid IP address')
   return { kind: 'address', address }
 }
 

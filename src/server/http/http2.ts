@@ -55,10 +55,10 @@ export interface Http2Side {
 interface Connection {
   readonly session: ServerHttp2Session
   readonly budget: BodyBudget
-  readonly patience: Patience
+  readonly resetLimiter: Patience
   readonly peerAddress: string
   readonly peerPort: number
-  atWork: number
+  inProgress: number
 }
 
 /** Takes the connections that agreed on `h2` away from `server`, which goes on with all others. */
@@ -67,15 +67,15 @@ export function speakHttp2(server: SecureServer, options: Http2Options): Http2Si
   const { listener } = rules
   const sessions = new Set<ServerHttp2Session>()
   let closing = false
-  const spoken = createServer({
+  const http2Server = createServer({
     maxSessionMemory: 10,
     maxSessionInvalidFrames: 100,
     maxSessionRejectedStreams: 100,
     settings: { maxConcurrentStreams: MAX_IN_PROGRESS, maxHeaderListSize: MAX_HEADER_BYTES },
   })
   // What goes wrong on a connection is its peer's, and the connection is over.
-  spoken.on('sessionError', () => undefined)
-  spoken.on('session', (session) => {
+  http2Server.on('sessionError', () => undefined)
+  http2Server.on('session', (session) => {
     sessions.add(session)
     session.once('close', () => sessions.delete(session))
     // Its handshake was under way when the server stopped.
@@ -83,10 +83,10 @@ export function speakHttp2(server: SecureServer, options: Http2Options): Http2Si
     const connection: Connection = {
       session,
       budget: { left: Math.max(2 * MAX_BODY_BYTES, listener.maxBodyBytes ?? 0) },
-      patience: new Patience(RESETS, Date.now()),
+      resetLimiter: new Patience(RESETS, Date.now()),
       peerAddress: session.socket.remoteAddress ?? '',
       peerPort: session.socket.remotePort ?? 0,
-      atWork: 0,
+      inProgress: 0,
     }
     session.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
       // Not those of the socket, nor what the peer says went wrong on its side.
@@ -95,14 +95,14 @@ export function speakHttp2(server: SecureServer, options: Http2Options): Http2Si
     })
     session.setTimeout(listener.idleTimeoutMs ?? IDLE_TIMEOUT_MS)
     session.on('timeout', () => {
-      if (connection.atWork === 0) session.close()
+      if (connection.inProgress === 0) session.close()
     })
     session.on('stream', (stream, headers) => accept(connection, stream, headers, options))
   })
   const speakHttp1 = server.listeners('secureConnection') as ((this: SecureServer, socket: Duplex) => void)[]
   server.removeAllListeners('secureConnection')
   server.on('secureConnection', (socket) => {
-    if (socket.alpnProtocol === 'h2') spoken.emit('connection', socket)
+    if (socket.alpnProtocol === 'h2') http2Server.emit('connection', socket)
     else for (const speak of speakHttp1) speak.call(server, socket)
   })
   return {
@@ -126,14 +126,14 @@ function accept(
   // A stream that breaks is its peer's doing; what was asked for is told by the answer.
   stream.on('error', () => undefined)
   const strike = (): void => {
-    if (!connection.patience.strike(Date.now())) endUncalm(connection, options.rules)
+    if (!connection.resetLimiter.strike(Date.now())) endUncalm(connection, options.rules)
   }
   // Reset before anybody looked at it.
   if (stream.destroyed || stream.closed) {
     strike()
     return
   }
-  if (connection.atWork >= MAX_IN_PROGRESS) {
+  if (connection.inProgress >= MAX_IN_PROGRESS) {
     stream.close(NGHTTP2_REFUSED_STREAM)
     strike()
     return
@@ -141,9 +141,9 @@ function accept(
   stream.once('close', () => {
     if (!stream.writableFinished) strike()
   })
-  connection.atWork += 1
+  connection.inProgress += 1
   void serve(connection, stream, headers, options).finally(() => {
-    connection.atWork -= 1
+    connection.inProgress -= 1
   })
 }
 
@@ -199,10 +199,10 @@ async function serve(
     await sendStream(stream, answer.stream, { begin, stallMs: withinMs })
     await over(stream, withinMs)
   } catch (error) {
-    const told = refusalFor(error)
-    if (told === undefined) report(error, method)
+    const clientError = refusalFor(error)
+    if (clientError === undefined) report(error, method)
     if (!stream.headersSent && !stream.destroyed)
-      await send(stream, answerOf(told ?? { status: 500, body: INTERNAL_ERROR }, listener), withinMs)
+      await send(stream, answerOf(clientError ?? { status: 500, body: INTERNAL_ERROR }, listener), withinMs)
   }
 }
 

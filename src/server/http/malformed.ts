@@ -13,10 +13,10 @@ const TOLD = { atOnce: 20, eachSecond: 1 }
 
 /** `now` in unix milliseconds. */
 export function tellingSome(tell: (request: MalformedRequest) => void, now: () => number): NoteMalformed {
-  const patience = new Patience(TOLD, now())
+  const limiter = new Patience(TOLD, now())
   let untold = 0
   return (request) => {
-    if (patience.strike(now())) {
+    if (limiter.strike(now())) {
       tell({ ...request, untold })
       untold = 0
     } else untold += 1

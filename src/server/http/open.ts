@@ -59,7 +59,7 @@ function withPair<T>(listener: Listener, use: () => T): T {
     const reason = cause instanceof Error ? cause.message : String(cause)
     throw new ListenError(
       'listen-tls',
-      `the certificate and key for ${placeOf(listener)} cannot be used (${reason}): both must be PEM, belong together and have no passphrase`,
+      `cannot use the certificate and key for ${placeOf(listener)} (${reason}): both must be in PEM format, match each other and have no passphrase`,
       { cause },
     )
   }
@@ -101,8 +101,8 @@ export async function bind(server: Server, listener: Listener): Promise<void> {
 function takenText(listener: Listener): string {
   const place = placeOf(listener)
   return listener.kind === 'tcp'
-    ? `${place} is taken by another process: stop it, or choose another port with --port`
-    : `${place} is there and is no socket that a server left behind: remove it, stop its server, or choose another path`
+    ? `${place} is in use by another process: stop that process, or choose another port with --port`
+    : `${place} already exists and is not a stale socket: remove it, stop the server that uses it, or choose another path`
 }
 
 async function bindSocketFile(server: Server, { path, mode = 0o600, uid, gid }: UnixListener): Promise<void> {

@@ -49,7 +49,7 @@ export function readHead(head: Head): ReadHead {
   const path = canonicalPath(mark === -1 ? url : url.slice(0, mark))
   if (path.kind === 'refused') return refused(path.status, path.text, path.status === 404 ? undefined : 'path')
   const token = tokenOf(headers)
-  if (token === undefined) return refused(400, 'the token header is too long or holds control characters', 'token')
+  if (token === undefined) return refused(400, 'the token header is too long or contains control characters', 'token')
   const query = mark === -1 ? undefined : parseQuery(url.slice(mark + 1))
   if (query?.kind === 'refused') return refused(400, undefined, 'query')
   const request: CoreRequest = {

@@ -65,13 +65,13 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpFron
   const noteMalformed = tellingSome(options.onMalformed ?? (() => undefined), Date.now)
   const stop: Stop = { begun: false }
   const servers: Server[] = []
-  const spoken: Http2Side[] = []
+  const http2Handles: Http2Side[] = []
   /** The last request of a connection: Node would carry out those of a pipelining client at once, and out of order. */
   const answering = new WeakMap<object, Promise<void>>()
   const close = async (): Promise<void> => {
     stop.begun = true
     const withinMs = options.stopWithinMs ?? STOP_WITHIN_MS
-    for (const side of spoken) side.close(withinMs)
+    for (const handle of http2Handles) handle.close(withinMs)
     await Promise.all(servers.map((server) => stopServer(server, withinMs)))
   }
   const addresses: string[] = []
@@ -85,13 +85,13 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpFron
         const answer = (): Promise<void> =>
           serve(core, message, response, rules).catch((error: unknown) => {
             if (error instanceof ClientGone) return
-            const told = refusalFor(error)
-            if (told === undefined) report(error, message.method ?? '')
-            reply(response, answerOf(told ?? { status: 500, body: INTERNAL_ERROR }, listener), rules)
+            const clientError = refusalFor(error)
+            if (clientError === undefined) report(error, message.method ?? '')
+            reply(response, answerOf(clientError ?? { status: 500, body: INTERNAL_ERROR }, listener), rules)
           })
         answering.set(message.socket, before === undefined ? answer() : before.then(answer))
       })
-      if (server instanceof SecureServer) spoken.push(speakHttp2(server, { core, rules, report }))
+      if (server instanceof SecureServer) http2Handles.push(speakHttp2(server, { core, rules, report }))
       acceptForeignVerbs(server, secure ? 'secureConnection' : 'connection', (error, socket) =>
         refuseUnparsable(error, socket, noteMalformed),
       )

@@ -18,6 +18,6 @@ export async function* uploadOf(body: Readable, maxBytes: number): AsyncGenerato
     }
   } catch (error) {
     if (error instanceof LogicalError) throw error
-    throw invalidRequest('the body was cut off: the client closed the connection')
+    throw invalidRequest('incomplete request body: the client closed the connection')
   }
 }

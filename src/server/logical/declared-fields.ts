@@ -28,6 +28,6 @@ export interface Description {
 
 /** Of lists and scans that come in pages. */
 export const PAGE_FIELDS: Fields = {
-  after: { type: 'string', in: 'query', about: 'The name behind which the page begins.' },
-  limit: { type: 'int', in: 'query', about: 'The most names that one page holds; 0 sets no limit.' },
+  after: { type: 'string', in: 'query', about: 'Return only the names that come after this one.' },
+  limit: { type: 'int', in: 'query', about: 'The maximum number of names to return, or 0 for no limit.' },
 }

@@ -46,7 +46,7 @@ export function numberField(data: JsonObject, name: string): number | undefined 
 /** Whole seconds, not negative: a number, its text, or a duration like `1h30m` or `7d`. An empty text is 0. */
 export function durationField(data: JsonObject, name: string): number | undefined {
   const seconds = signedDurationField(data, name)
-  return seconds !== undefined && seconds < 0 ? refuse(name, 'expected a duration that is not negative') : seconds
+  return seconds !== undefined && seconds < 0 ? refuse(name, 'expected a non-negative duration') : seconds
 }
 
 /** As `durationField`, for endpoints with a text of their own for negative values. */

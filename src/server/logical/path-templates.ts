@@ -89,6 +89,8 @@ class PatternReader {
   }
 
   #fail(): never {
-    throw new SyntaxError(`the pattern ${this.#source} has at ${this.#at} what no path template can say`)
+    throw new SyntaxError(
+      `cannot convert pattern ${this.#source} to a path template: unsupported syntax at offset ${this.#at}`,
+    )
   }
 }

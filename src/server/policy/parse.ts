@@ -29,7 +29,10 @@ export function parsePolicy(name: string, source: string): Policy {
   for (const entry of parseDocument(source).entries) {
     if (entry.key === 'name') continue
     if (entry.key !== 'path') throw unknownKey('', entry)
-    for (const { key, at, value } of entriesOf(entry.value, 'path needs a path and a block: path "secret/*" { … }')) {
+    for (const { key, at, value } of entriesOf(
+      entry.value,
+      'path requires a label and a block, as in path "secret/*" { … }',
+    )) {
       const path = parseRulePath(key, at)
       for (const block of blocksOf(value, `path ${quote(key)}: expected a block`)) {
         const { rule, ignored } = parseRuleBody(key, block)
@@ -51,7 +54,10 @@ export function normalizePolicyName(name: string): string {
 function parseDocument(source: string): SyntaxObject {
   const start: Position = { line: 1, column: 1 }
   if (byteLength(source) > MAX_POLICY_BYTES) {
-    throw new PolicySyntaxError(`the policy is larger than ${MAX_POLICY_BYTES} bytes: split it`, start)
+    throw new PolicySyntaxError(
+      `the policy is larger than ${MAX_POLICY_BYTES} bytes: split it into smaller policies`,
+      start,
+    )
   }
   try {
     return parseSyntax(source)

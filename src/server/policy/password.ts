@@ -95,7 +95,7 @@ function drawing(random: (bytes: number) => Uint8Array): <T>(from: readonly T[])
     let number = next()
     while (number >= fair) number = next()
     const [chosen] = from.slice(number % from.length, (number % from.length) + 1)
-    if (chosen === undefined) throw new Error('nothing to draw from')
+    if (chosen === undefined) throw new Error('cannot pick from an empty list')
     return chosen
   }
 }
@@ -126,17 +126,17 @@ function readCharset({ entries }: SyntaxObject): CharsetRule {
   for (const entry of entries) {
     if (entry.key === 'charset') charset = [...new Set(textOf(entry))]
     else if (entry.key === 'min-chars') minChars = wholeOf(entry)
-    else refuse(`invalid password policy: unknown key ${JSON.stringify(entry.key)} of a charset`)
+    else refuse(`invalid password policy: unknown key ${JSON.stringify(entry.key)} in a charset rule`)
   }
   if (charset.length === 0) refuse('invalid password policy: no charset specified')
   if (!charset.every((character) => /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u.test(character)))
-    refuse('invalid password policy: a charset holds what cannot be printed')
+    refuse('invalid password policy: a charset contains non-printable characters')
   return { charset, minChars }
 }
 
 function objectsOf(node: SyntaxNode): SyntaxObject[] {
   if (node.kind === 'list') return node.items.flatMap(objectsOf)
-  return node.kind === 'object' ? [node] : refuse('invalid password policy: a rule is a block')
+  return node.kind === 'object' ? [node] : refuse('invalid password policy: a rule must be a block')
 }
 
 function wholeOf({ key, value }: SyntaxEntry): number {
@@ -145,7 +145,7 @@ function wholeOf({ key, value }: SyntaxEntry): number {
 }
 
 function textOf({ key, value }: SyntaxEntry): string {
-  return value.kind === 'string' ? value.value : refuse(`invalid password policy: ${key} must be a text`)
+  return value.kind === 'string' ? value.value : refuse(`invalid password policy: ${key} must be a string`)
 }
 
 function refuse(reason: string): never {

@@ -139,7 +139,10 @@ function readLegacyPolicy(draft: Draft, entry: SyntaxEntry): void {
 function readParameters(draft: Draft, target: Map<string, readonly JsonValue[]>, entry: SyntaxEntry): void {
   const { value } = entry
   if (value.kind !== 'object') {
-    throw new PolicySyntaxError(`${draft.where}: ${entry.key} must be a block of lists`, value.at)
+    throw new PolicySyntaxError(
+      `${draft.where}: ${entry.key} must be a block that maps parameter names to lists`,
+      value.at,
+    )
   }
   for (const parameter of value.entries) {
     const name = parameter.key.toLowerCase()
@@ -175,7 +178,7 @@ function readTtl(entry: SyntaxEntry): number {
 function readExpiration(draft: Draft, entry: SyntaxEntry): void {
   const instant = parseInstant(scalarText(entry.value) ?? '')
   if (instant === undefined) {
-    const wanted = 'write it as 2030-01-31T00:00:00Z or in unix seconds'
+    const wanted = 'expected a timestamp such as 2030-01-31T00:00:00Z, or Unix seconds'
     throw new PolicySyntaxError(`${draft.where}: invalid expiration time: ${wanted}`, entry.value.at)
   }
   draft.expiresAt = instant
@@ -190,10 +193,7 @@ function readPaginationLimit(draft: Draft, entry: SyntaxEntry): void {
 }
 
 function repeated(draft: Draft, entry: SyntaxEntry): PolicySyntaxError {
-  return new PolicySyntaxError(
-    `${draft.where}: ${quote(entry.key)} stands twice, again on line ${entry.at.line}`,
-    entry.at,
-  )
+  return new PolicySyntaxError(`${draft.where}: duplicate key ${quote(entry.key)} on line ${entry.at.line}`, entry.at)
 }
 
 function itemsOf(draft: Draft, entry: SyntaxEntry): readonly SyntaxNode[] {

@@ -208,7 +208,7 @@ function findKey(name: string): string | undefined {
 function requireKey(name: string): string {
   const key = findKey(name)
   if (key === undefined)
-    throw invalidRequest(`a policy name has 1 to ${MAX_NAME_BYTES} characters when percent-encoded`)
+    throw invalidRequest(`a policy name must be 1 to ${MAX_NAME_BYTES} characters long when percent-encoded`)
   return key
 }
 
@@ -232,7 +232,7 @@ function parseStored(stored: StoredPolicy): Policy {
   try {
     return parsePolicy(stored.name, stored.text)
   } catch (cause) {
-    throw new StoredPolicyError(`stored policy ${JSON.stringify(stored.name)} does not parse: write it again`, {
+    throw new StoredPolicyError(`cannot parse stored policy ${JSON.stringify(stored.name)}: write the policy again`, {
       cause,
     })
   }
@@ -241,5 +241,7 @@ function parseStored(stored: StoredPolicy): Policy {
 function decodeStored(name: string, bytes: Uint8Array): string {
   const { version, text } = parseRecord(Buffer.from(bytes).toString('utf8')) ?? {}
   if (version === 1 && typeof text === 'string') return text
-  throw new StoredPolicyError(`stored policy ${JSON.stringify(name)} is not of format version 1: write it again`)
+  throw new StoredPolicyError(
+    `stored policy ${JSON.stringify(name)} is not in format version 1: write the policy again`,
+  )
 }

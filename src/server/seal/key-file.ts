@@ -78,7 +78,7 @@ export function readKeyFile(path: string, storeId: string): Buffer {
     bytes.fill(0)
     throw new KeyFileError(
       'key-file-corrupt',
-      `${path} is not a key file of this Plenum: put back the one that was written for this store`,
+      `${path} is not a valid key file for this version of Plenum: restore the key file that was created for this store`,
     )
   }
   if (value['store'] === storeId) return key
@@ -89,7 +89,7 @@ export function readKeyFile(path: string, storeId: string): Buffer {
 function wrongStore(path: string): KeyFileError {
   return new KeyFileError(
     'key-file-wrong-store',
-    `${path} holds the key of another store: name the right file, or move this one away`,
+    `${path} contains the key of a different store: specify the correct key file, or move this file elsewhere`,
   )
 }
 
@@ -171,7 +171,7 @@ function readPrivate(path: string): Buffer {
     if ((mode & OTHERS) !== 0 || (self !== undefined && uid !== self)) {
       throw new KeyFileError(
         'key-file-unsafe',
-        `${path} can be read by others than its owner, or belongs to another user: make it yours alone with chmod 600 (and chown)`,
+        `${path} is accessible to other users or is owned by another user: run chmod 600 on it (and chown if needed)`,
       )
     }
     const bytes = Buffer.alloc(size)
@@ -187,9 +187,13 @@ function openForReading(path: string): number {
     return openSync(path, 'r')
   } catch (cause) {
     if (codeOf(cause) === 'ENOENT') {
-      throw new KeyFileError('key-file-missing', `there is no key file ${path}: put it back, or unseal with the key`, {
-        cause,
-      })
+      throw new KeyFileError(
+        'key-file-missing',
+        `key file ${path} not found: restore the file, or unseal the store manually with the key`,
+        {
+          cause,
+        },
+      )
     }
     throw new KeyFileError('key-file-unreadable', `cannot read the key file ${path}: ${textOf(cause)}`, { cause })
   }

@@ -63,7 +63,7 @@ export async function readPgpKeys(
   const openPgp = await requireOpenPgp(load)
   const recipients: PgpRecipient[] = []
   for (const [at, text] of texts.entries()) {
-    const which = texts.length === 1 ? 'it' : `key ${at + 1} of ${texts.length}`
+    const which = texts.length === 1 ? 'the key' : `key ${at + 1} of ${texts.length}`
     // The same key may be given for several shares.
     const key = await readKey(text, { which, prefix, openPgp, date: new Date(now()) })
     recipients.push({
@@ -72,7 +72,7 @@ export async function readPgpKeys(
         try {
           return Buffer.from(await openPgp.encryptBytes(plain, key, new Date(now())))
         } catch (cause) {
-          throw refusal('error encrypting with the given PGP key', which, 'cannot take a message any more', cause)
+          throw refusal('error encrypting with the given PGP key', which, 'can no longer be used for encryption', cause)
         } finally {
           plain.fill(0)
         }
@@ -98,7 +98,8 @@ export async function encryptShares(
   recipients: readonly PgpRecipient[],
 ): Promise<readonly Buffer[]> {
   try {
-    if (shares.length !== recipients.length) throw new Error('not as many PGP keys as shares')
+    if (shares.length !== recipients.length)
+      throw new Error('the number of PGP keys does not match the number of shares')
     return await Promise.all(
       recipients.map((recipient, at) => recipient.encrypt(hexDigits(shares[at] ?? Buffer.alloc(0)))),
     )
@@ -122,21 +123,22 @@ async function readKey(text: string, { which, prefix, openPgp, date }: Reading):
   const armored = ARMOR.test(text)
   const base64 = armored ? '' : text.replaceAll(/\s/g, '')
   if (!armored && (base64 === '' || !BASE64.test(base64)))
-    throw refusal(decoding, which, 'is neither base64 of a binary public key nor an armoured one')
+    throw refusal(decoding, which, 'is neither a base64-encoded nor an ASCII-armoured public key')
   let keys: readonly OpenPgpKey[]
   try {
     keys = await openPgp.readKeys(armored ? { armoredKeys: text } : { binaryKeys: Buffer.from(base64, 'base64') })
   } catch (cause) {
-    throw refusal(parsing, which, 'holds no OpenPGP public key', cause)
+    throw refusal(parsing, which, 'does not contain an OpenPGP public key', cause)
   }
   const [key, another] = keys
-  if (key === undefined) throw refusal(parsing, which, 'holds no OpenPGP public key')
-  if (another !== undefined) throw refusal(parsing, which, 'holds several keys: export one alone')
-  if (key.isPrivate()) throw refusal(parsing, which, 'is a private key: give its public one, and keep this to yourself')
+  if (key === undefined) throw refusal(parsing, which, 'does not contain an OpenPGP public key')
+  if (another !== undefined) throw refusal(parsing, which, 'contains multiple keys: export a single key')
+  if (key.isPrivate())
+    throw refusal(parsing, which, 'is a private key: pass the public key instead, and keep the private key secret')
   try {
     await key.getEncryptionKey(undefined, date)
   } catch (cause) {
-    throw refusal(parsing, which, 'cannot encrypt: it has expired, is revoked, or is for signatures only', cause)
+    throw refusal(parsing, which, 'cannot be used for encryption: it is expired, revoked or signing-only', cause)
   }
   return key
 }
@@ -146,7 +148,7 @@ async function requireOpenPgp(load: () => Promise<OpenPgp>): Promise<OpenPgp> {
     return await load()
   } catch (cause) {
     throw invalidRequest(
-      'encrypting with PGP needs the npm package openpgp 6, which Plenum brings as an optional dependency and which is not installed here: run `npm install openpgp@6` where the server is installed, start the server anew, and ask again',
+      'PGP encryption requires the optional npm package openpgp 6, which is not installed: run `npm install openpgp@6` where the server is installed, restart the server and try again',
       { cause },
     )
   }

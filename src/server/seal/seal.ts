@@ -280,7 +280,7 @@ function configIn(storage: Pick<Storage, 'get'>): SealConfig | undefined {
   if (isNewerSealConfig(bytes))
     throw new SealError(
       'seal-version',
-      'the seal of this store was written by a later Plenum: use that one, or a later one still',
+      "this store's seal was written by a newer version of Plenum: upgrade to that version or later",
     )
   throw new SealError('seal-corrupt', `the stored entry ${SEAL_CONFIG_KEY} is damaged: restore the store from a backup`)
 }

@@ -14,7 +14,7 @@ export class ByteSource {
     let left = size
     while (left > 0) {
       const chunk = await this.#next()
-      if (chunk === undefined) throw damaged('it is cut off')
+      if (chunk === undefined) throw damaged('it is truncated')
       const piece = chunk.subarray(0, left)
       this.#rest = chunk.subarray(piece.length)
       left -= piece.length

@@ -14,6 +14,6 @@ export type SnapshotErrorCode =
 export class SnapshotError extends CodedError<SnapshotErrorCode> {}
 
 export function damaged(what: string, cause?: unknown): SnapshotError {
-  const text = `the snapshot is damaged or none: ${what}; nothing was changed; take another copy of the file`
+  const text = `the file is damaged or is not a snapshot: ${what}. Nothing was changed. Try another copy of the file`
   return new SnapshotError('snapshot-damaged', text, cause === undefined ? undefined : { cause })
 }

@@ -50,12 +50,12 @@ async function readFiles(
   const meta = await smallFile(source, META)
   const manifest = decodeManifest(meta)
   const state = await readState(source, add)
-  if (state.entries !== manifest.entries) throw damaged(`${STATE} has not as many entries as ${META} says`)
+  if (state.entries !== manifest.entries) throw damaged(`the number of entries in ${STATE} does not match ${META}`)
   const sums = await smallFile(source, SUMS)
   const right = sumsText({ [META]: createHash('sha256').update(meta).digest('hex'), [STATE]: state.sum })
-  if (sums.toString('latin1') !== right) throw damaged(`${SUMS} does not agree with the files`)
+  if (sums.toString('latin1') !== right) throw damaged(`the checksums in ${SUMS} do not match the files`)
   const sealedSums = await smallFile(source, SEALED_SUMS)
-  if (!(await source.endsInZeros(MAX_SMALL_FILE_SIZE))) throw damaged(`more follows behind ${SEALED_SUMS}`)
+  if (!(await source.endsInZeros(MAX_SMALL_FILE_SIZE))) throw damaged(`unexpected data after ${SEALED_SUMS}`)
   return { manifest, sums, sealedSums }
 }
 
@@ -93,14 +93,14 @@ async function smallFile(source: ByteSource, name: string): Promise<Buffer> {
 async function fileSize(source: ByteSource, name: string, largest: number): Promise<number> {
   const head = parseHeader(await source.takeWhole(BLOCK))
   if (head === undefined || head === 'end' || head.name !== name)
-    throw damaged(`it is no archive with ${META}, ${STATE}, ${SUMS} and ${SEALED_SUMS}, in this order`)
+    throw damaged(`expected an archive with ${META}, ${STATE}, ${SUMS} and ${SEALED_SUMS}, in that order`)
   if (head.size > largest) throw damaged(`${name} is too large`)
   return head.size
 }
 
 async function skipPadding(source: ByteSource, size: number): Promise<void> {
   const padding = await source.takeWhole(paddingOf(size))
-  if (padding.some((byte) => byte !== 0)) throw damaged('there is something between two files')
+  if (padding.some((byte) => byte !== 0)) throw damaged('unexpected data between two files in the archive')
 }
 
 async function* unzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -121,7 +121,7 @@ async function* unzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
   } catch (cause) {
     if (failure !== undefined) throw failure
     if (cause instanceof SnapshotError) throw cause
-    throw damaged('it is not compressed as a snapshot is, or cut off', cause)
+    throw damaged('the gzip data is invalid or truncated', cause)
   } finally {
     zipped.destroy()
     zip.destroy()

@@ -71,10 +71,10 @@ export class RecordReader {
     try {
       checkKey(key)
     } catch (cause) {
-      throw damaged('state.bin holds a name that no store has', cause)
+      throw damaged('state.bin contains an invalid storage key', cause)
     }
     if (this.#last !== undefined && compareKeys(this.#last, key) >= 0)
-      throw damaged('the entries of state.bin are not in order')
+      throw damaged('the entries in state.bin are not sorted')
     this.#last = key
     this.#count += 1
     return { key, value: bytes.subarray(nameEnd) }
@@ -86,6 +86,6 @@ function sizeOf(bytes: Buffer): number | undefined {
   if (bytes.length < HEAD_BYTES) return undefined
   const name = bytes.readUInt32BE(0)
   const value = bytes.readUInt32BE(4)
-  if (name > MAX_KEY_LENGTH || value > MAX_VALUE_SIZE) throw damaged('state.bin holds an entry that is too large')
+  if (name > MAX_KEY_LENGTH || value > MAX_VALUE_SIZE) throw damaged('state.bin contains an entry that is too large')
   return HEAD_BYTES + name + value
 }

@@ -54,7 +54,7 @@ async function* archiveOf({ freeze, seal, storeId, now }: SnapshotSource): Async
     if (bytes > MAX_FILE_SIZE) {
       throw new SnapshotError(
         'snapshot-too-large',
-        'the store is larger than the 8 GiB that a snapshot can hold: stop the server and copy its folder',
+        'the store exceeds the snapshot size limit of 8 GiB: stop the server and copy its folder instead',
       )
     }
     const meta = encodeManifest(storeId, entries, created)

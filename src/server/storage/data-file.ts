@@ -87,20 +87,20 @@ class Pages {
     this.#bytes = fstatSync(file).size
     const first = this.#meta(0, 0)
     const second = this.#meta(1, first.pageSize)
-    if (second.pageSize !== first.pageSize) throw this.#corrupt('its two headers disagree')
+    if (second.pageSize !== first.pageSize) throw this.#corrupt('its two header pages are inconsistent')
     // They take turns, so they are one transaction apart; where they are not, the newest one would be forgotten.
     const [even, odd] = [first.transaction, second.transaction]
     const inTurns = even === odd - 1n || even === odd + 1n || (even === 0n && odd === 0n)
-    if (!inTurns || even % 2n !== 0n) throw this.#corrupt('its two headers disagree')
+    if (!inTurns || even % 2n !== 0n) throw this.#corrupt('its two header pages are inconsistent')
     this.newest = odd > even ? second : first
-    if (this.newest.lastPage * first.pageSize > MAX_BYTES) throw this.#corrupt('its header is not that of a store')
+    if (this.newest.lastPage * first.pageSize > MAX_BYTES) throw this.#corrupt('its header is invalid')
     this.#seen = new Uint8Array(this.newest.lastPage + 1)
   }
 
   follow(which: 'free' | 'main'): void {
     const { root, depth } = this.newest[which]
     if (root === NO_ROOT) return
-    if (depth < 1 || depth > DEEPEST) throw this.#corrupt('its header is not that of a store')
+    if (depth < 1 || depth > DEEPEST) throw this.#corrupt('its header is invalid')
     this.#follow({ page: Number(root), below: depth - 1, which, from: undefined, to: undefined })
   }
 
@@ -186,9 +186,9 @@ class Pages {
   /** LMDB may leave out free pages at the end, so the size of the file alone says nothing. */
   #mustHold(page: number, count: number): void {
     const { pageSize, lastPage } = this.newest
-    if (page < 2 || page + count - 1 > lastPage)
-      throw this.#corrupt(`it refers to page ${page}, which it does not have`)
-    if ((page + count) * pageSize > this.#bytes) throw this.#corrupt(`it is cut off before page ${page + count - 1}`)
+    if (page < 2 || page + count - 1 > lastPage) throw this.#corrupt(`it refers to page ${page}, which is out of range`)
+    if ((page + count) * pageSize > this.#bytes)
+      throw this.#corrupt(`it is truncated before the end of page ${page + count - 1}`)
     for (let at = page; at < page + count; at += 1) {
       if (this.#seen[at] === 1) throw this.#corrupt(`it refers to page ${at} twice`)
       this.#seen[at] = 1
@@ -196,7 +196,7 @@ class Pages {
   }
 
   #meta(index: number, offset: number): Meta {
-    if (this.#bytes < offset + META_BYTES) throw this.#corrupt('it is cut off in its header')
+    if (this.#bytes < offset + META_BYTES) throw this.#corrupt('its header is truncated')
     const bytes = this.#read(offset, META_BYTES)
     const pageSize = bytes.readUInt32LE(48)
     const sound =
@@ -207,7 +207,7 @@ class Pages {
       pageSize >= 256 &&
       pageSize <= 0x10000 &&
       (pageSize & (pageSize - 1)) === 0
-    if (!sound) throw this.#corrupt('its header is not that of a store')
+    if (!sound) throw this.#corrupt('its header is invalid')
     return {
       pageSize,
       free: { depth: bytes.readUInt16LE(54), root: bytes.readBigUInt64LE(88) },
@@ -219,12 +219,12 @@ class Pages {
 
   #read(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length)
-    if (readSync(this.#file, bytes, 0, length, offset) !== length) throw this.#corrupt('it is cut off')
+    if (readSync(this.#file, bytes, 0, length, offset) !== length) throw this.#corrupt('it is truncated')
     return bytes
   }
 
   #wrongPage(page: number): StoreError {
-    return this.#corrupt(`page ${page} is not what it should be`)
+    return this.#corrupt(`page ${page} is invalid`)
   }
 
   #corrupt(reason: string): StoreError {

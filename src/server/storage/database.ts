@@ -57,11 +57,9 @@ export function reading<T>(folder: string, read: () => T): T {
     return read()
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    throw new StoreError(
-      'store-corrupt',
-      `the store ${folder} cannot be read: ${why}; restore the folder from a backup`,
-      { cause },
-    )
+    throw new StoreError('store-corrupt', `cannot read the store ${folder}: ${why}; restore the folder from a backup`, {
+      cause,
+    })
   }
 }
 
@@ -78,14 +76,18 @@ export async function writeFailure(error: unknown, folder: string): Promise<Stor
   const cause = await reasonOf(error)
   const code = typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined
   if (NO_SPACE.has(code) || (code === INPUT_OUTPUT_ERROR && freeBytes(folder) < NEARLY_NOTHING)) {
-    return new StoreError('store-full', `no space left for the store ${folder}: nothing was written; free some space`, {
-      cause,
-    })
+    return new StoreError(
+      'store-full',
+      `not enough disk space for the store ${folder}, so nothing was written: free up some space`,
+      {
+        cause,
+      },
+    )
   }
   const why = cause instanceof Error ? cause.message : 'unknown reason'
   return new StoreError(
     'store-unreadable',
-    `the store ${folder} cannot be written: ${why}; nothing was written; check the disk`,
+    `cannot write to the store ${folder} (${why}), so nothing was written: check the disk`,
     { cause },
   )
 }

@@ -28,7 +28,10 @@ export class StorageClosedError extends Error {
 }
 
 export function replaced(): StoreError {
-  return new StoreError('store-replaced', 'the store was replaced or closed meanwhile: unseal the server and try again')
+  return new StoreError(
+    'store-replaced',
+    'the store was replaced or closed during the operation: unseal the server and try again',
+  )
 }
 
 /** The system's error code (`ENOENT`), if it is one. */

@@ -128,7 +128,7 @@ function checkData(folder: string, format: Format, tell?: TellEntry): DataFile |
   if (file !== undefined || format.isNew) return file
   throw new StoreError(
     'store-corrupt',
-    `the data of the store ${folder} is gone: ${DATA_FILE} is ${bytes === 0 ? 'empty' : 'missing'}; restore the folder from a backup`,
+    `the store ${folder} has lost its data: ${DATA_FILE} is ${bytes === 0 ? 'empty' : 'missing'}; restore the folder from a backup`,
   )
 }
 
@@ -140,11 +140,11 @@ function compareSums(folder: string, { found, written }: DataFile): void {
   if (found.count === written?.count && found.sum === written.sum) return
   const what =
     written === undefined || found.count === written.count
-      ? 'what it holds is not what was written'
-      : `it holds ${found.count} entries and ${written.count} were written`
+      ? 'its contents do not match the stored checksum'
+      : `expected ${written.count} entries but found ${found.count}`
   throw new StoreError(
     'store-corrupt',
-    `${join(folder, DATA_FILE)} is damaged: ${what}; restore the folder from a backup, or, to go on with what is left, replace "present" by "damaged" in ${join(folder, FORMAT_FILE)}`,
+    `${join(folder, DATA_FILE)} is damaged: ${what}; restore the folder from a backup, or change "present" to "damaged" in ${join(folder, FORMAT_FILE)} to continue with the remaining data`,
   )
 }
 
@@ -157,7 +157,7 @@ function refuseForeign(folder: string): void {
   if (foreign === undefined) return
   throw new StoreError(
     'store-foreign',
-    `${folder} is no store of Plenum and not empty (it holds ${JSON.stringify(foreign)}): choose an empty or new folder`,
+    `${folder} is not a Plenum store and is not empty (it contains ${JSON.stringify(foreign)}): choose an empty or new folder`,
   )
 }
 
@@ -180,7 +180,7 @@ function readFormat(folder: string): Format {
   if (version > VERSION) {
     throw new StoreError(
       'store-version',
-      `the store ${folder} is of version ${version}, this Plenum knows versions ${OLDEST} to ${VERSION}: use the Plenum that wrote it, or a later one`,
+      `the store ${folder} has format version ${version}, but this version of Plenum supports ${OLDEST} to ${VERSION}: upgrade to the Plenum version that wrote it, or later`,
     )
   }
   return { isNew: value['data'] === 'new', version, isDamageAccepted: value['data'] === 'damaged' }
@@ -224,12 +224,12 @@ export function unreadable(folder: string, cause: unknown): StoreError {
   }
   return new StoreError(
     'store-unreadable',
-    `the store ${folder} cannot be opened: ${why}; check that it is a folder which this user owns`,
+    `cannot open the store ${folder}: ${why}; check that it is a folder owned by the current user`,
     { cause },
   )
 }
 
 function full(folder: string, cause?: unknown): StoreError {
-  const text = `no space left for the store ${folder}: nothing was written; free some space`
+  const text = `not enough disk space for the store ${folder}, so nothing was written: free up some space`
   return new StoreError('store-full', text, cause === undefined ? undefined : { cause })
 }

@@ -60,14 +60,14 @@ export function openLmdbStorage(options: { readonly folder: string }): PhysicalS
 }
 
 function storageOn(opened: Database, folder: string, held: StoreFolder): PhysicalStorage {
-  const underWay = new Set<Promise<unknown>>()
+  const pendingWrites = new Set<Promise<unknown>>()
   const frozen = new Set<FrozenStore>()
   /** One at a time, and the last one. */
   let replacement: Replacement | undefined
   /** `undefined` while another content takes its place. */
   let database: Database | undefined = opened
   let group = groupCommits(opened)
-  let bytesUnderWay = 0
+  let pendingBytes = 0
   let exchanging: Promise<void> | undefined
   let closing: Promise<void> | undefined
 
@@ -78,16 +78,16 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
   }
 
   /** Waits for writes under way; nothing more is begun. */
-  async function letGo(): Promise<void> {
+  async function closeDatabase(): Promise<void> {
     const ending = database
     database = undefined
-    await Promise.allSettled(underWay)
+    await Promise.allSettled(pendingWrites)
     for (const store of frozen) store.close()
     await ending?.close()
   }
 
   async function exchange(swap: () => void): Promise<void> {
-    await letGo()
+    await closeDatabase()
     try {
       swap()
     } finally {
@@ -102,7 +102,7 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
   async function close(): Promise<void> {
     await Promise.allSettled([exchanging])
     await replacement?.discard()
-    await letGo()
+    await closeDatabase()
     held.release()
   }
 
@@ -139,17 +139,17 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
       const prepared = writes.map(prepare)
       if (prepared.length === 0) return
       const bytes = prepared.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
-      requireRoom(folder, bytesUnderWay + bytes)
-      bytesUnderWay += bytes
+      requireRoom(folder, pendingBytes + bytes)
+      pendingBytes += bytes
       const done = group(prepared)
-      underWay.add(done)
+      pendingWrites.add(done)
       try {
         await done
       } catch (error) {
         throw await writeFailure(error, folder)
       } finally {
-        underWay.delete(done)
-        bytesUnderWay -= bytes
+        pendingWrites.delete(done)
+        pendingBytes -= bytes
       }
     },
     freeze() {
@@ -214,7 +214,7 @@ function groupCommits(database: Database): (writes: readonly Prepared[]) => Prom
 function sumAfter(database: Database, writes: readonly Prepared[]): ContentSum {
   const before = database.get(SUM_KEY)
   let sum = before === undefined ? undefined : decodeContentSum(before)
-  if (sum === undefined) throw new Error('the sum over what the store holds is gone')
+  if (sum === undefined) throw new Error("the store's content checksum is missing")
   /** Of what these writes have put there so far. */
   const digests = new Map<string, number | undefined>()
   for (const { key, value } of writes) {

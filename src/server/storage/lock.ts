@@ -76,7 +76,7 @@ function refuseIfAlive(held: string, shown: string): void {
   if (holder === undefined) {
     throw new StoreError(
       'store-locked',
-      `${shown} is not a lock file of Plenum: remove it if no server uses this store`,
+      `${shown} is not a Plenum lock file: remove it if no server is using this store`,
     )
   }
   if (!isAlive(holder.pid, holder.started)) return

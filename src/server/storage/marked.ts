@@ -55,7 +55,7 @@ export class MarkedEntries {
     if (value === undefined && mark === undefined) return undefined
     if (value === undefined || mark === undefined || revisionOf(value) !== revisionOf(mark)) {
       throw new MarkedEntryError(
-        'a stored entry and its mark contradict each other: one was lost or replaced by an older one; restore the store from a backup, or write or delete the entry',
+        'a stored entry does not match its revision mark, so one of them was lost or rolled back: restore the store from a backup, or overwrite or delete the entry',
       )
     }
     return value.subarray(HEADER_BYTES)
@@ -122,7 +122,9 @@ function bytesOf(bytes: Uint8Array | undefined): Buffer | undefined {
 
 function revisionOf(bytes: Buffer): number {
   if (bytes.length < HEADER_BYTES || bytes.readUInt8(0) !== FORMAT) {
-    throw new MarkedEntryError(`a stored entry is not of format ${FORMAT}: a newer server wrote it, run that one`)
+    throw new MarkedEntryError(
+      `a stored entry is not in format ${FORMAT} because a newer version of the server wrote it: upgrade the server`,
+    )
   }
   return Number(bytes.readBigUInt64BE(1))
 }

@@ -63,7 +63,7 @@ const DOT = 0x2e
  */
 export function checkKey(key: string): void {
   if (key === '') throw new StorageKeyError('empty storage key')
-  if (key.includes('\0')) throw new StorageKeyError('storage key holds a NUL')
+  if (key.includes('\0')) throw new StorageKeyError('storage key contains a NUL character')
   // It would be stored as U+FFFD, and two keys would become one.
   if (!key.isWellFormed()) throw new StorageKeyError('storage key is not well-formed Unicode')
   if (key.length * 3 > MAX_KEY_LENGTH && Buffer.byteLength(key) > MAX_KEY_LENGTH) {

@@ -20,7 +20,7 @@ export function oldNameFields(names: OldNames<string>): Fields {
   return Object.fromEntries(
     Object.entries(names).map(([old, name]) => [
       old,
-      { type: TOKEN_FIELDS[name]?.type ?? 'string', about: `The older name of ${name}.`, deprecated: true },
+      { type: TOKEN_FIELDS[name]?.type ?? 'string', about: `Deprecated alias of ${name}.`, deprecated: true },
     ]),
   )
 }

@@ -37,23 +37,26 @@ export const DEFAULT_TOKEN_SETTINGS: TokenSettings = {
 
 /** What `readTokenSettings` reads. */
 export const TOKEN_FIELDS: Fields = {
-  token_policies: { type: 'list', about: 'Policies that tokens from a login get, beside `default`.' },
-  token_ttl: { type: 'duration', about: 'How long tokens live at first; 0 for as long as the mount says.' },
+  token_policies: { type: 'list', about: 'Policies to attach to issued tokens, in addition to `default`.' },
+  token_ttl: { type: 'duration', about: "The initial TTL of issued tokens, or 0 to use the mount's default." },
   token_max_ttl: {
     type: 'duration',
-    about: 'How long tokens can be kept alive by renewals; 0 for the limit of the mount.',
+    about: "The maximum lifetime of issued tokens including renewals, or 0 to use the mount's maximum.",
   },
   token_explicit_max_ttl: {
     type: 'duration',
-    about: 'An age that no token outlives, periodic ones included; 0 for none.',
+    about: 'A hard limit on the lifetime of issued tokens, including periodic ones, or 0 for no limit.',
   },
-  token_period: { type: 'duration', about: 'Makes periodic tokens: every renewal gives them this long again.' },
-  token_num_uses: { type: 'int', about: 'How many requests a token is good for; 0 for any number.' },
-  token_bound_cidrs: { type: 'list', about: 'Networks that logins must come from, and that tokens can be used from.' },
-  token_no_default_policy: { type: 'bool', about: 'Whether tokens are made without the policy `default`.' },
+  token_period: {
+    type: 'duration',
+    about: 'If set, issued tokens are periodic, and each renewal resets their TTL to this period.',
+  },
+  token_num_uses: { type: 'int', about: 'The number of requests that an issued token can make, or 0 for unlimited.' },
+  token_bound_cidrs: { type: 'list', about: 'CIDR blocks from which clients can log in and use the issued tokens.' },
+  token_no_default_policy: { type: 'bool', about: 'Whether to omit the `default` policy from issued tokens.' },
   token_type: {
     type: 'string',
-    about: 'The type of the tokens: `service`, `batch`, or `default` for that of the mount.',
+    about: "The type of issued tokens: `service`, `batch`, or `default` to use the mount's setting.",
   },
 }
 

@@ -98,7 +98,7 @@ export class WrappingTokens {
     if (bytes === undefined) return undefined
     const { version, ...wrapped } = JSON.parse(Buffer.from(bytes).toString('utf8')) as Wrapped & { version: number }
     if (version !== VERSION)
-      throw new TokenRecordError(`a wrapped answer has format version ${version}, expected ${VERSION}`)
+      throw new TokenRecordError(`a wrapped response has format version ${version}, expected ${VERSION}`)
     return wrapped
   }
 }
