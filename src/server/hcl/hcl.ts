@@ -1,10 +1,12 @@
 /**
- * HCL1 -> the neutral syntax tree, by recursive descent.
+ * Recursive-descent parser from HCL1 to the shared syntax tree.
  *
- * Invariant: the answer is a whole tree or an `HclSyntaxError`; no other error, and never a part of a tree. This is the
- * subset that policies and the server's configuration use: no expressions, no interpolation, no templates. As HCL1, it
- * takes one `=` before a value or a block, none after a labelled block (`path "a" = {` is an error), and an optional
- * comma after each entry.
+ * Invariant: parsing either returns a complete tree or throws `HclSyntaxError`. It never returns a partial tree or
+ * throws another error.
+ *
+ * Only the subset that policies and the server configuration use is supported: no expressions, interpolation or
+ * templates. As in HCL1, a key may be followed by `=` and a value or block, a labelled block must not have `=` (`path
+ * "a" = {` is an error), and a comma after an entry is optional.
  */
 import { Scanner, type Token } from './scan.ts'
 import { MAX_DEPTH, malformed, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from './syntax.ts'

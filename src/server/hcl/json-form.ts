@@ -1,8 +1,9 @@
 /**
- * The JSON form of HCL -> the neutral syntax tree.
+ * Parses the JSON form of HCL into the shared syntax tree.
  *
- * Not `JSON.parse`: it keeps the last of two equal keys, so in a policy a second `"path"` object would silently drop
- * the first and with it a deny. Here both stay, with positions. Strict JSON otherwise: no comments, no trailing comma.
+ * `JSON.parse` is not used because it keeps only the last of two duplicate keys: in a policy, a second `"path"` object
+ * would silently replace the first, including any deny rule in it. This parser keeps both, with their positions.
+ * Otherwise it is strict JSON, with no comments or trailing commas.
  */
 import { MAX_DEPTH, malformed, type Position, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from './syntax.ts'
 
@@ -10,7 +11,7 @@ const BLANK = /[ \t\r\n]*/y
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 const WORD = /true|false|null/y
 
-/** Whether a text is in the JSON form: its first character that is not blank opens an object. */
+/** Returns true if the source is in the JSON form, meaning that its first non-whitespace character is `{`. */
 export function isJsonForm(source: string): boolean {
   return /^\uFEFF?\s*\{/.test(source)
 }

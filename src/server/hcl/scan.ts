@@ -1,9 +1,9 @@
 /**
- * HCL1 text -> tokens.
+ * Tokenizer for HCL1.
  *
- * Each character is looked at a constant number of times, so a text of 1 MiB costs linear time whatever it holds.
- * Left out on purpose: `${…}` has no meaning here and a quote inside one ends the string; numbers with a leading zero
- * (octal in HCL1) are refused, because nobody means octal seconds.
+ * Each character is examined a constant number of times, so scanning takes linear time on any input, even one of 1 MiB.
+ * There are two deliberate differences from HCL1. `${…}` has no special meaning, so a quote inside it ends the string.
+ * Numbers with a leading zero (octal in HCL1) are rejected, because an octal number of seconds is never intended.
  */
 import { CONTROL_ESCAPES } from '../../base/text/escapes.ts'
 import { malformed, type Position } from './syntax.ts'
@@ -12,7 +12,7 @@ export type TokenKind = 'identifier' | 'string' | 'heredoc' | 'number' | 'punctu
 
 export interface Token {
   readonly kind: TokenKind
-  /** Decoded for strings and heredocs, as written for all else, empty at the end. */
+  /** The decoded value for strings and heredocs, the source text for other tokens, and empty for the `end` token. */
   readonly text: string
   readonly at: Position
 }
@@ -139,7 +139,10 @@ export class Scanner {
     return String.fromCodePoint(point)
   }
 
-  /** `<<EOF` to a line that holds only `EOF`; `<<-EOF` also takes the end marker's indentation off every line. */
+  /**
+   * Reads a heredoc from `<<EOF` to a line that contains only `EOF`. With `<<-EOF`, the end marker's indentation is
+   * removed from every line.
+   */
   #heredoc(at: Position): string {
     const opening = this.#take(HEREDOC)
     if (opening === undefined) throw malformed('invalid heredoc: expected << followed by a marker and a line break', at)

@@ -1,10 +1,10 @@
-/** The policies that exist without being written. */
+/** The built-in policies. */
 
 export const ROOT_POLICY = 'root'
 export const DEFAULT_POLICY = 'default'
 export const RESPONSE_WRAPPING_POLICY = 'response-wrapping'
 
-/** Written once at initialisation. Operators may change it and may not delete it. */
+/** The `default` policy, written once at initialisation. It can be changed but not deleted. */
 export const DEFAULT_POLICY_TEXT = `# Attached to every token, unless the token was created without it.
 # It only covers the token itself and grants no access to shared secrets.
 
@@ -79,7 +79,7 @@ path "identity/oidc/provider/+/authorize" {
 }
 `
 
-/** Of the token that opens one wrapped answer. Cannot be changed, listed or given to another token. */
+/** The policy of wrapping tokens. It cannot be changed, listed or assigned to other tokens. */
 export const RESPONSE_WRAPPING_POLICY_TEXT = `path "cubbyhole/response" {
   capabilities = ["create", "read"]
 }

@@ -1,8 +1,8 @@
 /**
- * Password policies: text -> rules -> passwords. Pure; random bytes are an argument.
+ * Parses password policies and generates passwords from them. Pure: the source of random bytes is passed in.
  *
- * Invariant: every character is drawn without bias, and making a password is bounded work: one that is drawn at random
- * and misses a rule is thrown away a few times, then one is put together that meets them all.
+ * Invariant: every character is drawn without bias, and generation takes bounded time. After a fixed number of random
+ * passwords fail the rules, a password is constructed to satisfy them.
  */
 import { HclSyntaxError, parseSyntax, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from '../hcl/index.ts'
 
@@ -12,26 +12,29 @@ export interface PasswordPolicy {
 }
 
 interface CharsetRule {
-  /** Each once, by code point. */
+  /** The distinct characters, one code point each. */
   readonly charset: readonly string[]
   readonly minChars: number
 }
 
 const MIN_LENGTH = 4
 const MAX_LENGTH = 100
-/** Distinct characters of all rules. */
+/** The maximum number of distinct characters across all rules. */
 const MAX_CHARACTERS = 1000
 const MAX_RULES = 100
-/** In characters: whoever may ask for a password makes the server read the policy. */
+/** The maximum policy length, in characters. It is limited because every password request parses the policy. */
 const MAX_POLICY_LENGTH = 64 * 1024
 const DRAWS = 50
 
-/** What is wrong with a policy, for whoever wrote it. */
+/** Thrown for an invalid password policy. The message is meant for the policy's author. */
 export class PasswordPolicyError extends Error {
   readonly code = 'password-policy'
 }
 
-/** HCL or JSON: `length`, and blocks `rule "charset"` with `charset` and `min-chars`. @throws {PasswordPolicyError} */
+/**
+ * Parses a password policy in HCL or JSON: a `length`, and `rule "charset"` blocks with `charset` and `min-chars`.
+ * @throws {PasswordPolicyError}
+ */
 export function parsePasswordPolicy(text: string): PasswordPolicy {
   if (text.length > MAX_POLICY_LENGTH) refuse(`invalid password policy: longer than ${MAX_POLICY_LENGTH} characters`)
   const document = readSyntax(text)
@@ -54,7 +57,7 @@ export function parsePasswordPolicy(text: string): PasswordPolicy {
   return { length, rules }
 }
 
-/** `random` gives so many bytes. */
+/** Generates a password that satisfies the policy. `random` returns the requested number of random bytes. */
 export function generatePassword({ length, rules }: PasswordPolicy, random: (bytes: number) => Uint8Array): string {
   const draw = drawing(random)
   const all = unionOf(rules)
@@ -78,7 +81,7 @@ export function generatePassword({ length, rules }: PasswordPolicy, random: (byt
   return password
 }
 
-/** One of a list of at most 65,536, each as likely as the others. */
+/** Returns a function that picks a uniformly random element from a list of at most 65,536 elements. */
 function drawing(random: (bytes: number) => Uint8Array): <T>(from: readonly T[]) => T {
   let bytes: Uint8Array = new Uint8Array(0)
   let at = 0

@@ -1,23 +1,22 @@
 /**
- * Shares and root tokens for the holders of PGP keys: what is answered is of use to nobody else.
+ * Encrypts key shares and root tokens with PGP, so that only the key's holder can use the response.
  *
- * Invariant: a recipient is a public key that could take a message when it was read: alone in its text, in force,
- * neither revoked nor for signatures only. What is encrypted is bytes, overwritten when they have served; no refusal
- * repeats a key.
+ * Invariant: every recipient is a single public key that could encrypt when it was read: not expired, not revoked and
+ * not signing-only. The plaintext is passed as bytes and zeroed after use. Error messages never include a key.
  *
- * OpenPGP itself is the package `openpgp`, an optional dependency (LGPL) that is loaded when the first key comes. Its own
- * copies of the bytes are out of reach.
+ * The OpenPGP implementation is the optional `openpgp` package (LGPL), which is loaded on first use. Its internal
+ * copies of the plaintext cannot be zeroed.
  *
- * Not here: private keys, decryption.
+ * Private keys and decryption are not supported.
  */
 import { invalidRequest } from '../logical/index.ts'
 
 export interface PgpRecipient {
-  /** Of the primary key: hexadecimal, in lower case. */
+  /** The fingerprint of the primary key, in lower-case hexadecimal. */
   readonly fingerprint: string
   /**
-   * A binary OpenPGP message. Takes the bytes over and overwrites them.
-   * @throws {LogicalError} 400 when the key cannot take it, because it ran out meanwhile
+   * Encrypts `plain` into a binary OpenPGP message, then zeroes `plain`.
+   * @throws {LogicalError} 400 if the key has expired since it was read
    */
   encrypt(plain: Buffer): Promise<Buffer>
 }
@@ -25,13 +24,16 @@ export interface PgpRecipient {
 export interface PgpReadingOptions {
   /** Unix milliseconds. */
   readonly now: () => number
-  /** What the refusal of a key begins with. Default: nothing. */
+  /** A prefix for error messages about invalid keys. Default: none. */
   readonly prefix?: string
-  /** @throws when the package is not installed */
+  /**
+   * Loads the `openpgp` package.
+   * @throws if the package is not installed
+   */
   readonly load?: () => Promise<OpenPgp>
 }
 
-/** What is used of the package. */
+/** The parts of the `openpgp` package that this file uses. */
 export interface OpenPgp {
   readKeys(
     options: { readonly binaryKeys: Uint8Array } | { readonly armoredKeys: string },
@@ -42,18 +44,19 @@ export interface OpenPgp {
 interface OpenPgpKey {
   isPrivate(): boolean
   getFingerprint(): string
-  /** Rejects when no key of it may encrypt at that time. */
+  /** Rejects if neither the primary key nor a subkey can encrypt at `date`. */
   getEncryptionKey(keyId: undefined, date: Date): Promise<unknown>
 }
 
-/** In characters. A key with the signatures of hundreds of people has less. */
+/** The maximum key length, in characters. Even a key with hundreds of signatures is shorter. */
 const MAX_KEY_LENGTH = 1024 * 1024
 const ARMOR = /^\s*-----BEGIN PGP /
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
 
 /**
- * One recipient a text, in their order: base64 of a binary public key, as Vault's command line sends it, or armoured.
- * @throws {LogicalError} 400 for a text that is no such key, and when the package is not installed
+ * Parses each string into a recipient, in order. A key can be ASCII-armoured, or base64-encoded binary as the Vault CLI
+ * sends it.
+ * @throws {LogicalError} 400 if a string is not a usable public key, or if `openpgp` is not installed
  */
 export async function readPgpKeys(
   texts: readonly string[],
@@ -82,7 +85,7 @@ export async function readPgpKeys(
   return recipients
 }
 
-/** The digits of the bytes, as bytes: what Vault encrypts of a share. */
+/** Returns the hex encoding of the bytes as a Buffer. Vault encrypts shares in this form. */
 export function hexDigits(bytes: Uint8Array): Buffer {
   const digits = Buffer.alloc(bytes.length * 2)
   for (const [at, byte] of bytes.entries()) {
@@ -92,7 +95,7 @@ export function hexDigits(bytes: Uint8Array): Buffer {
   return digits
 }
 
-/** Each share for its recipient, as Vault does: its digits, encrypted. Overwrites the shares. */
+/** Hex-encodes each share and encrypts it for its recipient, as Vault does. Zeroes the shares. */
 export async function encryptShares(
   shares: readonly Buffer[],
   recipients: readonly PgpRecipient[],
@@ -109,7 +112,7 @@ export async function encryptShares(
 }
 
 interface Reading {
-  /** Which key, in the words of a refusal. */
+  /** How error messages refer to this key. */
   readonly which: string
   readonly prefix: string
   readonly openPgp: OpenPgp

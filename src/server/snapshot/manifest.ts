@@ -1,5 +1,6 @@
 /**
- * `meta.json`: what the archive holds, in clear; and `SHA256SUMS`, in the form that `sha256sum -c` checks.
+ * The snapshot's metadata files. `meta.json` describes the archive in plaintext, and `SHA256SUMS` is in the format that
+ * `sha256sum -c` checks.
  *
  *     {"format":"plenum-snapshot","version":1,"created":"<RFC 3339>","store":{"version":3,"id":"<uuid>"},"entries":n}
  */
@@ -20,7 +21,7 @@ export interface Manifest {
   readonly entries: number
 }
 
-/** `created` in unix milliseconds. */
+/** `created` is in Unix milliseconds. */
 export function encodeManifest(storeId: string, entries: number, created: number): Buffer {
   const stored = {
     format: FORMAT,
@@ -36,7 +37,7 @@ export function encodeManifest(storeId: string, entries: number, created: number
 export function decodeManifest(bytes: Buffer): Manifest {
   const value = parseRecord(bytes.toString('utf8'))
   if (value?.['format'] !== FORMAT) {
-    // Raft's own has Index and Term.
+    // The `meta.json` of a Raft snapshot has `Index` and `Term` fields.
     if (typeof value?.['Index'] === 'number') throw foreign()
     throw damaged(`${META} is not a Plenum snapshot manifest`)
   }

@@ -1,9 +1,9 @@
 /**
- * An archive -> the entries of a store, checked on the way.
+ * Reads and validates a snapshot archive, passing on its store entries as they are read.
  *
- * Invariant: it resolves only for an archive that is whole: every file that belongs there and no other, all sums right, up
- * to the last byte of the compression's own check. Until then what it has handed on counts for nothing. Who made the
- * archive is for the caller to ask: that needs a key.
+ * Invariant: reading succeeds only if the archive is intact: it has exactly the expected files, and all checksums
+ * match, including gzip's own. Until then, the caller must not trust the entries that it has received. Verifying who
+ * created the archive needs a key, so that is left to the caller.
  */
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
@@ -18,18 +18,18 @@ import { BLOCK, MAX_FILE_SIZE, paddingOf, parseHeader } from './tar.ts'
 export interface Archive {
   readonly manifest: Manifest
   readonly sums: Buffer
-  /** `sums`, as the store encrypted it that the snapshot is of. */
+  /** `sums`, encrypted by the store that the snapshot was taken from. */
   readonly sealedSums: Buffer
 }
 
-/** Of every file but `state.bin`, and of the zeros at the end. */
+/** The size limit for every file except `state.bin`, and for the trailing zeros. */
 const MAX_SMALL_FILE_SIZE = 64 * 1024
-/** Bytes that are handed on together: a store syncs its disk for each lot. */
+/** The batch size for passing on entries. The store syncs to disk once per batch. */
 const LOT_BYTES = 4 * 1024 * 1024
 
 /**
- * `add` is given every entry, in order.
- * @throws {SnapshotError} for a bad archive; what `chunks` and `add` throw goes through
+ * Reads a snapshot and passes all entries to `add`, in order. Errors from `chunks` and `add` propagate unchanged.
+ * @throws {SnapshotError} if the archive is invalid
  */
 export async function readSnapshot(
   chunks: AsyncIterable<Uint8Array>,

@@ -1,7 +1,8 @@
 /**
- * The `token_*` settings that roles and users of every auth method share.
+ * The `token_*` settings shared by the roles and users of every auth method.
  *
- * Pure: request fields in, settings out. Absent fields keep their value, so one function serves create and update.
+ * Pure: converts request fields to settings. Omitted fields keep their current value, so one function handles both
+ * create and update.
  */
 import { boolField, intField, signedDurationField, stringField, stringListField } from '../logical/fields.ts'
 import { parseCidrs } from '../logical/cidr.ts'
@@ -10,7 +11,7 @@ import type { Fields } from '../logical/declared-fields.ts'
 import type { JsonObject } from '../logical/logical.ts'
 import { sanitizePolicies } from './policies.ts'
 
-/** Durations in seconds; 0 stands for the mount's own. */
+/** Durations are in seconds, and 0 means that the mount's setting applies. */
 export interface TokenSettings {
   readonly policies: readonly string[]
   readonly ttl: number
@@ -35,7 +36,7 @@ export const DEFAULT_TOKEN_SETTINGS: TokenSettings = {
   type: 'default',
 }
 
-/** What `readTokenSettings` reads. */
+/** The request fields that `readTokenSettings` accepts. */
 export const TOKEN_FIELDS: Fields = {
   token_policies: { type: 'list', about: 'Policies to attach to issued tokens, in addition to `default`.' },
   token_ttl: { type: 'duration', about: "The initial TTL of issued tokens, or 0 to use the mount's default." },
@@ -69,7 +70,10 @@ const TYPES: ReadonlyMap<string, TokenSettings['type']> = new Map([
   ['default-batch', 'batch'],
 ])
 
-/** @throws {LogicalError} 400 with Vault's text for each value or combination that cannot be */
+/**
+ * Applies the request's `token_*` fields to the current settings.
+ * @throws {LogicalError} 400 with Vault's message for an invalid value or combination
+ */
 export function readTokenSettings(
   data: JsonObject,
   current: TokenSettings,
@@ -96,7 +100,7 @@ export function readTokenSettings(
   return { settings, warnings: pointless ? [`${typeText} has no useful meaning; adjusting to ${type}`] : [] }
 }
 
-/** As a role's answer shows them. */
+/** Formats the settings for a role's API response. */
 export function showTokenSettings(settings: TokenSettings): JsonObject {
   return {
     token_bound_cidrs: [...settings.boundCidrs],
