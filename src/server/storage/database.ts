@@ -82,7 +82,7 @@ export async function writeFailure(error: unknown, folder: string): Promise<Stor
   if (NO_SPACE.has(code) || (code === INPUT_OUTPUT_ERROR && freeBytes(folder) < NEARLY_NOTHING)) {
     return new StoreError(
       'store-full',
-      `not enough disk space for the store ${folder}, so nothing was written: free up some space`,
+      `no space left for the store ${folder}, so nothing was written: free up some space`,
       {
         cause,
       },

@@ -239,6 +239,6 @@ export function unreadable(folder: string, cause: unknown): StoreError {
 }
 
 function full(folder: string, cause?: unknown): StoreError {
-  const text = `not enough disk space for the store ${folder}, so nothing was written: free up some space`
+  const text = `no space left for the store ${folder}, so nothing was written: free up some space`
   return new StoreError('store-full', text, cause === undefined ? undefined : { cause })
 }
