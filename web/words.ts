@@ -28,7 +28,7 @@ export function listText(names: readonly string[]): string {
 }
 
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : 'The page failed for an unknown reason.'
+  return error instanceof Error ? error.message : 'An unknown error occurred.'
 }
 
 export function applyCommand(env: string): string {

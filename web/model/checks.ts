@@ -56,7 +56,7 @@ export function rotationWarnings(env: string, entry: Entry, changed: readonly st
   const check = `plenum rotate ${entryName(entry.catalog?.entries ?? [], entry)} --check -e ${env}`
   const advice = rule.by === 'hand' ? 'Test it after saving.' : `After saving, run \`${check}\`.`
   return [
-    `This entry is rotated, and saving changes it only in Vault. The login will fail if the provider has another ${rule.field}, as it does after a rotation. ${advice}`,
+    `This entry has a rotation rule, and saving changes it only in Vault. The login will fail if the provider expects a different ${rule.field}, as it does after a rotation. ${advice}`,
   ]
 }
 
@@ -84,9 +84,9 @@ export function idErrors({ kind, id, declared }: Entry, catalogs: Catalogs): str
   return declaredEntries(catalogs).flatMap((other) => {
     if (other.kind !== kind || other.id === id) return []
     if (id.startsWith(`${other.id}/`) || other.id.startsWith(`${id}/`))
-      return `${other.id} exists, and one entry cannot be the folder of another. Use _ instead of /.`
+      return `${other.id} already exists, and one id cannot be a parent folder of another. Use _ instead of /.`
     return kind !== 'secret' && isDecided(other) && other.id.toLowerCase() === id.toLowerCase()
-      ? `This id differs only in case from ${other.id}, and Airflow has one environment variable for both. Choose another id.`
+      ? `This id differs only in case from ${other.id}, so Airflow would use the same environment variable for both. Choose another id.`
       : []
   })
 }

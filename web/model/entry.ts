@@ -74,7 +74,7 @@ export function isElsewhere({ kind, catalog }: Entry, chosen: Catalog): boolean 
 }
 
 export function declaredElsewhere({ id, catalog }: Entry): string {
-  return `The project ${catalog?.project} declares ${id}. Choose that project, or another name.`
+  return `${id} is declared by project ${catalog?.project}. Choose that project or use another name.`
 }
 
 export function folderOf({ vault, vaultName, teams }: Catalog, kind: Kind): string {
@@ -169,7 +169,7 @@ export function attentionOf(
     return entry.declared && { tone: 'warn', label, text: `Declared, but ${label} in ${env}. ${fix}` }
   }
   if (loss !== undefined) {
-    const text = `Airflow cannot use it in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
+    const text = `Airflow cannot use this entry in ${env}: ${loss.replace(/, which [^"]*$/, '')}.`
     return { tone: 'bad', label: 'invalid', text }
   }
   if (!isDecided(entry) || isWrittenByPlenum(history)) return undefined

@@ -44,15 +44,15 @@ export function readEdit(kind: Kind, name: string, edit: Edit): { value: Json } 
   if (kind === 'connection' && !name.includes('.')) {
     if (text === '') return { value: null }
     if (name === 'extra' && !isJsonObject(parseJsonText(text)?.value))
-      return { problem: 'Write a JSON object, such as {"sslmode": "require"}.' }
+      return { problem: 'Enter a JSON object, such as {"sslmode": "require"}.' }
     if (name !== 'port') return { value: name === 'conn_type' ? normalizeConnType(text.trim()) : text }
     const value = parsePort(text)
-    return value === undefined ? { problem: `Write ${PORT_TEXT}.` } : { value }
+    return value === undefined ? { problem: `Enter ${PORT_TEXT}.` } : { value }
   }
   if (!isJson || (kind === 'variable' && name === 'value')) return { value: text }
   return parseJsonText(text)
     ? { value: parseExactJson(text) }
-    : { problem: 'Write JSON, such as true or 30, or store it as text.' }
+    : { problem: 'Enter valid JSON, such as true or 30, or store the value as text.' }
 }
 
 export function changesBetween(before: Fields, after: Fields): Changes {

@@ -75,7 +75,7 @@ export function nextRotation(
   const { state, everyMs } = row.rotation
   const unknown = (detail: string): NextRotation => ({ text: 'unknown', detail, tone: 'quiet' })
   if (history?.state !== 'there') return unknown('There is no value to rotate.')
-  if (state === undefined) return unknown('No rotation state is published. plenum rotate shows it.')
+  if (state === undefined) return unknown('The rotation status has not been published. Run plenum rotate to see it.')
   const checked = `Checked ${agoText(now - state.checkedAt)}.`
   const isChanged = indexedVersion(row, history) === undefined
   // A newer version may or may not be a rotation, so it neither confirms a problem nor clears it.

@@ -43,7 +43,7 @@ export function copyIssue(
   const apply = applyCommand(env)
   for (const path of paths) {
     const team = teamAt(entry.catalog, entry.kind, path)
-    const its = `Its copy for ${team === SHARED ? 'all teams' : team} in ${env}`
+    const its = `The copy for ${team === SHARED ? 'all teams' : team} in ${env}`
     const stale = (text: string): Attention => ({ tone: 'bad', label: 'stale copy', text })
     const copy = copies.get(path)
     if (copy === 'hidden' || !copies.has(path)) {
@@ -79,6 +79,6 @@ export function hidingIssue(env: string, { kind, catalog }: Entry, owner: string
   return {
     tone: 'bad',
     label: 'conflict',
-    text: `In ${env} it hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, and delete it.`,
+    text: `In ${env}, this entry hides the ${kind} that ${owner} shares with ${catalog?.project}, which blocks plenum apply. Save its values under another id, then delete it.`,
   }
 }

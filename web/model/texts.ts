@@ -33,7 +33,10 @@ function inexactExtra({ extra = null }: JsonObject): string | undefined {
 export function asUri({ id }: Entry, data: JsonObject): string {
   const stored = data['conn_uri'] ?? data['uri']
   if (typeof stored === 'string') return stored
-  if (inexactExtra(data) !== undefined) throw new Error('A URI would change a number in its extra. Copy it as JSON.')
+  if (inexactExtra(data) !== undefined)
+    throw new Error(
+      'Converting this connection to a URI would change a number in its extra field. Copy it as JSON instead.',
+    )
   return formatConnectionUri(parseConnectionJson(id, sensitive(exactJsonText(data)))).reveal()
 }
 

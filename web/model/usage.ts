@@ -38,7 +38,7 @@ export function deletionFindings(
 ): Pick<Findings, 'warnings'> & { readonly notes: readonly string[] } {
   if (kind === 'secret') return { warnings: [], notes: [] }
   const usage = dagsOf(indexed)
-  if (!usage || !indexed?.usesAt) return { warnings: [], notes: ['It is not known which DAGs use it.'] }
+  if (!usage || !indexed?.usesAt) return { warnings: [], notes: ['Plenum cannot tell which DAGs use this entry.'] }
   const users = usersText(usage, 20)
   const warnings = [
     ...(users ? [`Used by ${users}.`] : []),

@@ -90,7 +90,7 @@ export function Access({ env }: { env: string }) {
           <RoleLegend />
           <p class="quiet">
             Computed from Vault’s policies. “(some)” means that the role covers only some of these entries. Policies
-            attached to single tokens or entities are not covered. Roles are given in{' '}
+            attached directly to tokens or entities are not included. Assign roles in{' '}
             <a href={addressOf(`${env}/people`)}>People</a>.
           </p>
           <p class="quiet">
@@ -101,7 +101,7 @@ export function Access({ env }: { env: string }) {
           </p>
           {access?.unparsed.map(({ name, text }) => (
             <details key={name}>
-              <summary class="warn">The policy {name} could not be parsed, and is not counted.</summary>
+              <summary class="warn">The policy {name} could not be parsed and is not included.</summary>
               <pre>{text}</pre>
             </details>
           ))}
@@ -218,8 +218,8 @@ function OwnRights({ env, areas }: { env: string; areas: readonly Area[] }) {
   return (
     <>
       <Notice>
-        Showing only your own access, as {sessions.get(env)?.name}. Seeing everyone’s needs a role in all projects, or
-        the operator role.
+        Showing only your own access, as {sessions.get(env)?.name}. To see everyone’s access, you need a role in all
+        projects or the operator role.
       </Notice>
       <Pending of={loaded} />
       <table>

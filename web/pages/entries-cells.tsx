@@ -115,7 +115,7 @@ function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | unde
 function stateOf({ entry, items, project }: Row, { env, value, error }: Column) {
   if (!sessions.has(env)) return null
   if (error !== undefined)
-    return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no answer'
+    return isRefusal(error, 'denied') ? 'no access' : isRefusal(error, 'absent') ? 'none' : 'no response'
   const item = items.find((one) => one.env === env)
   const isAwaited = value?.isPreview ? !item || item.lacks === 'history' : item?.lacks === 'history' && !item.indexed
   if (value === undefined || isAwaited) return <i class="bar" />

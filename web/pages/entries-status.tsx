@@ -58,14 +58,14 @@ export function Gaps({
     absent.length > 0 && `No index is published for ${abridged(absent, 3)} in ${env}, so some details are unknown.`,
     damaged.length > 0 && `The index of ${abridged(damaged, 3)} in ${env} is damaged and was ignored.`,
     unchecked > 0
-      ? `Not checked in ${env}: ${entryCount(unchecked)} that changed since the last apply. Refresh checks them.`
+      ? `${entryCount(unchecked)} in ${env} changed since the last apply and may be out of date here. Click Refresh to check.`
       : isBehind &&
-        `Many entries in ${env} changed since the last apply, and some may be out of date. Refresh checks them.`,
+        `Many entries in ${env} changed since the last apply, and some may be out of date here. Click Refresh to check.`,
   ].filter(Boolean)
   const warnings = [
     ...ignored,
     ...unlisted.map(
-      (folder) => `${folder} in ${env} cannot be listed, so undeclared entries may be missing. Use plenum list.`,
+      (folder) => `Cannot list ${folder} in ${env}, so undeclared entries may be missing. Run plenum list to see them.`,
     ),
   ]
   return (

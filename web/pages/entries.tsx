@@ -20,11 +20,11 @@ import { NewEntry } from './new-entry.tsx'
 import { Paste } from './paste.tsx'
 
 interface Batch {
-  readonly verb: 'Save' | 'Delete' | 'Bring back'
+  readonly verb: 'Save' | 'Delete' | 'Undelete'
   readonly writes: readonly Write[]
 }
 
-const PAST = { Save: 'saved', Delete: 'deleted', 'Bring back': 'brought back' }
+const PAST = { Save: 'saved', Delete: 'deleted', Undelete: 'undeleted' }
 
 const FILTERS = [
   ['', 'All'],
@@ -118,9 +118,9 @@ export function Entries() {
           {done.verb === 'Delete' && (
             <Button
               look="link"
-              onClick={() => setReview({ verb: 'Bring back', writes: done.writes.map(({ seen }) => takingBack(seen)) })}
+              onClick={() => setReview({ verb: 'Undelete', writes: done.writes.map(({ seen }) => takingBack(seen)) })}
             >
-              Take back
+              Undo
             </Button>
           )}
         </Notice>
@@ -196,8 +196,8 @@ export function Entries() {
       )}
       {columns.some(({ value }) => value?.isWhole === false && !value.isPreview) && (
         <p class="quiet">
-          You cannot list the folders that all projects share, so undeclared entries that were added outside Plenum
-          since the last apply are not shown. Lookup finds them.
+          You do not have permission to list the folders that all projects share. Undeclared entries that were added
+          outside Plenum since the last apply are not shown. Use Lookup to find them.
         </p>
       )}
       {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}

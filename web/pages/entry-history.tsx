@@ -31,7 +31,7 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
       <Folded items={events} isOpen={linked > 0} />
       {versions.some((version) => (version.origin ?? version).reported === undefined) && (
         <small>
-          A version without a record was written outside Plenum or by an older release. Vault’s audit log has the
+          Versions marked “no record” were written outside Plenum or by an older release. See Vault’s audit log for
           details.
         </small>
       )}

@@ -26,7 +26,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
         <p class="quiet">
           Not known.{' '}
           {indexed?.usesAt === null ? (
-            'No apply has found DAG code in the hub’s folder.'
+            'plenum apply has not found any DAG code in the hub’s folder.'
           ) : (
             <>
               The next <code>{applyCommand(env)}</code> scans the DAG code for this entry.
@@ -60,7 +60,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
       )}
       {indexed.row?.useTotals && (
         <p class="quiet">
-          This list is cut short. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
+          This list is truncated. <code>plenum uses</code> shows all {indexed.row.useTotals.uses} uses.
         </p>
       )}
       {caveats.length > 0 && <p class="quiet">{caveats.join(' ')}</p>}
@@ -99,11 +99,11 @@ const METHODS = {
   mysql: 'in MySQL',
   generate: 'generated',
   command: 'by a command',
-  hand: 'by hand',
+  hand: 'manually',
 } as const
 
 const LOGINS: Readonly<Record<LoginState, readonly [text: string, tone?: string]>> = {
-  works: ['Accepted at its last test'],
+  works: ['Passed its last test'],
   expiring: ['Expires before the next rotation', 'warn'],
   stale: ['Rejected by the provider', 'bad'],
   untested: ['Not tested since the last change', 'warn'],
@@ -169,7 +169,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
           text={`plenum rotate ${name}${needsCheck ? ` --check${rule.by === 'hand' ? ' --tested' : ''}` : ''} -e ${env}`}
         />
       )}
-      {needsCheck && rule.by === 'hand' && <small>Run it after you have tested the value yourself.</small>}
+      {needsCheck && rule.by === 'hand' && <small>Test the value yourself before you run this command.</small>}
       {!status && (
         <small>
           {state ? (
@@ -178,7 +178,7 @@ export function Rotation({ seen, indexed }: PublishedProps) {
               {isChanged && '. The entry has changed since, so the dates may be out of date.'}
             </>
           ) : (
-            'No rotation state is published yet.'
+            'The rotation status has not been published yet.'
           )}
         </small>
       )}

@@ -288,7 +288,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
             <p class="quiet">
               {isThere
                 ? 'To change a field that plenum.yaml sets, edit its source and run'
-                : 'It is declared in plenum.yaml. To write it, run'}{' '}
+                : 'This entry is declared in plenum.yaml. To write it to Vault, run'}{' '}
               <Command text={applyCommand(env)} />
             </p>
           )}

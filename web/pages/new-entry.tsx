@@ -62,7 +62,8 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
     const problem = nameProblem(kind, name.trim())
     if (problem !== undefined) throw new Error(problem)
     const connType = type === CUSTOM ? customType.trim() : type
-    if (isFromFields && !/^[\w.+-]+$/.test(connType)) throw new Error('A connection type is one word, such as my_api.')
+    if (isFromFields && !/^[\w.+-]+$/.test(connType))
+      throw new Error('The connection type must be a single word, such as my_api.')
     const data = kind !== 'connection' ? {} : isFromFields ? { conn_type: connType } : connectionFrom(fresh.id, text)
     const entry = findDeclared([catalog], kind, fresh.id) ?? findDeclared(catalogs, kind, fresh.id) ?? fresh
     if (isElsewhere(entry, catalog)) throw new Error(declaredElsewhere(entry))
@@ -90,7 +91,7 @@ export function NewEntry({ places, onClose }: { places: Places; onClose: () => v
           label="Name"
           value={name}
           onChange={setName}
-          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && catalog.newIds ? ` With a role in this project only, start it with ${catalog.newIds}` : ''}`}
+          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && catalog.newIds ? ` If your role covers only this project, the name must start with ${catalog.newIds}` : ''}`}
         />
         {isFromFields && (
           <div class={type === CUSTOM ? 'pair' : undefined}>

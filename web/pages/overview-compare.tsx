@@ -37,7 +37,11 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
   const start = () => {
     const stop = new AbortController()
     const skipped = columns.flatMap(({ env, value }) =>
-      value === undefined ? env : value.isWhole ? [] : `undeclared entries in folders of ${env} that you may not list`,
+      value === undefined
+        ? env
+        : value.isWhole
+          ? []
+          : `undeclared entries in ${env}, in folders that you do not have permission to list`,
     )
     const finish = (result: NonNullable<typeof outcome>) => {
       if (stop.signal.aborted) return
@@ -61,10 +65,10 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
   return (
     <Panel title="Compare environments">
       <p class="quiet">
-        Finds secrets that two environments share, and entries whose fields differ.{' '}
+        Finds secrets that are reused across environments, and entries whose fields differ.{' '}
         {compared.length < 2
-          ? 'It needs two environments that you are signed in to.'
-          : `It reads ${plural(total, 'value')} with your login, and the audit log records each read. No value is shown or kept.`}
+          ? 'Sign in to at least two environments to compare them.'
+          : `This reads ${plural(total, 'value')} with your login, and the audit log records each read. No value is shown or stored.`}
       </p>
       {compared.length > 1 && (
         <div class="tools">

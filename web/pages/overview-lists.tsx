@@ -66,7 +66,7 @@ export function issueLine({ env, entry, tone, text }: Issue) {
 const REASONS = {
   missing: 'Declared, but missing in',
   deleted: 'Declared, but deleted in',
-  'left-out': 'Left out or not applied yet in',
+  'left-out': 'Excluded or not yet applied in',
   undeclared: 'Not declared, and missing in',
 } as const
 

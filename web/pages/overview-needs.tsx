@@ -68,7 +68,7 @@ export function needLine(need: Need) {
 export function uncheckedNeeds(env: string, { indexes }: Inventory): string | undefined {
   const index = indexes.get(WHOLE_HUB)?.index
   const all = 'whether every id that DAGs need exists.'
-  if (index === undefined) return `${all} That needs a role on the whole hub.`
+  if (index === undefined) return `${all} This check requires a role on the whole hub.`
   if (typeof index === 'string' || index.missing === undefined)
     return `${all} Run ${applyCommand(env)} for the whole hub, in a folder with the DAG code.`
   const { missing, unreadFiles = 0 } = index
@@ -77,7 +77,7 @@ export function uncheckedNeeds(env: string, { indexes }: Inventory): string | un
   const parts = [
     lookups > 0 && `${plural(lookups, 'lookup')} in DAG code whose id is only known at run time`,
     unreadFiles > 0 && `${plural(unreadFiles, 'file')} of DAG code that could not be parsed`,
-    more > 0 && `${plural(more, 'more id')} that DAGs need and Vault lacked`,
+    more > 0 && `${plural(more, 'more id')} needed by DAGs but not found in Vault`,
   ].filter(Boolean)
-  return parts.length > 0 ? `${parts.join('; ')}. plenum uses lists them.` : undefined
+  return parts.length > 0 ? `${parts.join('; ')}. Run plenum uses to list them.` : undefined
 }

@@ -102,7 +102,7 @@ export function StatusCard({ env, status }: { env: string; status: StatusLoad })
           )}
           {!isLive && (
             <p>
-              <small>For the current state, and for drift:</small> <Command text={`plenum status -e ${env}`} />
+              <small>To see the current status and any drift, run</small> <Command text={`plenum status -e ${env}`} />
             </p>
           )}
         </>

@@ -131,7 +131,7 @@ export function Overview() {
         ))}
       </div>
       {isUnread ? (
-        <p class="quiet">No entry was checked.</p>
+        <p class="quiet">No entries were checked.</p>
       ) : (
         <div class="halves">
           <div>
@@ -142,11 +142,11 @@ export function Overview() {
                   {plural(missing.length, 'declared entry is', 'declared entries are')} missing: see below.
                 </p>
               ) : (
-                issues.length === 0 && none('No entry has an issue.')
+                issues.length === 0 && none('No issues found.')
               )}
             </Panel>
             <Panel title="Missing entries" count={gaps.length + needs.length}>
-              {gaps.length + needs.length === 0 && none('No entry is missing.', lacksNeeds)}
+              {gaps.length + needs.length === 0 && none('No missing entries.', lacksNeeds)}
               <Lines
                 of={[...missing, ...needs, ...gaps.slice(missing.length)]}
                 line={(one) => (Array.isArray(one) ? gapLine(one) : needLine(one))}
@@ -175,8 +175,8 @@ export function Overview() {
                   ),
                 )}
                 <li>
-                  Whether connections work, and whether Airflow can read them. <code>plenum test --all</code> and{' '}
-                  <code>plenum verify</code> check that.
+                  Whether connections work, and whether Airflow can read them. Run <code>plenum test --all</code> and{' '}
+                  <code>plenum verify</code> to check.
                 </li>
               </ul>
             </Panel>
@@ -209,15 +209,15 @@ function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
           {oldest > 0
             ? `, last seen ${agoText(Date.now() - oldest)}. Later changes outside Plenum are not shown.`
             : '.'}{' '}
-          Refresh checks them now.
+          Click Refresh to check now.
         </li>
       )}
       {denied.length > 0 && (
         <li>
-          {env}: {entryCount(denied.length)} that you may not see.
+          {env}: {entryCount(denied.length)} that you do not have permission to see.
         </li>
       )}
-      {inventory.isAsApplied && <li>{env}: what was added to plenum.yaml or removed from it since its last apply.</li>}
+      {inventory.isAsApplied && <li>{env}: entries added to or removed from plenum.yaml since the last apply.</li>}
       {ofDags && (
         <li>
           {env}: {ofDags}

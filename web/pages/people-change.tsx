@@ -28,7 +28,7 @@ type Stage =
   | { readonly name: 'review'; readonly plan: PeoplePlan; readonly failedAt?: number }
   | { readonly name: 'done'; readonly outcome: PersonOutcome; readonly warnings: readonly Warning[] }
 
-const CONFIRM = { invite: 'Create invite', 'add-group': 'Give access', change: 'Change roles', link: 'Create link' }
+const CONFIRM = { invite: 'Create invite', 'add-group': 'Grant access', change: 'Change roles', link: 'Create link' }
 
 export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeProps) {
   const { action, holder } = task
@@ -80,7 +80,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
       />
       {request && (hasFailed || needsCommand(error)) && (
         <p>
-          {hasFailed ? 'Review what is left, or finish with' : 'The command for this change is'}{' '}
+          {hasFailed ? 'Review the remaining steps, or finish the change with' : 'The command for this change is'}{' '}
           <Command text={commandOf(env, request, url)} />
         </p>
       )}
@@ -93,7 +93,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
         <Form onSubmit={() => run(review)}>
           {action === 'remove' ? (
             <p>
-              <code>{name}</code> will lose access to {env}. Entries and their history stay as they are.
+              <code>{name}</code> will lose access to {env}. Entries and their history are not affected.
             </p>
           ) : (
             <DraftFields
@@ -131,7 +131,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
             {stage.plan.steps.length > 0 && (
               <Button look="main" isBusy={isBusy} onClick={() => run(hasFailed ? review : () => write(stage.plan))}>
                 {hasFailed
-                  ? 'Review what is left'
+                  ? 'Review remaining steps'
                   : action === 'remove'
                     ? 'Remove'
                     : CONFIRM[action === 'invite' && !stage.plan.invites ? 'change' : action]}
@@ -171,7 +171,7 @@ function needsCommand(error: unknown): boolean {
 }
 
 function Steps({ plan: { steps }, failedAt }: { plan: PeoplePlan; failedAt: number | undefined }) {
-  if (steps.length === 0) return <p>Nothing to change: they have this role already.</p>
+  if (steps.length === 0) return <p>Nothing to change: they already have this role.</p>
   return (
     <ul class="people-steps" aria-label="Steps">
       {steps.flatMap(({ says }, index) =>

@@ -78,7 +78,10 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
   if (action === 'link')
     return (
       <>
-        <p>For a forgotten password or a lost invite. The current password, sessions and earlier links stop working.</p>
+        <p>
+          Use this for a forgotten password or a lost invite. Their current password, sessions and earlier links will
+          stop working.
+        </p>
         {expiry}
       </>
     )

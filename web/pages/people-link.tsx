@@ -45,7 +45,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
           </small>
         </div>
       ) : (
-        <Notice>The link is no longer shown, and still works. If you did not copy it, use “New link”.</Notice>
+        <Notice>The link is now hidden but still works. If you did not copy it, use “New link”.</Notice>
       )}
       <Trouble error={error} />
       {isCopied && <Copied what="the invite link" onCleared={() => setCopied(false)} />}
@@ -53,12 +53,12 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
         <Notice tone="warn">
           This link points at {location.hostname}, so a colleague cannot open it on another machine.{' '}
           {isEmbedded
-            ? `The Vault of ${env} runs on this machine too: they need an SSH tunnel to port ${location.port}.`
+            ? `The Vault for ${env} also runs on this machine, so they need an SSH tunnel to port ${location.port}.`
             : 'They can use it with the command below.'}
         </Notice>
       )}
       <div class="field">
-        <p class="quiet">Without a browser, they run this in a clone of the hub and paste the link:</p>
+        <p class="quiet">To accept without a browser, they can run this in a clone of the hub and paste the link:</p>
         <Command
           text={`${isEmbedded ? `export VAULT_ADDR=${location.origin}/env/${env}; ` : ''}plenum login --invite -e ${env}`}
         />

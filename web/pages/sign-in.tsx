@@ -139,7 +139,7 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
           <a target="_blank" href={addressOf('sign-in', { env, way: 'sso' })}>
             Sign in in a new tab
           </a>
-          . This tab keeps your changes and is signed in too.
+          . This tab will keep your changes and be signed in too.
         </p>
       ) : (
         <>

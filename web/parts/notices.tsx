@@ -39,7 +39,7 @@ function Copy({ text, children }: Around & { text: string }) {
   const copy = () =>
     void navigator.clipboard.writeText(text).then(
       () => setOutcome('Copied'),
-      () => setOutcome('The browser refused to copy'),
+      () => setOutcome('The browser blocked copying'),
     )
   return (
     <Button look="link" onClick={copy}>
@@ -71,8 +71,10 @@ export function Trouble({ error, owner, children }: Around & { error: unknown; o
         {messageOf(error)} {isDenied && owner && `The entry belongs to ${owner}.`} {children}
       </span>
       {isDenied && (
-        <Copy text={`Please give me access in the hub ${site.hub}. ${location.href} tells me: ${messageOf(error)}`}>
-          Copy a request for access
+        <Copy
+          text={`Please give me access to the hub ${site.hub}. ${location.href} shows this error: ${messageOf(error)}`}
+        >
+          Copy access request
         </Copy>
       )}
     </Notice>
@@ -87,11 +89,7 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
     return () => clearTimeout(timer)
   }, [])
   if (error !== undefined)
-    return (
-      <Trouble error={error}>
-        {isRefusal(error, 'away') && `The page asks again every ${ASK_AGAIN_AFTER / 1000} s.`}
-      </Trouble>
-    )
+    return <Trouble error={error}>{isRefusal(error, 'away') && `Retrying every ${ASK_AGAIN_AFTER / 1000} s.`}</Trouble>
   return value === undefined && isLate ? (
     <div class="bars" role="status" aria-label="Loading">
       <i />

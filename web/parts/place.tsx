@@ -12,7 +12,7 @@ export function usePlace(places: Places) {
   const [wanted, setWanted] = useState(defaultEnvironment)
   const [project, setProject] = useState('')
   const place = [...known].find(([name]) => name === wanted) ?? [...known][0]
-  if (place === undefined) throw new RangeError('no environment has answered')
+  if (place === undefined) throw new RangeError('no environment has responded')
   const [env, { catalogs, writable }] = place
   const catalog = writable.find((one) => one.project === project) ?? writable[0] ?? catalogs[0]
   const controls = (

@@ -83,7 +83,9 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
       ))}
       <Pending of={checked} />
       {edit && <Declarations due={due} edit={edit} />}
-      <Trouble error={error}>{written().length > 0 && 'Vault has the change, but plenum.yaml may not.'}</Trouble>
+      <Trouble error={error}>
+        {written().length > 0 && 'The change was saved to Vault, but plenum.yaml may not have been updated.'}
+      </Trouble>
       <div class="actions">
         <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
         {due.length > 0 && (

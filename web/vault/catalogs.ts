@@ -39,7 +39,7 @@ export async function see(env: string, entry: Entry): Promise<Seen> {
   if (history?.state === 'there' && isCopy(history.marks))
     throw new Refusal(
       'refused',
-      `${entry.id} is a copy of what another project shares. Only its original can be changed.`,
+      `${entry.id} is a copy of an entry that another project shares. Only the original can be changed.`,
     )
   const [names, copies] = await Promise.all([
     readNames(env, entry.path, history),
@@ -95,7 +95,8 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
   if (wanted)
     throw new Refusal(
       'denied',
-      (await readIgnored(env)).get(wanted) ?? `No project ${wanted} is open to you in ${env}.`,
+      (await readIgnored(env)).get(wanted) ??
+        `Project ${wanted} does not exist in ${env}, or you do not have access to it.`,
     )
   const found = await mapBounded(catalogs.map(entryOf), AT_ONCE, async (entry) => {
     const history = await readHistory(env, entry.path)

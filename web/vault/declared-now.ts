@@ -22,7 +22,10 @@ export async function withCurrentDeclarations(
     return { catalogs: [updated(first, projects), ...rest.map((one) => updated(one, projects))] }
   } catch (error) {
     if (!isRefusal(error, 'refused', 'away')) throw error
-    return { catalogs, warning: `${env} is shown as of its last apply, without plenum.yaml. ${messageOf(error)}` }
+    return {
+      catalogs,
+      warning: `Cannot read plenum.yaml, so ${env} is shown as of its last apply. ${messageOf(error)}`,
+    }
   }
 }
 

@@ -60,7 +60,7 @@ interface Question {
 
 const TEXTS = {
   absent: 'Not found (404).',
-  forbidden: 'Permission denied (403). Airflow tries no other folder.',
+  forbidden: 'Permission denied (403). Airflow does not try another folder.',
   unseen: 'You have no access to this path.',
   'locked-out': 'Vault rejected the login.',
 }
@@ -136,7 +136,7 @@ export async function lookUp({ env, kind, id, project, mayRead }: Question): Pro
     steps[1] = {
       ...steps[1],
       state: 'passed',
-      text: 'The team has none of its own, so Airflow tries the shared folder.',
+      text: 'Not in the team’s own folder, so Airflow tries the shared folder.',
     }
   if (outcome.is === 'found') {
     const valid = isExact

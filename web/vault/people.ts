@@ -94,7 +94,7 @@ export async function planRequest(env: string, request: PeopleRequest): Promise<
 
 function refuseAdministrator(_: unknown, name: string): never {
   throw new CommandError('people-needs-administrator', `${name} is a cluster administrator`, {
-    hint: 'their tokens and invite links are found in the audit log, which the web UI cannot read',
+    hint: 'finding their tokens and invite links requires the audit log, which the web UI cannot read',
   })
 }
 
@@ -109,7 +109,7 @@ async function logRemoval(env: string, at: PeopleVault, removal: Revocation, com
       observer,
       `the removal is not in the revocation log, so restoring a backup would undo it. ${messageOf(error)}`,
       removal.kind === 'removed-person'
-        ? `record it with \`${command}\`, although that no longer finds the person`
+        ? `run \`${command}\` to record it, even though the user no longer exists`
         : `after a restore, run \`${command}\``,
     )
   }
@@ -118,7 +118,7 @@ async function logRemoval(env: string, at: PeopleVault, removal: Revocation, com
   if (state?.kind !== 'absent')
     warn(
       observer,
-      'the removal is recorded in Vault, but not yet beside the backups. If Vault is lost before the next backup, a restore would undo it',
-      `run \`plenum backup -e ${env}\` to record it there now`,
+      'the removal is recorded in Vault, but not yet in the backup location. If Vault is lost before the next backup, a restore would undo the removal',
+      `run \`plenum backup -e ${env}\` to record the removal with the backups now`,
     )
 }

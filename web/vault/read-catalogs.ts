@@ -78,7 +78,7 @@ async function readAll(env: string): Promise<Read> {
   )
   const ignored = new Map<string, string>()
   const report = (name: string, problem: string) =>
-    ignored.set(name, `The catalog of ${projectOf(name)} in ${env} ${problem}. ${applyCommand(env)} writes it again.`)
+    ignored.set(name, `The catalog of ${projectOf(name)} in ${env} ${problem}. Run ${applyCommand(env)} to rewrite it.`)
   const skip = (name: string, error: unknown): never[] => {
     if (!(error instanceof CatalogError)) throw error
     report(name, `${error.message}. That project is not shown`)
@@ -94,7 +94,7 @@ async function readAll(env: string): Promise<Read> {
       const place = { ...hub, vault: foldersOf(stored), vaultName, project: projectOf(vaultName) }
       const { catalog, ignored: dropped } = trustCatalog(one, place)
       if (dropped.length > 0)
-        report(vaultName, `names what is invalid or outside its folders. Ignored: ${abridged(dropped, 3)}`)
+        report(vaultName, `contains items that are invalid or outside its folders. Ignored: ${abridged(dropped, 3)}`)
       return [catalog]
     } catch (error) {
       return skip(vaultName, error)
@@ -127,7 +127,7 @@ async function readStored(env: string, vaultName: string): Promise<Named[]> {
   const parts = [head]
   while (parts.length < head.parts) {
     const next = await read(parts.length + 1)
-    if (next === undefined) throw new CatalogError('lacks a part')
+    if (next === undefined) throw new CatalogError('is incomplete')
     parts.push(next)
   }
   return [{ ...head, vaultName, entries: parts.flatMap(({ entries }) => entries) }]
@@ -153,5 +153,7 @@ async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['
 function foldersOf([first, ...rest]: readonly Named[]): Catalog['vault'] {
   if (site.layout !== undefined) return site.layout.vault
   if (first && rest.every(({ vault }) => JSON.stringify(vault) === JSON.stringify(first.vault))) return first.vault
-  throw new Error('The catalogs name different folders. Save /ui/hub.json again from a running plenum ui.')
+  throw new Error(
+    'The catalogs specify different Vault folders. Save a new copy of /ui/hub.json from a running plenum ui.',
+  )
 }

@@ -47,7 +47,7 @@ export interface Answer<Data> {
   readonly auth?: { readonly client_token: string; readonly lease_duration: number } | null
 }
 
-export const RACE = 'Somebody else wrote it meanwhile. Look at it again.'
+export const RACE = 'Someone else changed this entry in the meantime. Reopen it and try again.'
 
 const PATIENCE = 20_000
 const CAPABILITY = {
@@ -95,8 +95,8 @@ export async function send<Data>(
       throw new Refusal(
         'away',
         error instanceof DOMException
-          ? `The Vault of ${env} did not answer within ${PATIENCE / 1000} s. Try again.`
-          : 'The server of this page does not answer. Check your network, and that plenum ui still runs.',
+          ? `Vault in ${env} did not respond within ${PATIENCE / 1000} s. Try again.`
+          : 'The web UI’s server is not responding. Check your network, and that plenum ui is still running.',
       )
     })
   const json: unknown = parseJsonText(text || '{}')?.value
@@ -106,16 +106,17 @@ export async function send<Data>(
   if (status === 404)
     throw new Refusal(
       'absent',
-      `The Vault of ${env} has nothing at ${path}.`,
+      `${path} was not found in Vault in ${env}.`,
       text === '' ? undefined : (json as Refusal['body']),
     )
-  if (status === 403) throw new Refusal('denied', `You need the capability ${CAPABILITY[method]} on ${path} in ${env}.`)
+  if (status === 403) throw new Refusal('denied', `You need the ${CAPABILITY[method]} capability on ${path} in ${env}.`)
   if (said.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
-  if (status >= 400 && status < 500 && status !== 429) throw new Refusal('refused', `Vault refused: ${said || status}`)
+  if (status >= 400 && status < 500 && status !== 429)
+    throw new Refusal('refused', `Vault rejected the request: ${said || status}`)
   const state = said.includes('sealed')
     ? 'is sealed'
     : status === 502
       ? 'cannot be reached'
-      : `fails with status ${status}`
-  throw new Refusal('away', `The Vault of ${env} ${state}. Tell the hub’s operator if that lasts.`)
+      : `returned status ${status}`
+  throw new Refusal('away', `Vault in ${env} ${state}. If this continues, contact the hub’s operator.`)
 }

@@ -13,7 +13,7 @@ const CODES: Partial<Record<Refusal['reason'], VaultErrorCode>> = {
 }
 
 export function requesterOf(env: string): VaultRequester {
-  const address = `the Vault of ${env}`
+  const address = `Vault in ${env}`
   return {
     address,
     pace: AT_ONCE,

@@ -61,7 +61,7 @@ export async function signIn(
     const isLocked = type !== 'token' && isRefusal(cause, 'denied')
     throw new Error(
       isLocked
-        ? 'Vault refused the sign-in. Either this method is not set up, or the account is locked after failed attempts, usually for 15 minutes.'
+        ? 'Vault rejected the sign-in. Either this method is not set up, or the account is locked after failed attempts (usually for 15 minutes).'
         : WRONG[type],
       { cause },
     )
@@ -72,7 +72,7 @@ export async function unwrap<Data>(env: string, token: string): Promise<Answer<D
   const answer = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
   if (answer !== undefined) return answer
   throw new Error(
-    'This link has expired or was used before. Get a new one. If you did not use it, ask an administrator to search the audit log for sys/wrapping/unwrap.',
+    'This link has expired or was already used. Get a new one. If you did not use it, ask an administrator to search the audit log for sys/wrapping/unwrap.',
   )
 }
 
@@ -99,9 +99,11 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
   const answer = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
     expecting('denied', 'absent'),
   )
-  if (answer === undefined) throw new Error(`The Vault of ${env} has no SSO at auth/${mount}. Choose another method.`)
+  if (answer === undefined) throw new Error(`SSO is not set up at auth/${mount} in ${env}. Choose another method.`)
   if (!/^https?:\/\//.test(answer.data.auth_url))
-    throw new Error(`Ask an administrator for a role ${role} that allows the redirect to ${back}.`)
+    throw new Error(
+      `Vault returned no sign-in URL. Ask an administrator for an OIDC role ${role} that allows the redirect URI ${back}.`,
+    )
   if (!store(UNDER_WAY, { nonce, mount, to, vault: vaultIdOf(env) }))
     throw new Error(
       'SSO needs session storage, which your browser blocks for this site. Allow it, or use another method.',
@@ -114,8 +116,9 @@ export async function returnFromIssuer(env: string, state: string, code: string)
   const { nonce, mount, to, vault } = readStored(UNDER_WAY)
   store(UNDER_WAY)
   if (vault !== vaultIdOf(env) || typeof nonce !== 'string' || typeof mount !== 'string' || typeof to !== 'string')
-    throw new Error('This sign-in did not begin in this tab. Sign in again.')
-  if (code === '') throw new Error('Your identity provider did not admit you. Try again, or ask an administrator.')
+    throw new Error('This sign-in was not started in this tab. Sign in again.')
+  if (code === '')
+    throw new Error('Your identity provider did not approve the sign-in. Try again, or contact an administrator.')
   await beginSession(
     env,
     tokenOf(await send(env, 'GET', `auth/${mount}/oidc/callback`, { query: { state, code, client_nonce: nonce } })),

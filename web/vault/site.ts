@@ -4,7 +4,7 @@ import type { UiHub } from '../../src/hub/ui-format.ts'
 export const site = await fetch('/ui/hub.json')
   .then((answer) => answer.json() as Promise<UiHub>)
   .catch((error: unknown) => {
-    document.body.append('The page cannot read /ui/hub.json. Check that plenum ui runs, and load the page again.')
+    document.body.append('Cannot load /ui/hub.json. Check that plenum ui is running, then reload the page.')
     throw error
   })
 

@@ -47,7 +47,7 @@ export async function sharedIdErrors(env: string, entry: Entry): Promise<string[
   const owner = await findSharer(env, entry)
   return owner === undefined
     ? []
-    : [`${owner} shares a ${entry.kind} with this id. Use that one, or choose another id.`]
+    : [`${owner} already shares a ${entry.kind} with this id. Use the shared entry, or choose another id.`]
 }
 
 /** Which other environments lack the entry, and which could not be checked. */

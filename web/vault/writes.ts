@@ -147,7 +147,7 @@ export function replacing(seen: Seen, entered: JsonObject): Write {
 /** Without the `current` values, every field that is written counts as changed. */
 function putWrite(seen: Seen, data: JsonObject, current?: JsonObject): Write {
   const { env, entry, names } = seen
-  if (isDecided(entry)) return skipped(seen, `It is set in plenum.yaml, and ${applyCommand(env)} writes it.`)
+  if (isDecided(entry)) return skipped(seen, `This entry is set in plenum.yaml. Run ${applyCommand(env)} to write it.`)
   const unread = new Map(names.map((name) => [name, null]))
   const changes = changesBetween(unread, fieldsOf(data))
   return { ...newVersion(seen, 'put', data, current ?? dataOf(unread)), changes, loss: lossOf(entry, data) }
@@ -173,7 +173,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
   const secrets = rows.flatMap(({ name, isSecret }) => (isSecret && values.has(name) ? name : []))
   const { fields, isChecked } = await findRevoked(seen, values, secrets)
   const names = secrets.join(', ')
-  const earlier = `This brings back an earlier ${names}, which may no longer work or may have been replaced after a leak.`
+  const earlier = `This restores an earlier value of ${names}, which may no longer work or may have been replaced after a leak.`
   return {
     ...write,
     warnings: [
@@ -182,7 +182,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
       ...warnings,
       ...(isRestore ? rotationWarnings(seen.env, seen.entry, [...(changes?.keys() ?? [])]) : []),
     ],
-    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the record of them.', ...notes],
+    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the revocation records.', ...notes],
   }
 }
 
@@ -210,7 +210,7 @@ async function restoreWrite(seen: Seen, version: number, data: JsonObject): Prom
 
 export async function copying({ env, entry, history }: Seen, to: string): Promise<Write> {
   const target = await counterpart(to, entry)
-  if (history?.state !== 'there') return skipped(target, `It is not in ${env}.`)
+  if (history?.state !== 'there') return skipped(target, `This entry does not exist in ${env}.`)
   // What will be skipped is not read.
   const data = isDecided(target.entry) ? {} : await readValues(env, entry.path, history.number)
   return withOldValues(onlyWarning(putWrite(target, data)), data, false)
@@ -218,12 +218,12 @@ export async function copying({ env, entry, history }: Seen, to: string): Promis
 
 export async function deleting(seen: Seen): Promise<Write> {
   const { env, entry, history } = seen
-  if (history?.state !== 'there') return skipped(seen, `It is not in ${env}.`)
-  if (isDecided(entry)) return skipped(seen, 'It is set in plenum.yaml. Delete it with `plenum remove`.')
+  if (history?.state !== 'there') return skipped(seen, `This entry does not exist in ${env}.`)
+  if (isDecided(entry)) return skipped(seen, 'This entry is set in plenum.yaml. Delete it with `plenum remove`.')
   const usage = deletionFindings(entry.kind, await indexedEntry(env, entry), Date.now())
   const notes = [
     ...usage.notes,
-    `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer get it. You can undo this.`,
+    `${entry.kind === 'secret' ? 'Services' : 'Airflow'} will no longer be able to read this entry. You can undo this.`,
     ...skippedCopies(seen),
   ]
   return {
@@ -256,7 +256,7 @@ function skippedCopies({ env, entry, copies }: Seen): string[] {
   const unconfirmed = entry.declared?.copies?.filter((path) => !copies.includes(path)) ?? []
   if (unconfirmed.length === 0) return []
   return [
-    `Not changed, because this sharing cannot be confirmed: ${unconfirmed.join(', ')}. If it is intended, run ${applyCommand(env)}.`,
+    `These shared copies cannot be verified and will not be updated: ${unconfirmed.join(', ')}. If the sharing is intended, run ${applyCommand(env)}.`,
   ]
 }
 
@@ -264,7 +264,8 @@ function copySteps({ env, entry, copies }: Seen, change: CopyChange): Step[] {
   return copies.map((path) => {
     const update = copyUpdate(kvMount(env), { hub: site.hub, path: entry.path }, path, change)
     const run = async () => {
-      if (!(await update())) throw new Error(`It is not as Plenum left it. ${applyCommand(env)} tells more.`)
+      if (!(await update()))
+        throw new Error(`The copy is not in the state that Plenum expects. Run ${applyCommand(env)} for details.`)
     }
     return { name: `the copy ${path}`, run }
   })
@@ -292,7 +293,7 @@ function newVersion(seen: Seen, kind: 'put' | 'patch', data: JsonObject, current
   const exists = history?.state === 'there'
   const notes = [...(copies.length > 0 ? ['Also updates its copies in team folders.'] : []), ...skippedCopies(seen)]
   if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret' && copies.length === 0)
-    notes.push(`Teams are being separated: the next ${applyCommand(env)} copies it to its team’s folder.`)
+    notes.push(`Team isolation is being set up. The next ${applyCommand(env)} copies this entry to its team’s folder.`)
   const type = (summaryOf(entry, history, undefined) ?? seen.summary)?.type
   return {
     seen,

@@ -99,7 +99,7 @@ export function ballastFile(folder: string, random: (bytes: number) => Buffer): 
     const user = process.getuid?.()
     // A file with a second name may be somebody's log.
     if (!found.isFile() || found.nlink > 1 || (user !== undefined && found.uid !== user))
-      throw new Error(`${path} is no file of this user alone: remove it`)
+      throw new Error(`${path} must be a regular file owned by this user, with no other hard links: remove it`)
     return Math.min(found.size, found.blocks * UNIT)
   }
 

@@ -40,7 +40,7 @@ export function createBatchSink(device: BatchDevice): AuditSink {
 
   return {
     write(line) {
-      if (closed) return Promise.reject(new AuditWriteError(`cannot write ${device.name}: it is closed`))
+      if (closed) return Promise.reject(new AuditWriteError(`cannot write to ${device.name}: the device is closed`))
       return new Promise((resolve, reject) => {
         waiting.push({ line, resolve, reject })
         if (busy) return

@@ -31,7 +31,7 @@ type Options = Readonly<Record<string, string>>
  */
 export function readDeviceSettings(type: string, options: Options): DeviceSettings {
   const target = readTarget(type, options)
-  if ((options['format'] ?? 'json') !== 'json') throw invalidRequest('only the format json is supported')
+  if ((options['format'] ?? 'json') !== 'json') throw invalidRequest('only the json format is supported')
   return {
     target,
     entries: {
@@ -75,7 +75,7 @@ function readSocket(options: Options): DeviceTarget {
   if (address === '') throw invalidRequest('address is required')
   const seconds = parseDurationSeconds(options['write_timeout'] ?? String(DEFAULT_TIMEOUT_SECONDS))
   // No limit would be what Vault makes of 0: one collector that hangs would then hold up every request.
-  if (seconds === undefined || seconds <= 0) throw invalidRequest('write_timeout must be a duration above 0')
+  if (seconds === undefined || seconds <= 0) throw invalidRequest('write_timeout must be a duration greater than 0')
   return {
     kind: 'socket',
     address: readAddress(options['socket_type'] ?? 'tcp', address),
@@ -103,8 +103,9 @@ function readAddress(type: string, address: string): SocketAddress {
 function readSyslog(options: Options): DeviceTarget {
   const wanted = (options['facility'] ?? 'AUTH').toLowerCase()
   const facility = SYSLOG_FACILITIES.find((known) => known === wanted)
-  if (facility === undefined) throw invalidRequest('facility must be one of syslog, for example AUTH or LOCAL0')
+  if (facility === undefined) throw invalidRequest('facility must be a syslog facility, for example AUTH or LOCAL0')
   const tag = options['tag'] ?? 'vault'
-  if (!/^[\w.:/-]{1,64}$/.test(tag)) throw invalidRequest('tag must be 1 to 64 letters, digits and -_.:/')
+  if (!/^[\w.:/-]{1,64}$/.test(tag))
+    throw invalidRequest('tag must be 1 to 64 characters long and contain only letters, digits and -_.:/')
   return { kind: 'syslog', facility, tag }
 }

@@ -26,7 +26,9 @@ export function createDevice(target: DeviceTarget, { stdout, reserves }: DeviceS
       })
     case 'stdout':
       if (stdout === undefined)
-        throw new AuditWriteError('the standard output of this server is used for something else')
+        throw new AuditWriteError(
+          'cannot write the audit log to stdout: this server uses its standard output for something else',
+        )
       return createStdoutDevice(stdout)
     case 'discard':
       return createDiscardDevice()

@@ -60,23 +60,26 @@ export function createDiskReserve(
     ballast = undefined
     report({
       severity: 'error',
-      text: `the reserve for the audit logs in ${folder} cannot be held: ${reasonOf(cause)}`,
+      text: `cannot reserve disk space for the audit logs in ${folder}: ${reasonOf(cause)}`,
     })
   }
 
   function look(): { readonly room: Room; readonly notice: Notice; readonly left: number } {
     try {
       const left = free(folder)
-      const text = `${inMebibytes(left)} MiB are free on the disk of the audit logs in ${folder}`
+      const text = `${inMebibytes(left)} MiB free on the disk for the audit logs in ${folder}`
       return left < bytes
         ? {
             room: 'short',
-            notice: { severity: 'warn', text: `only ${text}: make room, a full disk refuses every request` },
+            notice: {
+              severity: 'warn',
+              text: `only ${text}: free up space, because the server rejects every request when the disk is full`,
+            },
             left,
           }
-        : { room: 'enough', notice: { severity: 'info', text: `${text} again` }, left }
+        : { room: 'enough', notice: { severity: 'info', text: `disk space has recovered: ${text}` }, left }
     } catch (cause) {
-      const text = `cannot tell how much room the audit logs in ${folder} have: ${reasonOf(cause)}`
+      const text = `cannot check the free disk space for the audit logs in ${folder}: ${reasonOf(cause)}`
       return { room: 'unknown', notice: { severity: 'warn', text }, left: 0 }
     }
   }
@@ -85,7 +88,7 @@ export function createDiskReserve(
     try {
       if ((await ballast?.grow(left)) !== true || !given) return
       given = false
-      report({ severity: 'info', text: `the reserve for the audit logs in ${folder} is held again` })
+      report({ severity: 'info', text: `the disk space reserve for the audit logs in ${folder} has been restored` })
     } catch (cause) {
       withoutBallast(cause)
     }
@@ -100,7 +103,7 @@ export function createDiskReserve(
         given = true
         report({
           severity: 'error',
-          text: `the disk of the audit logs in ${folder} is full: entries use the reserve, of which ${inMebibytes(ballast.held())} MiB are left. Make room now: without it every request is refused`,
+          text: `the disk for the audit logs in ${folder} is full, and new entries are using the reserved space (${inMebibytes(ballast.held())} MiB left). Free up space now: the server rejects every request once the reserve runs out`,
         })
       }
       return released

@@ -42,7 +42,8 @@ interface OpenFile {
  */
 export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDeviceOptions): AuditSink {
   const name = `the audit log ${path}`
-  if ((mode & ~PERMISSION_BITS) !== 0) throw new AuditWriteError(`${name} may have permission bits only as its mode`)
+  if ((mode & ~PERMISSION_BITS) !== 0)
+    throw new AuditWriteError(`invalid mode for ${name}: only permission bits are allowed`)
   const withRoom = <T>(work: () => T): T => (reserve === undefined ? work() : reserve.giveWay(work))
   let file: OpenFile | undefined
   /** Opened since the last turn. */
@@ -67,7 +68,7 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
       return file.torn ? 'torn' : 'whole'
     },
     take(bytes, offset) {
-      if (file === undefined) throw new Error('it is not open')
+      if (file === undefined) throw new Error('the file is not open')
       const { descriptor } = file
       return withRoom(() => writeSync(descriptor, bytes, offset))
     },

@@ -65,7 +65,7 @@ export function createLineSink(device: LineDevice): AuditSink {
     waiting = []
     if (batch.length === 0) return
     try {
-      if (closed) throw new Error('it is closed')
+      if (closed) throw new Error('the device is closed')
       const held = device.begin()
       if (held !== 'same') midLine = held === 'torn'
       takeAll(Buffer.from((midLine ? '\n' : '') + batch.map(({ line }) => line).join('')))
@@ -80,7 +80,7 @@ export function createLineSink(device: LineDevice): AuditSink {
     let offset = 0
     while (offset < bytes.length) {
       const taken = device.take(bytes, offset)
-      if (taken <= 0) throw new Error('it takes no more')
+      if (taken <= 0) throw new Error('the device is not accepting more data')
       offset += taken
       midLine = bytes[offset - 1] !== NEWLINE
     }
@@ -107,7 +107,7 @@ export function createLineSink(device: LineDevice): AuditSink {
 
 /** None of these lines counts as taken. `name` as in `LineDevice`. */
 export function rejectAll(batch: readonly WaitingLine[], { name }: { readonly name: string }, cause: unknown): void {
-  const error = new AuditWriteError(`cannot write ${name}: ${reasonOf(cause)}`, { cause })
+  const error = new AuditWriteError(`cannot write to ${name}: ${reasonOf(cause)}`, { cause })
   for (const { reject } of batch) reject(error)
 }
 

@@ -58,7 +58,7 @@ export function createSyslogDevice({ facility, tag, socket }: SyslogDeviceOption
     ...(socket === undefined ? [] : [`--socket=${socket}`]),
   ]
   return createBatchSink({
-    name: `the system log as ${tag}`,
+    name: `the system log (tag ${tag})`,
     send: (lines) => runLogger(parameters, lines.join('')),
     reopen: () => undefined,
     close: () => undefined,
@@ -75,7 +75,7 @@ async function runLogger(parameters: readonly string[], input: string): Promise<
     timeoutMs: TIMEOUT_MS,
   })
   if (result.startError !== undefined) throw result.startError
-  if (result.signal !== null) throw new Error(`logger was ended by ${result.signal} after at most ${TIMEOUT_MS} ms`)
+  if (result.signal !== null) throw new Error(`logger was killed by ${result.signal} (its timeout is ${TIMEOUT_MS} ms)`)
   const [reason = ''] = result.stderr.trim().split('\n')
   if (reason !== '') throw new Error(reason)
   if (result.failure !== undefined) throw new Error(`logger ${result.failure}`)
