@@ -1,4 +1,4 @@
-/** What each line of a pasted `.env` file becomes. Pure. */
+/** Converts the lines of a pasted `.env` file into entries. Pure. */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import { parseDotenv } from '../../src/hub/dotenv.ts'
@@ -19,7 +19,10 @@ import { connectionFrom, envNameOf } from './texts.ts'
 type Outcome = { readonly entry: Entry; readonly data: JsonObject } | { readonly leftOut: string }
 export type PastedLine = { readonly line: number; readonly name: string } & Outcome
 
-/** Lines that are not Airflow's become fields of the project's secret with the name `secret`, unless that is empty. */
+/**
+ * Returns the outcome of each pasted line. Variables unrelated to Airflow become fields of the service secret named
+ * `secret`, or are skipped if `secret` is empty.
+ */
 export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, secret: string): PastedLine[] {
   const declared = declaredEntries(catalogs)
   const byEnvName = new Map(

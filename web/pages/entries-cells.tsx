@@ -1,4 +1,4 @@
-/** The cells of one row of the list. */
+/** Renders the cells of one row in the entry list. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { entryAddress } from '../address.ts'
 import { editedIn, nameOf } from '../model/entry.ts'
@@ -18,7 +18,7 @@ interface CellsProps {
   readonly columns: readonly Column[]
   /** The environment whose details are shown. */
   readonly env: string
-  /** The issues take the place of most details. */
+  /** Whether to show the row's issues instead of most of the detail columns. */
   readonly showsIssues: boolean
   readonly isSelected: boolean
   readonly onSelect: (() => void) | undefined

@@ -1,4 +1,4 @@
-/** Says how old and how complete the list is. */
+/** Status notices that show how recent and how complete the entry list is. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { computedCount } from '../model/usage.ts'
 import { useNow } from '../parts/hooks.ts'
@@ -9,7 +9,10 @@ import { isPublishing } from '../vault/publishing.ts'
 import { agoText, applyCommand, entryCount, MINUTE } from '../words.ts'
 import type { Column, Row } from './entries-rows.ts'
 
-/** The age of the oldest version among `rows` in each environment, and of what was published for `env`. */
+/**
+ * Shows the age of the oldest version information in `rows` for each environment, and the age of the data published for
+ * `env`.
+ */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)
   const oldest = new Map(columns.flatMap((column) => (column.value ? [[column.env, column.value.readAt]] : [])))
@@ -23,7 +26,7 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   }
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
-  // Each index has the count of the whole folder.
+  // Every index stores the count for the whole hub folder, so use the maximum rather than the sum.
   const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
     (most, count) => Math.max(most, count),
     0,

@@ -1,4 +1,6 @@
-/** Entries: the whole hub in one table, with a column for each environment. No value is read for it. */
+/**
+ * The Entries screen: all entries of the hub in one table, with a column for each environment. It never reads a value.
+ */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
@@ -42,7 +44,7 @@ export function Entries() {
   const all = useMemo(() => rowsOf(columns), [learnt, ...columns.map(({ value }) => value)])
   const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
   const find = parameter('find')
-  // `look` is the name in links from earlier releases.
+  // Links from earlier releases use `show=look` for the Issues filter.
   const show = FILTERS.find(([name]) => name === parameter('show').replace(/^look$/, 'issues'))?.[0] ?? ''
   const found = useMemo(() => search(all, find), [all, find])
   const views = useMemo(() => filtered(found), [found])

@@ -15,7 +15,7 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
   const { versions } = history
   const linked = Number(parameter('version'))
   const events = versions.flatMap((version, index) => [
-    // Deleting an older version changes nothing for the entry's readers.
+    // Omit a deletion that happened after a newer version was written, because it did not affect clients.
     ...(version.deletion && version.deletion.at <= (versions[index - 1]?.at ?? Number.POSITIVE_INFINITY)
       ? [<Deletion key={-version.number} number={version.number} {...version.deletion} />]
       : []),

@@ -1,4 +1,7 @@
-/** What `plenum apply` has published about an entry: the DAGs that use it, and its rotation. Both show their age. */
+/**
+ * Shows the information that `plenum apply` published about an entry (the DAGs that use it and its rotation status),
+ * and how old it is.
+ */
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { plural } from '../../src/base/text/plural.ts'
 import type { IndexedRotation, IndexedUse } from '../../src/hub/entry-index.ts'
@@ -83,7 +86,7 @@ export function UsedBy({ seen: { env, entry }, indexed }: PublishedProps) {
   )
 }
 
-/** `dags/load.py:5, 9` for each file. */
+/** Formats uses as one string per file, such as `dags/load.py:5, 9`. */
 function placesText(uses: readonly IndexedUse[]): string[] {
   return Array.from(
     groupBy(uses, ({ file }) => file),
@@ -115,13 +118,14 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   const row = indexed?.row
   const rule = entry.declared?.rotate ?? row?.rotation
   if (rule === undefined) {
-    // The catalogs of releases that published no index may lack the rules.
+    // Older releases published no index, and their catalogs may not include rotation rules.
     const text = isDecided(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
     return <Section title="Rotation" aside={<span class="quiet">{text}</span>} />
   }
   const state = row?.rotation?.state
   const login = loginOf(seen, rule, indexed)
-  // The login has its own line, from the metadata, which is newer than the index.
+  // Ignore the login state in the index. The login is shown on its own line, using the entry's metadata, which is more
+  // recent.
   const next = nextRotation(
     row && { ...row, rotation: { ...rule, state: state && { ...state, login: null } } },
     history,
@@ -190,7 +194,7 @@ function loginOf({ history }: Seen, { by }: IndexedRotation, indexed: Indexed | 
   if (by === 'generate' || history?.state !== 'there') return undefined
   const mark = readLoginMark(history.marks)
   if (mark) return mark.version === history.number ? mark.state : 'untested'
-  // Earlier releases wrote no mark.
+  // Earlier releases did not write the login mark, so fall back to the index.
   const published = indexed?.row?.rotation?.state?.login ?? undefined
   return published && (indexedVersion(indexed?.row, history) ? published : 'untested')
 }

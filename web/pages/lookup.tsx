@@ -1,4 +1,7 @@
-/** Lookup: Airflow's error, the reason, the fix, and then each step. Only its button reads a value, and none is shown. */
+/**
+ * The Lookup screen: shows Airflow's error, its cause, the fix and each step of the lookup. A value is read only when
+ * the user clicks the button, and is never shown.
+ */
 import { useState } from 'preact/hooks'
 import { fieldMeant } from '../../src/airflow/field-synonyms.ts'
 import { nearIds } from '../../src/airflow/near-ids.ts'

@@ -1,4 +1,7 @@
-/** New entry: asks for its kind, place and name. The entry's own form follows, and nothing is written before its review. */
+/**
+ * The "New entry" dialog: asks for the kind, environment, project and name, then opens the entry's form. Nothing is
+ * written until the user has reviewed it.
+ */
 import { useId, useState } from 'preact/hooks'
 import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'
 import { entryAddress, go } from '../address.ts'
@@ -27,7 +30,10 @@ import { sharedIdErrors } from '../vault/surroundings.ts'
 
 let draft: Edits | undefined
 
-/** What the dialog leaves for the next screen. It is passed in memory, because an address must never have a value. */
+/**
+ * Returns and clears the draft that the dialog left for the entry screen. It is passed in memory, because a URL must
+ * never contain a value.
+ */
 export function takeDraft(): Edits {
   const taken = draft
   draft = undefined

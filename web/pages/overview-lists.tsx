@@ -23,7 +23,7 @@ export function Panel({ title, count, children }: Around & { title: string; coun
   )
 }
 
-/** Shows the first few, and more on request. */
+/** A list that shows its first few items, with a "Show more" button for the rest. */
 export function Lines<One>({ of: all, line }: { of: readonly One[]; line: (one: One) => ComponentChildren }) {
   const [shown, setShown] = useState(PAGE)
   if (all.length === 0) return null

@@ -1,4 +1,7 @@
-/** The overview: what needs attention in the environments that the person is signed in to, and what was not checked. */
+/**
+ * The Overview screen: shows problems in the environments that the user is signed in to, and lists what could not be
+ * checked.
+ */
 import { useMemo, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import { recentChanges } from '../model/changes.ts'
@@ -31,7 +34,7 @@ export function Overview() {
     for (const env of ENVIRONMENTS) forgetCatalogs(env)
     nextRound()
   })
-  // Each environment loads by itself, so that a slow one does not hold up the others.
+  // Load each environment separately, so that a slow one does not delay the others.
   const all = ENVIRONMENTS.map((env) => {
     const load = async () => (sessions.has(env) ? readInventory(env) : undefined)
     const { value, error, reload } = useLoad(load, [sessions.get(env)?.token, round])
@@ -90,7 +93,7 @@ export function Overview() {
               : unconfirmed.length > 0
                 ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
                 : ['good', 'No problems found in what was checked']
-  // The banner above the cards has the reason.
+  // An environment that failed to load gets no card. The banner above the cards shows its error.
   const cards = columns.filter(({ error, status }) => error === undefined || status.value !== undefined)
   return (
     <div class="overview">

@@ -1,4 +1,4 @@
-/** One change of access: the form, the review of its steps, and what came of them. */
+/** The dialog for one access change: its form, the review of its steps, and the result. */
 import { useState } from 'preact/hooks'
 import { CommandError } from '../../src/base/findings/failure.ts'
 import { isLoopbackHost } from '../../src/base/text/loopback.ts'
@@ -46,7 +46,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   }[action]
   const close = () => isBusy || onClose()
 
-  // Also after a failure: the steps are decided again from what Vault has, as when the command is run again.
+  // Also called after a failure. It plans the steps again from Vault's current state, like rerunning the command.
   const review = async () => {
     const asked = requestOf(task, draft)
     setRequest(asked)
@@ -87,7 +87,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
     </>
   )
   return (
-    // A new dialog for each stage puts the focus on its first control.
+    // The key remounts the dialog for each stage, which moves the focus to its first control.
     <Dialog key={stage.name} title={title} onClose={isBusy ? undefined : onClose}>
       {stage.name === 'form' && (
         <Form onSubmit={() => run(review)}>
@@ -162,7 +162,10 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   )
 }
 
-/** Whether somebody with more permissions, or with the audit log, has to make the change. */
+/**
+ * Returns whether the change must be made on the command line, by someone with more permissions or with access to the
+ * audit log.
+ */
 function needsCommand(error: unknown): boolean {
   return (
     (error instanceof CommandError || error instanceof VaultError) &&
@@ -205,7 +208,7 @@ function Message({ tone, of: { text, hint } }: { tone: 'warn' | 'bad'; of: Warni
   )
 }
 
-/** A sentence that begins with a name, such as "ada is revoked", keeps the name as it is. */
+/** Capitalizes a message, unless it starts with a user name, as in "ada is revoked". */
 function capitalized(text: string): string {
   return /^\S+ is /.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
 }

@@ -1,4 +1,4 @@
-/** The form that says whom to give which role. */
+/** The form for assigning a role to a user or group. */
 import type { Holder } from '../../src/core/people/list.ts'
 import { PERSON_ROLES, type PersonRole } from '../../src/hub/people-roles.ts'
 import type { PeopleRequest } from '../model/people.ts'
@@ -27,7 +27,9 @@ export interface Draft {
   readonly mount: string | undefined
 }
 
-/** With several roles, it starts from one of them and keeps the others. */
+/**
+ * Returns the form's initial values. If the user or group has several roles, it selects the first and keeps the others.
+ */
 export function draftOf({ holder }: Task, { oidcMounts }: Choices): Draft {
   const { name = '', grants = [], mount = oidcMounts[0] } = holder ?? {}
   const role = grants[0]?.right ?? 'review'

@@ -1,4 +1,7 @@
-/** A new invite link. Whoever has it gets the account, so it is shown as text only, and for two minutes. */
+/**
+ * Shows a new invite link. Anyone with the link can claim the account, so it is shown as plain text, and only for two
+ * minutes.
+ */
 import { useState } from 'preact/hooks'
 import { isLoopbackHost } from '../../src/base/text/loopback.ts'
 import type { PersonOutcome } from '../../src/core/people/person.ts'
@@ -22,7 +25,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
   const [isCopied, setCopied] = useState(false)
   const { run, error } = useAction()
   useWindowEvent('pagehide', () => setUntil(0))
-  // The clock decides, because a timer stands still while the machine sleeps.
+  // Compare with the clock, because timers pause while the machine sleeps.
   const isShown = useNow(1000) < until
   const isLocal = isLoopbackHost(location.hostname)
   const isEmbedded = kindOf(env) === 'embedded'

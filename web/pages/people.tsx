@@ -1,4 +1,7 @@
-/** People: who has which role in an environment, and the way to invite, change and remove them. */
+/**
+ * The People screen: lists who has which role in an environment, with actions to invite users, change their roles and
+ * remove them.
+ */
 import { useState } from 'preact/hooks'
 import type { Holder } from '../../src/core/people/list.ts'
 import { PERSON_ROLES } from '../../src/hub/people-roles.ts'
@@ -24,7 +27,7 @@ export function People({ env }: { env: string }) {
   const [find, setFind] = useState('')
   const [task, setTask] = useState<Task>()
   const screen = loaded.value
-  // In a confined hub the same dialogs end in what to ask Vault's administrator for.
+  // A confined hub uses the same dialogs, but they end by showing what to request from Vault's administrator.
   const start = screen && (screen.mayManage || kindOf(env) === 'confined') ? setTask : undefined
   return (
     <>

@@ -1,4 +1,4 @@
-/** Sign in: the form, and the arrival from `plenum ui` or from an identity provider. */
+/** The Sign in screen: shows the form, and handles links from `plenum ui` and redirects from an identity provider. */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { addressOf, destination, parameter, replace, setParameter, takeWrapped } from '../address.ts'
 import { Button, Choice, Field, Form, Select } from '../parts/controls.tsx'
@@ -34,7 +34,8 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
     }
   }, [])
   const hasLinkFailed = arrival.error !== undefined
-  // Another tab may bring the token at any time. The error of a link stays on screen even so.
+  // Another tab may share its token at any time. If the link failed, stay on this screen anyway, so that the error
+  // remains visible.
   const isDone =
     sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isForSignOn()
   useLayoutEffect(() => {
@@ -74,7 +75,7 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
   )
 }
 
-/** The command opens a new tab, which shares its sessions with this one. */
+/** Shows the `plenum ui` command for signing in. It opens a new tab, which shares its sessions with this one. */
 export function SignInCommand({ env }: { env: string }) {
   if (!isLocal) return null
   return (
@@ -85,12 +86,15 @@ export function SignInCommand({ env }: { env: string }) {
   )
 }
 
-/** Whether another tab opened this one to go to the identity provider in its place. */
+/** Returns whether another tab opened this tab to sign in with SSO on its behalf. */
 export function isForSignOn(): boolean {
   return parameter('way') === 'sso'
 }
 
-/** Without `onDone` it is in a dialog, above a form that a trip to the identity provider would lose. */
+/**
+ * The sign-in form. Without `onDone` it is in a dialog, and SSO opens in a new tab, because a redirect would discard
+ * unsaved input behind the dialog.
+ */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => waysOf(env))
   const ways = listed.value ?? DEFAULT_WAYS

@@ -1,10 +1,10 @@
-/** The choice of the environment and the project in which something new is written. */
+/** Controls for choosing the environment and project of a new entry. */
 import { useState } from 'preact/hooks'
 import type { Inventory } from '../vault/inventory.ts'
 import { defaultEnvironment } from '../vault/session.ts'
 import { Select } from './controls.tsx'
 
-/** The catalogs of each environment in which the person may write. */
+/** The catalogs of each environment in which the user can write. */
 export type Places = ReadonlyMap<string, Pick<Inventory, 'catalogs' | 'writable'>>
 
 export function usePlace(places: Places) {

@@ -1,4 +1,4 @@
-/** Lists people and plans changes of their access with the steps of `plenum people`, as the signed-in person. */
+/** Lists users and plans access changes as the signed-in user, with the same steps as `plenum people`. */
 import { CommandError } from '../../src/base/findings/failure.ts'
 import { unlessDenied } from '../../src/core/apply/index.ts'
 import { newEvent, type Revocation } from '../../src/core/backups/revocation-events.ts'
@@ -23,7 +23,7 @@ export interface Warning {
 }
 
 export interface PeoplePlan extends PersonPlan {
-  /** Grows while the steps are taken. */
+  /** Running the plan's steps can append more warnings. */
   readonly warnings: readonly Warning[]
 }
 
@@ -47,7 +47,10 @@ async function peopleVault(env: string, warnings: Warning[] = []): Promise<Peopl
   }
 }
 
-/** `people` and `signedIn` are `hidden` without the permission to list them. */
+/**
+ * Loads the data for the People screen. `people` and `signedIn` are `hidden` if the user has no permission to list
+ * them.
+ */
 export async function readPeopleScreen(env: string) {
   const at = await peopleVault(env)
   const anyUser = `auth/${site.userpass}/users/~`
@@ -70,7 +73,7 @@ export async function readPeopleScreen(env: string) {
   }
 }
 
-/** Changes nobody's access. */
+/** Plans an access change without applying it. */
 export async function planRequest(env: string, request: PeopleRequest): Promise<PeoplePlan> {
   const warnings: Warning[] = []
   const at = await peopleVault(env, warnings)
@@ -98,7 +101,10 @@ function refuseAdministrator(_: unknown, name: string): never {
   })
 }
 
-/** Unlike the command, it also logs if Vault knows of no backup: a browser cannot ask the machine that takes them. */
+/**
+ * Adds a removal to the revocation log in Vault. Unlike the CLI, it does so even if Vault has no record of a backup,
+ * because a browser cannot check the machine that makes the backups.
+ */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at
   const hub = { name: site.hub, vault: { mount: site.mount } }
@@ -113,7 +119,7 @@ async function logRemoval(env: string, at: PeopleVault, removal: Revocation, com
         : `after a restore, run \`${command}\``,
     )
   }
-  // If that cannot be read, there may be backups.
+  // If the backup state cannot be read, assume that backups exist.
   const state = await readSecret(client, site.mount, statePath(hub)).catch(() => undefined)
   if (state?.kind !== 'absent')
     warn(

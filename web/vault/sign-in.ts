@@ -18,7 +18,10 @@ export const DEFAULT_WAYS: readonly [Way, ...Way[]] = [
   { type: 'approle', mount: AUTH_MOUNT },
 ]
 
-/** Vault lists only the methods that were tuned for it, so one that it does not list is offered at its usual mount. */
+/**
+ * Returns the available sign-in methods. Vault lists only methods that are tuned to be visible before login, so an
+ * unlisted method is offered at its default mount.
+ */
 export async function waysOf(env: string): Promise<Way[]> {
   const answer = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
     expecting('absent', 'denied'),
@@ -76,7 +79,7 @@ export async function unwrap<Data>(env: string, token: string): Promise<Answer<D
   )
 }
 
-/** Signs in with the tokens of a link of `plenum ui`. */
+/** Signs in with the wrapped tokens in a link from `plenum ui`. */
 export function takeOver(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
   return beginSessions(
     link.map(async ([env, wrapped]) => {
@@ -89,8 +92,8 @@ export function takeOver(link: readonly (readonly [env: string, wrapped: string]
 const UNDER_WAY = 'plenum-sign-on'
 
 /**
- * A nonce waits in `sessionStorage` while the tab is at the issuer, so that only this tab can finish the sign-in, and no
- * link can sign it in as somebody else.
+ * Redirects to the identity provider. A nonce is stored in `sessionStorage` first, so that only this tab can finish the
+ * sign-in and a crafted link cannot sign it in as another user.
  */
 export async function leaveForIssuer(env: string, mount: string, role: string, to: string): Promise<void> {
   const nonce = crypto.randomUUID()
@@ -111,7 +114,7 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
   location.assign(answer.data.auth_url)
 }
 
-/** Returns the address that the person wanted. */
+/** Completes an SSO sign-in, and returns the URL that the user originally requested. */
 export async function returnFromIssuer(env: string, state: string, code: string): Promise<string> {
   const { nonce, mount, to, vault } = readStored(UNDER_WAY)
   store(UNDER_WAY)

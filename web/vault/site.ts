@@ -1,4 +1,4 @@
-/** What the web server tells about the hub. It is the only thing that the page does not get from Vault. */
+/** Loads the hub's settings from /ui/hub.json. This is the only data that the web UI does not get from Vault. */
 import type { UiHub } from '../../src/hub/ui-format.ts'
 
 export const site = await fetch('/ui/hub.json')
@@ -10,7 +10,10 @@ export const site = await fetch('/ui/hub.json')
 
 export const ENVIRONMENTS = site.environments.map(({ name }) => name)
 
-/** A token is sent only to the Vault that it came from, whichever hub is served at this address later. */
+/**
+ * Returns an id for an environment's Vault. It ensures that a token is sent only to the Vault that issued it, even if
+ * another hub is later served at this URL.
+ */
 export function vaultIdOf(env: string): string {
   const { id, address } = site.environments.find(({ name }) => name === env) ?? {}
   return id ?? encodeURIComponent(JSON.stringify([site.hub, env, address]))

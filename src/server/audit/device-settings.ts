@@ -1,6 +1,6 @@
 /**
- * The options of an audit device, as `sys/audit` takes them, read once into settings that cannot be wrong. Pure:
- * whether a path or a prefix is allowed here is decided by whoever knows how the server was started.
+ * Parses and validates the `sys/audit` options of an audit device. Pure. The caller decides whether a path or prefix is
+ * allowed, because that depends on how the server was started.
  */
 import { boolField } from '../logical/fields.ts'
 import { invalidRequest } from '../logical/index.ts'
@@ -19,15 +19,15 @@ export type DeviceTarget =
 export interface DeviceSettings {
   readonly target: DeviceTarget
   readonly entries: EntryOptions
-  /** Enable it without writing a test entry. */
+  /** Whether to enable the device without writing a test entry. */
   readonly skipTest: boolean
 }
 
 type Options = Readonly<Record<string, string>>
 
 /**
- * What the devices of other versions of Vault take as well is ignored, as there.
- * @throws {LogicalError} `invalid-request`; the text names the option, never its value.
+ * Parses a device's options. As in Vault, unknown options are ignored, such as those of other Vault versions.
+ * @throws {LogicalError} `invalid-request`. The message includes the option's name, never its value.
  */
 export function readDeviceSettings(type: string, options: Options): DeviceSettings {
   const target = readTarget(type, options)
@@ -74,7 +74,7 @@ function readSocket(options: Options): DeviceTarget {
   const address = options['address'] ?? ''
   if (address === '') throw invalidRequest('address is required')
   const seconds = parseDurationSeconds(options['write_timeout'] ?? String(DEFAULT_TIMEOUT_SECONDS))
-  // No limit would be what Vault makes of 0: one collector that hangs would then hold up every request.
+  // Vault treats 0 as no timeout. Reject it, because one hung collector would then block every request.
   if (seconds === undefined || seconds <= 0) throw invalidRequest('write_timeout must be a duration greater than 0')
   return {
     kind: 'socket',
