@@ -26,11 +26,11 @@ export function usageCaveats(kind: Kind, { computed, unreadFiles = 0 }: Partial<
  * Describes what uses an entry, such as `15 DAGs (a, b and 13 more) and dags/lib.py`. Returns an empty string if no use
  * is known.
  */
-export function usersText({ dags, dagCount, files }: DagUsage, most: number): string {
-  const named = dags.slice(0, most)
+export function usersText({ dags, dagCount, files }: DagUsage, max: number): string {
+  const named = dags.slice(0, max)
   const more = dagCount > named.length ? ` and ${dagCount - named.length} more` : ''
   const ofDags = dagCount > 0 && `${plural(dagCount, 'DAG')} (${named.join(', ')}${more})`
-  return [ofDags, abridged(files, most)].filter(Boolean).join(' and ')
+  return [ofDags, abridged(files, max)].filter(Boolean).join(' and ')
 }
 
 /** Returns the warnings and notes about DAG usage to show before an entry is deleted. */

@@ -79,7 +79,7 @@ export function useRefresh(reload: () => void) {
  * Fetches the missing details of rows whose project has no index. Works in batches, so that rows the user scrolled past
  * are skipped.
  */
-export function useCompletion(rows: readonly Row[], onLearnt: () => void): unknown {
+export function useCompletion(rows: readonly Row[], onFetched: () => void): unknown {
   const busy = useRef(new Set<string>())
   const [failure, setFailure] = useState<{ env: string; error: unknown }>()
   useLayoutEffect(() => {
@@ -87,16 +87,16 @@ export function useCompletion(rows: readonly Row[], onLearnt: () => void): unkno
     for (const { env } of lacking) {
       if (busy.current.has(env)) continue
       busy.current.add(env)
-      const goOn = () => {
+      const resume = () => {
         busy.current.delete(env)
         setFailure((before) => (before?.env === env ? undefined : before))
-        onLearnt()
+        onFetched()
       }
       mapBounded(lacking.filter((item) => item.env === env).slice(0, 10 * AT_ONCE), AT_ONCE, complete).then(
-        goOn,
+        resume,
         (error: unknown) => {
           setFailure({ env, error })
-          setTimeout(goOn, ASK_AGAIN_AFTER)
+          setTimeout(resume, ASK_AGAIN_AFTER)
         },
       )
     }

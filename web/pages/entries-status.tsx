@@ -28,7 +28,7 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
   // Every index stores the count for the whole hub folder, so use the maximum rather than the sum.
   const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
-    (most, count) => Math.max(most, count),
+    (max, count) => Math.max(max, count),
     0,
   )
   const isSame = ages.every(({ text }) => text === ages[0]?.text)

@@ -34,13 +34,13 @@ interface TableProps {
   readonly selected: ReadonlySet<string>
   readonly isSelectable: (row: Row) => boolean
   readonly onSelect: (key: string) => void
-  readonly onLearnt: () => void
+  readonly onFetched: () => void
 }
 
 const groupOf = (row: Row | undefined) => row && `${row.project} ${row.match ?? ''}`
 
 export function EntriesTable(props: TableProps) {
-  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onLearnt } = props
+  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onFetched } = props
   const lines = useMemo(
     () =>
       rows.flatMap((row, index) =>
@@ -53,7 +53,7 @@ export function EntriesTable(props: TableProps) {
   longest.current = useMemo(
     () =>
       rows.reduce(
-        (most, { entry }) => Math.max(most, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
+        (max, { entry }) => Math.max(max, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
         longest.current,
       ),
     [rows],
@@ -69,7 +69,7 @@ export function EntriesTable(props: TableProps) {
     Math.min(lines.length - count, Math.floor((scrollY - (frame.current?.offsetTop ?? 0)) / height) - MARGIN),
   )
   const near = lines.slice(first, first + count)
-  const error = useCompletion(needed ?? near.flatMap(({ row, isHead }) => (isHead ? [] : row)), onLearnt)
+  const error = useCompletion(needed ?? near.flatMap(({ row, isHead }) => (isHead ? [] : row)), onFetched)
   return (
     <>
       <Pending of={{ value: rows, error }} />

@@ -40,8 +40,8 @@ export function Entries() {
   const [done, setDone] = useState<Batch>()
   const { columns, isLoading, reload } = useColumns()
   const { refresh, progress, error } = useRefresh(reload)
-  const [learnt, onLearnt] = useRedraw()
-  const all = useMemo(() => rowsOf(columns), [learnt, ...columns.map(({ value }) => value)])
+  const [fetchCount, onFetched] = useRedraw()
+  const all = useMemo(() => rowsOf(columns), [fetchCount, ...columns.map(({ value }) => value)])
   const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
   const find = parameter('find')
   // Links from earlier releases use `show=look` for the Issues filter.
@@ -175,7 +175,7 @@ export function Entries() {
         needed={show === '' ? undefined : found}
         selected={selected}
         isSelectable={(row) => ENVIRONMENTS.some((one) => mayWrite(one, row))}
-        onLearnt={onLearnt}
+        onFetched={onFetched}
         onSelect={(key) =>
           setSelected(new Set(selected.has(key) ? [...selected].filter((one) => one !== key) : [...selected, key]))
         }

@@ -97,11 +97,11 @@ export function isForSignOn(): boolean {
  */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => waysOf(env))
-  const ways = listed.value ?? DEFAULT_WAYS
+  const methods = listed.value ?? DEFAULT_WAYS
   const [chosen, setChosen] = useState<Way>(isForSignOn() ? { type: 'oidc', mount: '' } : DEFAULT_WAYS[0])
-  const way =
-    ways.find(({ mount }) => mount === chosen.mount) ?? ways.find(({ type }) => type === chosen.type) ?? chosen
-  const { type, mount } = way
+  const method =
+    methods.find(({ mount }) => mount === chosen.mount) ?? methods.find(({ type }) => type === chosen.type) ?? chosen
+  const { type, mount } = method
   const [name, setName] = useState('')
   const [secret, setSecret] = useState('')
   const [role, setRole] = useState(site.oidcRole)
@@ -112,14 +112,14 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
         ? leaveForIssuer(env, mount, role, parameter('to'))
         : signIn(env, type, mount, name.trim(), secret).then(onDone),
     )
-  const options = ways.map(
-    (one, index) => [one, ways[index - 1]?.type === one.type ? one.mount : WAYS[one.type]] as const,
+  const options = methods.map(
+    (one, index) => [one, methods[index - 1]?.type === one.type ? one.mount : WAYS[one.type]] as const,
   )
   return (
     <Form look="stack first" onSubmit={submit}>
       <Choice
         label="Sign-in method"
-        value={way}
+        value={method}
         options={options}
         onChange={(one) => {
           setChosen(one)

@@ -116,7 +116,7 @@ export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): Shar
 
 export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
   const { kind, path, catalog, declared, sharedBy } = entry
-  const lookUp = ({ index, catalog: owner }: Published): Indexed | undefined =>
+  const findIn = ({ index, catalog: owner }: Published): Indexed | undefined =>
     typeof index === 'string'
       ? undefined
       : {
@@ -128,7 +128,7 @@ export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
           project: owner?.project,
         }
   const published = indexes.get(catalog?.vaultName ?? WHOLE_HUB)
-  const own = published && lookUp(published)
+  const own = published && findIn(published)
   if (sharedBy !== undefined) {
     const row = sharedWith(indexes, entry)
     // DAG usage is unknown for a shared entry, because only the owner's index records it.
@@ -142,7 +142,7 @@ export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
   }
   if (own?.row || declared || (catalog && hasOwnFolder(catalog, kind))) return own
   // The project of an undeclared entry in a common folder is only a guess, so search the other indexes too.
-  return Array.from(indexes.values(), lookUp).find((one) => one?.row) ?? own
+  return Array.from(indexes.values(), findIn).find((one) => one?.row) ?? own
 }
 
 /**

@@ -130,8 +130,8 @@ export function kvMount(env: string): KvMount {
     ask(env, 'POST', kv(api, path), { body })
   const write = async (method: Method, path: string, data: JsonObject, cas: number) => {
     const body = { data, options: { cas } }
-    const answer = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
-    return { version: answer.version, createdAt: Date.parse(answer.created_time) }
+    const response = await ask<{ version: number; created_time: string }>(env, method, kv('data', path), { body })
+    return { version: response.version, createdAt: Date.parse(response.created_time) }
   }
   return {
     patchesMarks: true,

@@ -191,10 +191,10 @@ async function signInAs(env: string, role: string): Promise<string | null | unde
       expecting('denied'),
     ))
   if (!named || !made) return undefined
-  const answer = await send(env, 'POST', `auth/${AUTH_MOUNT}/login`, {
+  const response = await send(env, 'POST', `auth/${AUTH_MOUNT}/login`, {
     body: { role_id: named.role_id, secret_id: made.secret_id },
   }).catch(expecting('denied', 'refused'))
-  return answer ? tokenOf(answer) : null
+  return response ? tokenOf(response) : null
 }
 
 async function askAsAirflow(env: string, entry: Entry, token: string): Promise<Outcome> {

@@ -96,7 +96,7 @@ export async function send<Data>(
       signal: AbortSignal.timeout(PATIENCE),
     },
   )
-    .then(async (answer) => ({ status: answer.status, text: await answer.text() }))
+    .then(async (response) => ({ status: response.status, text: await response.text() }))
     .catch((error: unknown) => {
       throw new Refusal(
         'away',
@@ -107,7 +107,7 @@ export async function send<Data>(
     })
   const json: unknown = parseJsonText(text || '{}')?.value
   if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as Answer<Data>
-  const said = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
+  const errorText = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
   if (status === 421) throw new Refusal('away', 'This address now serves another hub or Vault. Reload the page.')
   if (status === 404)
     throw new Refusal(
@@ -116,10 +116,10 @@ export async function send<Data>(
       text === '' ? undefined : (json as Refusal['body']),
     )
   if (status === 403) throw new Refusal('denied', `You need the ${CAPABILITY[method]} capability on ${path} in ${env}.`)
-  if (said.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
+  if (errorText.includes('check-and-set parameter did not match')) throw new Refusal('race', RACE)
   if (status >= 400 && status < 500 && status !== 429)
-    throw new Refusal('refused', `Vault rejected the request: ${said || status}`)
-  const state = said.includes('sealed')
+    throw new Refusal('refused', `Vault rejected the request: ${errorText || status}`)
+  const state = errorText.includes('sealed')
     ? 'is sealed'
     : status === 502
       ? 'cannot be reached'

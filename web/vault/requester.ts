@@ -23,12 +23,12 @@ export function requesterOf(env: string): VaultRequester {
     repeatsCheckedWrites: false,
     async request(method, path, { body, query, wrapSeconds } = {}) {
       try {
-        const answer: unknown = await askWhole(env, method, decodeURIComponent(path), {
+        const response: unknown = await askWhole(env, method, decodeURIComponent(path), {
           body: body instanceof Sensitive ? body.reveal() : body,
           query,
           wrapSeconds,
         })
-        return { status: Object.keys(answer as object).length === 0 ? 204 : 200, body: answer as Json }
+        return { status: Object.keys(response as object).length === 0 ? 204 : 200, body: response as Json }
       } catch (error) {
         const code = error instanceof Refusal ? CODES[error.reason] : undefined
         if (!(error instanceof Refusal) || code === undefined) throw error

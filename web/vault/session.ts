@@ -147,11 +147,11 @@ export async function renewSessions(): Promise<void> {
     const { token } = session
     sessions.set(env, { ...session, renewAt: Date.now() + 30_000 })
     // If renewal fails, the token expires as scheduled and the UI warns.
-    const answer = await send(env, 'POST', 'auth/token/renew-self', { token, body: {} }).catch(
+    const response = await send(env, 'POST', 'auth/token/renew-self', { token, body: {} }).catch(
       expecting('away', 'denied', 'refused'),
     )
-    if (answer?.auth && sessions.get(env)?.token === token)
-      share(env, { ...session, ...lifeOf(answer.auth.lease_duration, true) })
+    if (response?.auth && sessions.get(env)?.token === token)
+      share(env, { ...session, ...lifeOf(response.auth.lease_duration, true) })
   }
 }
 

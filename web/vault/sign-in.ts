@@ -23,10 +23,10 @@ export const DEFAULT_WAYS: readonly [Way, ...Way[]] = [
  * unlisted method is offered at its default mount.
  */
 export async function waysOf(env: string): Promise<Way[]> {
-  const answer = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
+  const response = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
     expecting('absent', 'denied'),
   )
-  const listed = Object.entries(answer?.data.auth ?? {})
+  const listed = Object.entries(response?.data.auth ?? {})
   return DEFAULT_WAYS.flatMap((usual) => {
     const mounts = listed.flatMap(([path, { type }]) => (type === usual.type ? path.slice(0, -1) : []))
     const all = usual.type === 'oidc' && mounts.length > 0 ? mounts : new Set([usual.mount, ...mounts])
@@ -55,10 +55,10 @@ export async function signIn(
 ): Promise<void> {
   try {
     if (type === 'token') return await beginSession(env, encodeURI(secret.trim()))
-    const answer = await (type === 'userpass'
+    const response = await (type === 'userpass'
       ? send(env, 'POST', `auth/${mount}/login/${name}`, { body: { password: secret } })
       : send(env, 'POST', `auth/${mount}/login`, { body: { role_id: name, secret_id: secret.trim() } }))
-    await beginSession(env, tokenOf(answer))
+    await beginSession(env, tokenOf(response))
   } catch (cause) {
     if (!isRefusal(cause, 'denied', 'refused', 'absent')) throw cause
     const isLocked = type !== 'token' && isRefusal(cause, 'denied')
@@ -72,8 +72,8 @@ export async function signIn(
 }
 
 export async function unwrap<Data>(env: string, token: string): Promise<Answer<Data>> {
-  const answer = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
-  if (answer !== undefined) return answer
+  const response = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
+  if (response !== undefined) return response
   throw new Error(
     'This link has expired or was already used. Get a new one. If you did not use it, ask an administrator to search the audit log for sys/wrapping/unwrap.',
   )
@@ -83,8 +83,8 @@ export async function unwrap<Data>(env: string, token: string): Promise<Answer<D
 export function takeOver(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
   return beginSessions(
     link.map(async ([env, wrapped]) => {
-      const answer = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
-      return { env, token: answer.data?.token ?? tokenOf(answer), isLent: answer.data?.isLent === true }
+      const response = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
+      return { env, token: response.data?.token ?? tokenOf(response), isLent: response.data?.isLent === true }
     }),
   )
 }
@@ -99,11 +99,11 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
   const nonce = crypto.randomUUID()
   const back = location.origin + addressOf(`${env}/oidc/callback`)
   const body = { role, redirect_uri: back, client_nonce: nonce }
-  const answer = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
+  const response = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
     expecting('denied', 'absent'),
   )
-  if (answer === undefined) throw new Error(`SSO is not set up at auth/${mount} in ${env}. Choose another method.`)
-  if (!/^https?:\/\//.test(answer.data.auth_url))
+  if (response === undefined) throw new Error(`SSO is not set up at auth/${mount} in ${env}. Choose another method.`)
+  if (!/^https?:\/\//.test(response.data.auth_url))
     throw new Error(
       `Vault returned no sign-in URL. Ask an administrator for an OIDC role ${role} that allows the redirect URI ${back}.`,
     )
@@ -111,7 +111,7 @@ export async function leaveForIssuer(env: string, mount: string, role: string, t
     throw new Error(
       'SSO needs session storage, which your browser blocks for this site. Allow it, or use another method.',
     )
-  location.assign(answer.data.auth_url)
+  location.assign(response.data.auth_url)
 }
 
 /** Completes an SSO sign-in, and returns the URL that the user originally requested. */

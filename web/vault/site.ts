@@ -2,7 +2,7 @@
 import type { UiHub } from '../../src/hub/ui-format.ts'
 
 export const site = await fetch('/ui/hub.json')
-  .then((answer) => answer.json() as Promise<UiHub>)
+  .then((response) => response.json() as Promise<UiHub>)
   .catch((error: unknown) => {
     document.body.append('Cannot load /ui/hub.json. Check that plenum ui is running, then reload the page.')
     throw error
