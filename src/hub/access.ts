@@ -93,12 +93,12 @@ export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
   const mounts = platformMethods({ roles }).map(({ mount }) => mount)
   const pipelines = pipelinesOf(target)
   const pipelineRoles = pipelines.flatMap((one) => [pipelineRole(hub, one, 'plan'), pipelineRole(hub, one, 'apply')])
-  const further = platformMethods({ roles, pipelineRoles }).flatMap(({ mount }) =>
+  const pipelineMounts = platformMethods({ roles, pipelineRoles }).flatMap(({ mount }) =>
     mounts.includes(mount) ? [] : mount,
   )
   const confinedTo = isConfined(target) ? ownPaths(hub, [...roles, ...pipelineRoles]) : undefined
   const policies = new Map(
-    roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts, further, confinedTo)] as const),
+    roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts, pipelineMounts, confinedTo)] as const),
   )
   for (const one of pipelines) {
     policies.set(
@@ -243,13 +243,13 @@ function textOf(
   hub: Hub,
   purpose: RolePurpose,
   mounts: readonly string[],
-  further: readonly string[],
+  pipelineMounts: readonly string[],
   confinedTo: HubAccess['confinedTo'],
 ): string {
   const [readers, rules] = contentOf(hub, purpose, mounts)
-  if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, further, 'read'))
+  if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, pipelineMounts, 'read'))
   if (purpose.kind === 'operator')
-    rules.push(...platformRoleRules(hub, further, 'write'), ...REVOKING_RULES, ...LOCKOUT_RULES, WRITERS_RULE)
+    rules.push(...platformRoleRules(hub, pipelineMounts, 'write'), ...REVOKING_RULES, ...LOCKOUT_RULES, WRITERS_RULE)
   if (purpose.kind === 'operator' && confinedTo !== undefined) rules.push(...secretIdRules(hub, confinedTo))
   if (['ci', 'team-ci'].includes(purpose.kind) && confinedTo !== undefined) rules.push(pendingRevocationsRule(hub))
   if (purpose.kind === 'ci') rules.push(rotationDatesRule(hub))

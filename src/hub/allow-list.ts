@@ -33,10 +33,10 @@ export function isOutsidePath(hub: Hub, project: string, path: string): boolean 
 export function outsideRefusal(hub: Hub, name: string, path: string): Complaint | undefined {
   const project = hub.projects.find((one) => one.name === name)
   if (project === undefined || !isOutsidePath(hub, name, path)) return undefined
-  if (project.file !== undefined && isBelow(path, [OWN_ROOT])) return reservedComplaint('this path')
+  if (project.file !== undefined && isBelow(path, [OWN_ROOT])) return reservedComplaint('this Vault path')
   return project.allow === undefined || listsVaultPath(project, path)
     ? undefined
-    : unlistedComplaint('this path', project, 'vault')
+    : unlistedComplaint('this Vault path', project, 'vault')
 }
 
 export function isBelow(path: string, folders: readonly string[]): boolean {
@@ -91,8 +91,8 @@ function matches(pattern: string, text: string): boolean {
 export function reservedComplaint(what: string): Complaint {
   return {
     code: 'hub-reference-credential',
-    text: `${what} is reserved for credentials of Plenum, Vault or the CI runner`,
-    hint: "a project's own file may not read it: give the project a value of its own, under another name",
+    text: `${what} is reserved for Plenum, Vault or CI runner credentials`,
+    hint: 'a project file cannot read these credentials: give the project its own value under another name',
   }
 }
 
@@ -100,6 +100,6 @@ export function unlistedComplaint(what: string, { name }: Project, kind: SourceR
   return {
     code: 'hub-reference-not-allowed',
     text: `${what} is not allowed for project ${name}`,
-    hint: `the hub's owner can add it to projects.${name}.allow.${ALLOW_KEY[kind]} in plenum.yaml`,
+    hint: `ask the hub's owner to add it to projects.${name}.allow.${ALLOW_KEY[kind]} in plenum.yaml`,
   }
 }

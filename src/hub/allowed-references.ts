@@ -55,7 +55,7 @@ export class ReferenceGuard {
     const [assigned] = envFiles.flatMap(({ content }) => content?.values.get(name) ?? [])
     for (const one of [name, ...(assigned === undefined ? [] : expandedNames(assigned))]) {
       const what =
-        one === name ? unsetVariable(name) : `${unsetVariable(one)}, which an env file expands in this value,`
+        one === name ? unsetVariable(name) : `${unsetVariable(one)}, which an env file expands into this value,`
       if (project.file !== undefined && isCredentialVariable(hub, one)) return reservedComplaint(what)
       if (project.allow !== undefined && !listsVariable(project, one)) return unlistedComplaint(what, project, 'env')
     }
@@ -67,7 +67,11 @@ export class ReferenceGuard {
     this.#isCredentialFile ??= credentialFileTest(env, files, hub)
     if (project.file !== undefined && this.#isCredentialFile(path)) return reservedComplaint('this file')
     if (project.allow === undefined || listsFile(this.#sources, project, path)) return undefined
-    return unlistedComplaint(isLinked(this.#sources, path) ? 'the target of this link' : 'this file', project, 'file')
+    return unlistedComplaint(
+      isLinked(this.#sources, path) ? 'the target of this symbolic link' : 'this file',
+      project,
+      'file',
+    )
   }
 
   #ofVaultPath(project: Project, path: string): Complaint | undefined {
@@ -95,6 +99,6 @@ function isolationTest(hub: Hub): (project: string, path: string) => boolean {
 
 const OF_ANOTHER_TEAM: Complaint = {
   code: 'hub-share',
-  text: 'this entry neither belongs to the project nor is shared with it',
-  hint: 'its owner can declare the value as a connection or variable with share_with',
+  text: 'the referenced entry does not belong to this project and is not shared with it',
+  hint: 'ask its owner to declare the value as a connection or variable and share it using share_with',
 }

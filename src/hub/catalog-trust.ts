@@ -38,7 +38,7 @@ export const MAX_CATALOG_SIZE = 20_000_000
 export function parseCatalog(json: string): StoredCatalog {
   const { format, owner = null, airflow, vault, teams, newIds, parts, entries } = fieldsIn(parseJson(json))
   if (typeof format === 'number' && format > 1)
-    throw new CatalogError('is from a newer Plenum. Serve the web UI with that version')
+    throw new CatalogError('was written by a newer version of Plenum. Serve the web UI with that version')
   const { version, provider } = fieldsIn(airflow)
   const { mount, connections, variables, projects } = fieldsIn(vault)
   const isValid =

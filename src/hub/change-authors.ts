@@ -46,10 +46,10 @@ export function describeVia({ via = 'unknown', pipeline }: Author): string {
 /** Empty if the names are not known. `most` limits how many are spelled out. */
 export function describeFields(
   { fields, moreFields = 0 }: ChangeRecord,
-  most: number = Number.POSITIVE_INFINITY,
+  maxNames: number = Number.POSITIVE_INFINITY,
 ): string {
   if (fields === undefined) return ''
-  const named = fields.slice(0, most)
+  const named = fields.slice(0, maxNames)
   const more = moreFields + fields.length - named.length
   return [...named, ...(more > 0 ? [`+${more} more`] : [])].join(', ') || 'none'
 }

@@ -8,8 +8,8 @@ import type { Complaint, DocPath } from './messages.ts'
 export function clearSecret(path: DocPath): Complaint {
   return {
     code: 'hub-clear-secret',
-    text: 'a secret may not be written here in clear text',
-    hint: `say where it comes from, for example  ${keyOf(path)}: { env: ${exampleName(path)} }`,
+    text: 'plaintext secrets are not allowed here',
+    hint: `use a reference instead, for example  ${keyOf(path)}: { env: ${exampleName(path)} }`,
   }
 }
 

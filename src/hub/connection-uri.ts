@@ -40,5 +40,5 @@ export function readUri(id: string, uri: Sensitive<string>): UriReading {
 }
 
 /** Text for a message, after the name of what holds the URI. */
-export const NO_URI = 'does not hold a connection URI that Airflow can read'
-export const URI_HINT = 'type://login:password@host:port/schema?key=value, each part percent-encoded'
+export const NO_URI = 'does not contain a valid Airflow connection URI'
+export const URI_HINT = 'use the format type://login:password@host:port/schema?key=value and percent-encode each part'

@@ -108,7 +108,7 @@ export function contestRefusal(hub: Hub, contest: Contest): BrokenReference {
   return brokenReference(contest, {
     code: 'plan-reference-contested',
     text: `new reference to ${describeReference(reference, hub)}, which is also used by ${others.slice(0, 3).join(', ')}`,
-    hint: `use another one, or let the hub's owner list it under projects.${entry.project}.allow.${ALLOW_KEY[reference.kind]} in plenum.yaml`,
+    hint: `use a different source, or ask the hub's owner to add this one to projects.${entry.project}.allow.${ALLOW_KEY[reference.kind]} in plenum.yaml`,
   })
 }
 

@@ -59,10 +59,10 @@ export interface Declaration {
 export class HubEditError extends Error {
   override readonly name = 'HubEditError'
   readonly code = 'hub-not-editable'
-  readonly hint = 'write the declarations to another file with --out, and copy them over by hand'
+  readonly hint = 'use --out to write the declarations to another file, then copy them over manually'
 
   constructor(file: string, why: string) {
-    super(`${file} cannot be extended in place: ${why}`)
+    super(`cannot add entries to ${file}: ${why}`)
   }
 }
 
@@ -103,7 +103,7 @@ function ownOf(project: string, { file, text }: ProjectText): OwnFile {
 function edit(text: string, plain: Mapping, branch: Branch, file: string, project?: string): ParsedText {
   const parsed = parseText(inserted(text, branch, file))
   if (isSameJson(readPlain(parsed, file, project), grafted(plain, branch))) return parsed
-  throw new HubEditError(file, 'its layout is one that additions do not fit into')
+  throw new HubEditError(file, 'its YAML layout cannot be edited automatically')
 }
 
 function inserted(text: string, branch: Branch, file: string): string {
@@ -117,7 +117,7 @@ function inserted(text: string, branch: Branch, file: string): string {
 
 function readPlain(text: ParsedText, file: string, project?: string): Mapping {
   const { plain, findings } = readDocument(file, text, project === undefined ? [] : ['projects', project])
-  if (findings.errors.length > 0 || !isMapping(plain)) throw new HubEditError(file, 'it cannot be read as it is')
+  if (findings.errors.length > 0 || !isMapping(plain)) throw new HubEditError(file, 'it could not be parsed')
   return plain
 }
 
@@ -254,26 +254,26 @@ function isBlank(text: string): boolean {
     .every((line) => /^\s*(?:#|$)/.test(line))
 }
 
-const GUESS = '# This is a guess: `airflow version` and `airflow providers list` tell what is right.\n'
+const GUESS = '# This is a guess. Check the versions with `airflow version` and `airflow providers list`.\n'
 
 function newHubText(above: string, { name, airflow, provider, isGuess = false }: DeclareOptions['hub']): string {
   const head = above === '' || above.endsWith('\n') ? above : `${above}\n`
-  return `${head}# The secrets of this hub: where they come from, and who reads them. \`plenum plan\` shows what would change,
-# \`plenum apply\` does it, \`plenum verify\` reads everything as Airflow does.
+  return `${head}# The secrets of this hub: where they come from and who reads them. Run \`plenum plan\` to preview changes,
+# \`plenum apply\` to apply them, and \`plenum verify\` to check that Airflow can read every entry.
 version: 1
 hub: ${quotedText(name)}
 
-# The Airflow that reads the secrets, and its apache-airflow-providers-hashicorp.
+# The versions of Airflow and apache-airflow-providers-hashicorp that read the secrets.
 ${isGuess ? GUESS : ''}airflow:
   version: ${JSON.stringify(airflow)}
   provider: ${JSON.stringify(provider)}
 
-# Where the hub lives; chosen with -e. \`embedded\` is the server that \`plenum up\` starts. For another Vault:
+# Each environment's Vault, selected with -e. \`embedded\` is the server that \`plenum up\` starts. For another Vault:
 #   prod: { vault: { address: https://vault.example.com:8200 } }
 environments:
   dev: { vault: embedded }
 
-# \`external: true\`: Vault has the value and nothing else does. To let this file say where a value comes from, write
+# \`external: true\` means that the value is stored only in Vault. To specify its source here, declare the
 # fields instead, for example  { conn_type: http, host: api.example.com, password: { env: API_PASSWORD } }
 projects: {}
 `

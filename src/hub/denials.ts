@@ -61,6 +61,8 @@ function denialFrom(head: string): Denial {
     const { of, isWhole, at, safeAt } = STORED.parse(JSON.parse(head))
     return { of, isWhole, at, safeAt }
   } catch (cause) {
-    throw new DenialFormatError('a policy of the hub has a revocation that is not of format 1', { cause })
+    throw new DenialFormatError('a hub policy contains a revocation in an unsupported format (expected format 1)', {
+      cause,
+    })
   }
 }

@@ -122,14 +122,14 @@ class NodeReader {
 
   read(node: Node | null | undefined): Json {
     if (node === null || node === undefined || this.#nodes > MAX_NODES) return null
-    const target = this.#index.meet(node)
-    if (target === undefined) return this.#refuse('this alias has no anchor above it')
-    if (this.#open.has(target)) return this.#refuse('this alias is inside the value that it refers to')
-    if (this.#path.length > DEEPEST) return this.#refuse(`this is nested deeper than ${DEEPEST} levels`)
+    const target = this.#index.visit(node)
+    if (target === undefined) return this.#refuse('this YAML alias refers to an anchor that is not defined above it')
+    if (this.#open.has(target)) return this.#refuse('this YAML alias is inside the value that it refers to')
+    if (this.#path.length > DEEPEST) return this.#refuse(`this value is nested more than ${DEEPEST} levels deep`)
     const before = this.#nodes
     const known = this.#done.get(target)
     this.#nodes += known === undefined ? 1 : known.nodes
-    if (this.#nodes > MAX_NODES) return this.#refuse('aliases make this file too large')
+    if (this.#nodes > MAX_NODES) return this.#refuse('the file is too large after expanding its YAML aliases')
     if (known !== undefined) return known.value
     if (isScalar(target)) return this.#scalar(target)
     this.#open.add(target)
@@ -154,7 +154,7 @@ class NodeReader {
     const plain: Record<string, Json> = {}
     const slots = this.#index.slotsOf(map)
     for (const { key, value } of map.items as Pair<Node, Node | null>[]) {
-      this.#index.meet(key)
+      this.#index.visit(key)
       const name = keyText(key)
       if (name === undefined || name === '__proto__') {
         this.#isRefused = true
@@ -167,8 +167,8 @@ class NodeReader {
         plain[name] = this.#below(name, value)
       } else {
         const { line } = this.#start(slots.get(name)?.key)
-        const text = `this key is written twice in its mapping; the first is in line ${line}`
-        const complaint = { code: 'hub-duplicate-key', text, hint: 'remove one of the two' } as const
+        const text = `duplicate key: first defined on line ${line}`
+        const complaint = { code: 'hub-duplicate-key', text, hint: 'remove one of the duplicate keys' } as const
         this.#findings.errorAt(this.#start(key), [...this.#path, name], complaint)
       }
     }
@@ -183,12 +183,12 @@ class NodeReader {
     const { value } = scalar
     if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value
     if (typeof value !== 'number')
-      return this.#refuse('this is no text, number, true, false or null', 'put it in quotes')
+      return this.#refuse('unsupported value: expected a string, number, boolean or null', 'put the value in quotes')
     if (scalar.source !== undefined && isTextPlace(this.#path)) return scalar.source
     const complaint = numberComplaint(value, scalar.source ?? '')
     if (complaint === undefined) return value
     const { text, lossy } = complaint
-    const hint = 'put it in quotes to keep it as it is written'
+    const hint = 'put the value in quotes to store it exactly as written'
     const spot = { path: [...this.#path], on: 'value' } as const
     this.#findings[lossy ? 'error' : 'warning'](spot, { code: 'hub-number', text, hint })
     return lossy ? 0 : value
@@ -203,19 +203,19 @@ class NodeReader {
 
 const NO_BREAK_SPACE: Complaint = {
   code: 'hub-yaml',
-  text: 'this is a no-break space, which YAML reads as a letter',
-  hint: 'write a normal space instead',
+  text: 'found a no-break space, which YAML does not treat as whitespace',
+  hint: 'replace it with a regular space',
 }
 const NO_COLON: Complaint = {
   code: 'hub-yaml',
-  text: 'no colon follows this key',
-  hint: 'inside of { } a text with a comma in it needs quotes',
+  text: 'missing colon after this key',
+  hint: 'inside { }, put quotes around any value that contains a comma',
 }
-const BAD_KEY: Complaint = { code: 'hub-yaml', text: 'this cannot be a key', hint: 'write a plain name' }
+const BAD_KEY: Complaint = { code: 'hub-yaml', text: 'invalid key', hint: 'use a plain name as the key' }
 /** `{env:NAME}` is one key to YAML, and has no value. */
 const NO_BLANK: Complaint = {
   code: 'hub-yaml',
-  text: 'a space is missing after the colon, so all of this is read as a key',
+  text: 'missing space after the colon, so YAML reads the key and value as one key',
   hint: 'write { env: NAME }, not { env:NAME }',
 }
 
@@ -226,11 +226,11 @@ interface NumberComplaint {
 }
 
 function numberComplaint(value: number, source: string): NumberComplaint | undefined {
-  if (!Number.isFinite(value)) return { text: 'infinity and "not a number" cannot be stored', lossy: true }
+  if (!Number.isFinite(value)) return { text: 'infinity and NaN cannot be stored', lossy: true }
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) {
-    return { text: 'this number has more digits than can be kept', lossy: true }
+    return { text: 'this number has too many digits to be stored exactly', lossy: true }
   }
   if (String(value) === source) return undefined
   // `007`, `1.10`, `0x1F`: YAML reads a number, and what was meant may be a text.
-  return { text: 'this is read as a number and not stored the way it is written', lossy: false }
+  return { text: 'this value is parsed as a number and will not be stored exactly as written', lossy: false }
 }

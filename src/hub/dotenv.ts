@@ -118,9 +118,9 @@ type Statement =
   | { readonly kind: 'bare'; readonly key: string }
   | { readonly kind: 'problem'; readonly text: string }
 
-const NO_ASSIGNMENT = 'this line is not KEY=value and is skipped'
-const UNCLOSED = 'a quote is opened here and never closed; this line is skipped'
-const BEHIND_QUOTE = 'there is text after the closing quote; this line is skipped'
+const NO_ASSIGNMENT = 'skipped this line: expected KEY=value'
+const UNCLOSED = 'skipped this line: missing closing quote'
+const BEHIND_QUOTE = 'skipped this line: unexpected text after the closing quote'
 
 function readStatement(reader: DotenvScanner): Statement {
   reader.read(EXPORT)

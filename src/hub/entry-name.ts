@@ -13,5 +13,5 @@ export function entryName(declared: readonly Named[], { kind, id }: Named): stri
 
 /** For an entry whose newest version is deleted, but not destroyed. */
 export function restoreHint(declared: readonly Named[], entry: Named, version: number): string {
-  return `\`plenum restore ${entryName(declared, entry)} ${version}\` brings it back`
+  return `run \`plenum restore ${entryName(declared, entry)} ${version}\` to restore it`
 }

@@ -48,7 +48,7 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
   const absent = known.filter((word) => valueAt(plain, [...path, word]) === undefined)
   const word = kind === undefined ? undefined : meant(key, kind, absent.length > 0 ? absent : known)
   if (word !== undefined) {
-    const text = `${JSON.stringify(key)} is not known here`
+    const text = `unknown key ${JSON.stringify(key)}`
     findings.error(
       { path: [...path, key], on: 'key' },
       { code: 'hub-unknown-key', text, hint: `did you mean ${word}?` },
@@ -56,7 +56,7 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
     return
   }
   const hint = kind === undefined ? undefined : elsewhere(key, kind, known, path)
-  findings.errorAtKey([...path, key], { code: 'hub-unknown-key', text: 'this key is not known here', hint })
+  findings.errorAtKey([...path, key], { code: 'hub-unknown-key', text: 'unknown key', hint })
 }
 
 /** The section of a project that this key names, even if misspelled. */
@@ -69,13 +69,12 @@ function elsewhere(key: string, kind: MappingKind, known: readonly string[], pat
   // The right key is there too, or is `file`, which only `project-files.ts` reads.
   const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
   if (near !== undefined) return `did you mean ${near.id}?`
-  if (kind === 'connection')
-    return `everything that is not a field of a connection belongs below extra; the fields are ${known.join(', ')}`
+  if (kind === 'connection') return `move custom settings under extra (valid connection fields: ${known.join(', ')})`
   const section = sectionMeant(kind === 'hub' ? key : kind === 'project' ? String(path[1]) : '')
-  if (section !== undefined) return `${section} belong below a project: projects: { my-project: { ${section}: … } }`
+  if (section !== undefined) return `move ${section} under a project: projects: { my-project: { ${section}: … } }`
   if (kind === 'environment' && (key === 'airflow_auth' || key === 'team_auth'))
-    return 'it belongs beside the address of a Vault: vault: { address: …, airflow_auth: … }; the embedded server has only AppRole, which needs nothing here'
-  return `known are ${known.join(', ')}`
+    return 'move it next to the Vault address: vault: { address: …, airflow_auth: … } (for the embedded server, which supports only AppRole, remove it)'
+  return `valid keys: ${known.join(', ')}`
 }
 
 const EXAMPLES: ReadonlyMap<string, string> = new Map([
@@ -108,15 +107,15 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   )
     return
   const example = key === 'version' && kind === 'airflow' ? 'version: "3.3"' : EXAMPLES.get(key)
-  const hint = example === undefined ? undefined : `for example  ${example}`
-  findings.error({ path: parent, on: 'key' }, { code: 'hub-missing-key', text: `${key} is missing`, hint })
+  const hint = example === undefined ? undefined : `add it, for example  ${example}`
+  findings.error({ path: parent, on: 'key' }, { code: 'hub-missing-key', text: `missing required key ${key}`, hint })
 }
 
 /** Whether a misspelling of the key stands beside it. That one has its own message, so the missing key gets none. */
 export function isMisspelt(key: string, kind: MappingKind, mapping: Json | undefined): boolean {
   if (!isMapping(mapping)) return false
-  const strangers = Object.keys(mapping).filter((word) => !KNOWN_KEYS[kind].includes(word))
-  return strangers.some((word) => meant(word, kind, [key]) === key)
+  const unknownKeys = Object.keys(mapping).filter((word) => !KNOWN_KEYS[kind].includes(word))
+  return unknownKeys.some((word) => meant(word, kind, [key]) === key)
 }
 
 /**

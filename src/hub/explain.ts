@@ -78,21 +78,23 @@ function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   if (path.length === 0 && raw === null)
     return { code: 'hub-type', text: 'the file is empty', hint: 'delete it and run `plenum init`' }
   if (path.length === 1 && key === 'version')
-    return { code: 'hub-version', text: 'this version of the file format is not known', hint: 'write  version: 1' }
+    return { code: 'hub-version', text: 'unsupported file format version', hint: 'set  version: 1' }
   if (path.length === 1 && key === 'teams')
-    return { code: 'hub-teams', text: 'this way to keep teams is not known', hint: 'write together, moving or apart' }
+    return { code: 'hub-teams', text: 'invalid value for teams', hint: 'use together, moving or apart' }
   if (key === 'external')
-    return { code: 'hub-external', text: 'external can only be true', hint: 'leave it out otherwise' }
-  if (raw === '' || (Array.isArray(raw) && raw.length === 0)) return { code: 'hub-type', text: 'this is empty' }
-  if (issue.code === 'invalid_union') return wrongType('a text or a list of texts', raw, path)
-  if (issue.code === 'too_big') return { code: 'hub-type', text: `this is longer than ${issue.maximum} characters` }
+    return { code: 'hub-external', text: 'external can only be true', hint: 'set it to true, or remove the key' }
+  if (raw === '' || (Array.isArray(raw) && raw.length === 0))
+    return { code: 'hub-type', text: 'this value must not be empty' }
+  if (issue.code === 'invalid_union') return wrongType('a string or a list of strings', raw, path)
+  if (issue.code === 'too_big')
+    return { code: 'hub-type', text: `this value is longer than ${issue.maximum} characters` }
   if (issue.code === 'invalid_type')
-    return wrongType(EXPECTED.get(issue.expected) ?? 'another kind of value', raw, path)
-  return { code: 'hub-type', text: 'this value is not possible here' }
+    return wrongType(EXPECTED.get(issue.expected) ?? 'a different type of value', raw, path)
+  return { code: 'hub-type', text: 'invalid value' }
 }
 
 const EXPECTED: ReadonlyMap<string, string> = new Map([
-  ['string', 'a text'],
+  ['string', 'a string'],
   ['object', 'a mapping'],
   ['record', 'a mapping'],
   ['array', 'a list'],
@@ -104,18 +106,19 @@ function wrongType(expected: string, raw: Json, path: DocPath): Complaint {
 }
 
 function typeHint(expected: string, raw: Json, path: DocPath): string | undefined {
-  if (raw === null) return 'write something after the colon, or remove the line'
+  if (raw === null) return 'add a value after the colon, or remove the line'
   if (path.length === 2 && path[0] === 'projects' && typeof raw === 'string')
-    return 'for a project with a file of its own write  { file: projects/trading.yaml }'
-  if (expected.startsWith('a text') && (typeof raw === 'number' || typeof raw === 'boolean')) return 'put it in quotes'
-  return path.at(-1) === 'env_files' && typeof raw === 'string' ? 'write a list, for example [.env]' : undefined
+    return 'to declare the project in its own file, write  { file: projects/trading.yaml }'
+  if (expected.startsWith('a string') && (typeof raw === 'number' || typeof raw === 'boolean'))
+    return 'put the value in quotes'
+  return path.at(-1) === 'env_files' && typeof raw === 'string' ? 'use a list, for example [.env]' : undefined
 }
 
 function kindOf(raw: Json): string {
   if (raw === null) return 'nothing'
   if (Array.isArray(raw)) return 'a list'
-  if (typeof raw === 'boolean') return 'true or false'
-  return typeof raw === 'object' ? 'a mapping' : typeof raw === 'number' ? 'a number' : 'a text'
+  if (typeof raw === 'boolean') return 'a boolean'
+  return typeof raw === 'object' ? 'a mapping' : typeof raw === 'number' ? 'a number' : 'a string'
 }
 
 /** How many keys lead to `vault` of an environment. */
@@ -131,19 +134,19 @@ function explainTarget(raw: Json, path: DocPath, findings: Findings): void {
     }
     return
   }
-  const text = 'expected embedded, or a mapping that says where a Vault is'
+  const text = 'expected "embedded" or a mapping with a Vault address'
   const hint = 'for example  vault: { address: https://vault.example.com:8200 }'
   findings.error({ path, on: 'value' }, { code: 'hub-type', text, hint })
 }
 
 function explainPort(raw: Json, path: DocPath, findings: Findings): void {
   if (isMapping(raw)) return explainValue(raw, path, 'port', findings)
-  findings.error({ path, on: 'value' }, { code: 'hub-port', text: `a port is ${PORT_TEXT}` })
+  findings.error({ path, on: 'value' }, { code: 'hub-port', text: `invalid port: expected ${PORT_TEXT}` })
 }
 
 function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
   if (!isMapping(raw)) {
-    const text = `expected the fields of a secret, found ${kindOf(raw)}`
+    const text = `expected a mapping of the secret's fields, found ${kindOf(raw)}`
     return findings.error(
       { path, on: 'value' },
       { code: 'hub-type', text, hint: 'for example  api_keys: { binance: { env: BINANCE_API_KEY } }' },
@@ -155,7 +158,7 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
     if (field === 'rotate' && keyword === field) continue
     const hint = keyword === undefined ? undefined : didYouMean(field, [keyword])
     if (hint === undefined) explainValue(value, [...path, field], 'text', findings)
-    else findings.errorAtKey([...path, field], { code: 'hub-unknown-key', text: 'this key is not known here', hint })
+    else findings.errorAtKey([...path, field], { code: 'hub-unknown-key', text: 'unknown key', hint })
   }
 }
 
@@ -169,13 +172,16 @@ function explainValue(raw: Json, path: DocPath, place: ValuePlace, findings: Fin
     findings.error({ path, on: 'value' }, clearSecret(path))
   } else if (reading.kind !== 'reference') {
     const written = reading.kind === 'literal' ? reading.value : raw
-    findings.error({ path, on: 'value' }, wrongType(isSecret ? 'a reference' : 'a text or a reference', written, path))
+    findings.error(
+      { path, on: 'value' },
+      wrongType(isSecret ? 'a reference' : 'a string or a reference', written, path),
+    )
   }
 }
 
 /** `rules/connections.ts` uses this message, too. */
 export const EXTERNAL_WITH_FIELDS: Complaint = {
   code: 'hub-external',
-  text: 'an external entry is written by someone else and has no fields here',
-  hint: 'remove the fields, or remove external',
+  text: 'an external entry cannot declare fields, because its value is set outside plenum.yaml',
+  hint: 'remove either the fields or `external: true`',
 }

@@ -6,9 +6,9 @@ import type { Hub } from './hub.ts'
 
 const hintWith = (promote: readonly string[]): string =>
   [
-    'external: plenum.yaml has no value for it',
+    'the entry is external, so plenum.yaml has no value for it',
     ...promote,
-    'enter it with `plenum add`, or replace `external: true` with a reference',
+    'enter the value with `plenum add`, or replace `external: true` with a reference',
     'or import it: `plenum import vault --from-address URL --from-token-file FILE`, `plenum import env-file FILE`',
   ].join('\n')
 
@@ -31,5 +31,5 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
 }
 
 /** For an entry that a company's web UI has created, which cannot edit the repository. */
-export const NOT_DECLARED = 'created in the web UI, not in plenum.yaml yet'
-export const DECLARE_HINT = '`plenum declare` adds such entries to plenum.yaml, and changes no value'
+export const NOT_DECLARED = 'created in the web UI and not yet declared in plenum.yaml'
+export const DECLARE_HINT = 'run `plenum declare` to add undeclared entries to plenum.yaml (no values are changed)'

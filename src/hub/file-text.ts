@@ -70,8 +70,8 @@ export function readFileValue(content: FileContent, { encoding, newline }: FileF
 
 /** `shown` is the name of the file for the message. */
 export function describeNoText(reason: NoText, shown: string): string {
-  if (reason.kind === 'not-text') return `${shown}:${reason.line} is not ${reason.encoding} text`
-  if (reason.kind === 'is-utf8') return `${shown} is UTF-8, not ${reason.encoding}`
+  if (reason.kind === 'not-text') return `${shown}:${reason.line} is not valid ${reason.encoding} text`
+  if (reason.kind === 'is-utf8') return `${shown} is encoded as UTF-8, not ${reason.encoding}`
   return `${shown} is larger than ${Math.floor(reason.most / 1024 / 1024)} MB`
 }
 
@@ -81,11 +81,11 @@ export function isAscii(text: string): boolean {
 
 /** The hint for a file that is not UTF-8. `shown` is its path from the folder where the command is run. */
 export function saveAsUtf8(shown: string, isMixed: boolean): string {
-  if (isMixed) return 'the other lines are UTF-8: write this one in UTF-8 too'
+  if (isMixed) return 'save this line as UTF-8, like the rest of the file'
   const [file, old] = [shown, `${shown}.old`].map((path) =>
     /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`,
   )
-  return `save the file as UTF-8; this converts the text of an old Windows editor:\n  cp -p ${file} ${old} && iconv -f windows-1252 -t utf-8 ${old} > ${file} && rm ${old}`
+  return `save the file as UTF-8; to convert it from Windows-1252, run:\n  cp -p ${file} ${old} && iconv -f windows-1252 -t utf-8 ${old} > ${file} && rm ${old}`
 }
 
 /** The line of the first NUL character. A text has none, but UTF-16 without a byte order mark does. */

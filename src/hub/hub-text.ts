@@ -32,7 +32,7 @@ export function readHubText(file: string, bytes: FileContent): HubText {
     code: isNoText ? 'hub-not-text' : 'hub-too-large',
     at: { file, line: isNoText ? reading.line : 1, column: 1 },
     path: '',
-    text: isNoText ? 'this line is not UTF-8 text' : describeNoText(reading, name),
+    text: isNoText ? 'this line is not valid UTF-8 text' : describeNoText(reading, name),
     hint: isNoText ? saveAsUtf8(name, reading.isMixed) : undefined,
   }
   return { kind: 'error', error }

@@ -113,7 +113,7 @@ const STAND_INS: Readonly<Record<string, Json>> = {
   projects: {},
 }
 
-const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'this value is not possible here' }
+const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'invalid value' }
 
 /** How often parts that do not fit are taken out. Each round finds mistakes that the one before has hidden. */
 const MAX_ROUNDS = 20

@@ -107,12 +107,12 @@ export function interruptedHistory(metadata: CustomMetadata, version: number): s
   if (writtenVersion(metadata) === version) return undefined
   const [, writer, after, until] = /^(rename|restore) (\d+) (\d+)$/.exec(metadata[HISTORY_OPEN] ?? '') ?? []
   if (version > Number(after) && version < Number(until))
-    return `its ${writer} was interrupted, so version ${version} may be an old value`
+    return `the ${writer} was interrupted, so version ${version} may be an old value`
   const [, from, follows] = /^1 (\S+) \d+ (\d+) open$/.exec(metadata[PROMOTED] ?? '') ?? []
   const isPromoting = from !== undefined && version > Number(follows)
   if (!isPromoting && !(version <= Number(metadata[IMPORT_VERSIONS]))) return undefined
   const command = isPromoting ? `promotion from ${from}` : 'import'
-  return `its ${command} was interrupted, so version ${version} may be an old value`
+  return `the ${command} was interrupted, so version ${version} may be an old value`
 }
 
 /** The custom_metadata to write: what others put there stays, Plenum's own keys are replaced as a whole. */

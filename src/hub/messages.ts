@@ -44,11 +44,11 @@ export class Findings {
   }
 
   error(spot: Spot, complaint: Complaint): void {
-    this.#say('error', this.#locate(spot), spot.path, complaint)
+    this.#report('error', this.#locate(spot), spot.path, complaint)
   }
 
   warning(spot: Spot, complaint: Complaint): void {
-    this.#say('warning', this.#locate(spot), spot.path, complaint)
+    this.#report('warning', this.#locate(spot), spot.path, complaint)
   }
 
   /**
@@ -56,17 +56,17 @@ export class Findings {
    * not its name.
    */
   errorAtKey(path: DocPath, complaint: Complaint): void {
-    this.#say('error', this.#locate({ path, on: 'key' }), path.slice(0, -1), complaint)
+    this.#report('error', this.#locate({ path, on: 'key' }), path.slice(0, -1), complaint)
   }
 
   /** Adds an error about a place that has no path of its own: text that is not YAML, a second key of one name. */
   errorAt(at: Position, path: DocPath, complaint: Complaint): void {
-    this.#say('error', at, path, complaint)
+    this.#report('error', at, path, complaint)
   }
 
   /** Adds a warning about a line of another file. */
   warningAt(at: Position, complaint: Complaint): void {
-    this.#say('warning', at, [], complaint)
+    this.#report('warning', at, [], complaint)
   }
 
   /** The errors in the order of the file. */
@@ -78,7 +78,7 @@ export class Findings {
     return this.#of('warning')
   }
 
-  #say(severity: HubMessage['severity'], at: Position, path: DocPath, { code, text, hint }: Complaint): void {
+  #report(severity: HubMessage['severity'], at: Position, path: DocPath, { code, text, hint }: Complaint): void {
     this.add({ severity, code, at, path: dottedPath(path), text, hint })
   }
 
@@ -94,7 +94,7 @@ export class Findings {
  * stands in the place of a name.
  */
 export function unsetVariable(name: string): string {
-  return isVariableName(name) ? `the environment variable ${name}` : 'the environment variable of this reference'
+  return isVariableName(name) ? `the environment variable ${name}` : 'the referenced environment variable'
 }
 
 export function isVariableName(name: string): boolean {

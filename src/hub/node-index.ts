@@ -21,7 +21,7 @@ export class NodeIndex {
    * Returns the node itself, or the one that an alias stands for; undefined for an alias without an anchor. Call it in
    * the order of the file, because an alias stands for the last anchor of its name above it.
    */
-  meet(node: Node): Node | undefined {
+  visit(node: Node): Node | undefined {
     if (isAlias(node)) {
       const target = this.#anchors.get(node.source)
       if (target !== undefined) this.#targets.set(node, target)

@@ -197,7 +197,7 @@ class EntryReader {
       this.#field(joinFieldPath([field]), value, 'text', [...path, field], fields)
     }
     if (!external && fields.length === 0)
-      this.#wrong(path, { code: 'hub-type', text: 'a secret has at least one field' })
+      this.#wrong(path, { code: 'hub-type', text: 'a secret must have at least one field' })
     const declared = {
       kind: 'secret',
       id: `${project}/${name}`,
@@ -214,9 +214,11 @@ class EntryReader {
     path: DocPath,
     rule: Json | undefined,
   ): void {
-    const usual = (fields.length === 1 ? fields[0]?.name : undefined) ?? 'password'
+    const defaultField = (fields.length === 1 ? fields[0]?.name : undefined) ?? 'password'
     const rotate =
-      rule === undefined ? undefined : readRotationRule(rule, usual, [...path, 'rotate'], this.#document.findings)
+      rule === undefined
+        ? undefined
+        : readRotationRule(rule, defaultField, [...path, 'rotate'], this.#document.findings)
     const known = new Map(external ? [] : fields.map(({ name, reference }) => [name, reference] as const))
     const override = this.#document.overrideAt?.(path)
     const entry: DeclaredEntry = {
@@ -255,7 +257,7 @@ class EntryReader {
           this.#literal([...keys, key], reading.value, below, into, reading.isSaid)
           break
         case 'mapping':
-          this.#doubt(reading.value, below)
+          this.#warnIfLikeReference(reading.value, below)
           if (Object.keys(reading.value).length === 0) this.#literal([...keys, key], {}, below, into)
           else this.#json([...keys, key], reading.value, below, into)
           break
@@ -265,11 +267,11 @@ class EntryReader {
     }
   }
 
-  #literal(keys: readonly string[], value: Json, path: DocPath, into: DraftField[], isSaid?: true): void {
+  #literal(keys: readonly string[], value: Json, path: DocPath, into: DraftField[], isExplicit?: true): void {
     if (isMapping(value) && Object.keys(value).length > 0) {
-      for (const [key, inner] of Object.entries(value)) this.#literal([...keys, key], inner, path, into, isSaid)
+      for (const [key, inner] of Object.entries(value)) this.#literal([...keys, key], inner, path, into, isExplicit)
     } else {
-      into.push(judged(literalField(joinFieldPath(keys), value, path), isSaid))
+      into.push(judged(literalField(joinFieldPath(keys), value, path), isExplicit))
     }
   }
 
@@ -280,27 +282,27 @@ class EntryReader {
     if (reading.value === null) {
       return this.#wrong(path, {
         code: 'hub-type',
-        text: 'a variable needs a value',
-        hint: 'write "" for an empty text',
+        text: 'a variable must have a value',
+        hint: 'use "" for an empty string',
       })
     }
-    if (reading.kind === 'mapping') this.#doubt(reading.value, path)
+    if (reading.kind === 'mapping') this.#warnIfLikeReference(reading.value, path)
     const below = reading.kind === 'mapping' ? findReference(reading.value) : undefined
     if (below === undefined)
       return judged(variableField(reading.value, path), reading.kind === 'literal' ? reading.isSaid : undefined)
-    const text = 'a reference cannot be inside the value of a variable, which is one text'
-    const hint = 'make the whole value a reference, or write { literal: { … } } around it when it is none'
+    const text = 'a variable is stored as a single string, so its value cannot contain a nested reference'
+    const hint = 'make the whole value a reference, or wrap it in { literal: { … } } if no reference is intended'
     return this.#wrong([...path, ...below], { code: 'hub-reference', text, hint })
   }
 
-  #doubt(mapping: Mapping, path: DocPath): void {
+  #warnIfLikeReference(mapping: Mapping, path: DocPath): void {
     if (isFileInShort(mapping)) this.#document.findings.warning({ path, on: 'value' }, FILE_IN_SHORT)
     const keyword = misspelledKeyword(mapping)
     if (keyword === undefined) return
-    const hint = `did you mean ${keyword}? If not, write { literal: … } around it`
+    const hint = `did you mean ${keyword}? If not, wrap the mapping in { literal: … }`
     this.#document.findings.warning(
       { path, on: 'value' },
-      { code: 'hub-reference', text: 'this mapping is stored as the value itself', hint },
+      { code: 'hub-reference', text: 'this mapping is not a reference and will be stored as a literal value', hint },
     )
   }
 
@@ -321,8 +323,8 @@ function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | 
 /** A mapping with several keys is a value in these places. This one looks as if it was meant as a reference. */
 const FILE_IN_SHORT: Complaint = {
   code: 'hub-reference',
-  text: 'this mapping is the value itself, and no file is read',
-  hint: 'for the file write { file: { path: …, encoding: … } }, else { literal: … } around it',
+  text: 'this mapping is not a file reference and will be stored as a literal value',
+  hint: 'to read the file, use { file: { path: …, encoding: … } }; otherwise wrap the mapping in { literal: … }',
 }
 
 function referenceField(name: string, reference: Reference, path: DocPath): DraftField {
@@ -334,8 +336,8 @@ function literalField(name: string, value: Json, path: DocPath): DraftField {
 }
 
 /** Keeps the rules from looking for secrets in `{ literal: … }`, whose author has decided that it has none. */
-function judged(field: DraftField, isSaid: true | undefined): DraftField {
-  return isSaid === true ? { ...field, literal: undefined } : field
+function judged(field: DraftField, isExplicit: true | undefined): DraftField {
+  return isExplicit === true ? { ...field, literal: undefined } : field
 }
 
 /** A variable is one text: anything else is written as JSON, which `deserialize_json` reads back. */

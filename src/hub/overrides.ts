@@ -85,11 +85,11 @@ class Layer {
     for (const [name, sections] of this.#pairs(
       this.#written,
       [],
-      'projects by name, or the path of a file with them',
+      'a mapping of project names to overrides, or a file path',
     )) {
       const project = valueAt(projects, [name])
       if (project === undefined)
-        this.#say('error', [name], 'the hub has no such project', `it has ${Object.keys(projects).join(', ')}`)
+        this.#report('error', [name], 'unknown project', `valid projects: ${Object.keys(projects).join(', ')}`)
       if (isMapping(project) && this.#base.unread?.has(name) !== true)
         merged[name] = this.#project(name, project, sections, hasTeams)
     }
@@ -111,10 +111,14 @@ class Layer {
 
   #project(name: string, project: Mapping, sections: Json, hasTeams: boolean): Mapping {
     const merged = { ...project }
-    for (const [section, entries] of this.#pairs(sections, [name], 'connections, variables or secrets')) {
+    for (const [section, entries] of this.#pairs(
+      sections,
+      [name],
+      'a mapping with connections, variables or secrets',
+    )) {
       const declared = valueAt(project, [section]) ?? {}
       if (!Object.values(SECTIONS).includes(section))
-        this.#say(
+        this.#report(
           'error',
           [name, section],
           'only connections, variables and secrets can be overridden',
@@ -130,7 +134,7 @@ class Layer {
   #section(keys: readonly [string, string], declared: Mapping, entries: Json, hasTeams: boolean): Mapping {
     const [project, section] = keys
     const merged = new Map(Object.entries(declared))
-    for (const [id, over] of this.#pairs(entries, keys, 'entries by their id')) {
+    for (const [id, over] of this.#pairs(entries, keys, 'a mapping of entry ids to overrides')) {
       const path = [...keys, id]
       const isOnlyHere = !merged.has(id)
       const { value, parts } = mergeEntry(section, merged.get(id), over, hasTeams)
@@ -142,7 +146,11 @@ class Layer {
         ? [[]]
         : [...(parts ?? [])].flatMap(([part, hides]) => (hides ? [] : [splitFieldPath(part)]))
       for (const below of added.filter((one) => valueAt(over, one) === null))
-        this.#say('warning', [...path, ...below], 'null takes nothing away, because the project does not declare this')
+        this.#report(
+          'warning',
+          [...path, ...below],
+          'null has no effect here, because the project does not declare this key',
+        )
       const at = this.document.locate({ path: [...this.#above, ...path], on: 'key' })
       this.#entries.set(JSON.stringify(path), { environment: this.#environment, at, parts, isOnlyHere })
     }
@@ -152,7 +160,7 @@ class Layer {
   #pairs(value: Json | undefined, path: DocPath, expected: string): [string, Json][] {
     if (isMapping(value)) return Object.entries(value)
     // A file with nothing but comments is one to be filled in.
-    if (path.length > 0 || (value ?? null) !== null) this.#say('error', path, `expected ${expected}`)
+    if (path.length > 0 || (value ?? null) !== null) this.#report('error', path, `expected ${expected}`)
     return []
   }
 
@@ -166,7 +174,7 @@ class Layer {
     return undefined
   }
 
-  #say(severity: 'error' | 'warning', path: DocPath, text: string, hint?: string): void {
+  #report(severity: 'error' | 'warning', path: DocPath, text: string, hint?: string): void {
     this.document.findings[severity](
       { path: [...this.#above, ...path], on: 'key' },
       { code: 'hub-override', text, hint },
@@ -176,6 +184,6 @@ class Layer {
 
 const UNREADABLE = {
   code: 'hub-override',
-  text: 'the file of the overrides cannot be read',
-  hint: 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml',
+  text: 'cannot read the overrides file',
+  hint: 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)',
 } as const

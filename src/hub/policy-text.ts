@@ -49,5 +49,5 @@ function patternOf(path: PolicyRule['path']): string {
  */
 function literal(path: string): string {
   if (/^[A-Za-z0-9_./-]+$/.test(path)) return path
-  throw new TypeError(`${JSON.stringify(path)} cannot stand for itself in a policy`)
+  throw new TypeError(`${JSON.stringify(path)} cannot be used as a literal path in a policy`)
 }

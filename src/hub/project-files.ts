@@ -170,12 +170,12 @@ function contentOf(document: HubDocument, name: string): Mapping {
     findings.error({ path: [...above, name], on: 'key' }, NAMED_AGAIN)
     return {}
   }
-  const strangers = Object.keys(plain).filter((key) => HUB_DECIDES.includes(key) || KNOWN_KEYS.hub.includes(key))
-  const [first] = strangers
+  const hubKeys = Object.keys(plain).filter((key) => HUB_DECIDES.includes(key) || KNOWN_KEYS.hub.includes(key))
+  const [first] = hubKeys
   if (first !== undefined) {
-    const isWhole = strangers.includes('projects')
+    const isWhole = hubKeys.includes('projects')
     findings.error({ path: [...above, first], on: 'key' }, isWhole ? WHOLE_HUB : ofHub(first))
-    return isWhole ? {} : withoutKeys(plain, strangers)
+    return isWhole ? {} : withoutKeys(plain, hubKeys)
   }
   if (!Object.hasOwn(plain, 'owner')) findings.warning({ path: above, on: 'value' }, NO_OWNER)
   return plain
@@ -193,58 +193,58 @@ const NO_PATH: Complaint = {
 
 const BESIDE_FILE: Complaint = {
   code: 'hub-project-file',
-  text: 'only vault_name and allow may stand beside file',
-  hint: "move this key with all below it into the project's file",
+  text: 'a project that specifies file can only have vault_name and allow in plenum.yaml',
+  hint: 'move this key and its content to the project file',
 }
 
 const UNREADABLE: Complaint = {
   code: 'hub-project-file',
-  text: "the project's file cannot be read",
-  hint: 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml',
+  text: 'cannot read the project file',
+  hint: 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)',
 }
 
 const IS_CREDENTIAL: Complaint = {
   code: 'hub-reference-credential',
-  text: "the project's file is a link to credentials of Plenum, Vault or the CI runner",
-  hint: 'replace the link with a file',
+  text: 'the project file is a symbolic link to Plenum, Vault or CI runner credentials',
+  hint: 'replace the link with a regular file',
 }
 
 const IS_FOLDER: Complaint = {
   code: 'hub-project-file',
-  text: 'this is a folder',
-  hint: 'name the file in it, for example  trading: { file: projects/trading.yaml }',
+  text: 'expected a project file, found a folder',
+  hint: 'specify the path of a file, for example  trading: { file: projects/trading.yaml }',
 }
 
 const NO_MAPPING: Complaint = {
   code: 'hub-type',
-  text: 'expected owner, connections, variables and secrets',
+  text: 'expected a mapping with owner, connections, variables or secrets',
   hint: 'for example  variables: { trading_greeting: hello }',
 }
 
 const WHOLE_HUB: Complaint = {
   code: 'hub-project-file',
-  text: 'this is a whole plenum.yaml, and not the file of one project',
-  hint: "keep only what is below the project's name, without its indentation: owner, connections, variables, secrets",
+  text: 'expected a project file, found a complete plenum.yaml',
+  hint: "keep only the project's own keys (owner, connections, variables, secrets) and move them to the top level",
 }
 
 const NAMED_AGAIN: Complaint = {
   code: 'hub-project-file',
-  text: "the project's name belongs only in plenum.yaml",
-  hint: 'remove this line and the indentation below it, so that the file begins with owner, connections, variables or secrets',
+  text: "a project file must not repeat the project's name",
+  hint: 'remove this line and unindent the rest, so that owner, connections, variables and secrets are top-level keys',
 }
 
 const NO_OWNER: Complaint = {
   code: 'hub-no-owner',
-  text: 'this project has no owner, so nobody is known to review its file',
-  hint: 'for example  owner: trading@example.com',
+  text: 'this project has no owner to review changes to its file',
+  hint: 'add an owner, for example  owner: trading@example.com',
 }
 
 function takenBy(project: string): Complaint {
-  const text = `project ${JSON.stringify(project)} has this file already`
-  return { code: 'hub-project-file', text, hint: 'give each project a file of its own' }
+  const text = `this file is already used by project ${JSON.stringify(project)}`
+  return { code: 'hub-project-file', text, hint: 'give each project its own file' }
 }
 
 function ofHub(key: string): Complaint {
-  const text = `${key} is for the whole hub, and belongs in plenum.yaml`
-  return { code: 'hub-project-file', text, hint: 'move it there, or remove it' }
+  const text = `${key} can only be set in plenum.yaml, not in a project file`
+  return { code: 'hub-project-file', text, hint: 'move it to plenum.yaml, or remove it' }
 }

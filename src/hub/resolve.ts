@@ -69,10 +69,10 @@ export class HubReferenceError extends Error {
     this.missing = missing
     const files = hub.envFiles.map((path) => relative(hub.folder, path)).join(', ')
     this.hint = missing.every(({ kind }) => kind === 'refused')
-      ? '`plenum plan` shows how to fix each reference'
+      ? 'run `plenum plan` to see how to fix each reference'
       : files === ''
-        ? 'set the variables, or name a file that has them:  env_files: [.env]'
-        : `set the variables, or write them into ${files}`
+        ? 'set the environment variables, or specify an env file that defines them:  env_files: [.env]'
+        : `set the environment variables, or add them to ${files}`
   }
 }
 
@@ -104,7 +104,7 @@ export function resolveText(reference: Reference, options: ResolveOptions): Sens
     return sensitive(typeof reference.value === 'string' ? reference.value : JSON.stringify(reference.value))
   }
   if (reference.kind !== 'env' && reference.kind !== 'file') {
-    throw new TypeError(`a ${reference.kind} reference has no text of its own`)
+    throw new TypeError(`a ${reference.kind} reference cannot be resolved to a string`)
   }
   const { value, reason } = read(reference, options)
   if (value !== undefined) return value
@@ -200,7 +200,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
     const found = layersOf(options).get(reference.name)
     if (found?.kind !== 'not-text') return found ?? {}
     const where = found.file === undefined ? '' : ` in ${found.file.path}:${found.line}`
-    return { reason: `the environment variable ${reference.name}${where} is not UTF-8 text` }
+    return { reason: `the environment variable ${reference.name}${where} is not valid UTF-8 text` }
   }
   const content = options.files.read(reference.path)
   if (content === undefined) return {}
@@ -241,8 +241,8 @@ function describe({ kind, name, at, path, reason }: MissingReference, hub: Hub):
 
 const WHAT: Readonly<Record<MissingReference['kind'], (name: string) => string>> = {
   env: (name) => `${unsetVariable(name)} is not set`,
-  file: () => 'the file of this reference cannot be read',
+  file: () => 'cannot read the referenced file',
   refused: (name) => `${name} is not allowed`,
   uri: (name) => `${name} ${NO_URI}`,
-  port: (name) => `${name} does not hold a port, which is ${PORT_TEXT}`,
+  port: (name) => `${name} does not contain a valid port: expected ${PORT_TEXT}`,
 }

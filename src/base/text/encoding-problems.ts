@@ -4,12 +4,13 @@
  */
 
 export function savingFault(text: string): { readonly text: string; readonly hint: string } | undefined {
-  if (isUnmarkedUtf16(text)) return { text: 'this is UTF-16 without a byte order mark', hint: 'save the file as UTF-8' }
+  if (isUnmarkedUtf16(text))
+    return { text: 'the file is encoded as UTF-16 without a byte order mark', hint: 'save the file as UTF-8' }
   if (/^\s*```/.test(text))
-    return { text: 'the file begins with the ``` of Markdown', hint: 'remove the lines with ```' }
+    return { text: 'the file starts with a Markdown code fence (```)', hint: 'remove the ``` lines' }
   const inner = text.trimEnd()
   if (inner.includes('\r') && !inner.includes('\n')) {
-    return { text: 'its lines end in CR alone', hint: 'save the file with LF or CR LF as line ends' }
+    return { text: 'the file has CR-only line endings', hint: 'save the file with LF or CRLF line endings' }
   }
   return undefined
 }

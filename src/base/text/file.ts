@@ -12,28 +12,28 @@ export class FileLimitError extends CodedError<'file-too-large' | 'file-not-regu
  * The bytes are counted while they are read, because a pipe has no size.
  * @throws the error of the system, such as ENOENT
  */
-export function readBytes(path: string, most: number = MAX_FILE_SIZE): Buffer {
-  return withFile(path, constants.O_RDONLY, (file) => readUpTo(file, most + 1))
+export function readBytes(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {
+  return withFile(path, constants.O_RDONLY, (file) => readUpTo(file, maxBytes + 1))
 }
 
 /**
  * Reads a file that the user names, which may be a pipe. A regular file is refused by its size, without being read.
  * @throws {FileLimitError}, or the error of the system
  */
-export function readWithinLimit(path: string, most: number = MAX_FILE_SIZE): Buffer {
-  return withFile(path, constants.O_RDONLY, (file) => readAll(file, path, most))
+export function readWithinLimit(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {
+  return withFile(path, constants.O_RDONLY, (file) => readAll(file, path, maxBytes))
 }
 
 /**
  * Reads a file that Plenum wrote. A pipe or device in its place is refused, because reading it might never end.
  * @throws {FileLimitError}, or the error of the system
  */
-export function readStoredFile(path: string, most: number = MAX_FILE_SIZE): Buffer {
+export function readStoredFile(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {
   // Without O_NONBLOCK, opening a pipe waits for a writer.
   return withFile(path, constants.O_RDONLY | constants.O_NONBLOCK, (file) => {
     const found = fstatSync(file)
     // Reading a folder fails with the system's own error.
-    if (found.isFile() || found.isDirectory()) return readAll(file, path, most)
+    if (found.isFile() || found.isDirectory()) return readAll(file, path, maxBytes)
     throw new FileLimitError('file-not-regular', `${path} is not a regular file`)
   })
 }
@@ -47,11 +47,11 @@ function withFile(path: string, flags: number, read: (file: number) => Buffer): 
   }
 }
 
-function readAll(file: number, path: string, most: number): Buffer {
+function readAll(file: number, path: string, maxBytes: number): Buffer {
   const { size } = fstatSync(file)
-  const bytes = size > most ? undefined : readUpTo(file, most + 1, size + 1)
-  if (bytes !== undefined && bytes.length <= most) return bytes
-  throw new FileLimitError('file-too-large', `${path} is larger than ${sizeText(most)}`)
+  const bytes = size > maxBytes ? undefined : readUpTo(file, maxBytes + 1, size + 1)
+  if (bytes !== undefined && bytes.length <= maxBytes) return bytes
+  throw new FileLimitError('file-too-large', `${path} is larger than ${sizeText(maxBytes)}`)
 }
 
 /** With a right guess of the size, the bytes are read into one buffer and never copied. */

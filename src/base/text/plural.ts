@@ -6,7 +6,7 @@ export function plural(count: number, noun: string, pluralNoun: string = `${noun
 }
 
 /** `a, b, c and 4 more` */
-export function abridged(names: readonly string[], most: number): string {
-  const more = names.length > most ? ` and ${names.length - most} more` : ''
-  return names.slice(0, most).join(', ') + more
+export function abridged(names: readonly string[], maxNames: number): string {
+  const more = names.length > maxNames ? ` and ${names.length - maxNames} more` : ''
+  return names.slice(0, maxNames).join(', ') + more
 }

@@ -25,11 +25,11 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
     const same = byPath.get(path)
     if (same !== undefined) {
       const isApart = draft.hub.teams !== undefined
-      const text = `${isApart ? 'two projects declare this id' : `two entries would lie at ${path}`}; the other is in ${lineOf(same, one, draft.hub.folder)} (project ${same.entry.project})`
+      const text = `${isApart ? 'two projects declare this id' : `two entries would be stored at ${path}`}; the other declaration is at ${lineOf(same, one, draft.hub.folder)} (project ${same.entry.project})`
       findings.error(spot, {
         code: 'hub-same-path',
         text,
-        hint: `${kind} ids are shared by all projects: rename one, or declare it once${isApart ? ' with share_with' : ''}`,
+        hint: `${kind} ids must be unique across projects: rename one, or declare it only once${isApart ? ' and use share_with' : ''}`,
       })
     } else {
       byPath.set(path, one)
@@ -38,11 +38,11 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
     const envName = `${kind} ${id.toLowerCase()}`
     const similar = byEnvName.get(envName)
     if (similar !== undefined && similar.entry.id !== id && !(similar.entry.external && one.entry.external)) {
-      const text = `this differs only in case from ${similar.entry.id} in line ${similar.entry.at.line}`
+      const text = `this id differs only in case from ${similar.entry.id} on line ${similar.entry.at.line}`
       findings.error(spot, {
         code: 'hub-case',
         text,
-        hint: 'Airflow has one environment variable for both: rename one, or declare both as external',
+        hint: 'rename one, or declare both as external (Airflow maps both ids to the same environment variable)',
       })
     } else {
       byEnvName.set(envName, one)
@@ -51,7 +51,7 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
   for (const one of draft.entries) {
     const above = entryAbove(commonPath(one), byPath)
     if (above === undefined) continue
-    const text = `this lies below ${above.entry.path}, which is an entry itself (line ${above.entry.at.line})`
+    const text = `this entry would be nested under another entry, ${above.entry.path} (line ${above.entry.at.line})`
     findings.error(
       { path: one.path, on: 'key' },
       { code: 'hub-path-below', text, hint: 'use _ instead of / in the key' },

@@ -26,8 +26,8 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
         isMisspelt(key, 'connection', valueAt(document.plain ?? null, path)),
       )
     ) {
-      const hint = 'for example  conn_type: http   (generic, when no type fits); or a uri'
-      findings.error({ path, on: 'key' }, { code: 'hub-missing-key', text: 'conn_type is missing', hint })
+      const hint = 'add a uri, or a type such as  conn_type: http  (use generic if no other type fits)'
+      findings.error({ path, on: 'key' }, { code: 'hub-missing-key', text: 'missing required key conn_type', hint })
     }
     const type = fields.find(({ name }) => name === 'conn_type')
     if (type !== undefined) checkType(type.path, type.literal)
@@ -40,10 +40,10 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
 
   function checkType(path: readonly (string | number)[], written: unknown): void {
     if (typeof written !== 'string' || normalizeConnType(written) === written) return
-    const text = 'Airflow knows this connection type under another name'
+    const text = 'Airflow uses a different name for this connection type'
     findings.warning(
       { path, on: 'value' },
-      { code: 'hub-conn-type', text, hint: `${normalizedTypeText(written)} is stored; write that` },
+      { code: 'hub-conn-type', text, hint: `use ${normalizedTypeText(written)}, which is the name that is stored` },
     )
   }
 }

@@ -30,6 +30,10 @@ function pathComplaint(kind: DraftEntry['entry']['kind'], id: string): Complaint
   const isPath = parts.every((part) => /^[A-Za-z0-9_.-]+$/.test(part) && part !== '.' && part !== '..')
   if (isPath && id.length <= 200) return undefined
   const proposal = id.replace(/[^A-Za-z0-9_.-]+/g, '_').slice(0, 200)
-  const hint = /^\.{0,2}$/.test(proposal) ? undefined : `write ${proposal}`
-  return { code: 'hub-id', text: 'an id has 1 to 200 letters, digits, _ . and -, and is not . or ..', hint }
+  const hint = /^\.{0,2}$/.test(proposal) ? undefined : `use ${proposal} instead`
+  return {
+    code: 'hub-id',
+    text: 'invalid id: must be 1 to 200 letters, digits, underscores, dots or hyphens, and cannot be "." or ".."',
+    hint,
+  }
 }

@@ -13,7 +13,7 @@ export function checkNotFilledIn({ draft, findings }: RuleContext): void {
   for (const field of draft.entries.flatMap(({ fields }) => fields)) {
     const name = typeof field.literal === 'string' ? VARIABLE.exec(field.literal)?.groups?.['name'] : undefined
     if (name === undefined) continue
-    const text = '${…} is not replaced here: this text is stored as it is written'
+    const text = '${…} is not expanded in plenum.yaml, so this string is stored exactly as written'
     findings.warning({ path: field.path, on: 'value' }, { code: 'hub-reference', text, hint: hintFor(field, name) })
   }
 }
@@ -23,5 +23,7 @@ function hintFor({ name: field, literal }: DraftField, name: string): string | u
   if (field === 'conn_type') return undefined
   const reference = `{ env: ${isVariableName(name) ? name : '…'} }`
   const isWhole = typeof literal === 'string' && literal.replace(VARIABLE, '') === ''
-  return isWhole ? `write ${reference}` : `make the whole text a variable, and write ${reference.replace(name, '…')}`
+  return isWhole
+    ? `use ${reference} instead`
+    : `put the whole string in an environment variable and use ${reference.replace(name, '…')}`
 }

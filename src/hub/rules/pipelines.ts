@@ -23,14 +23,20 @@ function check(pipeline: DeclaredPipeline, { draft: { hub }, findings }: RuleCon
     if (complaint !== undefined) findings.error({ path, on: 'key' }, { ...complaint, code: 'hub-pipeline' })
   }
   if (!/^[\w.-]+(?:\/[\w.-]+)+$/.test(repository))
-    report(['repository'], { text: 'this is not the path of one repository', hint: 'write it as  acme/hub' })
+    report(['repository'], {
+      text: 'invalid repository: expected the path of a single repository',
+      hint: 'for example  acme/hub',
+    })
   if (!isPlainName(branch) || branch.startsWith('refs/'))
-    report(['branch'], { text: 'this is not the name of one branch', hint: 'write it as  main' })
+    report(['branch'], { text: 'invalid branch: expected the name of a single branch', hint: 'for example  main' })
   report(['mount'], formComplaint(mount) ?? mountComplaint(mount))
   if (project === undefined) return
   report([], unknownProject(hub, project))
   if (hub.teams !== 'apart')
-    report([], { text: 'Vault cannot keep this pipeline to one project', hint: 'it needs  teams: apart' })
+    report([], {
+      text: 'a team pipeline requires team isolation, or Vault cannot restrict it to one project',
+      hint: 'set  teams: apart  in plenum.yaml',
+    })
 }
 
 /** Where plenum.yaml declares the pipeline. */

@@ -73,22 +73,22 @@ function asUrl(host: Json): Json {
 
 function complaintOf({ because, holds }: FoundSecret, place: DocPath, isMasked: boolean): Complaint {
   const key = keyOf(place)
-  const other = `if it is not a secret:  ${key}: { literal: … }`
+  const other = `if it is not a secret, use  ${key}: { literal: … }`
   if (!isMasked && holds === 'private-key') {
-    const hint = `keep it in a file:  ${key}: { file: ./key.pem }\n${other}`
-    return { code: 'hub-clear-secret', text: 'this is a private key in clear text', hint }
+    const hint = `move it to a file and use  ${key}: { file: ./key.pem }\n${other}`
+    return { code: 'hub-clear-secret', text: 'this value is a private key in plaintext', hint }
   }
   if (!isMasked && holds === 'url-password') {
     const hint =
       place.at(-1) === 'host'
-        ? 'write login and password as fields of their own'
+        ? 'move the credentials to the login and password fields'
         : `make the whole value a reference, for example  ${key}: { env: … }`
-    return { code: 'hub-clear-secret', text: 'this URL has a password in clear text', hint: `${hint}\n${other}` }
+    return { code: 'hub-clear-secret', text: 'this URL contains a plaintext password', hint: `${hint}\n${other}` }
   }
   const { code, text, hint } = clearSecret(place)
   return {
     code,
-    text: isMasked ? text : `this looks like a secret in clear text: ${because}`,
+    text: isMasked ? text : `this value looks like a plaintext secret: ${because}`,
     hint: `${hint}\n${other}`,
   }
 }

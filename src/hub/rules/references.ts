@@ -80,11 +80,15 @@ function checkVariable(
   if (found.kind === 'value') {
     checkValue(findings, found.value, one, field, `the environment variable ${name}`)
   } else if (found.file === undefined) {
-    const text = `the environment variable ${name} is not UTF-8 text`
-    findings.error(spot, { code: 'hub-not-text', text, hint: 'set it in a UTF-8 terminal, or write it into a file' })
+    const text = `the environment variable ${name} is not valid UTF-8 text`
+    findings.error(spot, {
+      code: 'hub-not-text',
+      text,
+      hint: 'set it from a UTF-8 terminal, or put the value in a file',
+    })
   } else {
     const { file, line } = found
-    const text = `this line is not UTF-8 text, and ${name} is read from it`
+    const text = `this line, which ${name} is read from, is not valid UTF-8 text`
     const hint = saveAsUtf8(relative(draft.hub.folder, file.path), file.isMixed)
     findings.errorAt({ file: file.path, line, column: 1 }, field.path, { code: 'hub-not-text', text, hint })
   }
@@ -103,24 +107,24 @@ function checkFile(
     const beside = besideProjectFile(draft.hub, one, reference.path)
     const hint =
       beside === undefined || files.read(beside) === undefined
-        ? 'is it there, and may you read it? relative paths begin at the folder of plenum.yaml'
-        : `relative paths begin at the folder of plenum.yaml: write ${yamlPath(relative(draft.hub.folder, beside))}`
-    return findings.error(spot, { code: 'hub-file-unreadable', text: 'this file cannot be read', hint })
+        ? 'check that the file exists and is readable (relative paths start at the folder of plenum.yaml)'
+        : `use ${yamlPath(relative(draft.hub.folder, beside))} instead (relative paths start at the folder of plenum.yaml)`
+    return findings.error(spot, { code: 'hub-file-unreadable', text: 'cannot read the referenced file', hint })
   }
   const reading = readFileValue(content, reference)
-  if (reading.kind === 'value') return checkValue(findings, reading.value, one, field, 'this file')
+  if (reading.kind === 'value') return checkValue(findings, reading.value, one, field, 'the referenced file')
   const shown = relative(draft.hub.folder, reference.path)
   const text = describeNoText(reading, shown)
   if (reading.kind === 'too-large') return findings.error(spot, { code: 'hub-too-large', text })
   if (reading.kind === 'is-utf8')
-    return findings.error(spot, { code: 'hub-not-text', text, hint: 'leave encoding out' })
+    return findings.error(spot, { code: 'hub-not-text', text, hint: 'remove the encoding key' })
   const isAnyJson = one.entry.kind === 'variable' || splitFieldPath(field.name).length > 1
   const written = (encoding: string): string =>
     isAnyJson
       ? `{ file: { path: ${yamlPath(shown)}, encoding: ${encoding} } }`
       : `{ file: ${yamlPath(shown)}, encoding: ${encoding} }`
-  const ways = [`for a file that is not text, such as a keytab:  ${written('base64')}`]
-  if (!reading.isMixed) ways.push(`for text of an old Windows editor:  ${written('windows-1252')}`)
+  const ways = [`for a binary file, such as a keytab, use  ${written('base64')}`]
+  if (!reading.isMixed) ways.push(`for text saved by an old Windows editor, use  ${written('windows-1252')}`)
   findings.error(spot, { code: 'hub-not-text', text, hint: ways.join('\n') })
 }
 
@@ -145,14 +149,14 @@ function checkValue(
   const spot = { path: field.path, on: 'value' } as const
   const text = value.reveal()
   if (entry.kind === 'connection' && field.name === 'port' && text !== '' && parsePort(text) === undefined) {
-    findings.error(spot, { code: 'hub-port', text: `${what} does not hold a port: ${PORT_TEXT}` })
+    findings.error(spot, { code: 'hub-port', text: `${what} does not contain a valid port: expected ${PORT_TEXT}` })
   }
   const uri = entry.kind === 'connection' && field.name === URI_FIELD ? readUri(entry.id, value) : undefined
   if (uri?.kind === 'unreadable') {
     findings.error(spot, { code: 'hub-uri', text: `${what} ${NO_URI}`, hint: uri.hint ?? URI_HINT })
   }
   if (Buffer.byteLength(text) > MAX_VALUE_SIZE) {
-    const large = `${what} holds more than 1 MB, the most that Vault accepts as one value by default`
+    const large = `${what} is larger than 1 MB, Vault's default limit for a single value`
     findings.warning(spot, { code: 'hub-too-large', text: large })
   }
   const isSecret =
@@ -161,8 +165,8 @@ function checkValue(
   if (text !== '' || !isSecret) return
   findings.warning(spot, {
     code: 'hub-empty-value',
-    text: `${what} is ${field.reference.kind === 'env' ? 'set and ' : ''}empty`,
-    hint: field.reference.kind === 'env' ? 'is its line in the .env file still to be filled in?' : undefined,
+    text: `${what} is ${field.reference.kind === 'env' ? 'set but ' : ''}empty`,
+    hint: field.reference.kind === 'env' ? 'check whether its value is missing from the .env file' : undefined,
   })
 }
 
@@ -176,8 +180,8 @@ function whereToSet(name: string, { envFiles, folder }: Hub): string {
   const [first] = envFiles
   const what = isVariableName(name) ? name : 'it'
   return first === undefined
-    ? `set ${what}, or name a file that has it:  env_files: [.env]`
-    : `set ${what}, or write it into ${relative(folder, first)}`
+    ? `set ${what}, or specify an env file that defines it:  env_files: [.env]`
+    : `set ${what}, or add it to ${relative(folder, first)}`
 }
 
 function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNeeded: boolean): void {
@@ -191,8 +195,8 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
       // them all.
       findings.error(spot, {
         code: 'hub-env-file',
-        text: 'this file cannot be read',
-        hint: 'relative paths begin at the folder of plenum.yaml',
+        text: 'cannot read this env file',
+        hint: 'check the path (relative paths start at the folder of plenum.yaml)',
       })
     }
     for (const { line, text } of content?.problems ?? []) {
@@ -200,7 +204,7 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
     }
     const [line] = badLines
     if (line === undefined || findings.errors.some(({ at }) => at.file === path)) continue
-    const text = 'this line is not UTF-8 text; python-dotenv refuses the whole file for it'
+    const text = 'this line is not valid UTF-8 text, so python-dotenv would reject the whole file'
     const hint = saveAsUtf8(relative(draft.hub.folder, path), isMixed)
     findings.warningAt({ file: path, line, column: 1 }, { code: 'hub-not-text', text, hint })
   }
@@ -219,14 +223,14 @@ function checkVaultReference(
   if (reference.path === entry.path) {
     return findings.error(spot, {
       code: 'hub-reference',
-      text: 'this is the path of the entry itself',
-      hint: 'use external when someone else writes it, or generate to keep what is there',
+      text: 'an entry cannot reference its own Vault path',
+      hint: 'use external if the value is set outside Plenum, or generate to keep the existing value',
     })
   }
   const { mount } = draft.hub.vault
   const inMount = reference.path.startsWith(`${mount}/`) ? reference.path.slice(mount.length + 1) : reference.path
   const short = inMount.replace(/^data\//, '')
   if (short === reference.path) return
-  const text = 'paths are written without the mount and without data/'
-  findings.warning(spot, { code: 'hub-vault-path', text, hint: `write ${short} when that is not meant` })
+  const text = 'a Vault reference path should not include the mount or data/'
+  findings.warning(spot, { code: 'hub-vault-path', text, hint: `did you mean ${short}?` })
 }

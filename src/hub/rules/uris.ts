@@ -18,15 +18,15 @@ export function checkUris({ draft, findings }: RuleContext): void {
     if (uri === undefined) continue
     const beside = fields.find(({ name }) => !BESIDE.includes(name))
     if (beside !== undefined) {
-      const text = 'a uri allows no other field except a description'
-      const hint = 'put it into the URI, or write all parts as fields'
+      const text = 'a connection with a uri cannot have other fields except description'
+      const hint = 'move this field into the URI, or replace the URI with separate fields'
       findings.error({ path: beside.path, on: 'key' }, { code: 'hub-uri', text, hint })
     }
     if (typeof uri.literal !== 'string') continue
     const spot = { path: [...path, URI_FIELD], on: 'value' } as const
     const reading = readUri(entry.id, sensitive(uri.literal))
     if (reading.kind === 'unreadable') {
-      findings.error(spot, { code: 'hub-uri', text: `this ${NO_URI}`, hint: reading.hint ?? URI_HINT })
+      findings.error(spot, { code: 'hub-uri', text: `this value ${NO_URI}`, hint: reading.hint ?? URI_HINT })
     } else if ([...reading.fields].some(isSecret)) {
       findings.error(spot, clearSecret(spot.path))
     }

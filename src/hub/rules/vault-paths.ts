@@ -33,13 +33,13 @@ export function checkVaultPaths({ draft, findings }: RuleContext): void {
       (one) => isWithin(vault[key], vault[one]) || isWithin(vault[one], vault[key]),
     )
     if (other === undefined) continue
-    const text = `this folder and that of ${other} overlap`
+    const text = `this folder overlaps with the ${other} folder`
     findings.error(
       { path: ['vault', key], on: 'value' },
       {
         code: 'hub-paths-overlap',
         text,
-        hint: 'give each a folder of its own, for example airflow/connections and airflow/variables',
+        hint: 'use separate folders, for example airflow/connections and airflow/variables',
       },
     )
   }
@@ -50,14 +50,14 @@ export function formComplaint(path: string): Complaint | undefined {
   const trimmed = path.replace(/^\/+|\/+$/g, '')
   if (trimmed !== path) {
     // If the rest is no path either, it may be a secret in the wrong place, and is not shown.
-    const hint = formComplaint(trimmed) === undefined ? `write ${trimmed}` : undefined
-    return { code: 'hub-vault-path', text: 'a path in Vault has no slash at its ends', hint }
+    const hint = formComplaint(trimmed) === undefined ? `use ${trimmed} instead` : undefined
+    return { code: 'hub-vault-path', text: 'a Vault path must not start or end with a slash', hint }
   }
   const segments = path.split('/')
   if (segments.every((segment) => SEGMENT.test(segment) && segment !== '.' && segment !== '..')) return undefined
   return {
     code: 'hub-vault-path',
-    text: 'a path in Vault is made of parts with letters, digits, _ . and -, with one slash between them',
+    text: 'invalid Vault path: use segments of letters, digits, underscores, dots and hyphens, separated by single slashes',
   }
 }
 
@@ -67,33 +67,37 @@ function mountComplaint(mount: string): Complaint | undefined {
   if (segments.length > 1 && KV_WORDS.has(last)) {
     return {
       code: 'hub-vault-path',
-      text: `${last} does not belong in the mount: Vault's clients add it`,
-      hint: `write ${segments.slice(0, -1).join('/')}`,
+      text: `the mount must not end with /${last}, because Vault clients add it`,
+      hint: `use ${segments.slice(0, -1).join('/')} instead`,
     }
   }
   if (RESERVED.has(segments[0] ?? ''))
-    return { code: 'hub-vault-path', text: 'Vault keeps this mount for itself', hint: 'write secret, or another name' }
+    return {
+      code: 'hub-vault-path',
+      text: 'this mount path is reserved by Vault',
+      hint: 'use another name, such as secret',
+    }
   return undefined
 }
 
 function folderComplaint(path: string): Complaint | undefined {
   const [first = '', ...rest] = path.split('/')
   if (first === OWN_ROOT) {
-    const text = `Plenum keeps what is its own below ${OWN_ROOT}/, which nobody else may read`
-    return { code: 'hub-paths-overlap', text, hint: 'give it another folder, for example airflow/connections' }
+    const text = `${OWN_ROOT}/ is reserved for Plenum's own data, which other clients must not read`
+    return { code: 'hub-paths-overlap', text, hint: 'use another folder, for example airflow/connections' }
   }
   if (!KV_WORDS.has(first)) return undefined
-  const hint = rest.length === 0 ? undefined : `write ${rest.join('/')}`
-  return { code: 'hub-vault-path', text: `${first}/ does not belong in the path: Vault's clients add it`, hint }
+  const hint = rest.length === 0 ? undefined : `use ${rest.join('/')} instead`
+  return { code: 'hub-vault-path', text: `the path must not start with ${first}/, because Vault clients add it`, hint }
 }
 
 function beginsWithMount(vault: Hub['vault'], key: (typeof FOLDERS)[number]): Complaint {
   const rest = vault[key].slice(vault.mount.length + 1)
-  const text = `this path begins with the name of the mount, and will lie at ${vault.mount}/${vault[key]}`
+  const text = `this path starts with the mount name, so the full path will be ${vault.mount}/${vault[key]}`
   return {
     code: 'hub-vault-path',
     text,
-    hint: rest === '' ? 'is that meant? paths are written without the mount' : `write ${rest} when that is not meant`,
+    hint: rest === '' ? 'if that is not intended, specify the path without the mount' : `did you mean ${rest}?`,
   }
 }
 
