@@ -1,12 +1,12 @@
-/** The key `agent` of an environment. `rules/agent.ts` checks its times and roles. */
+/** Schema of an environment's `agent` key. `rules/agent.ts` validates its durations and roles. */
 import { z } from 'zod'
 
 export interface AgentRule {
   readonly outage: string
   readonly refresh: string
-  /** By the short name of a role. */
+  /** The port of each role, by short role name. */
   readonly ports: Readonly<Record<string, number>>
-  /** Default: pods get no sidecar. */
+  /** The agent's sidecar image. If unset, pods get no sidecar. */
   readonly image?: string | undefined
 }
 

@@ -1,7 +1,8 @@
 /**
- * Reads the URI or JSON of a new connection, as Airflow reads `AIRFLOW_CONN_…`, for `plenum add` and the web UI. Pure.
+ * Parses the URI or JSON of a new connection like Airflow parses `AIRFLOW_CONN_…`. Used by `plenum add` and the web UI.
+ * Pure.
  *
- * Invariant: no message repeats any part of the text.
+ * Invariant: messages never repeat any part of the input.
  */
 import { AirflowFormatError, numbersSurvive, parseConnectionJson, storedConnection } from '../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'

@@ -1,4 +1,4 @@
-/** The keys by which an environment differs from the others. `overrides.ts` checks and applies them. */
+/** Schema of the per-environment keys `env_files` and `overrides`. `overrides.ts` validates and applies them. */
 import { z } from 'zod'
 
 const entries = {

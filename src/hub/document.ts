@@ -1,11 +1,11 @@
 /**
- * Parses YAML text into plain JSON data, and knows the position of everything in it.
+ * Parses YAML into plain JSON data and tracks the position of every key and value.
  *
- * Invariant: the result is JSON (no dates, no infinities, no numbers that lost digits, no aliases, all keys are texts),
- * or there is an error at the position that is not. Messages of the YAML library are not passed on: they may quote the
- * file.
+ * Invariant: the result is valid JSON (no dates, infinities, aliases, non-string keys or numbers that lost digits), or
+ * an error is reported at the offending position. The YAML library's own messages are never shown, because they may
+ * quote the file.
  *
- * The format is YAML 1.2 core. Anchors and aliases work; merge keys (`<<`) do not.
+ * The format is YAML 1.2 core. Anchors and aliases are supported, but merge keys (`<<`) are not.
  */
 import {
   type Document,
@@ -28,47 +28,47 @@ import { describeSyntaxError } from './syntax-errors.ts'
 import { isTextPlace } from './text-places.ts'
 
 export interface HubDocument {
-  /** Undefined when the text is not YAML, or has something that JSON has not. */
+  /** The parsed data. Undefined if the text is invalid YAML or cannot be represented as JSON. */
   readonly plain: Json | undefined
-  /** The errors and warnings about the file. Later checks add theirs. */
+  /** The file's errors and warnings. Later checks add to them. */
   readonly findings: Findings
-  /** The position of the key or value, or of the nearest thing around it. */
+  /** Returns the position of a key or value, falling back to the nearest enclosing node. */
   locate(spot: Spot): Position
   /** Whether the file has a value at this path, even if it is of the wrong type. */
   has(path: DocPath): boolean
-  /** The projects that have a file of their own, with its absolute path. */
+  /** The absolute path of each project file, by project name. */
   readonly projectFiles: ReadonlyMap<string, string>
-  /** The projects whose files were left out. Undefined when all were read. */
+  /** The projects whose files were skipped. Undefined if all files were read. */
   readonly unread?: ReadonlySet<string> | undefined
-  /** As in `Hub`. */
+  /** The entries that the environment's overrides exclude, as `kind:id`. */
   readonly leftOut?: ReadonlySet<string>
-  /** The hub's own `env_files`, where those of an environment may have replaced them in `plain`. */
+  /** The hub's top-level `env_files`. In `plain`, an environment's `env_files` may have replaced them. */
   readonly hubEnvFiles?: readonly string[]
-  /** The override that was laid over the entry at this path. */
+  /** Returns the override that was applied to the entry at this path. */
   readonly overrideAt?: (path: DocPath) => Override | undefined
 }
 
 const NO_FILES: ReadonlyMap<string, string> = new Map()
 
-/** Far beyond any hub; keeps aliases from multiplying into gigabytes. */
+/** Stops aliases from expanding into gigabytes. Far more nodes than any real hub has. */
 const MAX_NODES = 1_000_000
 
-/** A text as the YAML library has parsed it. Several readers share it, so none may change it. */
+/** A text and its parsed YAML document. It is shared between callers and must not be modified. */
 export interface ParsedText {
   readonly text: string
   readonly document: Document.Parsed
   readonly lines: LineCounter
 }
 
-/** Parses a text. This is the slow part of reading, so a text that is read twice is parsed once. */
+/** Parses YAML. This is the slow step of loading, so callers that read a text twice should reuse the result. */
 export function parseText(text: string): ParsedText {
   const lines = new LineCounter()
-  // Duplicate keys are found in `#map`: the library would compare each key with all others of its mapping.
+  // `#map` detects duplicate keys instead, because the library's check compares every pair of keys in a mapping.
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false })
   return { text, document, lines }
 }
 
-/** `above` is the path in plenum.yaml that the text stands for: that of a project, for the project's own file. */
+/** Converts parsed YAML to a `HubDocument`. For a project file, `above` is the project's key path in plenum.yaml. */
 export function readDocument(file: string, { text, document, lines }: ParsedText, above: DocPath = []): HubDocument {
   const root: Node | undefined = document.contents ?? undefined
   const positionOf = (offset: number): Position => {
@@ -80,7 +80,8 @@ export function readDocument(file: string, { text, document, lines }: ParsedText
   const findings = new Findings(locate)
   const broken = [...document.errors, ...document.warnings]
   const odd = broken.length === 0 ? undefined : noBreakSpace(text)
-  // After a value, the parser takes a line that begins with a tab for more of that value, and blames the line above.
+  // The parser treats a tab-indented line as a continuation of the previous value, and reports the error on the wrong
+  // line.
   const tab = broken.some(({ code }) => code === 'MULTILINE_IMPLICIT_KEY') ? text.search(/^\t+[^\s#]/m) : -1
   if (odd !== undefined) findings.errorAt(positionOf(odd), [], NO_BREAK_SPACE)
   else if (tab !== -1) findings.errorAt(positionOf(tab), [], describeSyntaxError('TAB_AS_INDENT'))
@@ -115,7 +116,7 @@ class NodeReader {
     this.#path = [...above]
   }
 
-  /** Whether something in the file has no counterpart in JSON, so that it is missing in the data. */
+  /** True if part of the file cannot be represented as JSON and is therefore missing from the data. */
   get isRefused(): boolean {
     return this.#isRefused
   }
@@ -160,7 +161,7 @@ class NodeReader {
         this.#isRefused = true
         this.#findings.errorAt(this.#start(key), [...this.#path], BAD_KEY)
       } else if (value === null) {
-        // The message does not name the key, which is mostly the rest of a value with a comma in it.
+        // The message omits the key, because it is usually the rest of an unquoted value that contains a comma.
         const isGlued = isScalar(key) && key.type === 'PLAIN' && name.includes(':')
         this.#findings.errorAt(this.#start(key), [...this.#path], isGlued ? NO_BLANK : NO_COLON)
       } else if (slots.get(name)?.key === key) {
@@ -212,7 +213,7 @@ const NO_COLON: Complaint = {
   hint: 'inside { }, put quotes around any value that contains a comma',
 }
 const BAD_KEY: Complaint = { code: 'hub-yaml', text: 'invalid key', hint: 'use a plain name as the key' }
-/** `{env:NAME}` is one key to YAML, and has no value. */
+/** The error for `{env:NAME}`, which YAML parses as a single key with no value. */
 const NO_BLANK: Complaint = {
   code: 'hub-yaml',
   text: 'missing space after the colon, so YAML reads the key and value as one key',
@@ -221,7 +222,7 @@ const NO_BLANK: Complaint = {
 
 interface NumberComplaint {
   readonly text: string
-  /** Whether reading has lost what was written. */
+  /** True if parsing lost part of the written number. */
   readonly lossy: boolean
 }
 
@@ -231,6 +232,6 @@ function numberComplaint(value: number, source: string): NumberComplaint | undef
     return { text: 'this number has too many digits to be stored exactly', lossy: true }
   }
   if (String(value) === source) return undefined
-  // `007`, `1.10`, `0x1F`: YAML reads a number, and what was meant may be a text.
+  // YAML reads `007`, `1.10` and `0x1F` as numbers, but the author may have meant strings.
   return { text: 'this value is parsed as a number and will not be stored exactly as written', lossy: false }
 }

@@ -1,8 +1,8 @@
 /**
- * Errors about unknown and missing keys of plenum.yaml, with the key that was probably meant.
+ * Reports unknown and missing keys in plenum.yaml, and suggests the key that was probably meant.
  *
- * Invariant: a message names an unknown key only when it is a misspelling of a known one. Any other key may be a piece
- * of a secret value: in `{ password: first,rest: x }`, YAML takes `rest` for a key.
+ * Invariant: a message quotes an unknown key only if it is a misspelling of a known key. Any other key may be part of a
+ * secret: in `{ password: first,rest: x }`, YAML parses `rest` as a key.
  */
 import { CONNECTION_SYNONYMS } from '../airflow/field-synonyms.ts'
 import type { Json } from '../base/sensitive/index.ts'
@@ -11,7 +11,7 @@ import { KNOWN_KEYS, type MappingKind } from './schema.ts'
 import { nearestWord, nearIds } from '../airflow/index.ts'
 import { isMapping, valueAt } from './value.ts'
 
-/** Which kind of mapping stands at this path. */
+/** Returns the kind of mapping that is expected at this path. */
 function mappingAt(path: DocPath): MappingKind | undefined {
   const [top, , section, key, inner] = path
   if (top === 'environments' && key === 'team_auth' && path.length > 4)
@@ -59,14 +59,14 @@ export function explainUnknown(key: string, path: DocPath, plain: Json, findings
   findings.errorAtKey([...path, key], { code: 'hub-unknown-key', text: 'unknown key', hint })
 }
 
-/** The section of a project that this key names, even if misspelled. */
+/** Returns the project section that `key` refers to, allowing for misspellings. */
 function sectionMeant(key: string): string | undefined {
   return nearestWord(key, ['connections', 'variables', 'secrets'])
 }
 
 function elsewhere(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
   if (key === '<<') return 'merge keys are not supported: repeat the keys, or use an alias for a whole value'
-  // The right key is there too, or is `file`, which only `project-files.ts` reads.
+  // The intended key may already be present, or may be `file`, which only `project-files.ts` reads.
   const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
   if (near !== undefined) return `did you mean ${near.id}?`
   if (kind === 'connection') return `move custom settings under extra (valid connection fields: ${known.join(', ')})`
@@ -98,7 +98,7 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   const key = String(path.at(-1))
   const kind = mappingAt(parent)
   if (kind !== undefined && isMisspelt(key, kind, valueAt(plain, parent))) return
-  // Entries at the top level have their own message, which shows `projects`.
+  // Skip this error if entries are declared at the top level: their own error already suggests `projects`.
   if (
     kind === 'hub' &&
     key === 'projects' &&
@@ -111,7 +111,10 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   findings.error({ path: parent, on: 'key' }, { code: 'hub-missing-key', text: `missing required key ${key}`, hint })
 }
 
-/** Whether a misspelling of the key stands beside it. That one has its own message, so the missing key gets none. */
+/**
+ * Checks whether the mapping contains a misspelling of `key`. The misspelling gets its own error, so the key need not
+ * be reported as missing.
+ */
 export function isMisspelt(key: string, kind: MappingKind, mapping: Json | undefined): boolean {
   if (!isMapping(mapping)) return false
   const unknownKeys = Object.keys(mapping).filter((word) => !KNOWN_KEYS[kind].includes(word))
@@ -119,8 +122,8 @@ export function isMisspelt(key: string, kind: MappingKind, mapping: Json | undef
 }
 
 /**
- * The known key that was probably meant. For a connection it is also found behind `conn_`, because Airflow's own forms
- * and tables write `conn_host`.
+ * Returns the known key that was probably meant. For connections, a `conn_` prefix is ignored, because Airflow's forms
+ * and tables use names such as `conn_host`.
  */
 function meant(word: string, kind: MappingKind, candidates: readonly string[]): string | undefined {
   if (kind !== 'connection') return nearestWord(word, candidates)

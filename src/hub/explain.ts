@@ -1,8 +1,8 @@
 /**
- * Turns the errors of the schema check into messages in plain words. Where a value may have several forms, the schema
- * only says that it has none of them; what is wrong is then found by looking at the value itself.
+ * Turns schema validation errors into readable messages. If a value can have several forms, the schema reports only
+ * that none of them matched, so this module inspects the value to find the actual problem.
  *
- * Invariant: no message repeats anything that stands after a colon in the file, because it may be a secret.
+ * Invariant: messages never repeat a value from the file, because it may be a secret.
  */
 import type { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -16,7 +16,7 @@ import { didYouMean, isMapping, readValue, type ValuePlace, valueAt } from './va
 
 type Issue = z.core.$ZodIssue
 
-/** `plain` is the data of the whole file. */
+/** Adds a finding for each schema issue. `plain` is the data of the whole file. */
 export function explainIssues(issues: readonly Issue[], plain: Json, findings: Findings): void {
   for (const issue of issues) explainIssue(issue, docPath(issue.path), plain, findings)
 }
@@ -27,8 +27,8 @@ export function docPath(path: readonly PropertyKey[]): DocPath {
 
 function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findings): void {
   const value = valuePlaceAt(path)
-  // Which part of the value the schema complains about depends on the form that it takes for the nearest. So the whole
-  // value is explained instead.
+  // The part of the value that the schema reports depends on which form it considers the closest match, so explain the
+  // whole value instead.
   const at = value === undefined ? path : path.slice(0, value.depth)
   const raw = valueAt(plain, at)
   if (raw === undefined) {
@@ -47,8 +47,8 @@ function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findin
 type FieldKind = 'text' | 'port' | 'secret' | 'credential'
 
 /**
- * For a path to a value that may be a reference, or to a part of one: which kind of place this is, and how many keys
- * lead to the whole value. Undefined for any other path.
+ * For a path to (or into) a value that may be a reference, returns the kind of field and the length of the path to the
+ * whole value. Returns undefined for any other path.
  */
 function valuePlaceAt(path: DocPath): { readonly place: FieldKind; readonly depth: number } | undefined {
   const [top, , section, , field, credential] = path
@@ -121,13 +121,13 @@ function kindOf(raw: Json): string {
   return typeof raw === 'object' ? 'a mapping' : typeof raw === 'number' ? 'a number' : 'a string'
 }
 
-/** How many keys lead to `vault` of an environment. */
+/** The length of the path to an environment's `vault` key. */
 const TARGET_DEPTH = 3
 
-/** Explains `vault` of an environment, which is a text or a mapping. */
+/** Reports errors in an environment's `vault` value, which can be a string or a mapping. */
 function explainTarget(raw: Json, path: DocPath, findings: Findings): void {
   if (isMapping(raw)) {
-    // `explainIssue` looks values up from the root of the file, so it gets a root that has nothing but this target.
+    // `explainIssue` looks up values from the root of the file, so build a root that contains only this target.
     const plain = path.reduceRight<Json>((inner, part) => ({ [String(part)]: inner }), raw)
     for (const issue of VAULT_TARGET.safeParse(raw).error?.issues ?? []) {
       explainIssue(issue, [...path, ...docPath(issue.path)], plain, findings)
@@ -162,7 +162,7 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
   }
 }
 
-/** Explains a value in a place that takes only references, or only texts and references. */
+/** Reports an invalid value in a field that accepts only references, or only strings and references. */
 function explainValue(raw: Json, path: DocPath, place: ValuePlace, findings: Findings): void {
   const reading = readValue(raw, place, '')
   const isSecret = path.at(-1) === 'password' || path[2] === 'secrets'
@@ -179,7 +179,7 @@ function explainValue(raw: Json, path: DocPath, place: ValuePlace, findings: Fin
   }
 }
 
-/** `rules/connections.ts` uses this message, too. */
+/** The error for an external entry that declares fields. Also used by `rules/connections.ts`. */
 export const EXTERNAL_WITH_FIELDS: Complaint = {
   code: 'hub-external',
   text: 'an external entry cannot declare fields, because its value is set outside plenum.yaml',

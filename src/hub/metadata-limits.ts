@@ -1,11 +1,11 @@
-/** Vault's limits for the custom metadata of a secret. They are no settings, and the same on every server. Pure. */
+/** Vault's limits on a secret's custom metadata. They are not configurable, so they apply to every server. Pure. */
 import { isChangeRecord } from './marks.ts'
 
 export const MAX_METADATA_KEYS = 64
 export const MAX_METADATA_KEY_BYTES = 128
 export const MAX_METADATA_VALUE_BYTES = 512
 
-/** Why Vault would refuse this key or value: `has 600 bytes, …`. */
+/** Returns the reason why Vault would reject a metadata key or value, as a fragment such as `is 600 bytes long, …`. */
 export function metadataTextProblem(text: string, maxBytes: number = MAX_METADATA_VALUE_BYTES): string | undefined {
   const bytes = Buffer.byteLength(text)
   if (bytes === 0 || bytes > maxBytes)
@@ -15,7 +15,10 @@ export function metadataTextProblem(text: string, maxBytes: number = MAX_METADAT
   return code && `contains the unprintable character U+${code}, which Vault's custom metadata does not allow`
 }
 
-/** Change records do not count, because they give way to other keys. */
+/**
+ * Returns the reason why Vault would reject this metadata, if any. Change records are ignored, because they are dropped
+ * to make room for other keys.
+ */
 export function metadataProblem(metadata: Readonly<Record<string, string>>): string | undefined {
   const entries = Object.entries(metadata).filter(([key]) => !isChangeRecord(key))
   if (entries.length > MAX_METADATA_KEYS)

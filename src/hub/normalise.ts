@@ -1,9 +1,9 @@
 /**
- * Turns plenum.yaml as it is written (`WrittenHub`) into a `Hub`: paths become absolute, and every field becomes a
- * reference under its dotted name.
+ * Converts the user-written form of plenum.yaml (`WrittenHub`) into a `Hub`. Paths become absolute, and each field
+ * becomes a reference keyed by its dotted name.
  *
- * The draft also remembers where each field is written, so that the rules can point at it. Values that cannot be what
- * they seem to be (a malformed reference in `extra`) are reported here and left out of the draft.
+ * The resulting draft also records the location of each field, for validation messages. Invalid values, such as a
+ * malformed reference in `extra`, are reported here and omitted from the draft.
  */
 import { dirname, resolve } from 'node:path'
 import { normalizeConnType } from '../airflow/index.ts'
@@ -42,8 +42,8 @@ export interface DraftField {
   readonly reference: Reference
   readonly path: DocPath
   /**
-   * A literal as it is written: a variable's is not JSON text yet. The rules look for secrets in it. Undefined for a
-   * reference, and for `{ literal: … }`, whose author has decided that it is no secret.
+   * The literal as written (for a variable, before JSON encoding), which the rules scan for secrets. Undefined for a
+   * reference, and for `{ literal: … }`, which declares that the value is not secret.
    */
   readonly literal: Json | undefined
 }
@@ -115,7 +115,10 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
   return { hub: { ...hub, entries: entries.map(({ entry }) => entry) }, entries }
 }
 
-/** A `vault` reference may name a declared object by its path in any layout, so that it need not change when the hub moves. */
+/**
+ * Redirects `vault` references to the current path of the original entry. A reference may use the entry's path in any
+ * team layout, so it keeps working when the layout changes.
+ */
 function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
   const originals = new Map(
     entries.flatMap(({ entry: { kind, id, project, path, copies = [] } }) => {
@@ -232,7 +235,7 @@ class EntryReader {
     this.#entries.push({ entry, path, fields })
   }
 
-  /** Adds a field that holds one value. An empty literal counts as none, because empty fields are not stored. */
+  /** Adds a single-valued field. An empty literal is skipped, because empty fields are not stored. */
   #field(name: string, raw: Json | undefined, place: ValuePlace, path: DocPath, into: DraftField[]): void {
     if (raw === undefined || raw === '') return
     const reading = readValue(raw, place, this.#folder)
@@ -241,10 +244,7 @@ class EntryReader {
     else if (reading.kind === 'wrong') this.#wrong([...path, ...reading.below], reading.complaint)
   }
 
-  /**
-   * Adds the fields of `extra`. A mapping in it becomes several fields with dotted names. `extra` itself is never a
-   * reference.
-   */
+  /** Adds the fields of `extra`, flattening nested mappings into dotted names. `extra` itself is never a reference. */
   #json(keys: readonly string[], mapping: Mapping, path: DocPath, into: DraftField[]): void {
     for (const [key, raw] of Object.entries(mapping)) {
       const below = [...path, key]
@@ -312,7 +312,7 @@ class EntryReader {
   }
 }
 
-/** Takes the rule for its rotation off a variable. */
+/** Splits a variable's declaration into its value and its rotation rule. */
 function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | undefined } {
   if (!isMapping(raw) || !isRotationRule(raw['rotate'])) return { value: raw }
   const { rotate: rule, ...value } = raw
@@ -320,7 +320,9 @@ function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | 
   return source['external'] === true || findReference(source) !== undefined ? { value, rule } : { value: raw }
 }
 
-/** A mapping with several keys is a value in these places. This one looks as if it was meant as a reference. */
+/**
+ * The warning for a mapping that looks like a file reference but is treated as a literal because it has several keys.
+ */
 const FILE_IN_SHORT: Complaint = {
   code: 'hub-reference',
   text: 'this mapping is not a file reference and will be stored as a literal value',
@@ -335,12 +337,15 @@ function literalField(name: string, value: Json, path: DocPath): DraftField {
   return { name, reference: { kind: 'literal', value }, path, literal: value }
 }
 
-/** Keeps the rules from looking for secrets in `{ literal: … }`, whose author has decided that it has none. */
+/** Excludes a field from the secret scan if it is wrapped in `{ literal: … }`, which declares that it is not secret. */
 function judged(field: DraftField, isExplicit: true | undefined): DraftField {
   return isExplicit === true ? { ...field, literal: undefined } : field
 }
 
-/** A variable is one text: anything else is written as JSON, which `deserialize_json` reads back. */
+/**
+ * Builds a variable's `value` field. Non-string values are stored as JSON, which Airflow parses with
+ * `deserialize_json`.
+ */
 function variableField(literal: Json, path: DocPath): DraftField {
   const value = typeof literal === 'string' ? literal : JSON.stringify(literal)
   return { name: 'value', reference: { kind: 'literal', value }, path, literal }
@@ -375,7 +380,9 @@ function withoutSlash(address: string): string {
   return address.replace(/\/+$/, '')
 }
 
-/** `rules/environments.ts` refuses a target with both token and approle, or with an empty `auth`. */
+/**
+ * Converts the `auth` settings. `rules/environments.ts` rejects an empty `auth`, or one with both token and approle.
+ */
 function authOf(written: WrittenAuth | undefined, folder: string): VaultAuth {
   if (written?.token !== undefined) return { kind: 'token', token: credential(written.token, folder) }
   if (written?.approle === undefined) return { kind: 'ambient' }

@@ -1,6 +1,6 @@
 /**
- * Lays the `overrides` and `env_files` of one environment over the hub. Everything after this step sees one document, so
- * the same rules hold for an override as for a declaration, and their messages name the line of the override.
+ * Applies one environment's `overrides` and `env_files` to the hub. Later steps see a single merged document, so
+ * overrides are validated like declarations, and their messages point at the override's line.
  */
 import { dirname, resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -22,7 +22,10 @@ interface OverrideSources {
   readonly environment: string
 }
 
-/** `written` is what stands behind `overrides` in plenum.yaml: the overrides, or the path of their file. */
+/**
+ * Returns the location of an environment's overrides. `written` is the value of `overrides` in plenum.yaml: either the
+ * overrides or a file path.
+ */
 export function overridesPlace(file: string, environment: string, written: unknown): WrittenPlace {
   return typeof written === 'string'
     ? { file: resolve(dirname(file), written), keys: [] }
@@ -60,9 +63,9 @@ export function withOverrides(base: HubDocument, sources: OverrideSources): HubD
   }
 }
 
-/** The overrides of one environment. Paths that come from outside are those of the hub: `projects.trading.…`. */
+/** One environment's overrides. Paths passed to its methods are relative to the hub: `projects.trading.…`. */
 class Layer {
-  /** The document in which they stand. */
+  /** The document that contains the overrides. */
   readonly document: HubDocument
   readonly leftOut = new Set<string>()
   readonly #base: HubDocument
@@ -124,7 +127,8 @@ class Layer {
           'only connections, variables and secrets can be overridden',
           didYouMean(section, Object.values(SECTIONS)),
         )
-      // A misspelled section has its own error, and its entries would all seem to be new and incomplete.
+      // Skip a section that the project misspells. That has its own error, and every override would look like a new,
+      // incomplete entry.
       else if (isMapping(declared) && !isMisspelt(section, 'project', project))
         merged[section] = this.#section([name, section], declared, entries, hasTeams)
     }
@@ -159,7 +163,7 @@ class Layer {
 
   #pairs(value: Json | undefined, path: DocPath, expected: string): [string, Json][] {
     if (isMapping(value)) return Object.entries(value)
-    // A file with nothing but comments is one to be filled in.
+    // An empty or comment-only overrides file is allowed, so that it can be filled in later.
     if (path.length > 0 || (value ?? null) !== null) this.#report('error', path, `expected ${expected}`)
     return []
   }

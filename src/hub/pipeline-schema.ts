@@ -1,4 +1,4 @@
-/** The part of the schema that says which repository and branch may change a Vault through CI. */
+/** Schema of the settings that specify which repository and branch may change a Vault through CI. */
 import { z } from 'zod'
 import type { Pipeline } from './hub.ts'
 

@@ -1,8 +1,8 @@
-/** The part of the schema that describes how a reader logs in with the identity that its platform gives it. */
+/** Schema of the settings for clients that log in with their platform identity. */
 import { z } from 'zod'
 import type { WrittenPlatformLogin } from './written.ts'
 
-/** Where Kubernetes puts the token of a pod's service account. */
+/** The path at which Kubernetes mounts a pod's service account token. */
 export const KUBERNETES_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
 
 const nonEmpty = z.string().min(1)
@@ -58,7 +58,7 @@ const login = z.strictObject({
 
 export const PLATFORM_LOGIN: z.ZodType<WrittenPlatformLogin> = login
 
-/** The keys of each mapping in it. */
+/** The valid keys of each mapping in the platform login settings. */
 export const PLATFORM_LOGIN_KEYS: Readonly<Record<'airflow_auth' | 'kubernetes' | 'jwt', readonly string[]>> = {
   airflow_auth: Object.keys(login.shape),
   kubernetes: Object.keys(kubernetes.shape),

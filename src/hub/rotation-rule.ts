@@ -1,8 +1,8 @@
 /**
- * Reads the key `rotate` of an entry. Pure. `rules/rotation.ts` checks what concerns more than the key itself.
+ * Parses an entry's `rotate` key. Checks that involve other keys are in `rules/rotation.ts`. Pure.
  *
- * A secret may have a field of that name, and a variable may be any mapping. So there it is a rule only if it has `by` or
- * `every`, and in a variable only beside a reference.
+ * A service secret may have a field called `rotate`, and a variable may be any mapping. For those entries, `rotate`
+ * counts as a rule only if it contains `by` or `every`. In a variable it must also be next to a reference.
  */
 import { z } from 'zod'
 import { nearestWord } from '../airflow/index.ts'
@@ -35,7 +35,7 @@ const RULE = z.strictObject({
 
 const { $schema: _, ...FOR_EDITORS } = z.toJSONSchema(RULE)
 
-/** Lets everything through, because `readRotationRule` has the better words. */
+/** The schema of `rotate`. It accepts any value, because `readRotationRule` validates it with better messages. */
 export const ROTATE: z.ZodType<Json> = z
   .unknown()
   .meta({ ...FOR_EDITORS, description: 'How `plenum rotate` replaces the value.' }) as z.ZodType<Json>
@@ -44,7 +44,7 @@ export function isRotationRule(raw: Json | undefined): boolean {
   return typeof raw === 'object' && raw !== null && ('by' in raw || 'every' in raw)
 }
 
-/** `defaultField` counts where the rule names none. */
+/** Parses and validates a rotation rule. `defaultField` is used if the rule specifies no `field`. */
 export function readRotationRule(
   raw: Json,
   defaultField: string,

@@ -1,6 +1,6 @@
 /**
- * Finds faults that come from the way in which a file was saved or copied. A parser would blame the syntax for them, or
- * take the whole file for one comment and find nothing. Pure.
+ * Detects problems caused by how a file was saved or copied. A parser would report them as syntax errors, or treat the
+ * whole file as one comment and find nothing. Pure.
  */
 
 export function savingFault(text: string): { readonly text: string; readonly hint: string } | undefined {
@@ -15,7 +15,7 @@ export function savingFault(text: string): { readonly text: string; readonly hin
   return undefined
 }
 
-/** Read as UTF-8, such a text has a NUL beside each Latin letter. */
+/** Detects UTF-16 without a byte order mark: when read as UTF-8, it has a NUL next to each Latin letter. */
 function isUnmarkedUtf16(text: string): boolean {
   return [0, 1].some((at) => text[at] === '\0' && text[at + 2] === '\0' && text[at + 1] !== '\0')
 }

@@ -1,4 +1,4 @@
-/** Rule: an agent's times are usable, and each port belongs to one role that only reads. */
+/** Checks that an agent's durations are valid and that each port belongs to exactly one read-only role. */
 import { durationMs } from '../../base/text/index.ts'
 import { purposesOf, shortRoleName } from '../access.ts'
 import type { RuleContext } from './rule.ts'

@@ -1,6 +1,6 @@
 /**
- * Rule: where Airflow logs in with the identity that its platform gives it, the description admits Airflow and not
- * everybody, and the declared provider can log in that way.
+ * Checks that Airflow's platform login settings are specific enough not to let everyone in, and that the declared
+ * provider version supports the login method.
  */
 import { AirflowVersionError, FIRST_WITH_JWT, logsInWithJwt } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -42,7 +42,7 @@ function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, 
 function checkWay(login: PlatformLogin | undefined, path: DocPath, context: RuleContext): void {
   const { document, findings } = context
   if (login === undefined) {
-    // A misspelt key has its own message.
+    // Report only an empty mapping here, because a misspelt key gets its own error.
     if (isEmpty(valueAt(document.plain ?? null, path)))
       findings.error({ path, on: 'key' }, { ...NO_WAY, text: `${path[3]} does not specify a login method` })
   } else if (document.has([...path, 'kubernetes']) && document.has([...path, 'jwt']))
@@ -77,7 +77,7 @@ function checkJwt(
   if (isTooOld(draft.hub.airflow.provider)) findings.error({ path, on: 'key' }, TOO_OLD)
 }
 
-/** `versions.ts` reports a version that cannot be read. */
+/** Checks whether the provider is too old for JWT login. An unparsable version is left for `versions.ts` to report. */
 function isTooOld(provider: string): boolean {
   try {
     return !logsInWithJwt(provider)

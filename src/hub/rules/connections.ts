@@ -1,4 +1,4 @@
-/** Rule: a connection has a type or a URI, and an external connection has no other keys. */
+/** Checks that each connection has a type or a URI, and that external connections declare no fields. */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { EXTERNAL_WITH_FIELDS } from '../explain.ts'
@@ -11,7 +11,8 @@ import type { RuleContext } from './rule.ts'
 export function checkConnections({ draft, document, findings }: RuleContext): void {
   for (const { entry, path, fields } of draft.entries) {
     if (entry.kind !== 'connection') continue
-    // This looks at the file, not at the draft, which lacks fields of the wrong type: they have their own message.
+    // Check the file rather than the draft. The draft omits fields of the wrong type, which already have their own
+    // error.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
       if (KNOWN_KEYS.connection.some((key) => key !== 'external' && key !== 'rotate' && !(key in SHARING) && has(key)))
@@ -33,7 +34,7 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
     if (type !== undefined) checkType(type.path, type.literal)
   }
 
-  /** An empty text counts as not given. */
+  /** Treats an empty string as missing. */
   function isNone(value: Json | undefined): boolean {
     return value === undefined || value === ''
   }

@@ -1,6 +1,6 @@
 /**
- * Rule: the settings by which Plenum reaches the Vault of each environment are usable: its addresses, its client
- * certificate and the way to log in. For the embedded server, this is the address where it listens for containers.
+ * Checks each environment's Vault settings: addresses, client certificate and login method. For the embedded server,
+ * checks the address on which it listens for containers.
  */
 import { isLoopbackHost } from '../../base/text/index.ts'
 import { clearSecret } from '../clear-secret.ts'
@@ -47,7 +47,7 @@ export function checkEnvironments({ draft, document, findings }: RuleContext): v
   }
 }
 
-// Airflow expands `$NAME` in its settings.
+// `$` is not allowed, because Airflow expands `$NAME` in its settings.
 const ABSOLUTE_PATH = /^\/[^\p{Cc}$]*$/u
 const NOT_ABSOLUTE: Complaint = {
   code: 'hub-address',

@@ -1,9 +1,11 @@
 /**
- * Rule: the names of the hub, its projects and environments are valid. Warns if there is nothing to manage.
+ * Checks the names of the hub, its projects and its environments, and warns if the hub declares nothing.
  *
- * The names of policies and roles contain those of the hub and the project, and Vault compares them in lower case: two
- * projects that differ in case would share a role. A role's name ends with that of its project, and Vault accepts only
- * a letter, a digit or `_` at the end. A hub name with `-project-` in it could name the policies of another hub.
+ * Policy and role names include the hub and project names, which leads to these restrictions:
+ *
+ * - Vault ignores case in them, so two projects that differ only in case would share a role.
+ * - A role name ends with the project name, and Vault requires it to end with a letter, a digit or `_`.
+ * - A hub name that contains `-project-` could collide with another hub's policy names.
  */
 import type { Complaint, Spot } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
@@ -12,7 +14,7 @@ import { metadataTextProblem } from '../metadata-limits.ts'
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,62}$/
 
-/** Whether a project may have this name. Imports ask this for projects that no file declares yet. */
+/** Checks whether a project name is valid. Imports also use this for projects that are not declared yet. */
 export function isProjectName(name: string): boolean {
   return NAME.test(name) && !/[.-]$/.test(name)
 }
@@ -65,7 +67,7 @@ function nameComplaint(what: string, name: string): Complaint | undefined {
   }
 }
 
-/** The owner is stored in the custom metadata of each entry. */
+/** Checks that an owner can be stored in an entry's custom metadata. */
 function ownerComplaint(owner: string | undefined): Complaint | undefined {
   if (owner === undefined) return undefined
   if (/\p{Cc}/u.test(owner))

@@ -1,10 +1,13 @@
-/** Rule: `airflow.options` names options that Airflow reads from Vault, and for each a secret that has its value. */
+/**
+ * Checks that `airflow.options` lists options that Airflow can read from Vault, and maps each to a secret that has a
+ * value.
+ */
 import { SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
 import type { DraftEntry } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
 
-/** Options that say how to reach the secrets backend. They cannot come from it. */
+/** The options that configure the secrets backend, and therefore cannot be read from it. */
 const OF_THE_BACKEND: ReadonlySet<string> = new Set(['secrets.backend_kwargs', 'workers.secrets_backend_kwargs'])
 
 export function checkOptions({ draft, findings }: RuleContext): void {

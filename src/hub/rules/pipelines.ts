@@ -1,4 +1,7 @@
-/** Rule: a pipeline names one repository and one branch, and that of a team has a wall around it. */
+/**
+ * Checks that each pipeline specifies a single repository and branch, and that team pipelines are used only with team
+ * isolation.
+ */
 import type { DeclaredPipeline } from '../hub.ts'
 import type { Complaint, DocPath } from '../messages.ts'
 import { pipelinesOf } from '../pipeline-roles.ts'
@@ -7,7 +10,7 @@ import type { RuleContext } from './rule.ts'
 import { unknownProject } from './teams.ts'
 import { formComplaint } from './vault-paths.ts'
 
-/** Whether the text stands for itself in a filter, an expression and a command of a pipeline. */
+/** Checks whether a name can be used without escaping in a pipeline's filters, expressions and commands. */
 export function isPlainName(text: string): boolean {
   return /^\w[\w./-]*$/.test(text)
 }
@@ -39,7 +42,7 @@ function check(pipeline: DeclaredPipeline, { draft: { hub }, findings }: RuleCon
     })
 }
 
-/** Where plenum.yaml declares the pipeline. */
+/** Returns the key path at which plenum.yaml declares a pipeline. */
 export function pipelineKeys(environment: string, project: string | undefined): string[] {
   return ['environments', environment, 'vault', ...(project === undefined ? ['pipeline'] : ['team_pipelines', project])]
 }

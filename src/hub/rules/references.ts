@@ -1,10 +1,12 @@
 /**
- * Rule: references are allowed and lead somewhere. Variables are set, files can be read, and paths in Vault have the right form.
+ * Checks that references are allowed and can be resolved: variables are set, files are readable and Vault paths are
+ * well-formed.
  *
- * The credentials of environments are not checked: those of production need not be at hand in development.
+ * The credentials of environments are not checked, because production credentials need not be available during
+ * development.
  *
- * Invariant: no message holds a value. The value is only checked for being there, being text, its size, and being a
- * port or a URI where one is needed.
+ * Invariant: messages never contain a value. Values are checked only for presence, encoding and size, and for being a
+ * valid port or URI where one is required.
  */
 import { dirname, relative, resolve } from 'node:path'
 import { isSecretName } from '../../airflow/detect/index.ts'
@@ -40,8 +42,8 @@ export function checkReferences(context: RuleContext): void {
 }
 
 /**
- * Returns false for a variable that is not set. A refused reference is an error only where its value is needed, so that
- * one team's file cannot stop `plenum revoke`.
+ * Checks one reference, and returns false if it is an unset variable. A disallowed reference is an error only if its
+ * value is needed, so that one team's file cannot block `plenum revoke`.
  */
 function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
@@ -128,7 +130,7 @@ function checkFile(
   findings.error(spot, { code: 'hub-not-text', text, hint: ways.join('\n') })
 }
 
-/** Where the file would be if the path began at the folder of the project's own file. */
+/** Resolves the path relative to the project file instead of plenum.yaml, to detect that mistake. */
 function besideProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file
   return own === undefined ? undefined : resolve(dirname(own), relative(folder, path))
@@ -138,7 +140,7 @@ function yamlPath(path: string): string {
   return /^[\w./-]+$/.test(path) ? path : JSON.stringify(path)
 }
 
-/** Checks a value. `what` names the file or variable that has it. */
+/** Validates a resolved value. `what` describes its source file or variable in messages. */
 function checkValue(
   findings: Findings,
   value: Sensitive<string>,
@@ -171,8 +173,8 @@ function checkValue(
 }
 
 /**
- * The most bytes that Vault accepts as one value by default: the limit of `max_json_string_value_length`, and of
- * entries in its integrated storage.
+ * Vault's default size limit for one value, in bytes. It applies both to `max_json_string_value_length` and to entries
+ * in integrated storage.
  */
 const MAX_VALUE_SIZE = 1024 * 1024
 
@@ -191,8 +193,8 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
       const text = describeNoText({ kind: 'too-large', most: MAX_FILE_SIZE }, relative(draft.hub.folder, path))
       findings.error(spot, { code: 'hub-too-large', text })
     } else if (content === undefined && isNeeded) {
-      // A missing env file is an error only when a variable is missing, too. In CI the process environment may have
-      // them all.
+      // A missing env file is an error only if a variable is also missing. In CI, the process environment may provide
+      // all variables.
       findings.error(spot, {
         code: 'hub-env-file',
         text: 'cannot read this env file',
@@ -217,7 +219,7 @@ function checkVaultReference(
   reference: Extract<Reference, { kind: 'vault' }>,
 ): void {
   const spot = { path: [...path, 'vault', 'path'], on: 'value' } as const
-  // A policy rule is made for exactly this path; a wildcard in it would allow more.
+  // This path is copied into a policy rule, where a wildcard would grant access to other paths.
   const complaint = formComplaint(reference.path)
   if (complaint !== undefined) return findings.error(spot, complaint)
   if (reference.path === entry.path) {

@@ -1,6 +1,6 @@
 /**
- * Rule: what is rotated lives in Vault alone, so that no apply brings the old value back. And because the operator's timer
- * carries rules out, a team's own file names neither a command nor an administrator.
+ * Checks rotation rules. A rotated value must be stored only in Vault, so that an apply cannot restore the old one. A
+ * project file may not specify a command or an admin, because the operator's timer executes the rules.
  */
 import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
@@ -23,9 +23,10 @@ export function checkRotation({ draft: { hub, entries }, findings }: RuleContext
 
 function ofAuthor(hub: Hub, entry: DeclaredEntry, { by, admin, command }: RotationRule): Wrong {
   const isTeams = hub.projects.some(({ name, file }) => name === entry.project && file !== undefined)
-  // Not `isOverridden`: an override of `uri` decides every field, but not the rule.
+  // Use `covers`, not `isOverridden`: overriding `uri` replaces every field but not the rotation rule.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
-  // A login sends these fields to the team's host, and a reference could fill them with the secret of another project.
+  // A login sends these fields to a host that the team controls, so a reference could leak another project's secret
+  // through them.
   const sent = by === 'postgres' || by === 'mysql' ? ['host', 'login', 'schema'] : []
   const borrowed = sent.find(
     (one) => ['env', 'file', 'vault'].includes(entry.fields.get(one)?.kind ?? '') && !isOverridden(entry, one),
@@ -93,7 +94,7 @@ function ofKeys({ kind }: DeclaredEntry, { by, field, admin, users, command }: R
 function ofAdmin(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): Wrong {
   if (admin === undefined) return undefined
   const isDeclared = hub.entries.some((one) => one !== entry && one.kind === 'connection' && one.id === admin)
-  // The files of other projects may be unread. A rotation then finds out.
+  // The admin may be declared in a project file that was not read. In that case it is checked during the rotation.
   if (!isDeclared && hub.projects.every(({ file }) => file === undefined))
     return [
       'rotate.admin must be the id of another declared connection',

@@ -1,4 +1,4 @@
-/** Rule: each project has folders of its own, and shares only with projects that exist. */
+/** Checks that each project has its own folders and shares entries only with existing projects. */
 import type { Hub } from '../hub.ts'
 import { SHARED, teamFolders } from '../layout.ts'
 import type { Complaint } from '../messages.ts'
@@ -13,7 +13,7 @@ export function checkTeams(context: RuleContext): void {
   checkIds(context)
 }
 
-/** Undefined when the hub has the project. */
+/** Returns an error if the hub has no such project, and undefined otherwise. */
 export function unknownProject({ projects }: Hub, project: string): Omit<Complaint, 'code'> | undefined {
   const names = projects.map(({ name }) => name)
   if (names.includes(project)) return undefined
@@ -52,7 +52,10 @@ function checkSharing({ draft, document, findings }: RuleContext): void {
   }
 }
 
-/** In the common folder, the variable `trading/x` has the path that `x` has in the folder of trading. */
+/**
+ * Rejects variable keys that start with a team folder. The variable `trading/x` in the common folder would have the
+ * same path as `x` in the folder of team trading.
+ */
 function checkIds({ draft, findings }: RuleContext): void {
   const folders = new Set(teamFolders(draft.hub))
   for (const { entry, path } of draft.entries) {

@@ -1,9 +1,9 @@
 /**
- * Rule: the mount and the three folders below it (`vault` in plenum.yaml) are valid paths that do not overlap.
+ * Checks that the mount and its three folders (`vault` in plenum.yaml) are valid paths that do not overlap.
  *
- * The most common mistakes are a folder that begins with the mount, and `data/` in either. Clients add both themselves,
- * so Plenum would write to one place and Airflow would read another. If folders overlapped, a connection and a variable
- * could share a path, and a policy for one would open the other.
+ * The most common mistakes are starting a folder with the mount and including `data/`. Clients add both themselves, so
+ * Plenum and Airflow would use different paths. Overlapping folders would let a connection and a variable share a path,
+ * and a policy for one would grant access to the other.
  */
 import type { Hub } from '../hub.ts'
 import { OWN_ROOT } from '../layout.ts'
@@ -12,9 +12,9 @@ import type { RuleContext } from './rule.ts'
 
 const FOLDERS = ['connections', 'variables', 'projects'] as const
 const SEGMENT = /^[A-Za-z0-9_.-]+$/
-/** Mounts that Vault keeps for itself: no engine can be mounted there. */
+/** The mount paths that Vault reserves, where no engine can be mounted. */
 const RESERVED: ReadonlySet<string> = new Set(['sys', 'auth', 'cubbyhole', 'identity', 'audit'])
-/** Parts of KV's API paths. */
+/** Path segments that belong to the KV API. */
 const KV_WORDS: ReadonlySet<string> = new Set(['data', 'metadata'])
 
 export function checkVaultPaths({ draft, findings }: RuleContext): void {
@@ -45,11 +45,11 @@ export function checkVaultPaths({ draft, findings }: RuleContext): void {
   }
 }
 
-/** Checks the form of any path in Vault. */
+/** Checks the syntax of a Vault path. */
 export function formComplaint(path: string): Complaint | undefined {
   const trimmed = path.replace(/^\/+|\/+$/g, '')
   if (trimmed !== path) {
-    // If the rest is no path either, it may be a secret in the wrong place, and is not shown.
+    // Suggest the trimmed path only if it is valid. Otherwise it may be a misplaced secret.
     const hint = formComplaint(trimmed) === undefined ? `use ${trimmed} instead` : undefined
     return { code: 'hub-vault-path', text: 'a Vault path must not start or end with a slash', hint }
   }
@@ -101,7 +101,7 @@ function beginsWithMount(vault: Hub['vault'], key: (typeof FOLDERS)[number]): Co
   }
 }
 
-/** The same folder, or one somewhere below it. */
+/** Checks whether `path` is `folder` or is inside it. */
 function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(`${folder}/`)
 }

@@ -1,4 +1,4 @@
-/** Rule: the versions of Airflow and of its HashiCorp provider are well-formed, and this Plenum knows them. */
+/** Checks that the Airflow and HashiCorp provider versions are well-formed and supported by this version of Plenum. */
 import { supportedRelease } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
@@ -17,8 +17,8 @@ export function checkVersions({ draft, findings }: RuleContext): void {
 }
 
 /**
- * The newest minor version of each Airflow that this Plenum knows. In Airflow 2 the provider alone decides how secrets
- * are read.
+ * The newest known minor version of each major Airflow version. In Airflow 2, only the provider version affects how
+ * secrets are read.
  */
 const KNOWN_AIRFLOW = { 2: 11, 3: 3 } as const
 const NEWEST_PROVIDER = { major: 4, minor: 8 } as const
